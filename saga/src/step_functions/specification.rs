@@ -1,6 +1,6 @@
 //! Finds the breaches of the States Language specification that leave the control flow readable.
 
-use super::syntax::StateMachine;
+use super::{fields::is_computed, syntax::StateMachine};
 use crate::{
     Caveat, CaveatKind,
     error::{nearest, quoted},
@@ -27,6 +27,13 @@ const ORDERS: &str = "Equals LessThan GreaterThan LessThanEquals GreaterThanEqua
 const ERRORS: &str = "ALL TaskFailed Timeout HeartbeatTimeout Permissions Runtime DataLimitExceeded \
     QueryEvaluationError NoChoiceMatched BranchFailed IntrinsicFailure ParameterPathFailure \
     ResultPathMatchFailure ExceedToleratedFailureThreshold ItemReaderFailed ResultWriterFailed";
+
+/// The fields that hold a payload template.
+const TEMPLATES: [&str; 4] = ["Parameters", "ResultSelector", "ItemSelector", "Assign"];
+/// The intrinsic functions, after `States.`.
+const FUNCTIONS: &str = "Format StringToJson JsonToString Array ArrayPartition ArrayContains ArrayRange \
+    ArrayGetItem ArrayLength ArrayUnique Base64Encode Base64Decode Hash JsonMerge MathRandom MathAdd \
+    StringSplit UUID";
 
 fn has(words: &str, word: &str) -> bool {
     words.split_whitespace().any(|it| it == word)
@@ -73,6 +80,14 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
     }
     for part in [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices")) {
         check_language(part, is_jsonata, found);
+        if let Some(list) =
+            part.get("Assign").filter(|it| it.as_sequence().is_some() && !is_computed(it))
+        {
+            found.push((list.line, "`Assign` must be an object".into()));
+        }
+        for template in TEMPLATES.iter().filter_map(|key| part.get(key)) {
+            check_paths(template, found);
+        }
     }
     state.items("Choices").iter().for_each(|rule| check_rule(rule, found));
 
@@ -96,6 +111,28 @@ fn check_language(node: &Node, is_jsonata: bool, found: &mut Vec<(u32, String)>)
             _ => continue,
         };
         found.push((entry.line, format!("{} {problem}", quoted(&entry.key))));
+    }
+}
+
+/// Checks the values of the keys that end in `.$`, anywhere in a template.
+fn check_paths(template: &Node, found: &mut Vec<(u32, String)>) {
+    template.as_sequence().unwrap_or_default().iter().for_each(|item| check_paths(item, found));
+
+    for entry in template.as_mapping().unwrap_or_default() {
+        if !entry.key.ends_with(".$") || is_computed(&entry.value) {
+            check_paths(&entry.value, found);
+            continue;
+        }
+
+        let text = entry.value.as_str().unwrap_or_default().trim();
+        let function = text.strip_prefix("States.").and_then(|it| it.split_once('('));
+        if !text.starts_with('$') && !function.is_some_and(|(name, _)| has(FUNCTIONS, name.trim()))
+        {
+            found.push((
+                entry.line,
+                format!("{} needs a path or an intrinsic function", quoted(&entry.key)),
+            ));
+        }
     }
 }
 

@@ -185,7 +185,11 @@ fn a_field_of_an_unevaluated_expression_is_a_caveat() {
 
 #[test]
 fn each_breach_of_the_specification_is_a_caveat_that_cannot_be_accepted() {
-    let edits: [(&str, &str, Value, &str); 4] = [
+    let edits: [(&str, &str, Value, &str); 8] = [
+        ("RefundCard", "Parameters", json!({ "id.$": 5 }), "`id.$` needs a path"),
+        ("RefundCard", "Parameters", json!({ "ids": [{ "id.$": null }] }), "`id.$` needs a path"),
+        ("RefundCard", "Parameters", json!({ "id.$": "States.Formt('a')" }), "`id.$` needs a path"),
+        ("ChargeCard", "Assign", json!([1]), "`Assign` must be an object"),
         ("ChargeCard", "Result", json!(1), "a Task state has no `Result`"),
         ("Failed", "Assign", json!({}), "a Fail state has no `Assign`"),
         ("ChargeCard", "Retry", json!([{ "ErrorEquals": ["States.All"] }]), "spelt `States.ALL`"),
