@@ -209,7 +209,7 @@ suite('a task that a visitor makes', (test) => {
     assert.equal(await student.getByRole('menuitem', { name: /^(Cut|Partition|Isolate)/ }).count(), 0, 'only what is on offer');
     await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
     await student.keyboard.press('End');
-    await student.getByText('Reached.', { exact: true }).waitFor();
+    await student.getByText('You reached the goal.').waitFor();
     await eventually(async () => {
       const { y, height } = await student.getByRole('link', { name: /^Link to your answer/ }).boundingBox();
       assert.ok(y + height <= student.viewportSize().height, 'the result is scrolled into view');
@@ -219,7 +219,7 @@ suite('a task that a visitor makes', (test) => {
     const teacher = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
     await teacher.goto(answer);
     await teacher.getByText('This link includes a submitted answer').waitFor();
-    await teacher.getByText('Reached.', { exact: true }).waitFor();
+    await teacher.getByText('You reached the goal.').waitFor();
     await assertAccessible(teacher);
 
     await link(page, 'grade the submissions').click();

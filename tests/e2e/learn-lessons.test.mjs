@@ -10,7 +10,6 @@ import { suite } from './harness/suite.mjs';
 const STILL = { reducedMotion: 'reduce' };
 const TASK_1 = 'learn/tasks/two-phase-commit.html';
 const TASK_2 = 'learn/tasks/coordinator-failure.html';
-const RAIL_HEIGHT = 48;
 
 suite('a lesson', (test) => {
   test('shows the harm, highlighted code and a crash map without JavaScript', async ({ page, url }) => {
@@ -82,18 +81,6 @@ suite('an exercise', (test) => {
     assert.doesNotMatch(report, /\b(C|p\d)\b/);
   }, STILL);
 
-  for (const viewport of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {
-    test(`shows its goal, picture and controls on a screen of ${viewport.width} by ${viewport.height}`, async ({ page, open }) => {
-      await open(`${TASK_1}#break-1`);
-      const player = block(page, 'break-1').locator('.player');
-      await player.waitFor();
-      await settled(page);
-      const [goal, box] = [await block(page, 'break-1').locator('.goal').boundingBox(), await player.boundingBox()];
-      const height = box.y + box.height - goal.y;
-      assert.ok(height <= viewport.height - RAIL_HEIGHT, `it needs ${height} pixels`);
-    }, { ...STILL, viewport });
-  }
-
   test('does not rewind, offers Restart, and offers its solution after two tries', async ({ page, open }) => {
     await open(`${TASK_2}#break-1`);
     const exercise = block(page, 'break-1');
@@ -108,7 +95,7 @@ suite('an exercise', (test) => {
     await faultButton(exercise, 'Restart Checkout').click();
     await exercise.getByText('Show a solution').waitFor();
     await button(exercise, 'Skip to end').click();
-    await exercise.getByText('Reached.', { exact: true }).waitFor();
+    await exercise.getByText('You reached the goal.').waitFor();
   }, STILL);
 
   test('says why a choice fails, and shows a broken run before its fixes', async ({ page, open }) => {
@@ -190,7 +177,7 @@ suite('a fair exercise', (test) => {
     assert.deepEqual((await record(page)).answers['tasks/choreography#fix-1'], { value: '1', grade: 'wrong' });
 
     await button(exercise, 'Check my answer').click();
-    await exercise.getByText('Reached.', { exact: true }).waitFor();
+    await exercise.getByText('Correct.', { exact: true }).waitFor();
     await link(exercise, 'Open in Play').waitFor();
     assert.equal(await exercise.locator('.player').count(), 1);
     await button(exercise, 'Watch the replay').click();

@@ -3,6 +3,7 @@
 
 pub(crate) mod challenge;
 pub mod diagram;
+pub(crate) mod exercise;
 pub mod model;
 pub mod opening;
 pub(crate) mod picture;

@@ -86,7 +86,7 @@ export async function act(page, id, name, entries) {
 /** Plays the run of a block to its end, where its goal is judged. */
 export async function reached(page, id) {
   await page.keyboard.press('End');
-  await block(page, id).getByText('Reached.', { exact: true }).waitFor();
+  await block(page, id).getByText('You reached the goal.').waitFor();
 }
 
 /** Chooses what helps. */

@@ -159,6 +159,7 @@ pub(crate) fn page(
                     line: *line,
                     place,
                     is_opening,
+                    is_in_section: main.contains("<h2"),
                     reasons,
                     is_stated: body.stated.contains(line),
                     references,

@@ -12,6 +12,7 @@ mod figure;
 mod fix;
 mod goal_card;
 mod grading;
+mod hints;
 mod hunt;
 mod player;
 mod predict;
@@ -37,7 +38,7 @@ use crate::{
     platform::{dialog, focus, progress},
     widgets::{controls::header::SiteTools, task_builder::TaskBuilderPage},
 };
-use block_view::{BlockView, BlockViewProps};
+use block_view::{BlockView, BlockViewProps, Title};
 use drill::Drill;
 use progress_bar::SavedProgress;
 use search::Search;
@@ -179,10 +180,18 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
     let block: Block = serde_json::from_str(&element.get_attribute(ATTRIBUTE)?).ok()?;
     let reasons =
         element.get_attribute("data-reasons").and_then(|it| serde_json::from_str(&it).ok());
+
+    // The live block renders the heading itself, at the same level.
+    let heading = element.query_selector(":scope > .exercise-title > *").ok().flatten();
+    let title = heading.and_then(|heading| {
+        heading.parent_element()?.remove();
+        Some(Title { tag: heading.local_name(), text: heading.text_content()? })
+    });
+
     Some(BlockViewProps {
         block: block.into(),
         id: element.id().into(),
-        title: element.get_attribute("data-exercise").map(Into::into),
+        title,
         is_opening: element.has_attribute("data-opening"),
         is_player: element.has_attribute("data-player"),
         reasons: reasons.unwrap_or_default(),

@@ -28,6 +28,8 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) place: usize,
     /// Whether the block directly follows the introduction of a task.
     pub(super) is_opening: bool,
+    /// Whether an `h2` precedes the block, so that its own heading is an `h3`.
+    pub(super) is_in_section: bool,
     /// For a prediction, the HTML that says why each choice fails.
     pub(super) reasons: &'a [String],
     /// For a proof, whether its claim is shown instead of a question.
@@ -79,15 +81,18 @@ impl Writer<'_, '_> {
 
         let html = block.clone().map_texts(|text| self.text(text));
         let (name, place, definition) = (name(block), self.place, json(&html));
-        let role = match (exercise(block), number) {
-            (Some(label), Some(number)) => {
-                format!(r#" data-exercise="Exercise {number}: {label}" data-folds"#)
-            }
-            (Some(label), None) => format!(r#" data-exercise="{label}""#),
+        let title = exercise(block).map(|label| match number {
+            Some(number) => format!("Exercise {number}: {label}"),
+            None => label.into(),
+        });
+        let role = match (&title, number) {
+            (Some(title), Some(_)) => format!(r#" data-exercise="{title}" data-folds"#),
+            (Some(title), None) => format!(r#" data-exercise="{title}""#),
             (None, _) if self.is_opening => " data-opening".into(),
             (None, _) => String::new(),
         };
 
+        let heading = title.map(|title| self.heading(&title)).unwrap_or_default();
         let is_player = self.page.front.players && matches!(block, Block::Run(_));
         let player = if is_player { " data-player" } else { "" };
         let stated = if self.is_stated { " data-stated" } else { "" };
@@ -97,8 +102,13 @@ impl Writer<'_, '_> {
         };
 
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{stated}{reasons}>{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{stated}{reasons}>{heading}{body}</section>\n"
         )
+    }
+
+    fn heading(&self, title: &str) -> String {
+        let tag = if self.is_in_section { "h3" } else { "h2" };
+        format!(r#"<div class="exercise-title"><{tag}>{title}</{tag}></div>"#)
     }
 
     /// Renders inline Markdown, resolving links and numbers.
@@ -197,12 +207,11 @@ impl Writer<'_, '_> {
 
         let mut parts = String::new();
         for part in &judged.parts {
-            let (text, words) = (escaped(&part.text), escaped(&part.words));
-            let _ = write!(parts, r#"<li title="{text}">{words}</li>"#);
+            let _ = write!(parts, "<li>{}</li>", escaped(&part.words));
         }
 
         format!(
-            r#"<div class="goal"><p class="goal-title">Goal (checked at the end of the run)</p><ul>{parts}</ul></div>"#
+            r#"<div class="goal"><p class="goal-title">Goal (checked at the end of the run)</p><ul aria-label="Goal">{parts}</ul></div>"#
         )
     }
 

@@ -11,6 +11,14 @@ use super::{
 };
 use crate::{hooks::use_progress::use_progress, platform::progress, widgets::rich_text::rich};
 
+/// The heading of an exercise.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct Title {
+    /// The name of the element, such as `h3`.
+    pub(crate) tag: String,
+    pub(crate) text: String,
+}
+
 /// The properties of a [`BlockView`].
 #[derive(Clone, PartialEq, Properties)]
 #[expect(clippy::struct_excessive_bools, reason = "each is an attribute of the static block")]
@@ -20,7 +28,7 @@ pub(crate) struct BlockViewProps {
     /// The block's id on the page.
     pub(crate) id: AttrValue,
     /// The heading of an exercise.
-    pub(crate) title: Option<AttrValue>,
+    pub(crate) title: Option<Title>,
     /// Whether this is the first figure of a task.
     pub(crate) is_opening: bool,
     /// Whether a figure opens as a player at the end of its run.
@@ -73,9 +81,9 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
 
     html! {
         <>
-            if let Some(title) = title {
-                <p ref={title_node} class="exercise-title">
-                    { title }
+            if let Some(Title { tag, text }) = title {
+                <div ref={title_node} class="exercise-title">
+                    <@{tag}>{ text }</@>
                     if grade == Grade::Done {
                         <span class="is-done">{ "✓ Done" }</span>
                     } else if grade == Grade::Wrong {
@@ -86,7 +94,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
                             { if is_folded { "Review" } else { "Fold" } }
                         </button>
                     }
-                </p>
+                </div>
             }
             { inside }
         </>

@@ -9,24 +9,24 @@ use coordinator_core::{
 use coordinator_learn::{
     blocks::Break,
     judge::{Judged, Score},
-    missed_goal,
     progress::{Answer, Grade},
     run,
 };
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_focus_rescued::use_focus_rescued,
     platform::{page, progress, storage},
     routes,
+    run::exercise,
     widgets::rich_text::rich,
 };
 
 use super::{
     block_view::broken,
-    goal_card::goal_card,
+    goal_card::{goal_card, result},
+    hints::Hints,
     player::{END, Extra, Place, Player},
-    task_page::ScrollToResult,
+    task_page::ScrollToSolution,
 };
 
 /// The tab's latest attempt at a custom task, which is not part of the course's progress.
@@ -53,11 +53,9 @@ pub(super) struct BreakItProps {
 pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let BreakItProps { task, id, answer, address } = props;
     let place = use_state_eq(|| None::<Place>);
-    // Hints that the learner has requested stay visible.
-    let seen = use_state_eq(Vec::<String>::new);
+    let hints_read = use_state_eq(|| 0_usize);
     let edits = use_mut_ref(|| 0_usize);
-    let hints_home = use_node_ref();
-    use_focus_rescued(&hints_home, seen.len());
+    let watched = *use_memo((), |()| exercise::watched_in_break(task));
 
     let resume = use_memo((), |()| match answer {
         Some(answer) => Some(Link { cursor: Some(END), ..Link::new(answer.clone()) }),
@@ -89,17 +87,16 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     };
 
     let solved = judged.is_solved();
-    let has_tried = solved || *edits.borrow() + seen.len() >= TRIES;
+    let has_tried = solved || *edits.borrow() + *hints_read >= TRIES;
+    let result = place.as_ref().and_then(|place| result(&task.goal, place, &judged));
+    let hint = place.as_ref().and_then(|at| exercise::hint(task, &at.run.trace, at.cursor));
+    let on_read = Callback::from(move |()| hints_read.set(*hints_read + 1));
     html! {
         <>
             { goal_card(&judged) }
-            <Player scenario={start} resume={(*resume).clone()} at={Some(0)} may={task.may.clone()} extra={Extra::Faults} {on_place} />
-            if let Some(place) = place.as_ref().filter(|_| judged.at_end && !solved) {
-                { unmet(task, place, &judged) }
-            }
+            <Player scenario={start} resume={(*resume).clone()} at={Some(0)} may={task.may.clone()} extra={Extra::Faults(watched)} {result} {on_place} />
             if solved {
                 <div class="solved">
-                    <p><strong>{ "You reached the goal." }</strong></p>
                     if let Some(after) = &task.after {
                         <p>{ rich(after) }</p>
                     }
@@ -107,12 +104,12 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
                     { own(place.as_ref(), address.as_ref()) }
                 </div>
             }
-            if address.is_some() && place.is_some() && judged.at_end {
-                <ScrollToResult {solved} />
+            if address.is_some() && solved {
+                <ScrollToSolution />
             }
             <div class="exercise-help">
                 if !solved {
-                    <div ref={hints_home} class="hints-live" tabindex="-1">{ hints(task, place.as_ref(), &seen) }</div>
+                    <Hints {hint} {on_read} />
                 }
                 { rules(task, &judged, address.is_some()) }
                 if let Some(reference) = task.solution.as_ref().filter(|_| has_tried) {
@@ -164,47 +161,6 @@ fn rules(task: &Break, judged: &Judged, open: bool) -> Html {
             }
             <p class="may">{ "The goal is checked when the run has ended." }</p>
         </details>
-    }
-}
-
-/// Explains how the run ended instead of reaching the goal.
-fn unmet(task: &Break, place: &Place, judged: &Judged) -> Html {
-    let facts = missed_goal::instead(&task.goal, &place.run.trace).unwrap_or_default();
-    let mut why = judged.against_the_rules.clone();
-    why.extend((!facts.is_empty()).then(|| format!("In your run, {}.", facts.join("; "))));
-    html! { <p class="unmet"><strong>{ "Goal not reached. " }</strong>{ why.join(" ") }</p> }
-}
-
-/// Renders the revealed hints and a button for the next one.
-fn hints(task: &Break, place: Option<&Place>, seen: &UseStateHandle<Vec<String>>) -> Html {
-    let hint = match place {
-        Some(Place { run, cursor }) => task.hint(&run.trace, *cursor).ok().flatten(),
-        None => None,
-    };
-    let next = hint.and_then(|hint| hint.rungs().find(|rung| !seen.iter().any(|it| it == rung)));
-
-    let more = next.map(|rung| {
-        let (seen, rung) = (seen.clone(), rung.to_owned());
-        Callback::from(move |_: MouseEvent| {
-            let mut all = (*seen).clone();
-            all.push(rung.clone());
-            seen.set(all);
-        })
-    });
-
-    html! {
-        <>
-            <ol aria-live="polite">
-                for rung in seen.iter() {
-                    <li>{ rich(rung) }</li>
-                }
-            </ol>
-            if let Some(onclick) = more {
-                <button type="button" {onclick}>
-                    { if seen.is_empty() { "Show a hint" } else { "Show another hint" } }
-                </button>
-            }
-        </>
     }
 }
 

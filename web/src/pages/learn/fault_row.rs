@@ -37,7 +37,7 @@ pub(super) fn fault_row(state: &State, dispatch: &Dispatch) -> Html {
                 <button type="button" onclick={dispatch.on_click(Action::Intervene(fault))}>{ label }</button>
             }
             <span class="may">
-                { if has_ended { "The run has ended. Step back to add a fault." } else { "Or touch the picture. Press the step number for single steps." } }
+                { if has_ended { "The run has ended. Step back to add a fault." } else { "Or touch the picture." } }
             </span>
         </div>
     }

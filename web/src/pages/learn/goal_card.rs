@@ -1,39 +1,46 @@
-//! The checklist that shows which conditions of a goal are met.
+//! The goal of an exercise, and its result.
 
-use coordinator_learn::judge::Judged;
+use coordinator_learn::{
+    judge::{Judged, Part},
+    missed_goal,
+};
 use yew::prelude::*;
 
-/// Renders the status of the goal at the learner's cursor.
+use super::player::Place;
+
+/// Renders the conditions of a goal. They are marked only at the end of the run, where they count.
 pub(super) fn goal_card(judged: &Judged) -> Html {
-    let open = judged.parts.iter().filter(|part| !part.holds).count();
-    let state = if judged.is_solved() {
-        "Reached."
-    } else if !judged.against_the_rules.is_empty() {
-        "This run breaks the rules of the exercise."
-    } else if judged.at_end {
-        "Not reached."
-    } else if open == 0 {
-        "Met so far. Play to the end."
-    } else {
-        "The goal is checked at the end of the run."
+    let condition = |part: &Part| {
+        let (class, status) = match (judged.at_end, part.holds) {
+            (false, _) => ("open", ""),
+            (true, true) => ("holds", "met: "),
+            (true, false) => ("fails", "not met: "),
+        };
+        html! { <li {class}><span class="visually-hidden">{ status }</span>{ &part.words }</li> }
     };
-    // The marks already show the other states.
-    let is_shown = !judged.against_the_rules.is_empty() || judged.is_solved() || open == 0;
+
     html! {
         <div class={classes!("goal", "goal-line", judged.is_solved().then_some("goal-reached"))}>
             <p class="goal-title">{ "Goal" }</p>
-            <ul>
-                for part in &judged.parts {
-                    <li class={if part.holds { "holds" } else { "open" }} title={part.text.clone()}>
-                        <span class="visually-hidden">{ if part.holds { "met: " } else { "not met: " } }</span>
-                        { &part.words }
-                    </li>
-                }
-            </ul>
+            <ul aria-label="Goal">{ for judged.parts.iter().map(condition) }</ul>
             for sentence in &judged.against_the_rules {
                 <p class="against">{ sentence }</p>
             }
-            <p class={if is_shown { "goal-state" } else { "visually-hidden" }} role="status">{ state }</p>
         </div>
     }
+}
+
+/// Renders whether a run has reached `goal`, or else how it ended. Returns `None` before its end.
+pub(super) fn result(goal: &str, place: &Place, judged: &Judged) -> Option<Html> {
+    if !judged.at_end {
+        return None;
+    }
+    if judged.is_solved() {
+        return Some(html! { <p class="is-met"><strong>{ "You reached the goal." }</strong></p> });
+    }
+
+    let facts = missed_goal::instead(goal, &place.run.trace).unwrap_or_default();
+    let mut why = judged.against_the_rules.clone();
+    why.extend((!facts.is_empty()).then(|| format!("In your run, {}.", facts.join("; "))));
+    Some(html! { <p><strong>{ "Goal not reached. " }</strong>{ why.join(" ") }</p> })
 }

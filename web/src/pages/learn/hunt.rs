@@ -11,10 +11,10 @@ use yew::prelude::*;
 
 use super::{
     block_view::broken,
-    goal_card::goal_card,
+    goal_card::{goal_card, result},
     player::{Extra, Place, Player},
 };
-use crate::{platform::progress, widgets::rich_text::rich};
+use crate::{platform::progress, run::exercise, widgets::rich_text::rich};
 
 /// The properties of [`HuntDown`].
 #[derive(Clone, PartialEq, Properties)]
@@ -30,6 +30,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
     let chosen = use_state_eq(|| 0_usize);
     let place = use_state_eq(|| None::<Place>);
     let unmasked = use_state_eq(|| restore(props));
+    let watched = *use_memo((), |()| exercise::watched_in_hunt(hunt));
     let on_place = {
         let place = place.clone();
         Callback::from(move |at: Place| place.set(Some(at)))
@@ -75,6 +76,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         }
     };
 
+    let result = judged.as_ref().zip(here).and_then(|(judged, at)| result(&hunt.goal, at, judged));
     html! {
         <>
             <p class="ask" id={format!("{id}-ask")}>{ rich(&hunt.ask) }</p>
@@ -84,7 +86,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             if let Some(judged) = &judged {
                 { goal_card(judged) }
             }
-            <Player key={*chosen} {scenario} at={Some(0)} explains={unmasked.contains(&chosen)} extra={Extra::Faults} {on_place} />
+            <Player key={*chosen} {scenario} at={Some(0)} explains={unmasked.contains(&chosen)} extra={Extra::Faults(watched)} {result} {on_place} />
             <p role="status">{ format!("Bugs found: {} of {all}.", unmasked.len()) }</p>
             if done {
                 <div class="solved">

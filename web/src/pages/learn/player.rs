@@ -3,7 +3,7 @@
 use std::{cell::RefCell, rc::Rc};
 
 use coordinator_core::{
-    protocol::Convention,
+    protocol::{Convention, ProcessSet},
     scenario::{Draft, Link, Notes, Scenario},
 };
 use yew::prelude::*;
@@ -48,8 +48,9 @@ pub(super) enum Extra {
     Counters,
     /// The message counter alone, for the same reason.
     MessageCounter,
-    /// Buttons for the faults that the exercise allows.
-    Faults,
+    /// Buttons for the faults that the exercise allows. Playback also stops around the log writes
+    /// and sends of the processes.
+    Faults(ProcessSet),
 }
 
 /// The properties of a [`Player`].
@@ -79,6 +80,9 @@ pub(super) struct PlayerProps {
     /// The extra row to show above the controls.
     #[prop_or_default]
     pub(super) extra: Option<Extra>,
+    /// The result of an exercise, which takes the place of the caption's remark.
+    #[prop_or_default]
+    pub(super) result: Option<Html>,
     /// Called whenever the run or the cursor changes.
     #[prop_or_default]
     pub(super) on_place: Callback<Place>,
@@ -117,8 +121,12 @@ fn first_run(props: &PlayerProps) -> Scenario {
 
 fn initial_state(props: &PlayerProps) -> State {
     let start = || Link { cursor: props.at, ..Link::new(first_run(props)) };
-    let mut state = State::new(&props.resume.clone().unwrap_or_else(start));
-    state.rules = Rules::new(props.may.as_deref(), props.extra == Some(Extra::Faults));
+    let rules = match props.extra {
+        Some(Extra::Faults(watched)) => Rules::exercise(props.may.as_deref(), watched),
+        _ => Rules::new(props.may.as_deref(), false),
+    };
+
+    let mut state = State::new(&props.resume.clone().unwrap_or_else(start)).with_rules(rules);
     state.playback = Playback::starting(props.play && !reduced_motion());
     if props.play && reduced_motion() {
         state.cursor = state.run.end();
@@ -183,7 +191,8 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
             { scene(&state, &at, &dispatch, scene::Place::Text) }
             if let Some(extra @ (Extra::Counters | Extra::MessageCounter)) = props.extra {
                 <Counters at={at.clone()} convention={Convention::RStar} only_messages={extra == Extra::MessageCounter} />
-            } else if props.extra == Some(Extra::Faults) {
+            } else if let Some(Extra::Faults(_)) = props.extra {
+                <div class="player-result" role="status">{ props.result.clone() }</div>
                 { fault_row(&state, &dispatch) }
             }
             { controls(&state, &first, props.explains, &dispatch) }

@@ -3,6 +3,7 @@
 use coordinator_core::{
     explore::{Query, Timing},
     fault::{FAULTS, FaultKind},
+    protocol::ProcessSet,
     scenario::Notes,
 };
 use coordinator_learn::judge::VOTE;
@@ -21,7 +22,7 @@ pub(super) fn trial(query: &Query) -> Html {
     draft.notes = Notes::default();
     match draft.build() {
         Ok(scenario) => {
-            html! { <Player {scenario} may={allowed(query)} extra={Extra::Faults} explains=false /> }
+            html! { <Player {scenario} may={allowed(query)} extra={Extra::Faults(ProcessSet::default())} explains=false /> }
         }
         Err(error) => broken(&error.to_string()),
     }

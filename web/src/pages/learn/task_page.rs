@@ -61,15 +61,10 @@ pub(super) fn TaskPage() -> Html {
     }
 }
 
-#[derive(PartialEq, Eq, Properties)]
-pub(super) struct ScrollToResultProps {
-    pub(super) solved: bool,
-}
-
-/// Scrolls to a task's result when it appears, because on a phone it is below the screen.
+/// Scrolls to the link to a solution when it appears, because on a phone it is below the screen.
 #[component]
-pub(super) fn ScrollToResult(props: &ScrollToResultProps) -> Html {
-    use_effect_with(props.solved, |_| focus::show_first(".solved, .unmet"));
+pub(super) fn ScrollToSolution() -> Html {
+    use_effect_with((), |()| focus::show_first(".solved"));
     html! {}
 }
 

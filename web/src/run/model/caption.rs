@@ -22,7 +22,7 @@ pub(crate) struct Caption {
 
 impl Caption {
     /// Describes the current beat up to the cursor, or the current step if playback is paused
-    /// between two stops. After a rewind, it names the moment instead.
+    /// between two stops or is at an added one. After a rewind, it names the moment instead.
     pub(crate) fn of(at: &AtCursor, playback: Playback) -> Self {
         if let Playback::Rewound(rewind) = playback {
             let remark = "Your change takes effect from here.".into();
@@ -35,19 +35,21 @@ impl Caption {
             return Self { text: text.into(), remark: String::new() };
         };
 
+        let timeline = &at.run.timeline;
+        if timeline.is_added(at.cursor) {
+            return Self { text: at.sentence().into(), remark: String::new() };
+        }
+        if !playback.is_playing() && !timeline.is_stop(at.cursor) {
+            let remark = format!("Step {} of {}", at.cursor, at.run.end());
+            return Self { text: at.sentence().into(), remark };
+        }
         if beat.last_step == at.cursor {
             return Self::at_end_of(at, beat);
         }
 
-        let is_whole = playback.is_playing() || at.run.timeline.is_stop(at.cursor);
-        let so_far = is_whole.then(|| beat.description_until(&at.run.trace, at.cursor));
-        match so_far.filter(|text| !text.is_empty()) {
-            Some(text) => Self { text, remark: remark(at, beat) },
-            None if is_whole => Self { text: at.sentence().into(), remark: String::new() },
-            None => Self {
-                text: at.sentence().into(),
-                remark: format!("Step {} of {}", at.cursor, at.run.end()),
-            },
+        match beat.description_until(&at.run.trace, at.cursor) {
+            text if text.is_empty() => Self { text: at.sentence().into(), remark: String::new() },
+            text => Self { text, remark: remark(at, beat) },
         }
     }
 
@@ -239,7 +241,8 @@ mod tests {
     fn a_pause_within_a_beat_describes_the_step() {
         let (text, remark) = caption("2pc-commit", 2, false);
         assert_eq!((&*text, &*remark), ("Checkout sends VOTE-REQ to Inventory.", "Step 2 of 39"));
-        assert_eq!(caption("2pc-commit", 4, false).0, caption("2pc-commit", 7, false).0);
+        assert_eq!(caption("2pc-commit", 4, false).0, caption("2pc-commit", 7, true).0);
+        assert!(caption("2pc-commit", 7, false).0.starts_with("Shipping receives VOTE-REQ"));
     }
 
     #[test]

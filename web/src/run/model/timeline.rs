@@ -2,12 +2,12 @@
 //!
 //! Playback stops before a message between machines is delivered, so that the user can still break
 //! it. The next frame begins with its arrival. It also stops at the end of a beat, unless only
-//! arrivals lead there.
+//! arrivals lead there. An exercise can add stops around the log writes and sends of some processes.
 
 use coordinator_core::{
     event::Event,
     num::bounded,
-    protocol::{OutcomeStatus, Phase, ProtocolFamily},
+    protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
     story::{Beat, BeatKind},
     trace::{MessageView, Trace},
 };
@@ -29,6 +29,8 @@ const MAX_STOPS: usize = 4;
 pub struct Timeline {
     /// The cursor of each frame, and the time for which it is shown at normal speed.
     frames: Vec<(u32, u32)>,
+    /// The cursors of the frames that [`Self::watch`] has added.
+    added: Vec<u32>,
 }
 
 impl Timeline {
@@ -49,7 +51,31 @@ impl Timeline {
             frames.extend(stops.into_iter().map(|cursor| (cursor, EARLY_MS)));
             frames.push((last.unwrap_or(beat.last_step), TRAVEL_MS + unread.max(TRAVEL_MS)));
         }
-        Self { frames }
+        Self { frames, added: Vec::new() }
+    }
+
+    /// Adds a stop before and after each step in which one of `processes` writes to its log or
+    /// sends a message.
+    pub(crate) fn watch(&mut self, trace: &Trace, processes: ProcessSet) {
+        let is_watched = |event: &Event| match *event {
+            Event::Wrote { process, .. } | Event::Sent { from: process, .. } => {
+                processes.contains(process)
+            }
+            _ => false,
+        };
+
+        let steps = (0..trace.len()).filter(|step| trace.events_of(*step).iter().any(is_watched));
+        for cursor in steps.flat_map(|step| [step, step + 1]) {
+            if let Err(place) = self.frames.binary_search_by_key(&cursor, |(at, _)| *at) {
+                self.frames.insert(place, (cursor, EARLY_MS));
+                self.added.push(cursor);
+            }
+        }
+    }
+
+    /// Returns whether `cursor` is an added stop, which is shown like a single step.
+    pub(crate) fn is_added(&self, cursor: u32) -> bool {
+        self.added.contains(&cursor)
     }
 
     /// Returns the cursors at which playback stops, from 0 to the end of the run.

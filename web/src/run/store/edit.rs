@@ -212,7 +212,8 @@ impl State {
         self.show_run(Run::of(scenario), cursor);
     }
 
-    fn show_run(&mut self, run: Run, cursor: u32) {
+    fn show_run(&mut self, mut run: Run, cursor: u32) {
+        run.timeline.watch(&run.trace, self.rules.watched);
         self.forget_targets(&run.trace.setup);
         self.run = Rc::new(run);
         self.playback = Playback::Paused;

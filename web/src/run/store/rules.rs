@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::fault::FaultKind;
+use coordinator_core::{fault::FaultKind, protocol::ProcessSet};
 use coordinator_learn::judge::VOTE;
 
 /// The changes that a player offers. By default it offers all.
@@ -13,11 +13,17 @@ pub struct Rules {
     /// Whether the run is an exercise, in which the user finds the moment of a fault, and the given
     /// faults stay.
     pub(crate) is_exercise: bool,
+    /// The processes around whose log writes and sends playback also stops.
+    pub(super) watched: ProcessSet,
 }
 
 impl Rules {
     pub(crate) fn new(may: Option<&[String]>, is_exercise: bool) -> Self {
-        Self { may: may.map(Rc::from), is_exercise }
+        Self { may: may.map(Rc::from), is_exercise, watched: ProcessSet::default() }
+    }
+
+    pub(crate) fn exercise(may: Option<&[String]>, watched: ProcessSet) -> Self {
+        Self { watched, ..Self::new(may, true) }
     }
 
     pub(crate) fn read_only() -> Self {

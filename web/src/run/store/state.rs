@@ -108,6 +108,13 @@ impl State {
         state
     }
 
+    /// Returns the state under `rules`, with the stops that they add.
+    pub(crate) fn with_rules(mut self, rules: Rules) -> Self {
+        let run = Rc::make_mut(&mut self.run);
+        run.timeline.watch(&run.trace, rules.watched);
+        Self { rules, ..self }
+    }
+
     /// Creates the state for a first visit, which plays a run if `playing` is set.
     pub fn first_visit(playing: bool) -> Self {
         Self { playback: Playback::starting(playing), ..Self::at(Run::first(), 0) }

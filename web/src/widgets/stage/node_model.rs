@@ -219,7 +219,9 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
         (Rival::Waiting, _) => "other waits".into(),
         (Rival::Wrote, _) => "other wrote".into(),
         // Unfinished work is the subject of the next frame, so it is shown only between frames.
-        _ if at.run.timeline.step_ms(at.cursor, 100) > 0 => return None,
+        _ if at.run.timeline.is_stop(at.cursor) && !at.run.timeline.is_added(at.cursor) => {
+            return None;
+        }
         _ if has_timed_out => "timeout".into(),
         (_, Some(Planned::Write { forced: true, .. })) => "writing…".into(),
         _ if !view.work.is_empty() => "working…".into(),

@@ -1,0 +1,103 @@
+//! The stops and the hints of an exercise in which the learner injects faults.
+
+#[cfg(test)]
+mod tests;
+
+use coordinator_core::{
+    protocol::{ProcessId, ProcessSet},
+    scenario::{Fault, Intervention, Scenario, Trigger},
+    simulate::simulate,
+    trace::Trace,
+};
+use coordinator_learn::{
+    blocks::{Break, Hint, Hunt},
+    judge, run,
+};
+
+use super::model::run::Run;
+
+/// Returns the processes whose log writes and sends need stops of their own, so that the arrow
+/// reaches every moment that the solution of `task` needs.
+pub(crate) fn watched_in_break(task: &Break) -> ProcessSet {
+    let solution = task.solution.as_deref().and_then(|it| run::read(it).ok());
+    let (Ok(start), Some(solution)) = (run::read(&task.start), solution) else {
+        return ProcessSet::default();
+    };
+    watched(&start, &solution, &task.goal).collect()
+}
+
+/// Like [`watched_in_break`]. The set is the same for every suspect, so it exposes none of them.
+pub(crate) fn watched_in_hunt(hunt: &Hunt) -> ProcessSet {
+    let mut processes = Vec::new();
+    for suspect in &hunt.suspects {
+        let solution = suspect.solution.as_deref().and_then(|it| run::read(it).ok());
+        if let (Ok(start), Some(solution)) = (hunt.of(suspect), solution) {
+            processes.extend(watched(&start, &solution, &hunt.goal));
+        }
+    }
+    processes.into_iter().collect()
+}
+
+/// Returns the process concerned by each fault of `solution` that works only between two stops.
+fn watched(start: &Scenario, solution: &Scenario, goal: &str) -> impl Iterator<Item = ProcessId> {
+    let added = solution.interventions.iter().enumerate();
+    let added = added.filter(|(_, intervention)| !start.interventions.contains(intervention));
+    added.filter_map(move |(place, intervention)| {
+        process_concerned(intervention).filter(|_| !works_at_a_stop(solution, place, goal))
+    })
+}
+
+const fn process_concerned(intervention: &Intervention) -> Option<ProcessId> {
+    match (&intervention.trigger, intervention.fault) {
+        (
+            &(Trigger::BeforeWrite { process, .. }
+            | Trigger::AfterWrite { process, .. }
+            | Trigger::AfterSend { process, .. }),
+            _,
+        )
+        | (_, Fault::Crash(process)) => Some(process),
+        _ => None,
+    }
+}
+
+/// Returns whether the goal is still reached if the intervention at `place` moves to the stop
+/// before or after its moment.
+fn works_at_a_stop(solution: &Scenario, place: usize, goal: &str) -> bool {
+    let mut earlier = solution.draft();
+    earlier.interventions.truncate(place);
+    let (Ok(earlier), Some(cursor)) = (earlier.build(), Run::of(solution).step_of(place)) else {
+        return false;
+    };
+
+    let timeline = Run::of(&earlier).timeline;
+    [timeline.previous_frame(cursor + 1), timeline.next_frame(cursor)].into_iter().any(|stop| {
+        let mut moved = solution.draft();
+        moved.interventions[place].trigger = Trigger::Step(stop);
+        moved.build().is_ok_and(|moved| {
+            let trace = simulate(&moved);
+            judge::goal(goal, &trace, trace.len()).is_ok_and(|judged| judged.is_solved())
+        })
+    })
+}
+
+/// Returns the hint for a learner's run at `cursor`.
+///
+/// A failed attempt that the author has not foreseen gets the hint for the start of the exercise,
+/// which says nothing about the learner's run.
+pub(crate) fn hint(task: &Break, trace: &Trace, cursor: u32) -> Option<Hint> {
+    let start = simulate(&run::read(&task.start).ok()?);
+    let opening = task.hint(&start, 0).ok()??;
+    let foreseen = task.hint(trace, cursor).ok()?;
+    let is_changed = !start.scenario.plays_as(&trace.scenario);
+
+    let instruction = |act: String| Hint { act: Some(act), ..opening.clone() };
+    Some(match (foreseen, &opening.act) {
+        (Some(hint), _) if hint != opening => hint.clone(),
+        _ if is_changed && cursor < trace.len() => {
+            let act = "Play to the end to see how your run turns out.".into();
+            Hint { nudge: None, point: None, ..instruction(act) }
+        }
+        (_, Some(act)) if is_changed => instruction(format!("Start again. {act}")),
+        _ => opening.clone(),
+    })
+}
