@@ -4,6 +4,7 @@
 mod anomalies;
 mod awaits;
 mod bad_input;
+mod blame;
 mod causes;
 mod endless;
 mod grading;

@@ -91,7 +91,8 @@ enum Condition<'a> {
     Waits,
     Busy,
     Crashes,
-    Early,
+    EarlyUnless(&'a str),
+    Repeats,
     Stale,
     Redirects,
 }
@@ -130,7 +131,9 @@ impl<'a> Condition<'a> {
             ["waits"] => Self::Waits,
             ["busy"] => Self::Busy,
             ["crashes"] => Self::Crashes,
-            ["early"] => Self::Early,
+            ["early"] => Self::EarlyUnless(""),
+            ["early", "unless", messages] => Self::EarlyUnless(messages),
+            ["repeats"] => Self::Repeats,
             ["stale"] => Self::Stale,
             ["redirects"] => Self::Redirects,
             _ => return None,
@@ -157,7 +160,10 @@ impl<'a> Condition<'a> {
             Self::Waits => end?.has_timer,
             Self::Busy => reaction.is_busy,
             Self::Crashes => reaction.precedes_crash,
-            Self::Early => reaction.is_early,
+            Self::EarlyUnless(messages) => {
+                reaction.missing.iter().any(|sent| !sent.iter().any(|it| is_one_of(messages, it)))
+            }
+            Self::Repeats => reaction.has_repeat,
             Self::Stale => reaction.is_stale(),
             Self::Redirects => reaction.redirects(),
         })

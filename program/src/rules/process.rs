@@ -54,7 +54,7 @@ impl Process {
         }
     }
 
-    fn apply(&mut self, effect: &Value) {
+    pub(super) fn apply(&mut self, effect: &Value) {
         if let Some(record) = record_of(effect) {
             self.log.push(record.clone().into());
             self.stable = if effect.get("force").is_some() { self.log.len() } else { self.stable };

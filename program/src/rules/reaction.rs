@@ -12,6 +12,9 @@ use super::{
 /// The name of a process.
 pub(super) type Name = &'static str;
 
+/// The rule against an effect or an error that no other sentence is about.
+pub(super) const NOTHING_ELSE: &str = "nothing-else";
+
 /// An input that the specification allows.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Input {
@@ -85,6 +88,16 @@ impl<'a> Reaction<'a> {
         }
     }
 
+    /// Returns a reaction to another input, which consists of some effects of this one.
+    pub(super) const fn part<'b>(
+        &self,
+        input: &'b Input,
+        effects: &'b [Value],
+        processes: (&'b Process, &'b Process),
+    ) -> Reaction<'b> {
+        Reaction::new(self.task, input, effects, processes)
+    }
+
     /// Selects the rule that the following assertions belong to.
     pub(super) fn rule(&mut self, id: &'static str) -> &mut Self {
         debug_assert!(
@@ -99,6 +112,21 @@ impl<'a> Reaction<'a> {
             self.breaks(None, "handle this input without an error");
         }
         self
+    }
+
+    /// Applies prohibitions that the selected rule does not state, after its requirements. If those
+    /// are met, a forbidden effect breaks only [`NOTHING_ELSE`]. Otherwise it has probably replaced
+    /// a required one, so it is the best description of the breach.
+    pub(super) fn and_nothing_else(&mut self, forbid: impl FnOnce(&mut Self) -> &mut Self) {
+        let rule = self.rule;
+        let unmet =
+            self.breaches.iter().position(|breach| breach.rule == rule && !breach.is_warning);
+        let known = self.breaches.len();
+
+        forbid(self.rule(if unmet.is_some() { rule } else { NOTHING_ELSE }));
+        if let Some(first) = unmet {
+            self.breaches[first..].rotate_left(known - first);
+        }
     }
 
     /// Records a breach of the selected rule.

@@ -16,7 +16,7 @@ use coordinator_core::protocol::{Decision, Setup};
 
 use super::{
     process::Process,
-    reaction::{Input, Name, Reaction},
+    reaction::{Input, NOTHING_ELSE, Name, Reaction},
 };
 pub(super) use shard::SCRIPTS;
 

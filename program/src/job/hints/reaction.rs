@@ -28,9 +28,11 @@ pub(super) struct Reaction<'a> {
     pub(super) sent: Vec<(&'a str, Vec<&'a str>)>,
     /// Whether the process crashes during this reaction or later.
     pub(super) precedes_crash: bool,
-    /// Whether the input is a message that has not arrived from every other participant since the
-    /// last crash.
-    pub(super) is_early: bool,
+    /// For each other participant from which a message like the input has not arrived since the
+    /// last crash, the messages that have.
+    pub(super) missing: Vec<Vec<&'a str>>,
+    /// Whether a message like the input has arrived twice from one process since the last crash.
+    pub(super) has_repeat: bool,
     /// The sender of the input.
     sender: Option<ProcessId>,
     /// The receiver of the process's last message before the input, not counting receipts.
@@ -122,6 +124,8 @@ struct History<'a> {
     running_work: usize,
     /// The name and sender of each message that has arrived since the last crash.
     received: BTreeSet<(&'a str, ProcessId)>,
+    /// The names of those that have arrived twice from one sender.
+    repeated: BTreeSet<&'a str>,
     last_receiver: Option<ProcessId>,
 }
 
@@ -142,7 +146,9 @@ impl<'a> History<'a> {
             Event::Received { message, .. } => {
                 let message = &trace.messages[message.index()];
                 let name = without_fields(&message.name);
-                self.received.insert((name, message.from));
+                if !self.received.insert((name, message.from)) {
+                    self.repeated.insert(name);
+                }
                 self.begin(trace, id, name, Some(message.from));
             }
             Event::Crashed { lost_records, .. } => return self.crash(*lost_records as usize),
@@ -183,7 +189,11 @@ impl<'a> History<'a> {
 
         let peers: Vec<_> =
             trace.setup.ids().filter(|it| *it != id && role(*it) == Role::Participant).collect();
-        let is_missing = |peer: &ProcessId| !self.received.contains(&(input, *peer));
+        let received_from = |peer: &ProcessId| -> Vec<&str> {
+            self.received.iter().filter(|(_, from)| from == peer).map(|(name, _)| *name).collect()
+        };
+        let is_missing = |received: &Vec<&str>| sender.is_some() && !received.contains(&input);
+        let missing = peers.iter().map(received_from).filter(is_missing).collect();
 
         self.reactions.push(Reaction {
             role: role_name(id),
@@ -192,7 +202,8 @@ impl<'a> History<'a> {
             sender_role: sender.map(role_name),
             log: self.log.clone(),
             is_busy: self.running_work > 0,
-            is_early: sender.is_some() && peers.iter().any(is_missing),
+            missing,
+            has_repeat: self.repeated.contains(input),
             sender,
             last_receiver: self.last_receiver,
             peers,
@@ -205,6 +216,7 @@ impl<'a> History<'a> {
         self.stable = self.log.len();
         self.timers.clear();
         self.received.clear();
+        self.repeated.clear();
         self.running_work = 0;
         self.reactions.iter_mut().for_each(|reaction| reaction.precedes_crash = true);
     }

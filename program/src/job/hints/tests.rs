@@ -40,6 +40,8 @@ fn a_pattern_describes_one_reaction() {
         ("coordinator, broadcasts VOTE-REQ", true),
         ("coordinator, on YES, early, not sends COMMIT", true),
         ("coordinator, on YES, early, sends COMMIT", false),
+        ("coordinator, on YES, early unless NO", true),
+        ("coordinator, on YES, repeats", false),
         ("coordinator, on YES, stale", true),
         ("participant, stale", false),
         ("participant, redirects", false),
@@ -58,7 +60,8 @@ fn the_hints_of_the_course_use_only_known_names() {
     const CAUSES: &str = "AC1 AC2 AC3 AC4 AC5 ISO FORGET RELEASE RUNS SER DIRTY RYW \
                           S1 S2 S3 S4 S5 S6 S7 S8 blocked cost";
     const WORDS: &str = "in on from logged ends sends before broadcasts writes performs waits busy \
-                         crashes early stale redirects not start boot timeout done refused failed";
+                         crashes early unless repeats stale redirects not start boot timeout done \
+                         refused failed";
     for task in Task::all() {
         let answer = task.answer(Language::Python).to_lowercase();
         let is_declared = |name: &str| {
@@ -95,6 +98,43 @@ fn a_hint_for_a_missed_goal_only_supposes_a_fault() {
             let is_fact = !["Suppose ", "If ", "What "].iter().any(|it| nudge.starts_with(it));
             let reports = is_fact && EVENTS.iter().any(|it| nudge.contains(it));
             assert!(!(reports && hint.when.split('|').any(is_required)), "{nudge}");
+        }
+    }
+}
+
+/// A learner takes a fault that a hint mentions for the cause, so the pattern must require it.
+#[test]
+fn a_hint_mentions_only_the_faults_that_its_pattern_requires() {
+    const FAULTS: [(&str, &[&str]); 6] = [
+        ("twice", &["repeats"]),
+        ("repeated", &["repeats"]),
+        ("arrive again", &["repeats"]),
+        ("crash", &["crashes", "on boot"]),
+        ("be lost", &[]),
+        ("been lost", &[]),
+    ];
+    for hint in Task::all().iter().flat_map(|task| &task.hints) {
+        let Some(pattern) = split(&hint.when).1 else { continue };
+        let required: Vec<_> = pattern.split(", ").collect();
+        let text = [&hint.nudge, &hint.point].into_iter().flatten();
+
+        // A condition says what would happen, not what did.
+        for sentence in text.flat_map(|it| it.split(". ")).filter(|it| !it.starts_with("If ")) {
+            for (words, conditions) in FAULTS {
+                let is_required = conditions.iter().any(|it| required.contains(it));
+                assert!(is_required || !sentence.contains(words), "{}: {sentence}", hint.when);
+            }
+        }
+    }
+}
+
+#[test]
+fn hints_and_rules_suit_every_language() {
+    for task in Task::all() {
+        let rules = task.specification.split("## API reference").next().unwrap();
+        let hints = task.hints.iter().flat_map(|hint| [&hint.nudge, &hint.point, &hint.act]);
+        for text in hints.flatten().map(String::as_str).chain([rules]) {
+            assert!(!text.contains("`self.") && !text.contains("attribute"), "{text}");
         }
     }
 }

@@ -126,7 +126,7 @@ impl Role for Acceptor {
             "2b"
         };
 
-        it.sends_only(reply);
+        it.and_nothing_else(|it| it.sends_only(reply));
         if *self != before {
             Self::log(it, reply);
         }

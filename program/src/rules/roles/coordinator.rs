@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use coordinator_core::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
 
-use super::{Input, Name, Process, Reaction, Role, Version, decision, message, opposite};
+use super::{
+    Input, NOTHING_ELSE, Name, Process, Reaction, Role, Version, decision, message, opposite,
+};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in crate::rules) struct Coordinator {
@@ -172,7 +174,15 @@ impl Coordinator {
 
     /// Applies the rules that hold after every input.
     fn conclude(&mut self, it: &mut Reaction<'_>, before: Phase) {
-        it.rule(if self.version == Version::Votes { "commit-on-yes" } else { "log-decision" });
+        let is_vote = matches!(it.input, Input::Message(_, "YES" | "NO", _));
+        it.rule(match self.phase {
+            Phase::Decided(_) | Phase::Ended(_) if is_vote && before != Phase::Voting => {
+                "ignore-late-votes"
+            }
+            Phase::PreCommitting if it.sent("COMMIT").is_some() => "commit-on-acks",
+            _ => NOTHING_ELSE,
+        });
+
         match self.phase {
             Phase::Idle => {
                 it.never_sends(&["COMMIT"]);
@@ -194,9 +204,7 @@ impl Coordinator {
             }
             Phase::Decided(outcome) => {
                 let other = opposite(outcome);
-                it.rule("ignore-late-votes")
-                    .never_sends(&[message(other), "PRE-COMMIT"])
-                    .never_writes(&[other.name()]);
+                it.never_sends(&[message(other), "PRE-COMMIT"]).never_writes(&[other.name()]);
                 if !self.uninformed().is_empty() && self.version > Version::Votes && it.is_specified
                 {
                     it.rule("end-after-acks")
@@ -214,9 +222,7 @@ impl Coordinator {
                 }
             }
             Phase::Ended(_) => {
-                it.rule("ignore-late-votes")
-                    .never_writes(&["commit", "abort"])
-                    .never_sends(&["PRE-COMMIT"]);
+                it.never_writes(&["commit", "abort"]).never_sends(&["PRE-COMMIT"]);
                 if before == Phase::Ended(Abort) {
                     it.never_sends(&["COMMIT"]);
                 }

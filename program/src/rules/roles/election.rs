@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use coordinator_core::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
 
-use super::{Input, Name, Reaction, message};
+use super::{Input, NOTHING_ELSE, Name, Reaction, message};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Election {
@@ -146,7 +146,7 @@ impl Election {
                 None
             }
             _ => {
-                it.rule(self.waiting_rule()).never_sends(&["STATE-REQ"]);
+                it.rule(NOTHING_ELSE).never_sends(&["STATE-REQ"]);
                 if self.duty != Duty::Settling {
                     it.never_sends(&["PRE-COMMIT"]);
                 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Input, Name, Process, Reaction, Role};
+use super::{Input, NOTHING_ELSE, Name, Process, Reaction, Role};
 use crate::rules::body::{has_fields, kind_of, label, record_of};
 
 const RECORDS: [&str; 5] = ["executing", "confirming", "compensating", "completed", "compensated"];
@@ -105,7 +105,10 @@ impl Orchestrator {
         if let Some(at) = it.effects.iter().position(|it| it.get("dest").is_some() && is_other(it))
         {
             let body = &it.effects[at]["body"];
-            it.forbids(at, &format!("send {}", label(kind_of(body), body)));
+            let action = format!("send {}", label(kind_of(body), body));
+            // Only a rule that requires no command says what must be left out.
+            it.rule(if command.is_empty() { rule } else { NOTHING_ELSE });
+            it.forbids(at, &action).rule(rule);
         }
 
         let endings = ["COMPLETED", "COMPENSATED"];

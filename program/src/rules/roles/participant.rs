@@ -5,7 +5,8 @@ use coordinator_core::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
 
 use super::{
-    Input, Name, Process, Reaction, Role, Version, decision, election::Election, message, opposite,
+    Input, NOTHING_ELSE, Name, Process, Reaction, Role, Version, decision, election::Election,
+    message, opposite,
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -50,32 +51,33 @@ impl Participant {
     fn finish_work(&mut self, it: &mut Reaction<'_>, vote: &'static str) {
         self.vote = Some(vote);
         let is_unlogged = self.has_given_up && it.before.log.is_empty();
-        it.rule(if is_unlogged { "abort-before-vote" } else { "vote-only-in-initial" });
         if self.phase != Phase::Initial {
+            it.rule(if is_unlogged { "abort-before-vote" } else { "vote-only-in-initial" });
             it.never_sends(&["YES", "NO"]).never_writes(&["prepare"]);
         } else if vote == "yes" {
             self.phase = Phase::InDoubt;
-            it.sends("C", "YES").never_sends(&["NO"]);
+            it.rule("vote").sends("C", "YES").never_sends(&["NO"]);
             it.rule("log-vote").forces("prepare", &Value::Null, &["YES"]);
         } else {
             self.phase = Phase::Decided(Abort);
-            it.sends("C", "NO");
+            it.rule("vote").sends("C", "NO");
         }
     }
 
     fn receive(&mut self, it: &mut Reaction<'_>, from: Name, kind: &str) {
         if let Some(outcome) = decision(kind) {
+            // A record is due only before an acknowledgement, so a missing one is the first breach.
+            if from == "C" {
+                it.rule("acknowledge").sends("C", self.version.acknowledgement());
+            }
             if self.phase == Phase::InDoubt {
-                it.rule("log-outcome").writes(outcome.name());
+                it.rule(if from == "C" { "log-outcome" } else { "adopt" }).writes(outcome.name());
                 self.election.adopt(it, from, outcome);
             }
-            if from == "C" {
-                // The record is not needed, because a participant that never prepared restarts as
-                // aborted.
-                if self.phase == Phase::Initial && it.written("abort").is_none() {
-                    it.rule("log-outcome").warns(None, "force `abort` first");
-                }
-                it.rule("acknowledge").sends("C", self.version.acknowledgement());
+            // The record is not needed, because a participant that never prepared restarts as
+            // aborted.
+            if from == "C" && self.phase == Phase::Initial && it.written("abort").is_none() {
+                it.rule("log-outcome").warns(None, "force `abort` first");
             }
             self.phase = Phase::Decided(outcome);
             return;
@@ -83,7 +85,7 @@ impl Participant {
 
         match (self.phase, kind) {
             (Phase::Initial, "VOTE-REQ") if !self.was_asked => {
-                _ = it.rule("vote-only-in-initial").performs("prepare", None);
+                _ = it.rule("vote").performs("prepare", None);
             }
             (Phase::InDoubt, "PRE-COMMIT") if self.election.accepts(it, from) => {
                 if !it.before.has_logged("pre-commit") {
@@ -162,6 +164,7 @@ impl Participant {
 
     /// Applies the rules that hold after every input.
     fn conclude(&self, it: &mut Reaction<'_>) {
+        it.rule(NOTHING_ELSE);
         match self.phase {
             Phase::Initial => {
                 // Running work ends the wait too.
@@ -171,8 +174,9 @@ impl Participant {
                 it.rule("vote-only-in-initial").never_sends(&["YES"]);
             }
             Phase::InDoubt => {
+                it.never_writes(&["commit", "abort"]).never_sends(&["COMMIT", "ABORT"]);
                 it.rule(if self.elects() { self.election.waiting_rule() } else { "inquire" });
-                it.never_writes(&["commit", "abort"]).never_sends(&["COMMIT", "ABORT"]).waits();
+                it.waits();
                 it.rule("vote-only-in-initial").never_sends(&["NO"]);
             }
             Phase::Forgotten => {
@@ -198,17 +202,15 @@ impl Participant {
                 }
 
                 if self.elects() {
-                    it.rule("report-outcome").never_sends(&[
-                        message(other),
-                        "UNCERTAIN",
-                        "COMMITTABLE",
-                    ]);
+                    let is_asked = matches!(it.input, Input::Message(_, "STATE-REQ", _));
+                    it.rule(if is_asked { "report-outcome" } else { NOTHING_ELSE });
+                    it.never_sends(&[message(other), "UNCERTAIN", "COMMITTABLE"]);
                 }
 
-                it.rule("log-outcome").never_writes(&[other.name()]);
+                it.rule(NOTHING_ELSE).never_writes(&[other.name()]);
                 // A participant that never prepared restarts as aborted, so it needs no record.
                 if it.before.has_logged("prepare") && it.sent(acknowledgement).is_some() {
-                    it.forces(outcome.name(), &Value::Null, &[acknowledgement]);
+                    it.rule("log-outcome").forces(outcome.name(), &Value::Null, &[acknowledgement]);
                 }
             }
         }
@@ -241,10 +243,6 @@ impl Role for Participant {
 
     fn may_restart(&self) -> bool {
         true
-    }
-
-    fn restoring_rule(&self) -> Option<&'static str> {
-        Some("restore-participant")
     }
 
     fn judge(&mut self, it: &mut Reaction<'_>) {

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{Input, Name, Process, Reaction, Role};
+use super::{Input, NOTHING_ELSE, Name, Process, Reaction, Role};
 use crate::rules::body::record_of;
 
 const RECORDS: [&str; 3] = ["did", "refused", "undid"];
@@ -49,8 +49,10 @@ impl Relay {
         let (event, to) = self.event(record);
         let fields = json!({ "step": self.step });
         self.has_receipt = false;
-        it.never_writes(&RECORDS.map(|it| if it == record { "" } else { it }));
+
+        let others = RECORDS.map(|it| if it == record { "" } else { it });
         it.forces(record, &fields, &[event]).sends(to, event);
+        it.and_nothing_else(|it| it.never_writes(&others));
         it.rule("receipt-after-record")
             .forces(record, &fields, &["RECEIPT"])
             .sends(cause, "RECEIPT");
@@ -133,7 +135,9 @@ impl Role for Relay {
         let mut record = None;
         match *it.input {
             Input::Message(from, kind, _) => self.receive(it, from, kind, last),
-            Input::Finished(_, "failed") => _ = it.rule("failed-work").sends_nothing(),
+            Input::Finished(_, "failed") => {
+                it.rule("failed-work").sends_nothing().never_writes(&RECORDS);
+            }
             Input::Finished("compensate", _) => {
                 record = Some(("undid", "log-compensation", self.next));
             }
@@ -145,21 +149,21 @@ impl Role for Relay {
         }
         match record {
             Some((record, rule, cause)) => self.publish(it.rule(rule), record, cause),
-            None => _ = it.rule("repeat-receipt").never_writes(&RECORDS),
+            None => _ = it.rule(NOTHING_ELSE).never_writes(&RECORDS),
         }
 
         let Some(latest) = record.map(|it| it.0).or(last) else {
-            it.rule("log-step").never_sends(&EVENTS);
+            it.rule(NOTHING_ELSE).never_sends(&EVENTS);
             return;
         };
 
         let (event, to) = self.event(latest);
         let is_restart = *it.input == Input::Restart;
+        it.rule(NOTHING_ELSE)
+            .never_sends(&EVENTS.map(|it| {
+                if it == event || (it == "DONE" && latest == "undid") { "" } else { it }
+            }));
         it.rule(if is_restart { "resend-after-restart" } else { "resend-until-receipt" });
-        it.never_sends(
-            &EVENTS
-                .map(|it| if it == event || (it == "DONE" && latest == "undid") { "" } else { it }),
-        );
 
         // A request for compensation proves that DONE has arrived, so it may count as a receipt.
         let is_optional = latest == "did" && self.request.is_some();

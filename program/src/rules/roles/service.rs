@@ -1,21 +1,28 @@
 //! The rules of a service that an orchestrator commands. Its log determines everything that it must
 //! do.
 
+use std::collections::BTreeSet;
+
 use serde_json::json;
 
 use super::{Input, Process, Reaction, Role};
 
 const RECORDS: [&str; 6] = ["did", "refused", "undid", "tombstone", "reserved", "released"];
 
+/// The maximum number of effects in a reaction that is searched for deferred commands.
+const MAX_EFFECTS: usize = 16;
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in crate::rules) struct Service {
     step: usize,
     is_checkout: bool,
+    /// The commands that have arrived while work was running, since the last restart.
+    ignored: BTreeSet<&'static str>,
 }
 
 impl Service {
     pub(super) const fn new(step: usize, is_checkout: bool) -> Self {
-        Self { step, is_checkout }
+        Self { step, is_checkout, ignored: BTreeSet::new() }
     }
 
     const fn reserves(&self) -> bool {
@@ -32,15 +39,17 @@ impl Service {
             others.retain(|it| !["refused", "tombstone"].contains(it));
         }
 
-        it.never_writes(&others).never_performs();
         if let Some(record) = record {
             it.forces(record, &fields, &[reply]);
         }
-        it.sends_only(reply).sends_with("O", reply, &fields).sends_only_to("O");
+        it.sends_with("O", reply, &fields).and_nothing_else(|it| {
+            it.never_writes(&others).never_performs().sends_only(reply).sends_only_to("O")
+        });
     }
 
     fn starts(&self, it: &mut Reaction<'_>, work: &str) {
-        it.performs(work, Some(self.step)).sends_nothing().never_writes(&RECORDS);
+        it.performs(work, Some(self.step))
+            .and_nothing_else(|it| it.sends_nothing().never_writes(&RECORDS));
     }
 
     fn obey(&self, it: &mut Reaction<'_>, command: &str) {
@@ -69,6 +78,68 @@ impl Service {
             _ => self.replies(it.rule(repeated), None, "CONFIRMED"),
         }
     }
+
+    fn apply_rules(&self, it: &mut Reaction<'_>) {
+        match *it.input {
+            Input::Message(_, command, _) => self.obey(it, command),
+            Input::Finished(_, "failed") => {
+                _ = it.rule("failed-work").never_writes(&RECORDS).sends_nothing();
+            }
+            Input::Finished("compensate", _) => {
+                self.replies(it.rule("log-compensation"), Some("undid"), "UNDONE");
+            }
+            Input::Finished(_, "refused") => {
+                self.replies(it.rule("log-refusal"), Some("refused"), "REFUSED");
+            }
+            Input::Finished(..) if self.reserves() => {
+                self.replies(it.rule("reserve-item"), Some("reserved"), "DONE");
+            }
+            Input::Finished(..) => self.replies(it.rule("log-step"), Some("did"), "DONE"),
+            Input::Restart => {
+                _ = it.rule("restore-service").never_writes(&RECORDS).never_performs();
+            }
+            // A reservation awaits CONFIRM or UNDO.
+            _ if it.before.last_of(&RECORDS).is_some_and(|it| it.0 == "reserved") => {}
+            Input::Start | Input::Timeout => it.falls_silent(),
+        }
+    }
+
+    /// Returns whether the effects are the right reaction to the input, followed by the right
+    /// reactions to commands that should have been ignored. That does no harm, because the network
+    /// could have delivered those commands now.
+    fn obeys_deferred(&self, it: &Reaction<'_>) -> bool {
+        if it.after.has_failed || it.effects.len() > MAX_EFFECTS {
+            return false;
+        }
+
+        // The process before each effect, and after the last.
+        let mut processes = vec![it.before.clone()];
+        for effect in it.effects {
+            let mut process = processes[processes.len() - 1].clone();
+            process.apply(effect);
+            processes.push(process);
+        }
+
+        let is_right = |input: &Input, start: usize, end: usize| {
+            let mut part =
+                it.part(input, &it.effects[start..end], (&processes[start], &processes[end]));
+            self.apply_rules(&mut part);
+            part.breaches.is_empty()
+        };
+        let commands: Vec<_> =
+            self.ignored.iter().map(|command| Input::of_step("O", command, self.step)).collect();
+
+        // The numbers of effects after which a sequence of right reactions can end.
+        let mut ends = Vec::new();
+        for end in 0..=it.effects.len() {
+            let obeys = |start: &usize| commands.iter().any(|input| is_right(input, *start, end));
+            if is_right(it.input, 0, end) || ends.iter().any(obeys) {
+                ends.push(end);
+            }
+        }
+
+        ends.contains(&it.effects.len())
+    }
 }
 
 impl Role for Service {
@@ -94,27 +165,19 @@ impl Role for Service {
     }
 
     fn judge(&mut self, it: &mut Reaction<'_>) {
+        self.apply_rules(it);
+
         match *it.input {
-            Input::Message(_, command, _) => self.obey(it, command),
-            Input::Finished(_, "failed") => {
-                _ = it.rule("failed-work").never_writes(&RECORDS).sends_nothing();
+            Input::Message(_, command, _) if !it.before.work.is_empty() => {
+                self.ignored.insert(command);
             }
-            Input::Finished("compensate", _) => {
-                self.replies(it.rule("log-compensation"), Some("undid"), "UNDONE");
+            Input::Finished(..) if !it.breaches.is_empty() && self.obeys_deferred(it) => {
+                let effect = it.breaches.drain(..).find_map(|breach| breach.effect);
+                let must = "not act on a command that arrived while work was running";
+                it.rule("ignore-while-working").warns(effect, must);
             }
-            Input::Finished(_, "refused") => {
-                self.replies(it.rule("log-refusal"), Some("refused"), "REFUSED");
-            }
-            Input::Finished(..) if self.reserves() => {
-                self.replies(it.rule("reserve-item"), Some("reserved"), "DONE");
-            }
-            Input::Finished(..) => self.replies(it.rule("log-step"), Some("did"), "DONE"),
-            Input::Restart => {
-                _ = it.rule("restore-service").never_writes(&RECORDS).never_performs();
-            }
-            // A reservation awaits CONFIRM or UNDO.
-            _ if it.before.last_of(&RECORDS).is_some_and(|it| it.0 == "reserved") => {}
-            Input::Start | Input::Timeout => it.falls_silent(),
+            Input::Restart => self.ignored.clear(),
+            _ => {}
         }
     }
 }

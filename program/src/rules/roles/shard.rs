@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use coordinator_core::protocol::{Decision, Setup};
 use serde_json::json;
 
-use super::{Input, Name, Process, Reaction, Role, decision, message};
+use super::{Input, NOTHING_ELSE, Name, Process, Reaction, Role, decision, message};
 use crate::rules::body::kind_of;
 
 /// The scripts whose requests a shard gets in every order. They cover a waiter between two readers,
@@ -122,7 +122,7 @@ impl Shard {
                 }
                 _ => {
                     let action = format!("reply to {name}, which has no request waiting");
-                    it.rule(rule).forbids(at, &action);
+                    it.rule(NOTHING_ELSE).forbids(at, &action);
                 }
             }
         }
