@@ -159,10 +159,13 @@ impl Role for Relay {
 
         let (event, to) = self.event(latest);
         let is_restart = *it.input == Input::Restart;
-        it.rule(NOTHING_ELSE)
-            .never_sends(&EVENTS.map(|it| {
-                if it == event || (it == "DONE" && latest == "undid") { "" } else { it }
-            }));
+        it.rule(NOTHING_ELSE).never_sends(
+            &EVENTS.map(
+                |it| {
+                    if it == event || (it == "DONE" && latest == "undid") { "" } else { it }
+                },
+            ),
+        );
         it.rule(if is_restart { "resend-after-restart" } else { "resend-until-receipt" });
 
         // A request for compensation proves that DONE has arrived, so it may count as a receipt.

@@ -122,7 +122,9 @@ impl Shard {
                 }
                 _ => {
                     let action = format!("reply to {name}, which has no request waiting");
-                    it.rule(NOTHING_ELSE).forbids(at, &action);
+                    // The rule for a decision also says to drop the transaction's request.
+                    let has_ended = matches!(transaction.phase, Phase::Finished(_));
+                    it.rule(if has_ended { "release" } else { NOTHING_ELSE }).forbids(at, &action);
                 }
             }
         }
