@@ -23,7 +23,8 @@ const until = (words) => async (exercise) => {
   while (!(await exercise.locator('.now-words').textContent()).includes(words)) await press(button(exercise, 'Next beat'));
 };
 const power = (name) => (exercise) => press(button(exercise, name).and(exercise.locator('.power')));
-const isolate = (name) => (exercise) => choose(exercise.page(), faultButton(exercise, 'Partition'), `Isolate ${name}`);
+const fault = (name, entry) => (exercise) => choose(exercise.page(), faultButton(exercise, name), entry);
+const isolate = (name) => fault('Partition', `Isolate ${name}`);
 const message = (label, entry) => (exercise) => choose(exercise.page(), exercise.locator('.flight', { hasText: label }), entry);
 
 const SOLUTIONS = {
@@ -43,7 +44,7 @@ const SOLUTIONS = {
   'choreography#break-1': [until('writes “Charge”'), power('Crash Payment'), power('Restart Payment')],
   'orchestration#break-1': [until('Payment charges'), power('Crash Payment'), skip, power('Restart Payment')],
   'idempotency#break-1': [until('writes “Charge, no key”'), power('Crash Payment'), power('Restart Payment')],
-  'checkout#break-1': [until('Checkout 1 sends Charge'), message('Charge', 'Delay')],
+  'checkout#break-1': [until('Checkout 1 sends Charge'), fault('Delay', /Charge/)],
 };
 
 /** Asserts that the goal, the picture, the result and the controls fit below the rail, and that no text covers another. */
