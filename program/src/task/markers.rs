@@ -17,8 +17,8 @@ type Versions = BTreeSet<usize>;
 pub(crate) fn expand(file: &str, source: &str) -> Result<Vec<(String, String)>, String> {
     let (extension, marker) = match file.rsplit_once('.') {
         Some((_, "py")) => ("py", "#:"),
-        Some((_, "mjs")) => ("mjs", "//:"),
-        _ => return Err(format!("{file}: a marked source must be a `.py` or `.mjs` file")),
+        Some((_, extension @ ("mjs" | "rs"))) => (extension, "//:"),
+        _ => return Err(format!("{file}: a marked source must be a `.py`, `.mjs` or `.rs` file")),
     };
 
     let mut parser = Parser { marker, ..Parser::default() };
