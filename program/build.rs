@@ -1,4 +1,4 @@
-//! Lists the files of the saga kits, and rebuilds the crate when a task changes, which `include_dir!` cannot request.
+//! Lists the files of the tasks and the saga kits, which the crate embeds.
 
 use std::{
     env, fs, io,
@@ -6,29 +6,32 @@ use std::{
 };
 
 fn main() -> io::Result<()> {
-    println!("cargo::rerun-if-changed=tasks");
-    list_kit("python", "coordinator_saga", &["py", "pyi", "typed"])?;
-    list_kit("javascript", "coordinator-saga", &["mjs", "mts"])
+    // A browser cannot run Rust programs, so it need not download their sources.
+    let is_wasm = env::var("CARGO_CFG_TARGET_FAMILY").is_ok_and(|it| it.contains("wasm"));
+    let extensions: &[_] =
+        if is_wasm { &["toml", "py", "mjs"] } else { &["toml", "py", "mjs", "rs"] };
+    list("tasks", extensions, |path| !path.starts_with("rules/"))?;
+
+    list("kits/python", &["py", "pyi", "typed"], |path| path.starts_with("coordinator_saga"))?;
+    list("kits/javascript", &["mjs", "mts"], |path| path.starts_with("coordinator-saga"))
 }
 
-/// Writes an array with the path and text of each source in `kits/{language}` whose path starts with `prefix`.
-///
-/// `include_dir!` would also embed the bytecode that Python caches beside its sources.
-fn list_kit(language: &str, prefix: &str, extensions: &[&str]) -> io::Result<()> {
-    let folder = format!("kits/{language}");
+/// Writes an array with the path and text of each selected file in `folder`, to a file that is named after the folder.
+fn list(folder: &str, extensions: &[&str], is_selected: fn(&str) -> bool) -> io::Result<()> {
     println!("cargo::rerun-if-changed={folder}");
     let mut entries = Vec::new();
-    for file in files(Path::new(&folder))? {
-        let path = file.strip_prefix(&folder).map_err(io::Error::other)?;
+    for file in files(Path::new(folder))? {
+        let path = file.strip_prefix(folder).map_err(io::Error::other)?;
         let path = path.to_string_lossy().replace('\\', "/");
         let is_source = file.extension().is_some_and(|it| extensions.iter().any(|own| it == *own));
-        if is_source && path.starts_with(prefix) {
+        if is_source && is_selected(&path) {
             entries.push(format!("({path:?}, {:?})", fs::read_to_string(&file)?));
         }
     }
     entries.sort();
     let output = PathBuf::from(env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?);
-    fs::write(output.join(format!("{language}.rs")), format!("[{}]", entries.join(",\n")))
+    let name = folder.trim_start_matches("kits/");
+    fs::write(output.join(format!("{name}.rs")), format!("[{}]", entries.join(",\n")))
 }
 
 /// Returns the files in a folder and its subfolders.

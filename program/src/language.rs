@@ -28,8 +28,14 @@ impl Language {
     }
 
     /// Returns whether the tasks of the course have starters and answers in this language.
+    ///
+    /// A WebAssembly build leaves out those in Rust, which it cannot run.
     pub const fn has_tasks(self) -> bool {
-        matches!(self, Self::Python | Self::JavaScript)
+        match self {
+            Self::Python | Self::JavaScript => true,
+            Self::Go => false,
+            Self::Rust => !cfg!(target_family = "wasm"),
+        }
     }
 
     /// Returns the source of the kit, which implements the wire protocol.

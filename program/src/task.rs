@@ -8,13 +8,13 @@ mod tests;
 use std::sync::LazyLock;
 
 use coordinator_core::{protocol::ProtocolFamily, scenario::Draft};
-use include_dir::{Dir, include_dir};
 use serde::{Deserialize, Serialize};
 
 use crate::{Error, Language};
 pub(crate) use method::{Method, Runs};
 
-static FILES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/tasks");
+/// The path and text of the files in `tasks/`.
+static FILES: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
 
 static TASKS: LazyLock<Vec<Task>> = LazyLock::new(|| {
     let files = with_extension("toml");
@@ -27,13 +27,13 @@ static TASKS: LazyLock<Vec<Task>> = LazyLock::new(|| {
 /// The file name and text of every starter and model answer.
 static SOURCES: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
     let expand = |(name, text)| markers::expand(name, text).expect("a test expands every source");
-    with_extension("py").chain(with_extension("mjs")).flat_map(expand).collect()
+    ["py", "mjs", "rs"].into_iter().flat_map(with_extension).flat_map(expand).collect()
 });
 
 /// Returns the name and text of each file in `tasks/` that has this extension.
 fn with_extension(extension: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let files = FILES.files().filter(move |it| it.path().extension() == Some(extension.as_ref()));
-    files.filter_map(|it| it.path().to_str().zip(it.contents_utf8()))
+    let files = FILES.iter().copied().filter(|(path, _)| !path.contains('/'));
+    files.filter(move |(name, _)| name.rsplit('.').next() == Some(extension))
 }
 
 /// A specification, and the checks that a program must pass.
@@ -192,8 +192,9 @@ impl Task {
             checks: Vec<TaskCheck>,
         }
 
-        let file = FILES.get_file(format!("thorough/{:02}.toml", self.number));
-        let text = file.and_then(|it| it.contents_utf8()).filter(|_| Self::all().contains(self));
+        let path = format!("thorough/{:02}.toml", self.number);
+        let file = FILES.iter().find(|(name, _)| *name == path);
+        let text = file.map(|(_, text)| *text).filter(|_| Self::all().contains(self));
         let more: More = text
             .and_then(|it| toml::from_str(it).ok())
             .ok_or_else(|| Error("Only the tasks of the course have thorough checks.".into()))?;

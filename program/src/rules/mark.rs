@@ -39,8 +39,8 @@ pub(super) struct Code<'a> {
     functions: Vec<Function<'a>>,
     /// The indices of the functions that the starter does not supply in finished form.
     own: BTreeSet<usize>,
-    /// Whether the program lists its calls on request. Only the kits do, and another program might
-    /// reject the request.
+    /// Whether the program lists its calls on request. Only the kits for Python and JavaScript do,
+    /// and another program might reject the request.
     has_kit: bool,
 }
 
@@ -49,6 +49,7 @@ impl<'a> Code<'a> {
         let (text, language) = match source.map(|source| (&source.text, &*source.language)) {
             Some((text, "python")) => (text, Language::Python),
             Some((text, "javascript")) => (text, Language::JavaScript),
+            Some((text, "rust")) => (text, Language::Rust),
             _ => return Self::default(),
         };
         let fingerprints = |source| -> BTreeSet<_> {
@@ -66,7 +67,8 @@ impl<'a> Code<'a> {
         let is_own = |at: &usize| !supplied.contains(&functions[*at].fingerprint(language));
         let own = (0..functions.len()).filter(is_own).collect();
         let imports = ["from coordinator import", "import coordinator", "coordinator.mjs"];
-        Self { functions, own, has_kit: imports.iter().any(|import| text.contains(import)) }
+        let has_kit = language != Language::Rust && imports.iter().any(|it| text.contains(it));
+        Self { functions, own, has_kit }
     }
 
     /// Returns the name of the function that contains the line of a reply or an effect.

@@ -30,6 +30,11 @@ pub(super) fn situation(request: &str) -> String {
         "started".into()
     };
 
-    let state = request["state"].get("state").map(|state| format!(" in {}", text(state)));
+    // Serde writes a variant with data as an object whose only key is its name.
+    let name = |state: &Value| match state.as_object().and_then(|it| it.keys().next()) {
+        Some(variant) => excerpt(variant, 40),
+        None => text(state),
+    };
+    let state = request["state"].get("state").map(|state| format!(" in {}", name(state)));
     format!("{}{} {event}", text(&request["node"]), state.unwrap_or_default())
 }

@@ -11,7 +11,26 @@ use super::{
     hello, numbered, parse_greeting, parse_reply, wire, without_exceptions,
 };
 
-const ADVICE: &str = "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set, which needs `sorted(…)` in Python.";
+/// Returns the usual causes of a difference in a language.
+fn advice(language: &str) -> &'static str {
+    match language {
+        "rust" => {
+            "Replace each `HashSet` with a `BTreeSet` and each `HashMap` with a `BTreeMap`, because their order varies. \
+             Also look for a `static` that changes, a clock or random numbers."
+        }
+        "go" => {
+            "Look for a global variable, a clock, random numbers, or a loop over a map, whose keys need sorting."
+        }
+        "javascript" => "Look for a global or static variable, a clock or random numbers.",
+        "python" => {
+            "Look for a global or class variable, a clock, random numbers, or a loop over an unordered set, which needs \
+             `sorted(…)` in Python."
+        }
+        _ => {
+            "Look for a global variable, a clock, random numbers, or a loop over an unordered set or map."
+        }
+    }
+}
 
 impl Session {
     /// Returns the requests to send to a fresh instance of the program, in order. The first is the
@@ -48,9 +67,10 @@ impl Session {
             ));
         };
 
+        let advice = advice(&table.growth.language);
         if wire::canonical(&parse_greeting(greeting)?.0) != self.greeting {
             return Err(Error(format!(
-                "The program is not deterministic: its declarations changed when it was started again. {ADVICE}"
+                "The program is not deterministic: its declarations changed when it was started again. {advice}"
             )));
         }
 
@@ -64,7 +84,7 @@ impl Session {
             let compared = |reply| wire::canonical(&without_exceptions(reply));
             if compared(&first) != compared(&second) {
                 return Err(Error(format!(
-                    "The program is not deterministic, so there is no verdict. When {}, {}. {ADVICE}",
+                    "The program is not deterministic, so there is no verdict. When {}, {}. {advice}",
                     situation(request),
                     difference(&first, &second)
                 )));

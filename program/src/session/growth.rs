@@ -102,6 +102,7 @@ impl Growth {
         let (owner, min) = match self.language.as_str() {
             "python" => ("self.", "min"),
             "javascript" => ("this.", "Math.min"),
+            "rust" => return format!("self.{name} = (self.{name} + 1).min(3)"),
             _ => ("", "min"),
         };
         format!("{owner}{name} = {min}({owner}{name} + 1, 3)")

@@ -91,7 +91,8 @@ fn an_error_gives_the_line_and_the_reason() {
 fn the_sources_generate_exactly_the_files_that_the_tasks_name() {
     let stems = Task::all().iter().flat_map(|task| [&task.starter, &task.answer]);
     let files = |stem| {
-        [Language::Python, Language::JavaScript].map(|it| format!("{stem}.{}", it.extension()))
+        let languages = [Language::Python, Language::JavaScript, Language::Rust];
+        languages.map(|it| format!("{stem}.{}", it.extension()))
     };
     let named: BTreeSet<String> = stems.flat_map(files).collect();
     let mut generated: Vec<&String> = SOURCES.iter().map(|(name, _)| name).collect();

@@ -12,8 +12,8 @@ pub(crate) const MAX_RECORD_COPIES: usize = 5;
 pub(crate) const PROBED_COPIES: [usize; 4] = [6, 7, 8, 256];
 
 /// The fix for a program whose full logs cannot be covered.
-const DECLARE: &str = "declare that the program ignores repeats (`ignores_repeats=True` in the Python kit's `serve`, or \
-    `\"log\":\"ignores-repeats\"` in the greeting)";
+const DECLARE: &str = "declare that the program ignores repeats (`ignores_repeats=True` in the Python kit's `serve`, \
+    `IGNORES_REPEATS` or `serve_ignoring_repeats` in the Rust kit, or `\"log\":\"ignores-repeats\"` in the greeting)";
 
 /// An observation about a repeated record.
 #[derive(Clone, Copy)]

@@ -1,5 +1,5 @@
-//! Finds the functions of a Python or JavaScript source by its indentation, and compares their
-//! code.
+//! Finds the functions of a Python, JavaScript or Rust source by its indentation, and compares
+//! their code.
 //!
 //! A source that is laid out in an unusual way yields fewer functions, which only makes a mark less
 //! precise.
@@ -16,18 +16,23 @@ pub(super) struct Line<'a> {
     pub(super) number: u32,
     pub(super) indent: usize,
     pub(super) code: &'a str,
+    pub(super) language: Language,
 }
 
 /// A function or method, including the functions that are nested in it.
 pub(super) struct Function<'a> {
     pub(super) name: &'a str,
-    /// The name of its class, or an empty string.
+    /// The name of its class or type, or an empty string.
     pub(super) class: &'a str,
     /// The lines of its signature and its body.
     lines: Vec<Line<'a>>,
 }
 
 impl<'a> Function<'a> {
+    pub(super) fn language(&self) -> Language {
+        self.lines[0].language
+    }
+
     pub(super) fn contains(&self, line: u32) -> bool {
         let ends = self.lines.first().zip(self.lines.last());
         ends.is_some_and(|(first, last)| (first.number..=last.number).contains(&line))
@@ -37,7 +42,7 @@ impl<'a> Function<'a> {
     pub(super) fn body(&self) -> &[Line<'a>] {
         let mut depth = 0;
         let end = self.lines.iter().position(|line| {
-            depth += nesting(line.code, "(", ")");
+            depth += line.nesting("(", ")");
             depth <= 0
         });
         let body = &self.lines[end.map_or(0, |end| end + 1)..];
@@ -57,7 +62,7 @@ impl<'a> Function<'a> {
                 open_blocks.push(line.indent);
                 text.extend(open_blocks.iter().map(|_| '\t'));
             }
-            depth += nesting(line.code, "([{", ")]}");
+            depth += line.nesting("([{", ")]}");
             text.extend(line.code.chars().filter(|letter| !" \t;,'\"".contains(*letter)));
         }
         text
@@ -79,6 +84,13 @@ impl Line<'_> {
 
     /// Returns whether the line appears to change a variable of the process.
     pub(super) fn updates(&self) -> bool {
+        if self.language == Language::Rust {
+            let statement = self.code.rsplit("=> ").next().unwrap_or_default();
+            let place = statement.trim_start_matches(['*', '(']).strip_prefix("self");
+            let field = place.map(|place| place.trim_start_matches('.'));
+            return field.is_some_and(|it| !it[leading_name(it).len()..].starts_with('('));
+        }
+
         let code = self.code.rsplit_once(") this.").map(|(_, statement)| statement);
         let code = code.or_else(|| self.code.trim_start_matches("del ").strip_prefix("self."));
         let Some(code) = code.or_else(|| self.code.strip_prefix("this.")) else { return false };
@@ -90,6 +102,45 @@ impl Line<'_> {
     pub(super) fn branches(&self) -> bool {
         ["if", "for", "while", "match", "switch"].contains(&leading_name(self.code))
     }
+
+    /// Returns whether a line of Rust has code that may be skipped, in itself or in its block.
+    pub(super) fn is_condition(&self) -> bool {
+        let start = leading_name(self.code);
+        ["if", "for", "while"].contains(&start)
+            || self.code.starts_with("} else")
+            || self.code.contains(" =>")
+            // The block of an arm whose pattern takes several lines.
+            || self.code == "{"
+    }
+
+    /// Returns whether the line has a name of the wire protocol, as a string or a Rust variant.
+    pub(super) fn names(&self, name: &str) -> bool {
+        literals(self.code).contains(name)
+            || (self.language == Language::Rust
+                && variants(self.code).any(|(_, variant)| is_variant_of(variant, name)))
+    }
+
+    /// Returns the number of brackets that the line opens, minus the number that it closes.
+    fn nesting(&self, opening: &str, closing: &str) -> i64 {
+        let change = |it| i64::from(opening.contains(it)) - i64::from(closing.contains(it));
+        let is_quote = |it| it == '"' || (it == '\'' && self.language != Language::Rust);
+        self.code.split(is_quote).step_by(2).flat_map(str::chars).map(change).sum()
+    }
+}
+
+/// Returns the enum and the variant of each path such as `Message::Yes` in some Rust code.
+pub(super) fn variants(code: &str) -> impl Iterator<Item = (&str, &str)> {
+    let paths = code.match_indices("::").map(|(at, _)| {
+        let owner = code[..at].rsplit(|letter| !is_name_letter(letter)).next();
+        (owner.unwrap_or_default(), leading_name(&code[at + 2..]))
+    });
+    paths.filter(|(_, variant)| variant.starts_with(char::is_uppercase))
+}
+
+/// Returns whether a variant such as `VoteReq` or `Phase1a` stands for a name such as VOTE-REQ or `1a`.
+pub(super) fn is_variant_of(variant: &str, name: &str) -> bool {
+    let (variant, name) = (variant.to_lowercase(), name.to_lowercase().replace(['-', '_'], ""));
+    variant == name || (name.starts_with(char::is_numeric) && variant.ends_with(&name))
 }
 
 /// Returns the contents of the string literals in some code.
@@ -104,8 +155,10 @@ pub(super) fn functions(source: &str, language: Language) -> Vec<Function<'_>> {
     // The indentation of the signature of the last function, until that function ends.
     let mut open = None;
     for line in code_lines(source, language) {
+        let continues_signature = line.code.starts_with(')')
+            || (language == Language::Rust && ["where", "{"].contains(&line.code));
         let is_inside =
-            |indent| line.indent > indent || (line.indent == indent && line.code.starts_with(')'));
+            |indent| line.indent > indent || (line.indent == indent && continues_signature);
         if let Some(function) = functions.last_mut().filter(|_| open.is_some_and(is_inside)) {
             function.lines.push(line);
             continue;
@@ -113,7 +166,7 @@ pub(super) fn functions(source: &str, language: Language) -> Vec<Function<'_>> {
 
         let code = line.code.trim_start_matches("export ");
         if line.indent == 0 {
-            class = code.strip_prefix("class ").map_or("", leading_name);
+            class = class_name(code, language).unwrap_or_default();
         }
         let name = declared_name(code, language, !class.is_empty());
         open = name.map(|_| line.indent);
@@ -122,10 +175,23 @@ pub(super) fn functions(source: &str, language: Language) -> Vec<Function<'_>> {
     functions
 }
 
+/// Returns the name of the class or type whose methods follow this code.
+fn class_name(code: &str, language: Language) -> Option<&str> {
+    if language != Language::Rust {
+        return code.strip_prefix("class ").map(leading_name);
+    }
+    let header = code.strip_prefix("impl ")?;
+    header.rsplit(" for ").next().map(leading_name)
+}
+
 /// Returns the name of the function whose signature starts with this code.
 fn declared_name(code: &str, language: Language, is_in_class: bool) -> Option<&str> {
     let name = if language == Language::Python {
         leading_name(code.strip_prefix("def ")?)
+    } else if language == Language::Rust {
+        let (before, rest) = code.split_once("fn ")?;
+        let is_qualifier = |word: &str| word == "const" || word.starts_with("pub");
+        before.split_whitespace().all(is_qualifier).then(|| leading_name(rest))?
     } else if let Some(rest) = code.strip_prefix("function ") {
         leading_name(rest)
     } else if let Some(rest) = code.strip_prefix("const ").filter(|rest| rest.contains("=>")) {
@@ -147,18 +213,15 @@ fn leading_name(code: &str) -> &str {
     code.split(|letter| !is_name_letter(letter)).next().unwrap_or_default()
 }
 
-/// Returns the number of brackets that some code opens, minus the number that it closes.
-fn nesting(code: &str, opening: &str, closing: &str) -> i64 {
-    let change = |letter| i64::from(opening.contains(letter)) - i64::from(closing.contains(letter));
-    code.split(['"', '\'']).step_by(2).flat_map(str::chars).map(change).sum()
-}
-
 /// Returns the lines that are not blank, a comment or a docstring.
 fn code_lines(source: &str, language: Language) -> Vec<Line<'_>> {
     let (comment, blocks): (_, &[_]) = match language {
         Language::Python => ("#", &[("\"\"\"", "\"\"\""), ("'''", "'''")]),
         _ => ("//", &[("/*", "*/")]),
     };
+
+    // In Rust, an apostrophe usually starts a lifetime.
+    let quotes = if language == Language::Rust { "\"" } else { "\"'`" };
 
     let mut lines = Vec::new();
     let mut block_end = None;
@@ -176,20 +239,21 @@ fn code_lines(source: &str, language: Language) -> Vec<Line<'_>> {
             code
         };
 
-        let code = without_comment(code, comment).trim();
+        let code = without_comment(code, comment, quotes).trim();
         if !code.is_empty() {
-            lines.push(Line { number, indent: text.len() - text.trim_start().len(), code });
+            let indent = text.len() - text.trim_start().len();
+            lines.push(Line { number, indent, code, language });
         }
     }
     lines
 }
 
-fn without_comment<'a>(code: &'a str, comment: &str) -> &'a str {
+fn without_comment<'a>(code: &'a str, comment: &str, quotes: &str) -> &'a str {
     let mut quote = None;
     for (at, letter) in code.char_indices() {
         match quote {
             Some(open) if open == letter => quote = None,
-            None if "\"'`".contains(letter) => quote = Some(letter),
+            None if quotes.contains(letter) => quote = Some(letter),
             None if code[at..].starts_with(comment) => return &code[..at],
             _ => {}
         }
@@ -210,7 +274,9 @@ mod tests {
         let python = "class A(Process):\n  def on_boot(\n    self,\n  ):\n    if (a):\n      b()\nserve(A)\n";
         let javascript =
             "class A {\n  onBoot(log) {\n    if(a) {\n      b();\n    }\n  }\n}\nserve([A]);\n";
+        let rust = "impl Process for A {\n  pub fn on_boot(\n    a: &'static str,\n  ) { // '\n    b();\n  }\n}\n";
         for (source, language, name, body) in [
+            (rust, Language::Rust, "on_boot", 5),
             (python, Language::Python, "on_boot", 5),
             (javascript, Language::JavaScript, "onBoot", 3),
         ] {

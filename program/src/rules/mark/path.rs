@@ -1,18 +1,23 @@
 //! Reconstructs the path of one reaction through a program's functions, from its calls and the
 //! lines of its effects.
 
+mod rust;
+
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
 use super::outline::{Function, Line, literals};
-use crate::rules::{
-    Step,
-    body::{kind_of, record_of},
-    process::effects_of,
+use crate::{
+    Language,
+    rules::{
+        Step,
+        body::{kind_of, record_of},
+        process::effects_of,
+    },
 };
 
-/// The handler of each kind of input, in Python and in JavaScript.
+/// The handler of each kind of input, in Python or Rust, and in JavaScript.
 const HANDLERS: [(&str, [&str; 2]); 5] = [
     ("boot", ["on_boot", "onBoot"]),
     ("start", ["on_start", "onStart"]),
@@ -88,17 +93,24 @@ impl<'a> Path<'a> {
         let handlers = HANDLERS.iter().filter(|(key, _)| step.input.get(key).is_some());
         let names = handlers.flat_map(|(_, names)| *names).chain(calls.iter().map(String::as_str));
         let mut ran: Vec<_> = names.filter_map(resolve).collect();
+        let is_rust = functions.iter().any(|function| function.language() == Language::Rust);
         if let (Some(&handler), []) = (ran.first(), calls) {
             let all = functions.iter().filter_map(|function| resolve(function.name));
             path.ran = all.collect();
             let leads_to_effect =
                 |at: &usize| path.beneath(*at).iter().any(|callee| acted.contains(callee));
-            ran.extend(path.beneath(handler).into_iter().filter(leads_to_effect));
+            if is_rust {
+                ran.extend(path.likely_calls(handler, &acted));
+            } else {
+                ran.extend(path.beneath(handler).into_iter().filter(leads_to_effect));
+            }
         }
 
         let mut seen = BTreeSet::new();
         path.ran = ran.into_iter().chain(acted).filter(|at| seen.insert(*at)).collect();
-        path.add_unlisted();
+        if !is_rust {
+            path.add_unlisted();
+        }
         path
     }
 
@@ -203,26 +215,27 @@ impl<'a> Path<'a> {
 
         let rank = |at: &usize| {
             let line = &body[*at];
-            let strings = literals(line.code);
             let callees: Vec<_> = self.called_by(line).filter(|at| *at != function).collect();
             let leads_to_culprit = culprit.is_some_and(|culprit| {
                 callees.iter().any(|callee| self.beneath(*callee).contains(&culprit))
             });
             let has_effect = effects.iter().any(|effect| line_of(effect) == Some(line.number));
-            let enters_state = line.assigns_state()
-                && self.new_state().is_some_and(|state| strings.contains(state));
+            let enters_state =
+                line.assigns_state() && self.new_state().is_some_and(|state| line.names(state));
             let names_effect = effects.iter().any(|effect| {
-                strings.iter().any(|string| string.eq_ignore_ascii_case(type_of(effect)))
+                let kind = type_of(effect);
+                line.names(kind)
+                    || literals(line.code).iter().any(|it| it.eq_ignore_ascii_case(kind))
             });
 
             let updates = fault == Fault::Update && line.updates();
             let acts = has_effect || enters_state || updates || !callees.is_empty();
-            let tests_input = words.iter().any(|word| strings.contains(word));
+            let tests_input = words.iter().any(|word| line.names(word));
 
             // An omission follows the last line that did something, or else belongs at the start of
             // the branch.
             let position = if acts { *at } else { body.len() - at };
-            let fit = fit(body, *at, &known);
+            let fit = fit(body, *at, &known, self.step);
             (
                 leads_to_culprit,
                 fit,
@@ -239,18 +252,24 @@ impl<'a> Path<'a> {
 
 /// Estimates whether a line ran, from the conditions around it and the `known` input and state.
 /// Higher is likelier.
-fn fit(body: &[Line<'_>], at: usize, known: &[&str]) -> i32 {
+fn fit(body: &[Line<'_>], at: usize, known: &[&str], step: &Step) -> i32 {
+    let results = enclosing(body, at).filter_map(|line| match line.language {
+        Language::Rust => rust::holds(line.code, step),
+        _ => holds(line.code, known),
+    });
+    results.map(|holds| if holds { 1 } else { -2 }).sum()
+}
+
+/// Returns the lines whose conditions can keep a line from running, innermost first.
+fn enclosing<'a>(body: &'a [Line<'a>], at: usize) -> impl Iterator<Item = &'a Line<'a>> {
     // A line that opens a block runs whether or not its condition holds.
     let opens_block = body.get(at + 1).is_some_and(|next| next.indent > body[at].indent);
     let mut indent = body[at].indent + usize::from(!opens_block);
-    let mut fit = 0;
-    for line in body[..=at].iter().rev() {
-        if line.indent < indent {
-            indent = line.indent;
-            fit += holds(line.code, known).map_or(0, |holds| if holds { 1 } else { -2 });
-        }
-    }
-    fit
+    body[..=at].iter().rev().filter(move |line| {
+        let is_outside = line.indent < indent;
+        indent = indent.min(line.indent);
+        is_outside
+    })
 }
 
 /// Evaluates the comparisons with strings in a condition. Returns `None` if they do not decide it.
@@ -265,16 +284,19 @@ fn holds(code: &str, known: &[&str]) -> Option<bool> {
     // In JavaScript, a statement may follow on the same line.
     let condition = code.split(") this.").next()?;
     let parts = condition.split(" and ").flat_map(|part| part.split("&&"));
-    let results = parts.map(|part| {
+    all(parts.map(|part| {
         let strings = literals(part);
         let is_negated = ["!", "not "].iter().any(|negation| part.contains(negation));
         let is_known = strings.iter().any(|string| known.contains(string));
         (!strings.is_empty()).then_some(is_known != is_negated)
-    });
-    let results: Vec<_> = results.collect();
+    }))
+}
 
-    if results.contains(&Some(false)) {
+/// Returns the conjunction of values that may be unknown.
+fn all(values: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
+    let values: Vec<_> = values.into_iter().collect();
+    if values.contains(&Some(false)) {
         return Some(false);
     }
-    results.iter().all(Option::is_some).then_some(true)
+    values.iter().all(Option::is_some).then_some(true)
 }
