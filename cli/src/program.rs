@@ -4,6 +4,7 @@ mod dashes;
 mod explain;
 mod new;
 mod pipe;
+mod rust;
 mod task;
 
 use std::ffi::OsString;

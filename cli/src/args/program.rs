@@ -159,7 +159,7 @@ pub(crate) struct New {
     pub(crate) answer: bool,
     /// The language.
     ///
-    /// Tasks are available in Python and JavaScript.
+    /// Tasks are available in Python, JavaScript and Rust.
     #[arg(long, value_enum, ignore_case = true, default_value = "python")]
     pub(crate) language: LanguageName,
     /// The folder to write to, which is created if necessary.

@@ -4,6 +4,7 @@ use std::{fmt::Write, path::Path};
 
 use coordinator_program::{Language, Task};
 
+use super::rust;
 use crate::{
     answer::{Answer, Problem},
     args::program as args,
@@ -17,7 +18,7 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
         None => language.example(),
         Some(_) if !language.has_tasks() => {
             return Err(Problem::new(
-                "tasks have starters in Python and JavaScript only: choose one of those, or start from `2pc`",
+                "tasks have starters in Python, JavaScript and Rust only: choose one of those, or start from `2pc`",
             ));
         }
         Some(task) if args.answer => task.answer(language),
@@ -25,7 +26,12 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
     };
 
     let mut files = language.files(main);
-    files.extend(task.map(|task| ("README.md".into(), specification(task))));
+    let rust_task = task.filter(|_| language == Language::Rust);
+    if let Some(task) = rust_task {
+        files.retain(|(name, _)| name != "Cargo.toml");
+        files.extend(rust::crate_files(task));
+    }
+    files.extend(task.map(|task| ("README.md".into(), readme(task, language))));
     create_all(folder, &files)?;
 
     let mut text = String::new();
@@ -35,29 +41,69 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
 
     let flags = task
         .map_or_else(|| "--crashes 1 --recoveries 1".into(), |it| format!("--task {}", it.number));
-    let command = command(language, folder);
-    let _ =
-        writeln!(text, "\nTo check the program:\n  coordinator program check {flags} -- {command}");
+    let command = match rust_task {
+        Some(_) => format!("cargo test --manifest-path {}", quoted(&folder.join("Cargo.toml"))),
+        None => format!("coordinator program check {flags} -- {}", command(language, folder)),
+    };
+    let _ = writeln!(text, "\nTo check the program:\n  {command}");
     Ok(Answer::fine(text))
 }
 
-fn specification(task: &Task) -> String {
-    let Task { number, title, specification, .. } = task;
+fn readme(task: &Task, language: Language) -> String {
+    let Task { number, title, .. } = task;
+    let specification = match language {
+        Language::Rust => rust::specification(task),
+        _ => task.specification.clone(),
+    };
+
     let mut text = format!("# Task {number}: {title}\n\n{}\n\n## Checks\n\n", specification.trim());
     for check in &task.checks {
         let _ = writeln!(text, "- `{}`: {}", check.name, check.say);
     }
+    format!("{text}\n## Commands\n\n{}", commands(task, language))
+}
+
+/// Describes the commands that check a solution from its own folder.
+fn commands(task: &Task, language: Language) -> String {
+    let is_rust = language == Language::Rust;
+    let own = if is_rust { "cargo run --quiet".into() } else { command(language, Path::new("")) };
+    let check = format!("coordinator program check --task {} -- {own}", task.number);
+
+    let mut text = if is_rust {
+        format!(
+            "Run `cargo test` in this folder. It builds the program and runs the grader, `coordinator`, which must be on\n\
+             your `PATH`. `cargo test -- --ignored` adds slower checks. To pass other flags to the grader, run it yourself:\n\n\
+             ```sh\ncargo build\n{check}\n```\n"
+        )
+    } else {
+        format!(
+            "Run this in the folder of this file. `--thorough`, before `--`, adds slower checks.\n\n```sh\n{check}\n```\n"
+        )
+    };
+
+    if let Some(number) = task.baseline {
+        let folder = format!("../task{number}");
+        let build = format!("cargo build\ncargo build --manifest-path {folder}/Cargo.toml\n");
+        let _ = write!(
+            text,
+            "\nThe checks compare your program with the built-in two-phase commit. To use your solution to task {number}\n\
+             instead, add its command after a second `--`:\n\n```sh\n{}{check} -- {}\n```\n",
+            if is_rust { &build } else { "" },
+            command(language, Path::new(&folder)),
+        );
+    }
     text
+}
+
+fn quoted(path: &Path) -> String {
+    let path = path.display().to_string();
+    let is_plain = path.chars().all(|it| it.is_alphanumeric() || "/\\._-:".contains(it));
+    if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
 }
 
 /// Returns the command that starts the program in a folder.
 fn command(language: Language, folder: &Path) -> String {
-    let path = |name: &str| {
-        let path = folder.join(name).display().to_string();
-        let is_plain = path.chars().all(|it| it.is_alphanumeric() || "/\\._-:".contains(it));
-        if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
-    };
-
+    let path = |name: &str| quoted(&folder.join(name));
     match language {
         Language::Python => format!("python3 {}", path("main.py")),
         Language::JavaScript => format!("node {}", path("main.mjs")),

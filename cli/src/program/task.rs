@@ -6,7 +6,7 @@ use coordinator_core::{scenario::Link, simulate::simulate, story::Explanation};
 use coordinator_program::{CheckOutcome, CheckResult, Error, Job, Task, TaskOutcome, TaskReport};
 use serde::Serialize;
 
-use super::Connection;
+use super::{Connection, rust};
 use crate::{
     answer::{Answer, Problem, printable},
     args::program as args,
@@ -41,6 +41,11 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
 
     Connection::with(&args.launch, own, |connection| {
         let mut report = run(connection, &task, false)?;
+        let source = connection.session.program().source();
+        if let Some(source) = source.filter(|source| source.language == "rust") {
+            rust::respell(&mut report, &source.text);
+        }
+
         let outcome = &mut report.outcome;
         if let Some(command) = baseline {
             let connection = Connection::start(&args.launch, command)?;
@@ -74,7 +79,7 @@ pub(super) fn check(name: &str, args: &args::Check, base: &BaseUrl) -> Result<An
         let text = Text {
             task: &task,
             graded: &graded,
-            source: connection.session.program().source().map(|source| &*source.text),
+            source: source.map(|source| &*source.text),
             is_thorough: args.thorough,
         };
         let text = if args.json {

@@ -15,6 +15,7 @@ mod refusals;
 mod released;
 mod repeated_work;
 mod rules;
+mod rust;
 mod tasks;
 mod timing;
 mod wire;

@@ -1,0 +1,121 @@
+//! The parts of a task that are particular to Rust: its crate, its API reference and its wording.
+
+use coordinator_program::{Task, TaskReport};
+
+/// The sections of the API reference. Each starts with a comment that lists its tasks.
+const API: &str = include_str!("rust/api.md");
+
+/// The Python that the specifications and hints quote, and its equivalent in the Rust starters.
+/// The replacements apply in this order.
+const SPELLINGS: [(&str, &str); 29] = [
+    (" (`onMessage` in JavaScript)", ""),
+    ("\n  In the message, `accepted` must be a plain object (a dict in Python), not a `Map`.", ""),
+    ("`self.execute(src, body[\"type\"], key)`", "`self.storage.execute(cx, src, access, key)`"),
+    ("`self.prepare(src)`", "`self.storage.prepare(cx, src)`"),
+    ("`self.finish(src, body[\"type\"])`", "`self.storage.finish(cx, src, decision)`"),
+    ("`self.open`", "`self.storage.open`"),
+    ("`self.perform(\"step\", self.step)`", "`cx.perform(Work::Step(own_step(cx)))`"),
+    ("`self.perform(\"compensate\", self.step)`", "`cx.perform(Work::Compensate(own_step(cx)))`"),
+    ("`self.perform(\"step\", step)`", "`cx.perform(Work::Step(step))`"),
+    ("`self.perform(\"compensate\", step)`", "`cx.perform(Work::Compensate(step))`"),
+    ("`self.step`", "`own_step(cx)`"),
+    ("`self.previous`", "`previous(cx)`"),
+    ("`self.next`", "`next(cx)`"),
+    ("`self.coordinator`", "`cx.coordinator()`"),
+    ("`self.orchestrator`", "`cx.orchestrator()`"),
+    ("`self.services[", "`cx.services()["),
+    ("`force(\"commit\")`", "`cx.force(Record::Commit)`"),
+    ("`force(\"prepare\")`", "`cx.force(Record::Prepare)`"),
+    ("`step=n + 1`", "`step: n + 1`"),
+    (
+        "such as `{\"p1\": {\"ballot\": 0, \"vote\": \"prepared\"}}`",
+        "which maps each participant to its vote and that vote's ballot",
+    ),
+    (
+        "such as `{\"p1\": \"prepared\", \"p2\": \"aborted\"}`",
+        "which maps participants to `Vote::Prepared` or `Vote::Aborted`",
+    ),
+    (
+        "`{\"ballot\": 0, \"vote\": \"prepared\"}`",
+        "`Some(Accepted { ballot: 0, vote: Vote::Prepared })`",
+    ),
+    ("`\"aborted\"`", "`Vote::Aborted`"),
+    ("`states` and `state`", "the state"),
+    ("`states`", "`states!`"),
+    ("an attribute", "a field"),
+    ("attributes", "fields"),
+    ("`Shard` class", "`Shard` role"),
+    ("one class", "one struct"),
+];
+
+/// Returns the files that a task's crate has besides its sources and its README.
+pub(super) fn crate_files(task: &Task) -> [(String, String); 3] {
+    let files = [
+        ("Cargo.toml", include_str!("rust/Cargo.toml.txt")),
+        ("rustfmt.toml", "use_small_heuristics = \"Max\"\n"),
+        ("tests/grade.rs", include_str!("rust/grade.rs.txt")),
+    ];
+    files.map(|(name, text)| (name.into(), text.replace("{number}", &task.number.to_string())))
+}
+
+/// Returns the specification of a task of the course, with the API reference for Rust.
+pub(super) fn specification(task: &Task) -> String {
+    let rules = task.specification.split("\n## ").next().unwrap_or_default();
+
+    let number = task.number.to_string();
+    let sections = API.split("<!-- tasks: ").filter_map(|section| section.split_once(" -->\n"));
+    let is_own = |tasks: &str| tasks.split(' ').any(|it| it == "all" || it == number);
+    let api: String = sections.filter(|(tasks, _)| is_own(tasks)).map(|(_, text)| text).collect();
+    let api = api.replace("{earlier}", &task.continues.unwrap_or_default().to_string());
+
+    format!("{}\n\n## API reference\n\n{api}", respelled(rules.trim()))
+}
+
+/// Rewrites the sentences and hints of a report for a program that uses the kit's enums.
+pub(super) fn respell(report: &mut TaskReport, source: &str) {
+    if !source.contains("coordinator::typed") {
+        return;
+    }
+
+    let rules = report.broken_rule.iter_mut().chain(&mut report.warning);
+    let hints = report.outcome.checks.iter_mut().flat_map(|check| &mut check.hints);
+    let advice = hints.flat_map(|hint| [&mut hint.nudge, &mut hint.point, &mut hint.act]).flatten();
+    for text in rules.map(|rule| &mut rule.sentence).chain(advice) {
+        *text = respelled(text);
+    }
+}
+
+fn respelled(text: &str) -> String {
+    SPELLINGS.iter().fold(text.into(), |text, (python, rust)| text.replace(python, rust))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_python_is_left_in_a_specification_or_a_hint() {
+        for task in Task::all() {
+            let specification = specification(task);
+            let (rules, _) = specification.split_once("## API reference").unwrap();
+            let hints = task.hints.iter().flat_map(|hint| [&hint.nudge, &hint.point, &hint.act]);
+            let texts = hints.flatten().map(|hint| respelled(hint)).chain([rules.into()]);
+
+            for text in texts.map(|text| text.replace("self.storage.", "")) {
+                let words = ["self.", "Python", "JavaScript", "attribute", " class", "\"", "=True"];
+                let word = words.into_iter().find(|word| text.contains(word));
+                assert_eq!(word, None, "add to `SPELLINGS` for task {}: {text}", task.number);
+            }
+        }
+    }
+
+    #[test]
+    fn exactly_the_tasks_that_continue_another_say_how() {
+        for task in Task::all() {
+            let text = specification(task);
+            let copied = text.split("cp ../task").nth(1).and_then(|rest| rest.split('/').next());
+            assert_eq!(copied, task.continues.map(|it| it.to_string()).as_deref());
+            assert!(!text.trim_end().ends_with("```"), "task {} lacks its changes", task.number);
+        }
+    }
+}

@@ -1,0 +1,299 @@
+//! The tasks in Rust. Every crate is built in one folder, so serde is compiled once.
+
+use std::{
+    env, fs,
+    path::{Path, PathBuf},
+    process::{Command, Output},
+};
+
+use coordinator_program::{Language, Task};
+use serde_json::Value;
+
+use super::{Project, edited, folder};
+use crate::heard::{Heard, say};
+
+/// The folder that the tests of the released and the current kit also build in.
+fn target() -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join("kit-rust-target")
+}
+
+/// A crate that `program new` has written.
+struct Crate {
+    name: String,
+    folder: PathBuf,
+    task: u8,
+}
+
+impl Crate {
+    fn starter(test: &str, task: u8) -> Self {
+        Self::new(test, task, &["--task", &task.to_string()])
+    }
+
+    fn answer(test: &str, task: u8) -> Self {
+        Self::new(test, task, &["--task", &task.to_string(), "--answer"])
+    }
+
+    fn new(test: &str, task: u8, flags: &[&str]) -> Self {
+        let name = format!("rust_{test}_{task}");
+        let folder = folder(&name);
+        let output = ["--language", "rust", "--output", folder.to_str().unwrap()];
+        say(&[&["program", "new"], flags, &output].concat()).exits(0);
+
+        // Each executable needs its own name, and only the default profile shares the build of serde.
+        for file in ["Cargo.toml", "tests/grade.rs"].map(|file| folder.join(file)) {
+            let Ok(text) = fs::read_to_string(&file) else { continue };
+            let text = text.replace(&format!("task{task}"), &name).replace("protocol", &name);
+            fs::write(file, text.replace("[profile.dev]", "[profile.release]")).unwrap();
+        }
+        // The workspace has downloaded the locked versions.
+        fs::copy("../Cargo.lock", folder.join("Cargo.lock")).unwrap();
+        Self { name, folder, task }
+    }
+
+    fn source(&self) -> String {
+        fs::read_to_string(self.folder.join("main.rs")).unwrap()
+    }
+
+    #[track_caller]
+    fn edit(self, edits: &[(&str, &str)]) -> Self {
+        fs::write(self.folder.join("main.rs"), edited(&self.source(), edits)).unwrap();
+        self
+    }
+
+    fn cargo(&self, command: &str) -> Command {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.current_dir(&self.folder).args([command, "--offline", "--target-dir"]).arg(target());
+        cargo
+    }
+
+    /// Builds the crate, and returns the compiler's messages.
+    fn build(&self) -> String {
+        let output = self.cargo("build").output().unwrap();
+        assert!(output.status.success(), "{}", printed(&output));
+        printed(&output)
+    }
+
+    /// Grades the executable. A busy machine may delay any reply, so the limit is generous.
+    fn check(&self) -> Heard {
+        let (task, program) = (self.task.to_string(), target().join("debug").join(&self.name));
+        let flags = ["--task", &task, "--json", "--reply-timeout", "120"];
+        say(&[&["program", "check"], &flags[..], &["--", program.to_str().unwrap()]].concat())
+    }
+
+    fn build_and_check(&self) -> Heard {
+        self.build();
+        self.check()
+    }
+}
+
+fn printed(output: &Output) -> String {
+    String::from_utf8_lossy(&[&output.stdout[..], &output.stderr].concat()).into()
+}
+
+/// Returns the name, the cause and the hints' patterns of the check that failed, and the broken rule.
+fn failure(report: &Value) -> Vec<&Value> {
+    let checks = report["task"]["checks"].as_array().unwrap();
+    let failed = checks.iter().find(|check| check["result"] == "failed").unwrap();
+    let hints = failed["hints"].as_array().unwrap().iter().map(|hint| &hint["when"]);
+    let causes = [&failed["name"], &failed["because"], &report["task"]["broken_rule"]["rule"]];
+    causes.into_iter().chain(hints).collect()
+}
+
+/// Asserts that neither version has a warning, that the starter fails as it does in Python, and that
+/// the answer passes.
+fn assert_only_the_answer_passes(task: u8) {
+    let (starter, answer) = (Crate::starter("starter", task), Crate::answer("answer", task));
+    for messages in [starter.build(), answer.build()] {
+        assert!(!messages.contains("warning"), "task {task}: {messages}");
+    }
+
+    let source = Task::numbered(task).unwrap().starter(Language::Python);
+    let python = Project::new(&format!("rust-python-{task}"), Language::Python, source);
+    let python = python.run(&format!("check --task {task} --json")).exits(1).json();
+    assert_eq!(failure(&starter.check().exits(1).json()), failure(&python), "task {task}");
+
+    let report = answer.check().exits(0).json();
+    assert_eq!(report["task"]["warning"], Value::Null, "task {task}");
+}
+
+/// The tasks that `cargo xtask test --ci` checks.
+const GATE: [u8; 2] = [2, 4];
+
+mod gate {
+    #[test]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
+    fn only_the_answer_passes_in_two_tasks() {
+        super::GATE.into_iter().for_each(super::assert_only_the_answer_passes);
+    }
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn only_the_answer_passes_in_the_other_commit_tasks() {
+    other_tasks(true).for_each(assert_only_the_answer_passes);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn only_the_answer_passes_in_the_remaining_tasks() {
+    other_tasks(false).for_each(assert_only_the_answer_passes);
+}
+
+/// Divides the tasks outside the gate between two tests, which run in parallel.
+fn other_tasks(is_commit: bool) -> impl Iterator<Item = u8> {
+    let tasks = Task::all().iter().filter(|task| !GATE.contains(&task.number));
+    let tasks = tasks.filter(move |task| (task.judge.as_deref() == Some("commit")) == is_commit);
+    tasks.map(|task| task.number)
+}
+
+/// A task, an edit of its answer, and the function and the text of the line that must be marked.
+const BUGS: [(u8, (&str, &str), &str, &str); 7] = [
+    (
+        1,
+        (
+            "if self.missing.is_empty() {\n                    self.decide",
+            "if true {\n                    self.decide",
+        ),
+        "on_message",
+        "self.decide(cx, Decision::Commit)",
+    ),
+    (
+        2,
+        ("cx.force(Record::Prepare)", "cx.append(Record::Prepare)"),
+        "on_finished",
+        "cx.append(Record::Prepare)",
+    ),
+    (2, ("        cx.rearm(Timer::Silence);\n", ""), "ask", "Message::Inquiry);"),
+    (
+        4,
+        ("if let Some(step) = step {", "if let Some(step @ 1..) = step {"),
+        "compensate",
+        "self.state = Phase::Compensated",
+    ),
+    (5, ("if txn < holder", "if txn > holder"), "request", "cx.send(txn, Message::No)"),
+    (10, ("if ballot >= self.promised", "if true"), "accept", "cx.force(Record::Accept"),
+    (
+        14,
+        (
+            "Outcome::Failed) => self.state = State::Done",
+            "Outcome::Failed) => self.state = State::Idle",
+        ),
+        "on_finished",
+        "(Work::Compensate(_), Outcome::Failed)",
+    ),
+];
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_planted_bug_is_marked_in_its_function() {
+    let (mut marks, mut expected) = (Vec::new(), Vec::new());
+    for (index, (task, edit, function, code)) in BUGS.into_iter().enumerate() {
+        let project = Crate::answer(&format!("bug{index}"), task).edit(&[edit]);
+        let report = project.build_and_check().exits(1).json();
+        let broken = &report["task"]["broken_rule"];
+        marks.push((task, broken["function"].clone(), broken["line"].clone()));
+
+        let line = project.source().lines().position(|line| line.contains(code)).unwrap() + 1;
+        expected.push((task, function.into(), line.into()));
+    }
+    assert_eq!(marks, expected);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_rule_is_quoted_in_the_words_of_the_rust_starter() {
+    let edit = ("State::Ready => ask(cx),", "State::Ready => cx.arm(Timer::Silence),");
+    let report = Crate::answer("wording", 2).edit(&[edit]).build_and_check().exits(1).json();
+    let sentence = report["task"]["broken_rule"]["sentence"].as_str().unwrap();
+    assert!(sentence.contains("INQUIRY to `cx.coordinator()`"), "{sentence}");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_hash_set_gets_advice_for_rust() {
+    let project = Crate::answer("hash", 1).edit(&[
+        ("missing: BTreeSet<Node>", "missing: std::collections::HashSet<Node>"),
+        ("self.missing = cx.participants();", "self.missing.extend(cx.participants());"),
+    ]);
+    let heard = project.build_and_check().exits(2);
+    let text = heard.out + &heard.err;
+    assert!(text.contains("`HashSet` with a `BTreeSet`") && !text.contains("Python"), "{text}");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_state_may_carry_data_in_both_interfaces() {
+    let typed = Crate::answer("data", 1).edit(&[
+        ("Ready => \"in doubt", "Ready { asked: bool } => \"in doubt"),
+        ("self.state = State::Ready;", "self.state = State::Ready { asked: false };"),
+        ("| State::Ready)", "| State::Ready { .. })"),
+    ]);
+    typed.build_and_check().exits(0);
+
+    let untyped = Crate::new("untyped", 2, &["2pc"]).edit(&[
+        ("    Wait,", "    Wait(u8),"),
+        ("self.state = Phase::Wait;", "self.state = Phase::Wait(0);"),
+        ("\"NO\"), Phase::Wait)", "\"NO\"), Phase::Wait(_))"),
+        ("state != Phase::Wait", "state != Phase::Wait(0)"),
+        ("(\"votes\", Phase::Wait)", "(\"votes\", Phase::Wait(_))"),
+    ]);
+    untyped.build_and_check().exits(0);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_timer_without_awaits_is_an_error() {
+    let project = Crate::answer("awaits", 11);
+    let source = project.source();
+    let awaits = source.split("\n    fn ").find(|function| function.starts_with("awaits")).unwrap();
+    let awaits = format!("    fn {}\n    }}", awaits.split("\n    }").next().unwrap());
+
+    let out = project.edit(&[(&awaits, "")]).build_and_check().exits(1).out;
+    assert!(out.contains("add `fn awaits`"), "{out}");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn cargo_test_runs_the_grader_or_says_how_to_install_it() {
+    let grader = Path::new(env!("CARGO_BIN_EXE_coordinator"));
+    let path = env::var_os("PATH").unwrap();
+    let test = |project: &Crate| {
+        let folders = grader.parent().map(Path::to_owned).into_iter();
+        let path = env::join_paths(folders.chain(env::split_paths(&path))).unwrap();
+        project.cargo("test").env("PATH", path).output().unwrap()
+    };
+
+    let failed = test(&Crate::starter("unsolved", 1));
+    let text = printed(&failed);
+    assert!(!failed.status.success() && text.contains(", in `on_message`:"), "{text}");
+
+    let answer = Crate::answer("solved", 1);
+    let passed = test(&answer);
+    let text = printed(&passed);
+    assert!(passed.status.success() && text.contains("Every check passed."), "{text}");
+
+    // Cargo needs the `PATH` for its linker, so this starts the test that it has built.
+    let executable = text.split("Running tests/grade.rs (").nth(1).unwrap().split(')').next();
+    let mut alone = Command::new(answer.folder.join(executable.unwrap()));
+    let alone = alone.env("PATH", "").output().unwrap();
+    assert!(!alone.status.success() && printed(&alone).contains("cargo install --locked"));
+}
+
+#[test]
+fn every_language_gets_a_readme_with_its_own_commands() {
+    for (language, api, command) in [
+        ("python", "`self.finish(outcome)`", "-- python3 main.py -- python3 ../task2/main.py"),
+        ("javascript", "write `this`", "-- node main.mjs -- node ../task2/main.mjs"),
+        ("rust", "`cx.force(record)`", "-- cargo run --quiet --manifest-path ../task2/Cargo.toml"),
+    ] {
+        let folder = folder(&format!("readme-{language}"));
+        let output = folder.to_str().unwrap();
+        say(&["program", "new", "--task", "7", "--language", language, "--output", output])
+            .exits(0);
+
+        let readme = fs::read_to_string(folder.join("README.md")).unwrap();
+        for part in ["**Goal:**", api, "## Checks", "program check --task 7 -- ", command] {
+            assert!(readme.contains(part), "the README in {language} lacks `{part}`");
+        }
+    }
+}
