@@ -19,6 +19,8 @@ const ID: &str = "implement-it";
 const HEADING: &str = "Implement it";
 /// The ID of the section that follows.
 const RECAP: &str = "recap";
+/// The ID of the instructions for Rust.
+const RUST: &str = "implement-it-in-rust";
 
 /// Returns the example programs that the Lab opens outside a task.
 pub(crate) fn examples() -> Sources {
@@ -47,6 +49,7 @@ pub(crate) fn insert(
         complaints.push(page.complaint(1, format!("{file} has a different `number`")));
     }
 
+    let rust_answer = task.answer(Kit::Rust);
     let task = definition(task, &specification);
 
     let recap = format!(r#"<h2 id="{RECAP}">"#);
@@ -59,7 +62,7 @@ pub(crate) fn insert(
         return None;
     };
 
-    html.insert_str(offset, &section(&task, references.pages));
+    html.insert_str(offset, &section(&task, rust_answer, references.pages));
     let index = body.sections.iter().take_while(|section| section.id != RECAP).count();
     body.sections.insert(index, Section { id: ID.into(), is_main: true, words: HEADING.into() });
     Some(task)
@@ -97,7 +100,7 @@ pub(crate) fn json(task: &ProgramTask) -> serde_json::Result<String> {
     Ok(file.to_string())
 }
 
-fn section(task: &ProgramTask, pages: &[Page]) -> String {
+fn section(task: &ProgramTask, rust_answer: &str, pages: &[Page]) -> String {
     let (number, Specification { goal, rules, api, .. }) = (task.number, task.parts());
     let title = escaped(&task.title);
     let link = |number: u8| {
@@ -127,19 +130,16 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
         )
     });
 
-    let answers = for_each_language(|language| {
-        let (id, name) = (language.id(), language.name());
-        let source = escaped(task.answer.get(language));
-        format!(
-            r#"<details><summary>Show the model answer in {name}</summary><pre><code class="language-{id}">{source}</code></pre></details>"#
-        )
-    });
+    let rust = rust_instructions(task);
+    let answers = for_each_language(|it| answer(it.id(), it.name(), task.answer.get(it)))
+        + &answer("rust", "Rust", rust_answer);
 
     format!(
         r#"<h2 id="{ID}">{HEADING}</h2>
 <section class="block implement" aria-labelledby="{ID}" data-task="{number}"><h3>{title}</h3>
 {goal}<div data-live="implemented"></div><p class="player-row">{buttons}</p>
-<p class="may">Passing in any language completes the task. Your code runs and is saved in this browser.{continues}</p>{stages}
+<p class="may">Python and JavaScript run and are saved in this browser, and passing in either completes the task.{continues}</p>{stages}
+{rust}
 <details><summary>Specification and checks</summary>{rules}<h4>Checks</h4><ol class="implement-checks">{checks}</ol></details>
 <details><summary>API reference</summary>{api}</details>
 <details><summary>Work in a terminal instead</summary>
@@ -150,7 +150,26 @@ fn section(task: &ProgramTask, pages: &[Page]) -> String {
     )
 }
 
-/// Renders the links that open a task in the Lab, one for each of its languages.
+/// Renders a folded model answer. `id` selects its highlighting.
+fn answer(id: &str, name: &str, source: &str) -> String {
+    let source = escaped(source);
+    format!(
+        r#"<details><summary>Show the model answer in {name}</summary><pre><code class="language-{id}">{source}</code></pre></details>"#
+    )
+}
+
+/// Renders the commands for Rust, which does not run in a browser.
+fn rust_instructions(task: &ProgramTask) -> String {
+    let number = task.number;
+    format!(
+        r#"<p class="may" id="{RUST}">Rust runs in a terminal, so this page does not record a pass. <a href="{TO_LEARN}manual/install.html">Install the command line</a> and run these commands. The crate's <code>README.md</code> has the specification and the Rust API.</p>
+<pre><code class="language-sh">coordinator program new --task {number} --language rust --output task{number}
+cd task{number}
+cargo test</code></pre>"#
+    )
+}
+
+/// Renders a link for each language. All but Rust's open the task in the Lab.
 fn buttons(number: u8) -> String {
     let programs = for_each_language(|language| {
         let (slot, name) = (Slot { task: Some(number), language }.name(), language.name());
@@ -165,7 +184,8 @@ fn buttons(number: u8) -> String {
             r#"<a class="button is-secondary" href="{TO_ROOT}lab.html#/stage/{stage}">Write it in the Lab language</a>"#
         )
     });
-    programs + &stage.unwrap_or_default()
+    let rust = format!(r##"<a class="button" href="#{RUST}">Write it in Rust</a>"##);
+    programs + &rust + &stage.unwrap_or_default()
 }
 
 /// Renders the note on a task's stages, if it has any.

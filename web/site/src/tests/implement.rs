@@ -1,6 +1,7 @@
 //! The "Implement it" sections.
 
 use coordinator_learn::course::Lesson;
+use coordinator_program::{Language, Task};
 
 use super::*;
 
@@ -25,11 +26,16 @@ fn every_task_page_has_its_programming_task_before_the_recap() {
         let parts = [
             specification.goal.into(),
             format!("lab.html#/program/task/{}/javascript", task.number),
+            r##"href="#implement-it-in-rust">Write it in Rust"##.into(),
+            r#"id="implement-it-in-rust""#.into(),
+            format!("--task {0} --language rust --output task{0}\ncd task{0}", task.number),
+            "<details><summary>Specification and checks".into(),
             specification.rules.into(),
             specification.api.into(),
             format!("program check --task {0} -- python3 task{0}/main.py", task.number),
             body::escaped(&task.answer.python),
             body::escaped(&task.answer.javascript),
+            body::escaped(Task::numbered(task.number).unwrap().answer(Language::Rust)),
             r#"<h2 id="recap">"#.into(),
         ];
         let offsets = parts.map(|part| html.find(&part).unwrap_or_else(|| panic!("no `{part}`")));
