@@ -5,6 +5,7 @@ mod markers;
 use std::ffi::OsString;
 use std::fs;
 use std::process::Command;
+use std::sync::Mutex;
 
 use anyhow::{Error, Result, ensure};
 
@@ -16,6 +17,9 @@ use crate::{python, tools};
 const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
 /// The folder for generated starters and answers. The configuration in `tests/tidy/lint` also names it.
 const GENERATED: &str = "target/tasks";
+/// The generated Rust programs that the gate compiles: those of tasks 2 and 4.
+const GATE_PROGRAMS: [&str; 4] =
+    ["two-phase-without-log", "two-phase-recovery", "saga-starter", "saga-in-order"];
 const GO_FILES: [&str; 2] = ["program/kits/go/2pc.go", "program/kits/go/coordinator.go"];
 
 /// Returns whether Go is 1.19 or newer.
@@ -31,12 +35,17 @@ pub(crate) fn path() -> Result<OsString> {
     Ok(std::env::join_paths(cached.chain(std::env::split_paths(&users)))?)
 }
 
-/// Lints and type-checks the Python and Rust files, and the generated starters and answers in both
-/// languages. `npm test` in `tests/tidy/lint` covers the other JavaScript files.
+/// Lints and type-checks the Python and Rust files, and the generated starters and answers in every
+/// language. `npm test` in `tests/tidy/lint` covers the other JavaScript files.
 pub(crate) fn lint(environment: &Environment) -> Result<()> {
     lint_generated(environment)?;
     lint_python(environment)?;
-    lint_rust(environment)
+    lint_rust(environment, |name| GATE_PROGRAMS.contains(&name))
+}
+
+/// Lints every Rust starter and answer.
+pub(crate) fn lint_rust_tasks(environment: &Environment) -> Result<()> {
+    lint_rust(environment, |_| true)
 }
 
 /// Lints the Go kit.
@@ -79,14 +88,8 @@ fn lint_generated(environment: &Environment) -> Result<()> {
     let folder = root().join(GENERATED);
     files::remove(&folder)?;
     fs::create_dir_all(&folder)?;
-    for entry in fs::read_dir(root().join("program/tasks"))? {
-        let path = entry?.path();
-        if path.extension().is_some_and(|it| it == "py" || it == "mjs") {
-            let generated = markers::expand(&path.to_string_lossy(), &fs::read_to_string(&path)?);
-            for (name, text) in generated.map_err(Error::msg)? {
-                fs::write(folder.join(name), text)?;
-            }
-        }
+    for (name, text) in generated(&["py", "mjs"])? {
+        fs::write(folder.join(name), text)?;
     }
     run(environment.command("npm")?.args(["--prefix", "tests/tidy/lint", "run", "tasks"]))?;
     ruff(environment, &["--no-respect-gitignore", GENERATED])?;
@@ -94,16 +97,54 @@ fn lint_generated(environment: &Environment) -> Result<()> {
     mypy(environment, &[GENERATED])
 }
 
-/// Checks the Rust kit in a package like the one that `coordinator program new` writes.
-fn lint_rust(environment: &Environment) -> Result<()> {
+/// Returns the file name and text of each starter and answer that has one of these extensions.
+fn generated(extensions: &[&str]) -> Result<Vec<(String, String)>> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(root().join("program/tasks"))? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|it| extensions.iter().any(|wanted| it == *wanted)) {
+            let expanded = markers::expand(&path.to_string_lossy(), &fs::read_to_string(&path)?);
+            files.extend(expanded.map_err(Error::msg)?);
+        }
+    }
+    Ok(files)
+}
+
+/// Checks the Rust kit in a package like the one that `coordinator program new` writes. The package
+/// also has each starter and answer, so that all share one build of serde. Rustfmt checks all of
+/// them, and Clippy the example and those whose names are selected.
+fn lint_rust(environment: &Environment, is_selected: fn(&str) -> bool) -> Result<()> {
+    // Two steps call this, and may run at once.
+    static PACKAGE: Mutex<()> = Mutex::new(());
+    let _lock = PACKAGE.lock();
+
     let (kit, package) = (root().join("program/kits/rust"), built().join("xtask/rust-kit"));
-    run(environment.own("rustfmt")?.args(["--check", "--edition=2024"]).arg(kit.join("2pc.rs")))?;
+    files::remove(&package.join("src"))?;
     fs::create_dir_all(&package)?;
     fs::copy(kit.join("2pc.rs"), package.join("main.rs"))?;
     fs::copy(kit.join("coordinator.rs"), package.join("coordinator.rs"))?;
     fs::copy(kit.join("Cargo.toml.txt"), package.join("Cargo.toml"))?;
-    fs::copy(root().join("Cargo.lock"), package.join("Cargo.lock"))?;
+    for name in ["Cargo.lock", "rustfmt.toml"] {
+        fs::copy(root().join(name), package.join(name))?;
+    }
+
+    let mut rustfmt = environment.own("rustfmt")?;
+    rustfmt.args(["--check", "--edition=2024"]).arg(package.join("main.rs"));
     let mut clippy = environment.own("cargo")?;
     clippy.current_dir(&package).env("CARGO_TARGET_DIR", package.join("target"));
-    run(clippy.args(["clippy", "--", "-D", "warnings", "-D", "clippy::pedantic"]))
+    clippy.args(["clippy", "--bin=protocol"]);
+
+    for (file, text) in generated(&["rs"])? {
+        let name = file.trim_end_matches(".rs");
+        let folder = package.join("src/bin").join(name);
+        fs::create_dir_all(&folder)?;
+        fs::write(folder.join("main.rs"), text)?;
+        fs::copy(kit.join("coordinator.rs"), folder.join("coordinator.rs"))?;
+
+        rustfmt.arg(folder.join("main.rs"));
+        clippy.args(is_selected(name).then(|| format!("--bin={name}")));
+    }
+
+    run(&mut rustfmt)?;
+    run(clippy.args(["--", "-D", "warnings", "-D", "clippy::pedantic"]))
 }

@@ -14,7 +14,7 @@ use crate::{js, kits, postgres};
 
 /// All steps, in the order in which they start. Within a level, the longest chains come first, so that no core is idle
 /// at the end.
-pub(super) const STEPS: [Step; 31] = [
+pub(super) const STEPS: [Step; 32] = [
     step(Playground, "fmt", "the sources are formatted", fmt).needs(&[Purpose::Rustfmt]),
     step(Playground, "tidy", "the sources follow the project's conventions", tidy),
     step(
@@ -74,6 +74,8 @@ pub(super) const STEPS: [Step; 31] = [
     step(All, "saga-code", "the saga kits for Python, Temporal and JavaScript", saga_code::all)
         .needs(&[Purpose::SagaCode])
         .replaces(&["saga-gate"]),
+    step(All, "rust-tasks", "Clippy accepts every Rust starter and answer", kits::lint_rust_tasks)
+        .needs(&[Purpose::Rustfmt, Purpose::Clippy]),
     step(All, "engines", "smoke tests in Firefox and WebKit", site::other_engines)
         .needs(&[Purpose::OtherEngines])
         .after(&["page"]),

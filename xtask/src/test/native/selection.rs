@@ -26,6 +26,7 @@ pub(super) const REGRESSION: &List = &[
             "kits::answers::",
             "kits::collections::",
             "kits::replies::",
+            "program::rust::gate::",
             "a_livelock_fails",
             "an_effect_that_a_sentence_excludes_fails",
             "shortcuts_fail",
