@@ -33,8 +33,8 @@ impl Crate {
         Self::new(test, task, &["--task", &task.to_string(), "--answer"])
     }
 
-    fn new(test: &str, task: u8, flags: &[&str]) -> Self {
-        let name = format!("rust_{test}_{task}");
+    fn new(label: &str, task: u8, flags: &[&str]) -> Self {
+        let name = format!("rust_{label}_{task}");
         let folder = folder(&name);
         let output = ["--language", "rust", "--output", folder.to_str().unwrap()];
         say(&[&["program", "new"], flags, &output].concat()).exits(0);
@@ -104,7 +104,8 @@ fn failure(report: &Value) -> Vec<&Value> {
 fn assert_only_the_answer_passes(task: u8) {
     let (starter, answer) = (Crate::starter("starter", task), Crate::answer("answer", task));
     for messages in [starter.build(), answer.build()] {
-        assert!(!messages.contains("warning"), "task {task}: {messages}");
+        // Cargo's own warnings about the enclosing workspace have no location.
+        assert!(!messages.contains(" --> "), "task {task}: {messages}");
     }
 
     let source = Task::numbered(task).unwrap().starter(Language::Python);
@@ -163,7 +164,7 @@ const BUGS: [(u8, (&str, &str), &str, &str); 7] = [
         "on_finished",
         "cx.append(Record::Prepare)",
     ),
-    (2, ("        cx.rearm(Timer::Silence);\n", ""), "ask", "Message::Inquiry);"),
+    (2, ("    cx.rearm(Timer::Silence);\n", ""), "ask", "Message::Inquiry);"),
     (
         4,
         ("if let Some(step) = step {", "if let Some(step @ 1..) = step {"),
@@ -171,7 +172,7 @@ const BUGS: [(u8, (&str, &str), &str, &str); 7] = [
         "self.state = Phase::Compensated",
     ),
     (5, ("if txn < holder", "if txn > holder"), "request", "cx.send(txn, Message::No)"),
-    (10, ("if ballot >= self.promised", "if true"), "accept", "cx.force(Record::Accept"),
+    (10, ("max_by_key", "min_by_key"), "choose_vote", "min_by_key"),
     (
         14,
         (
@@ -257,18 +258,18 @@ fn a_timer_without_awaits_is_an_error() {
 fn cargo_test_runs_the_grader_or_says_how_to_install_it() {
     let grader = Path::new(env!("CARGO_BIN_EXE_coordinator"));
     let path = env::var_os("PATH").unwrap();
-    let test = |project: &Crate| {
+    let run_tests = |project: &Crate| {
         let folders = grader.parent().map(Path::to_owned).into_iter();
         let path = env::join_paths(folders.chain(env::split_paths(&path))).unwrap();
         project.cargo("test").env("PATH", path).output().unwrap()
     };
 
-    let failed = test(&Crate::starter("unsolved", 1));
+    let failed = run_tests(&Crate::starter("unsolved", 1));
     let text = printed(&failed);
     assert!(!failed.status.success() && text.contains(", in `on_message`:"), "{text}");
 
     let answer = Crate::answer("solved", 1);
-    let passed = test(&answer);
+    let passed = run_tests(&answer);
     let text = printed(&passed);
     assert!(passed.status.success() && text.contains("Every check passed."), "{text}");
 

@@ -37,12 +37,16 @@ impl Path<'_> {
         found
     }
 
-    /// Returns whether a function leads to an effect of the reaction, or cannot have any.
+    /// Returns whether a function leads to an effect of the reaction or to its new state, or cannot
+    /// have any effect.
     fn fits_effects(&self, function: usize, acted: &[usize]) -> bool {
         let beneath = self.beneath(function);
-        let mut lines = beneath.iter().flat_map(|at| self.functions[*at].body());
+        let lines = || beneath.iter().flat_map(|at| self.functions[*at].body());
+        let enters = |state| lines().any(|line| line.assigns_state() && line.names(state));
+
         beneath.iter().any(|at| acted.contains(at))
-            || !lines.any(|line| EFFECTS.iter().any(|effect| line.calls(effect)))
+            || self.new_state().is_some_and(enters)
+            || !lines().any(|line| EFFECTS.iter().any(|effect| line.calls(effect)))
     }
 }
 
