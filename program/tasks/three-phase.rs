@@ -9,7 +9,7 @@
 //: in starter-7 | //! Three-phase commit whose elected leader never decides. Complete `end_round`.
 //! Three-phase commit in which the participants elect a new leader if the coordinator fails. //: from answer-7
 //: in starter-6 | #![allow(dead_code, unused_variables, reason = "the starter is unfinished")]
-//: in starter-6 | #![allow(clippy::unused_self, reason = "the starter is unfinished")]
+//: in starter-6 | #![allow(clippy::match_same_arms, clippy::unused_self, reason = "the starter is unfinished")]
 
 mod coordinator;
 

@@ -6,7 +6,8 @@
 //: in answer-1 | //! Two-phase commit, for a world in which nothing fails.
 //: in starter-2 | //! Two-phase commit that forgets everything in a crash. Add the log and the timeouts.
 //! Two-phase commit that recovers from crashes and lost messages. //: from answer-2
-//: in starter-1 starter-2 | #![allow(unused_variables, reason = "the starter is unfinished")]
+//: in starter-1 | #![allow(unused_variables, clippy::match_same_arms, reason = "the starter is unfinished")]
+//: in starter-2 | #![allow(unused_variables, reason = "the starter is unfinished")]
 
 mod coordinator;
 
