@@ -3,7 +3,7 @@
 
 use alloc::{format, string::String};
 
-use super::Atom;
+use super::{Atom, Expression};
 use crate::protocol::{Decision, ProcessId, ProtocolFamily, Role, Setup};
 
 /// The states of a service, and what each says about its step.
@@ -23,7 +23,7 @@ const ENDINGS: [(&str, Decision); 2] =
 /// Describes `atom`, or its opposite if `holds` is false. Returns `None` if the general wording
 /// applies.
 pub(super) fn sentence(atom: &Atom, holds: bool, setup: &Setup) -> Option<String> {
-    if !setup.is_shop() || !setup.is_built_in() || setup.with_role(Role::Service).is_empty() {
+    if !is_shop_saga(setup) {
         return None;
     }
 
@@ -43,6 +43,20 @@ pub(super) fn sentence(atom: &Atom, holds: bool, setup: &Setup) -> Option<String
         }
         _ => None,
     }
+}
+
+/// Describes `ever part`, or its opposite, if it asks whether a service's step has taken effect.
+/// The general wording would use "step" in two senses.
+pub(super) fn history(part: &Expression, holds: bool, setup: &Setup) -> Option<String> {
+    let Expression::Atom(Atom::State(id, state)) = part else { return None };
+    let is_step = is_shop_saga(setup) && setup.with_role(Role::Service).contains(*id);
+    let verb = if holds { "has taken" } else { "never takes" };
+    (is_step && state == "DONE")
+        .then(|| format!("{}’s step {verb} effect", setup.display_name(*id)))
+}
+
+fn is_shop_saga(setup: &Setup) -> bool {
+    setup.is_shop() && setup.is_built_in() && !setup.with_role(Role::Service).is_empty()
 }
 
 /// Says how a process believes that the order ended. With a mistake, the services may contradict

@@ -155,6 +155,16 @@ fn text_and_sentence() {
 }
 
 #[test]
+fn the_history_of_a_service_uses_the_word_step_once() {
+    let run = run("checkout");
+    let setup = simulate(&run).with_shop_names().setup;
+    let sentence = |text| Expression::parse(text, &run).expect(text).sentence(&setup);
+
+    assert_eq!(sentence("ever state(s3) = DONE"), "Shipping’s step has taken effect");
+    assert_eq!(sentence("not ever state(s3) = DONE"), "Shipping’s step never takes effect");
+}
+
+#[test]
 fn an_error_says_where_and_what_is_near() {
     let run = run("2pc-commit");
     for (text, error) in [

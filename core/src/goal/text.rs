@@ -47,7 +47,8 @@ impl Expression {
             Self::And(parts) => all(parts, ", and "),
             Self::Or(parts) => format!("either {}", all(parts, ", or ")),
             Self::Not(part) => part.negated_sentence(setup),
-            Self::Ever(part) => format!("at some step {}", part.sentence(setup)),
+            Self::Ever(part) => saga_words::history(part, true, setup)
+                .unwrap_or_else(|| format!("at some step {}", part.sentence(setup))),
             Self::Atom(atom) => {
                 saga_words::sentence(atom, true, setup).unwrap_or_else(|| atom.sentence(setup))
             }
@@ -64,7 +65,8 @@ impl Expression {
             Self::And(parts) => format!("either {}", all(parts, ", or ")),
             Self::Or(parts) => all(parts, ", and "),
             Self::Not(part) => part.sentence(setup),
-            Self::Ever(part) => format!("there is no step at which {}", part.sentence(setup)),
+            Self::Ever(part) => saga_words::history(part, false, setup)
+                .unwrap_or_else(|| format!("there is no step at which {}", part.sentence(setup))),
             Self::Atom(atom) => saga_words::sentence(atom, false, setup)
                 .unwrap_or_else(|| atom.negated_sentence(setup)),
         }
