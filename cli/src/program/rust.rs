@@ -7,26 +7,22 @@ const API: &str = include_str!("rust/api.md");
 
 /// The Python that the specifications and hints quote, and its equivalent in the Rust starters.
 /// The replacements apply in this order.
-const SPELLINGS: [(&str, &str); 29] = [
+const SPELLINGS: [(&str, &str); 15] = [
+    ("The supplied base class `Storage`", "The supplied field `storage`"),
+    (
+        "gives each service its `step`, and its neighbours `previous` and `next`",
+        "has `own_step` for a service's `step`, and `previous` and `next` for its neighbours",
+    ),
     (" (`onMessage` in JavaScript)", ""),
-    ("\n  In the message, `accepted` must be a plain object (a dict in Python), not a `Map`.", ""),
-    ("`self.execute(src, body[\"type\"], key)`", "`self.storage.execute(cx, src, access, key)`"),
-    ("`self.prepare(src)`", "`self.storage.prepare(cx, src)`"),
-    ("`self.finish(src, body[\"type\"])`", "`self.storage.finish(cx, src, decision)`"),
-    ("`self.open`", "`self.storage.open`"),
-    ("`self.perform(\"step\", self.step)`", "`cx.perform(Work::Step(own_step(cx)))`"),
-    ("`self.perform(\"compensate\", self.step)`", "`cx.perform(Work::Compensate(own_step(cx)))`"),
-    ("`self.perform(\"step\", step)`", "`cx.perform(Work::Step(step))`"),
-    ("`self.perform(\"compensate\", step)`", "`cx.perform(Work::Compensate(step))`"),
-    ("`self.step`", "`own_step(cx)`"),
-    ("`self.previous`", "`previous(cx)`"),
-    ("`self.next`", "`next(cx)`"),
-    ("`self.coordinator`", "`cx.coordinator()`"),
-    ("`self.orchestrator`", "`cx.orchestrator()`"),
-    ("`self.services[", "`cx.services()["),
+    (" (`null` in JavaScript)", ""),
+    (
+        "\n  In the message, `accepted` must be a JSON object: a dict in Python, or in JavaScript a plain object rather than a `Map`.",
+        "",
+    ),
+    ("`perform(\"step\", step)`", "`cx.perform(Work::Step(step))`"),
+    ("`perform(\"compensate\", step)`", "`cx.perform(Work::Compensate(step))`"),
     ("`force(\"commit\")`", "`cx.force(Record::Commit)`"),
     ("`force(\"prepare\")`", "`cx.force(Record::Prepare)`"),
-    ("`step=n + 1`", "`step: n + 1`"),
     (
         "such as `{\"p1\": {\"ballot\": 0, \"vote\": \"prepared\"}}`",
         "which maps each participant to its vote and that vote's ballot",
@@ -42,10 +38,6 @@ const SPELLINGS: [(&str, &str); 29] = [
     ("`\"aborted\"`", "`Vote::Aborted`"),
     ("`states` and `state`", "the state"),
     ("`states`", "`states!`"),
-    ("an attribute", "a field"),
-    ("attributes", "fields"),
-    ("`Shard` class", "`Shard` role"),
-    ("one class", "one struct"),
 ];
 
 /// Returns the files that a task's crate has besides its sources and its README.
@@ -101,7 +93,7 @@ mod tests {
             let hints = task.hints.iter().flat_map(|hint| [&hint.nudge, &hint.point, &hint.act]);
             let texts = hints.flatten().map(|hint| respelled(hint)).chain([rules.into()]);
 
-            for text in texts.map(|text| text.replace("self.storage.", "")) {
+            for text in texts {
                 let words = ["self.", "Python", "JavaScript", "attribute", " class", "\"", "=True"];
                 let word = words.into_iter().find(|word| text.contains(word));
                 assert_eq!(word, None, "add to `SPELLINGS` for task {}: {text}", task.number);
