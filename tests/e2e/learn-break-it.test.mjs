@@ -102,6 +102,15 @@ suite('a Break it exercise', (test) => {
     assert.doesNotMatch(goals, /blocked\(|met/);
   }, LAPTOP);
 
+  test('does not explain a miss in a hunt', async ({ page, open }) => {
+    await open('learn/challenges/hunt-two-phase-commit.html#hunt-1');
+    const exercise = block(page, 'hunt-1');
+    await skip(exercise);
+    await exercise.getByText('not met:').first().waitFor({ state: 'attached' });
+    assert.doesNotMatch(await exercise.ariaSnapshot(), /FORGET/);
+    assert.ok(await exercise.locator('.now-words').isVisible());
+  }, PHONE);
+
   test('keeps the advice of a hint, but not its description of an earlier run', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html#break-1');
     const exercise = block(page, 'break-1');

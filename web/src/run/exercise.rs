@@ -90,14 +90,14 @@ pub(crate) fn hint(task: &Break, trace: &Trace, cursor: u32) -> Option<Hint> {
     let foreseen = task.hint(trace, cursor).ok()?;
     let is_changed = !start.scenario.plays_as(&trace.scenario);
 
-    let instruction = |act: String| Hint { act: Some(act), ..opening.clone() };
-    Some(match (foreseen, &opening.act) {
-        (Some(hint), _) if hint != opening => hint.clone(),
-        _ if is_changed && cursor < trace.len() => {
-            let act = "Play to the end to see how your run turns out.".into();
-            Hint { nudge: None, point: None, ..instruction(act) }
-        }
-        (_, Some(act)) if is_changed => instruction(format!("Start again. {act}")),
-        _ => opening.clone(),
-    })
+    if is_changed && cursor < trace.len() && foreseen.is_none() {
+        let nudge = Some("Play to the end to see how your run turns out.".into());
+        return Some(Hint { nudge, point: None, act: None, ..opening.clone() });
+    }
+
+    let mut hint = foreseen.unwrap_or(opening).clone();
+    if is_changed && cursor == trace.len() && hint == *opening {
+        hint.act = hint.act.map(|act| format!("Start again. {act}"));
+    }
+    Some(hint)
 }

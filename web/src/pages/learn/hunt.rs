@@ -76,7 +76,9 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         }
     };
 
-    let result = judged.as_ref().zip(here).and_then(|(judged, at)| result(&hunt.goal, at, judged));
+    // The reason for a miss could name the bug.
+    let exposed = judged.as_ref().zip(here).filter(|_| is_unmasked);
+    let result = exposed.and_then(|(judged, at)| result(&hunt.goal, at, judged));
     html! {
         <>
             <p class="ask" id={format!("{id}-ask")}>{ rich(&hunt.ask) }</p>

@@ -103,6 +103,12 @@ fn every_stop_has_a_caption_of_its_own() {
 }
 
 #[test]
+fn no_caption_repeats_the_steps_of_added_stops() {
+    let captions = stops(opened(&exercise("idempotency#break-1"))).map(|state| caption(&state));
+    assert_eq!(captions.filter(|it| it.contains("Checkout sends Charge")).count(), 1);
+}
+
+#[test]
 fn a_failed_crash_always_leaves_an_instruction() {
     for (name, task) in exercises() {
         let start = opened(&task);
@@ -122,11 +128,15 @@ fn an_unforeseen_attempt_is_played_out_and_then_started_again() {
     let mut task = exercise("saga#break-1");
     task.hints.drain(..task.hints.len() - 1);
     let crashed = attempts(opened(&task), Fault::Crash(ProcessId(0))).nth(1).unwrap();
-    let act = |cursor| hint(&task, &crashed.run.trace, cursor).unwrap().act.unwrap();
+    let hint_at = |task: &Break, cursor| hint(task, &crashed.run.trace, cursor).unwrap();
 
-    assert!(act(crashed.cursor).starts_with("Play to the end"));
+    assert!(hint_at(&task, crashed.cursor).nudge.unwrap().starts_with("Play to the end"));
     let opening = task.hints[0].act.as_ref().unwrap();
-    assert_eq!(act(crashed.run.end()), format!("Start again. {opening}"));
+    assert_eq!(hint_at(&task, crashed.run.end()).act.unwrap(), format!("Start again. {opening}"));
+
+    // A solution of several faults can have one hint for all of them.
+    task.hints[0].when = "faults <= 1".into();
+    assert_eq!(hint_at(&task, crashed.cursor), task.hints[0]);
 }
 
 #[test]

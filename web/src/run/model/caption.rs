@@ -22,7 +22,7 @@ pub(crate) struct Caption {
 
 impl Caption {
     /// Describes the current beat up to the cursor, or the current step if playback is paused
-    /// between two stops or is at an added one. After a rewind, it names the moment instead.
+    /// between two stops or the stop is a single step. After a rewind, it names the moment instead.
     pub(crate) fn of(at: &AtCursor, playback: Playback) -> Self {
         if let Playback::Rewound(rewind) = playback {
             let remark = "Your change takes effect from here.".into();
@@ -36,7 +36,7 @@ impl Caption {
         };
 
         let timeline = &at.run.timeline;
-        if timeline.is_added(at.cursor) {
+        if timeline.is_single_step(at.cursor) {
             return Self { text: at.sentence().into(), remark: String::new() };
         }
         if !playback.is_playing() && !timeline.is_stop(at.cursor) {

@@ -29,8 +29,8 @@ const MAX_STOPS: usize = 4;
 pub struct Timeline {
     /// The cursor of each frame, and the time for which it is shown at normal speed.
     frames: Vec<(u32, u32)>,
-    /// The cursors of the frames that [`Self::watch`] has added.
-    added: Vec<u32>,
+    /// The stops that show only their last step, because of [`Self::watch`].
+    single_steps: Vec<u32>,
 }
 
 impl Timeline {
@@ -51,7 +51,7 @@ impl Timeline {
             frames.extend(stops.into_iter().map(|cursor| (cursor, EARLY_MS)));
             frames.push((last.unwrap_or(beat.last_step), TRAVEL_MS + unread.max(TRAVEL_MS)));
         }
-        Self { frames, added: Vec::new() }
+        Self { frames, single_steps: Vec::new() }
     }
 
     /// Adds a stop before and after each step in which one of `processes` writes to its log or
@@ -65,17 +65,24 @@ impl Timeline {
         };
 
         let steps = (0..trace.len()).filter(|step| trace.events_of(*step).iter().any(is_watched));
-        for cursor in steps.flat_map(|step| [step, step + 1]) {
-            if let Err(place) = self.frames.binary_search_by_key(&cursor, |(at, _)| *at) {
-                self.frames.insert(place, (cursor, EARLY_MS));
-                self.added.push(cursor);
+        for step in steps {
+            for cursor in [step, step + 1] {
+                if let Err(place) = self.frames.binary_search_by_key(&cursor, |(at, _)| *at) {
+                    self.frames.insert(place, (cursor, EARLY_MS));
+                    self.single_steps.push(cursor);
+                }
+            }
+
+            // A summary of steps that have just been shown would read as their repetition.
+            if self.is_single_step(step) && step + 1 < trace.len() {
+                self.single_steps.push(step + 1);
             }
         }
     }
 
-    /// Returns whether `cursor` is an added stop, which is shown like a single step.
-    pub(crate) fn is_added(&self, cursor: u32) -> bool {
-        self.added.contains(&cursor)
+    /// Returns whether `cursor` is a stop that shows only its last step, rather than a summary.
+    pub(crate) fn is_single_step(&self, cursor: u32) -> bool {
+        self.single_steps.contains(&cursor)
     }
 
     /// Returns the cursors at which playback stops, from 0 to the end of the run.

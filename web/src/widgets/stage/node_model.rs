@@ -219,7 +219,7 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
         (Rival::Waiting, _) => "other waits".into(),
         (Rival::Wrote, _) => "other wrote".into(),
         // Unfinished work is the subject of the next frame, so it is shown only between frames.
-        _ if at.run.timeline.is_stop(at.cursor) && !at.run.timeline.is_added(at.cursor) => {
+        _ if at.run.timeline.is_stop(at.cursor) && !at.run.timeline.is_single_step(at.cursor) => {
             return None;
         }
         _ if has_timed_out => "timeout".into(),
