@@ -2,6 +2,7 @@
 mod archive;
 mod editor;
 mod html;
+mod imports;
 pub(crate) mod preview;
 mod release;
 mod runner;

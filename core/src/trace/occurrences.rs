@@ -52,11 +52,13 @@ impl Trace {
     /// Returns the notes in order, each with the cursor at which it is shown. Notes whose triggers
     /// never fire are omitted.
     pub fn notes(&self) -> Vec<(u32, &str)> {
-        let list = self.scenario.notes.list.iter();
-        let at = |note: &'_ Note| self.cursor_of(&note.trigger);
-        let mut notes: Vec<_> =
-            list.filter_map(|note| Some((at(note)?, note.text.as_str()))).collect();
-        notes.sort_by_key(|(cursor, _)| *cursor);
+        // The notes are few, and a sorting algorithm would add kilobytes to the site's first load.
+        let mut notes: Vec<(u32, &str)> = Vec::new();
+        for Note { trigger, text } in &self.scenario.notes.list {
+            if let Some(cursor) = self.cursor_of(trigger) {
+                notes.insert(notes.partition_point(|(other, _)| *other <= cursor), (cursor, text));
+            }
+        }
         notes
     }
 }

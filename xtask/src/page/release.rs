@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use super::html::{self, POLICY, Pages};
 use super::scripts::esbuild;
 use super::split::Chunks;
-use super::{archive, editor, folder, hash, read, runner, source, wasm};
+use super::{archive, editor, folder, hash, imports, read, runner, source, wasm};
 use crate::environment::Environment;
 use crate::files::{self, root};
 use crate::native::Build;
@@ -107,6 +107,8 @@ fn write_modules(environment: &Environment, site: &Path) -> Result<Chunks> {
             folder,
         )
     })?;
+
+    imports::replace_hashes(&assets.join("start.js"), &assets.join("app_bg.wasm"))?;
 
     wasm::write_worker_loader("worker", &site.join("worker_bg.wasm"), &work)?;
     run(esbuild(environment, site)?.arg("--format=esm").arg(work.join("worker_loader.js")))?;

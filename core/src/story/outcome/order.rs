@@ -121,10 +121,11 @@ impl Order {
         let is_shown = |place: &usize| {
             !hidden.contains(place) && (*place <= PARCEL || self.0[*place] != self.0[PARCEL])
         };
-        let mut places: Vec<_> = (0..self.0.len()).filter(is_shown).collect();
-        places.sort_by_key(|it| self.0[*it].done == self.0[*it].undone);
+        let is_changed = |place: &usize| self.0[*place].done != self.0[*place].undone;
+        let (first, last): (Vec<_>, Vec<_>) =
+            (0..self.0.len()).filter(is_shown).partition(is_changed);
 
-        for (number, place) in places.into_iter().enumerate() {
+        for (number, place) in first.into_iter().chain(last).enumerate() {
             let (Count { done, undone }, goods) = (self.0[place], &GOODS[place]);
             let (the, name, [did, undid]) =
                 (if number == 0 { "The" } else { "the" }, goods.name, goods.verbs);
