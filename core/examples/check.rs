@@ -37,6 +37,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn runs() -> Result<(), Box<dyn Error>> {
     main()
 }

@@ -273,6 +273,7 @@ const fn label(decision: Decision) -> &'static str {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn runs() -> Result<(), Box<dyn Error>> {
     main()
 }

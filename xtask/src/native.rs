@@ -19,6 +19,8 @@ const QUICK_PACKAGES: [&str; 5] = [
 ];
 /// The CLI's stateright engine, which user builds omit.
 const FEATURES: &str = "--features=coordinator/stateright";
+/// Sets `cfg(playground)`, with which a slow test leaves the first level. Cargo adds it to a target's other flags.
+const PLAYGROUND: &str = "--config=target.'cfg(all())'.rustflags=['--cfg=playground']";
 
 /// A profile and a fixed selection of packages. Another selection would give the dependencies other features, and
 /// compile the core again.
@@ -36,7 +38,7 @@ impl Build {
         let mut cargo = environment.own("cargo")?;
         cargo.args([subcommand, "--locked", FEATURES]);
         match self {
-            Self::Quick => cargo.arg("--profile=quick").args(QUICK_PACKAGES),
+            Self::Quick => cargo.args(["--profile=quick", PLAYGROUND]).args(QUICK_PACKAGES),
             Self::Optimised => cargo.arg("--workspace"),
         };
         Ok(cargo)

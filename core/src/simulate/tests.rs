@@ -12,6 +12,7 @@ use crate::{
 
 /// A snapshot is nothing but its events applied in order; here it is held against the world itself.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn snapshots_show_the_world_as_it_is() {
     for entry in LIBRARY {
         let scenario = entry.scenario();
@@ -95,6 +96,7 @@ fn erased_and_typed_worlds_do_the_same() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn runs_end_although_participants_in_doubt_ask_for_ever() {
     let blocks = crate::scenario::entry("2pc-coordinator-crash").expect("it is in the library");
     let mut draft = blocks.scenario().draft();
@@ -142,6 +144,7 @@ fn a_crash_takes_every_process_of_the_machine_with_it() {
 
 /// A run's own actions, steered, are the same run.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn what_happened_can_be_steered_to_happen_again() {
     for entry in LIBRARY {
         let scenario = entry.scenario();
@@ -197,6 +200,7 @@ fn nobody_is_blocked_whom_work_that_is_going_to_fail_frees() {
 
 /// The longest runs repeat a message more often than a name can count.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_message_of_the_longest_run_has_a_name() {
     let blocks = crate::scenario::entry("2pc-coordinator-crash").expect("it is in the library");
     let mut draft = blocks.scenario().draft();

@@ -1,4 +1,5 @@
 //! For each abstraction of the search, a Lab source that can observe it.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::verdict::Verdict,

@@ -48,6 +48,7 @@ fn store(variant: &str, shards: u8, script: &str) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_checker_finds_exactly_the_anomalies_that_a_level_allows() {
     let mut table = String::new();
     for cell in LevelCell::all() {
@@ -83,6 +84,7 @@ fn the_checker_finds_exactly_the_anomalies_that_a_level_allows() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_method_agrees_on_a_property_that_is_only_asked_for() {
     for (variant, goal, is_found) in [
         ("kv-read-committed", "LOST-UPDATE", true),
@@ -144,6 +146,7 @@ fn a_claim_can_name_any_property_of_a_store_in_any_case() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_pass_at_a_weak_level_says_what_the_level_allows_and_shows_it() {
     let serial = "r(x) w(x); r(x) w(x); order: T1 T1 T1 T2 T2 T2";
     for (run, subject) in [

@@ -68,6 +68,7 @@ fn a_run_that_never_finishes_points_to_the_handler_that_ignores_a_message() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_outcome_or_cause_has_a_property_code_or_a_short_name_in_the_shop() {
     for entry in LIBRARY {
         let trace = simulate(&library(entry.id)).with_shop_names();
@@ -332,6 +333,7 @@ fn a_late_fault_follows_what_happened_before_it() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_cause_of_every_mistake_prescribes_nothing_and_has_no_noise() {
     for entry in LIBRARY {
         let trace = simulate(&entry.scenario()).with_shop_names();

@@ -27,6 +27,7 @@ fn length<'a>(texts: impl IntoIterator<Item = &'a String>) -> usize {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_conclusion_of_every_library_run_fits_its_column() {
     let mut failures = Vec::new();
     for entry in LIBRARY {
@@ -49,6 +50,7 @@ fn the_conclusion_of_every_library_run_fits_its_column() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_cause_names_every_ballot_in_which_a_leader_decided() {
     for entry in LIBRARY {
         let trace = in_shop(entry.id);

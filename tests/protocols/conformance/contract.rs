@@ -187,6 +187,7 @@ fn causes_come_before_their_effects() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn violations_are_permanent() {
     for (entry, trace) in LIBRARY.iter().zip(runs()) {
         let end = Verdict::at(&trace, trace.len());

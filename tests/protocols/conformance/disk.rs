@@ -41,6 +41,7 @@ fn broken_in(id: &str) -> Option<&'static str> {
 
 /// The coordinator tells one participant, loses its log, and presumes the opposite for the other.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_two_phase_commit_breaks_if_the_coordinator_loses_its_log() {
     let budget = Budget { log_losses: 1, ..RESTART };
     for variant in ["2pc", "2pc-pa", "2pc-pc", "2pc-cooperative"] {
@@ -106,6 +107,7 @@ fn outcomes_of(id: &str) -> Vec<Option<Decision>> {
 ///
 /// That it breaks if an acceptor forgets and comes back is shown by a run of the library.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn paxos_commit_survives_a_lost_disk_if_its_process_stays_away() {
     let draft = draft("paxos-commit", 1)
         .with_option("faults", 1)

@@ -47,6 +47,7 @@ fn asked(query: &Query) -> (Option<u32>, Progress) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_goal_with_a_name_is_its_expression() {
     let ready = "state(p1) = READY or state(p2) = READY";
     for variant in ["2pc", "2pc-unilateral", "3pc"] {

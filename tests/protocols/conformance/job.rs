@@ -35,6 +35,7 @@ fn given_run(report: &CheckReport) -> &str {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn settings_by_name_give_the_report_of_the_released_check() {
     let text = "crashes=1&recoveries=1&votes=all&async&timeouts=1&goal=violated&memory=64";
     let query = SearchSettings::parse(text).unwrap().of(two_phase(2));

@@ -22,6 +22,7 @@ mod refinement;
 mod regressions;
 mod schedule;
 #[path = "../../oracles/second_opinion/lib.rs"]
+#[cfg_attr(playground, allow(dead_code, reason = "most of its users are left to the gate"))]
 mod second_opinion;
 mod story;
 mod templates;

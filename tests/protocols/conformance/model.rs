@@ -1,4 +1,5 @@
 //! The published specifications as models for the checker.
+#![cfg(not(playground))]
 
 mod stateright;
 mod tlc_counts;

@@ -1,4 +1,5 @@
 //! The templates of the lesson "Where this runs in production" behave as the lesson says.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::costs::MeasuredCosts,

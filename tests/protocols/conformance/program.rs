@@ -94,6 +94,7 @@ const MEMORY: [(&str, &str); 9] = [
 ];
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_program_that_remembers_as_much_has_as_many_states() {
     let own = program(&changed(source("2pc"), &MEMORY));
     let none = Budget::default();
@@ -218,6 +219,7 @@ const MISTAKES: [Mistake; 7] = [
 ];
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_search_finds_each_mistake_that_is_made_in_a_program() {
     for Mistake { name, template, changes, votes, rivals, breaks } in MISTAKES {
         let right = source(template);
@@ -234,6 +236,7 @@ fn a_search_finds_each_mistake_that_is_made_in_a_program() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_program_that_fails_is_found_with_its_place() {
     let counts = source("2pc")
         .replace("  var yes = {}\n", "  var left = 1\n  var yes = {}\n")
@@ -250,6 +253,7 @@ fn a_program_that_fails_is_found_with_its_place() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_program_travels_in_links_and_files() {
     for template in TEMPLATES {
         let scenario =

@@ -1,4 +1,5 @@
 //! For each reduction, a protocol that would pass if the reduction were applied where its conditions do not hold.
+#![cfg(not(playground))]
 
 mod agreement;
 mod strategy;

@@ -8,6 +8,7 @@
 //!
 //! The schedules are those of asynchronous timing: timers fire whenever they are armed. Effects are
 //! steps of their own throughout.
+#![cfg(not(playground))]
 #![expect(clippy::disallowed_types, reason = "only whether a state is known is asked")]
 
 mod paxos_commit;

@@ -182,6 +182,7 @@ fn processes_of_one_machine_crash_and_recover_together_and_are_never_cut() {
 
 /// The longest search for who is blocked that a link can ask for ends soon, and says if it gave up.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_search_for_who_is_blocked_has_a_limit() {
     let mut draft = two_phase(64)
         .with_option("termination", 1)

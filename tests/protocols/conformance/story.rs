@@ -47,6 +47,7 @@ fn assert_well_formed(trace: &Trace, name: &str) -> usize {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_few_short_beats_cover_every_step_of_every_library_run() {
     let count = |id| assert_well_formed(&simulate(&library(id)), id);
     let mut counts: Vec<_> = LIBRARY.iter().map(|entry| count(entry.id)).collect();
@@ -174,6 +175,7 @@ fn a_crash_map_agrees_with_separate_runs_and_keeps_the_faults_of_the_run() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_crash_map_of_a_long_run_tries_evenly_spaced_steps() {
     let trace = run("protocol: 3pc\nparticipants: 32");
     let map = CrashMap::of(&trace, "C", false).unwrap();

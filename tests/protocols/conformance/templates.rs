@@ -1,4 +1,5 @@
 //! The Lab's templates keep what the literature promises of them, and no more.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     explore::{Budget, Exploration, Goal, Queries, Query, QueryResult, every_vote},

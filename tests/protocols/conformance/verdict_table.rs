@@ -101,6 +101,7 @@ fn narrower_searches_leave_termination_unchecked() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn nothing_holds_before_the_search_has_finished() {
     let mut check =
         Check::new(&query(library("2pc-commit"), "losses=1&votes=all")).expect("it is valid");

@@ -1,4 +1,5 @@
 //! Which log writes are needed: a search finds the savings that the literature gives to each presumption.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     explore::{

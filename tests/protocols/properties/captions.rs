@@ -1,4 +1,5 @@
 //! A caption states only what has happened by its cursor.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     event::Event,

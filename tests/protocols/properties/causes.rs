@@ -2,6 +2,7 @@
 //!
 //! The oracles avoid the explanation's own replays: they read the trace, or replay a prefix of the run, which needs no
 //! fault to be kept on its target. `CAUSE_RUNS` sets the number of runs.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::verdict::{Reason, Ruling, SagaReason, Verdict},

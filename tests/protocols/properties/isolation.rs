@@ -1,5 +1,6 @@
 //! The multiversion store under every kind of fault, against a definition of snapshot isolation that shares no code
 //! with the core. `ISOLATION_RUNS` sets the number of runs of each level, and `--nocapture` prints what they covered.
+#![cfg(not(playground))]
 
 mod definition;
 mod runs;

@@ -142,6 +142,7 @@ proptest! {
     })]
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn no_anomaly_is_told_as_a_success_and_each_row_agrees_with_its_replay(scenario in runs()) {
         let trace = simulate(&scenario);
         assert_well_told(&trace.clone().with_shop_names());

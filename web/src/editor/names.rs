@@ -45,6 +45,7 @@ pub(crate) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
     checked
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use coordinator_core::{scenario::first_run, simulate::simulate};

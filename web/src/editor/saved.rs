@@ -24,7 +24,7 @@ pub(crate) use draft::{Draft, MAX_FAILURES};
 pub(crate) use examples::{EXERCISES, examples};
 pub(crate) use location::Location;
 use location::{Backups, Metadata, Record};
-#[cfg(test)]
+#[cfg(all(test, not(playground)))]
 pub(crate) use storage::Memory;
 pub(crate) use storage::{Browser, Storage};
 

@@ -113,6 +113,7 @@ pub(crate) fn summary_of(text: &str, keyword: &str) -> String {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;

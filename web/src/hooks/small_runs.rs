@@ -121,6 +121,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn the_page_and_the_worker_compute_the_same_maps() {
         for id in ["2pc-commit", "2pc-coordinator-crash", "m16-key-after-effect", "m7-locks-lost"] {
             let run = library_run(id);

@@ -442,6 +442,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn a_moved_crash_plays_the_run_that_its_map_predicts() {
         for id in ["m16-key-after-effect", "m7-locks-lost", "saga-orchestrator-turns-and-recovers"]
         {

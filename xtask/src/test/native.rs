@@ -1,5 +1,4 @@
 //! The steps that run native tests. All but the first share one build, and differ in the tests that they select.
-mod playground;
 mod selection;
 mod target;
 
@@ -13,10 +12,12 @@ use crate::environment::Environment;
 use crate::kits;
 use crate::native::Build;
 use crate::process::in_parallel;
-use playground::{NOT_IN_PLAYGROUND, PLAYGROUND};
 use selection::{Group, INTERPRETED, List, PROPERTIES, REGRESSION};
 use target::{Settings, Target, Test};
 
+/// The targets of the first level, within [`Build::Quick`].
+const PLAYGROUND: [&str; 5] =
+    ["--lib", "--test=scenarios", "--test=links", "--test=conformance", "--test=properties"];
 /// Running one target at a time would leave cores idle while its longest test finishes.
 const CONCURRENT_TARGETS: usize = 2;
 /// The targets that start first, so that none of them runs alone at the end.
@@ -31,9 +32,7 @@ const SWEEP: Settings = Settings { cases: Some("3000"), limit: Duration::from_ho
 
 pub(super) fn playground(environment: &Environment) -> Result<()> {
     let targets = Target::compile(Build::Quick.cargo(environment, "test")?.args(PLAYGROUND))?;
-    run(&targets, &[NOT_IN_PLAYGROUND], FEW_CASES, |test| {
-        Group::of(test) == Group::Quick && !test.is_in(NOT_IN_PLAYGROUND)
-    })
+    run(&targets, &[], FEW_CASES, |test| Group::of(test) == Group::Quick)
 }
 
 pub(super) fn quick(environment: &Environment) -> Result<()> {
@@ -74,7 +73,7 @@ pub(super) fn sweeps(environment: &Environment) -> Result<()> {
 }
 
 fn run_group(environment: &Environment, group: Group) -> Result<()> {
-    let lists = [NOT_IN_PLAYGROUND, INTERPRETED, REGRESSION];
+    let lists = [INTERPRETED, REGRESSION];
     run(&compile_all(environment)?, &lists, USUAL, |test| Group::of(test) == group)
 }
 

@@ -178,6 +178,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn one_state_of_each_orbit_is_kept() {
         for (refused, alike) in [(0, 6), (1, 2), (2, 2), (3, 6)] {
             let query = query(refused);

@@ -50,6 +50,7 @@ fn assert_legible(name: &str, diagram: &Diagram) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_figure_fills_its_width_and_labels_every_message_without_overlap() {
     for (name, trace) in all_runs() {
         for width in [320, 590, 900] {
@@ -64,6 +65,7 @@ fn a_figure_fills_its_width_and_labels_every_message_without_overlap() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_interactive_diagram_has_one_row_without_overlap_and_fits_a_desktop() {
     for (name, trace) in all_runs() {
         for (width, zoom) in [(330, 100), (330, 50), (1_200, 100), (1_200, 200)] {

@@ -86,6 +86,7 @@ fn every_colour_of_the_style_sheet_is_defined() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_animation_captions_each_beat_and_reveals_each_row_in_order() {
     for entry in LIBRARY {
         let trace = run(entry.id);

@@ -52,6 +52,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn reports_find_the_run_that_shows_their_symptom() {
         for (query, id) in [
             ("resource manager timeout", "2pc-lost-vote"),
@@ -126,6 +127,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_run_is_found_by_its_names_and_its_title() {
         // `find` would build the index again for each of these queries.
         let index = TextIndex::new(LIBRARY.iter().map(Entry::parts));

@@ -70,6 +70,7 @@ fn random_script(random: &mut Random) -> String {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn random_workloads_survive_text_json_and_links() {
     for seed in 0..200 {
         let script = random_script(&mut Random::new(seed));

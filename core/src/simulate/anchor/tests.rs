@@ -212,6 +212,7 @@ fn runs_of_the_library_stay_what_they_are() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_run_of_the_library_can_be_carried_to_every_protocol() {
     for entry in LIBRARY {
         for to in ProtocolId::all() {

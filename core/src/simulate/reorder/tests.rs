@@ -103,6 +103,7 @@ fn orders(first: u32, second: u32) -> impl Iterator<Item = Vec<u8>> {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_order_of_small_scripts_is_followed_at_every_level() {
     let scripts = [
         (1, DEPOSITS),
@@ -140,6 +141,7 @@ fn random_scenario(random: &mut Random, level: Level) -> Scenario {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn random_orders_of_long_scripts_are_followed_with_any_latency() {
     let mut random = Random::new(1);
     for level in Level::ALL.into_iter().cycle().take(300) {
@@ -206,6 +208,7 @@ fn a_crash_at_any_step_keeps_its_moment_when_it_is_anchored() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_switch_to_another_level_and_back_restores_an_ordered_run() {
     // A mistake belongs to one level, so a switch turns it off.
     let entries = LIBRARY.iter().filter(|it| it.id != "kv-no-read-wait");
@@ -274,6 +277,7 @@ fn a_search_ignores_the_order() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_chosen_client_runs_next_and_the_past_is_unchanged() {
     let mut random = Random::new(2);
     for level in Level::ALL.into_iter().cycle().take(100) {

@@ -56,6 +56,7 @@ fn events(trace: &Trace, steps: Range<u32>) -> impl Iterator<Item = (u32, &Event
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_decision_or_effect_comes_before_the_message_that_caused_it() {
     for_each_beat(|trace, beat, caption| {
         let (all, steps) = (actions(caption), beat.steps());
@@ -85,6 +86,7 @@ fn no_decision_or_effect_comes_before_the_message_that_caused_it() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_title_names_something_that_happens_in_its_beat() {
     for_each_beat(|trace, beat, caption| {
         let has = |is_match: &dyn Fn(&Event) -> bool| {
@@ -132,6 +134,7 @@ fn a_title_names_something_that_happens_in_its_beat() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_decision_is_called_new_unless_the_process_restarts_with_it() {
     for_each_beat(|trace, beat, caption| {
         actions(caption).into_iter().all(|(_, id, action)| {
@@ -148,6 +151,7 @@ fn a_decision_is_called_new_unless_the_process_restarts_with_it() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn acceptors_store_votes_and_never_decide() {
     for_each_beat(|trace, _, caption| {
         let acceptors = trace.setup.with_role(Role::Acceptor);
@@ -165,6 +169,7 @@ fn acceptors_store_votes_and_never_decide() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_effect_is_called_a_repeat_exactly_if_it_is_one() {
     for_each_beat(|trace, beat, caption| {
         actions(caption).into_iter().all(|(.., action)| {
@@ -190,6 +195,7 @@ fn an_effect_is_called_a_repeat_exactly_if_it_is_one() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_caption_is_whole_and_only_the_last_has_the_consequence() {
     for_each_beat(|trace, beat, _| {
         let is_whole =

@@ -97,6 +97,7 @@ fn agrees(scenario: &Scenario, convention: Convention) -> usize {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn commits_cost_what_the_conventions_say_for_every_number_of_participants() {
     for n in 1..=64 {
         for variant in ["2pc", "2pc-pa", "2pc-pc"] {
@@ -129,6 +130,7 @@ fn aborts_cost_what_the_conventions_say_for_every_number_of_no_votes() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn read_only_participants_cost_what_the_conventions_say() {
     for n in 1..=64 {
         for r in 1..=n {
@@ -175,6 +177,7 @@ fn the_published_numbers_come_out() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_commit_leaves_as_many_records_as_the_table_says() {
     for n in 1..=64u8 {
         for variant in ["2pc", "2pc-pa", "2pc-pc"] {
@@ -214,6 +217,7 @@ const fn paxos(variant: &'static str, participants: u8, faults: u8) -> Counted {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn paxos_commits_cost_what_gray_and_lamport_say_for_every_n_and_f() {
     for n in 1..=64 {
         for faults in 0..=4 {
@@ -262,6 +266,7 @@ fn the_published_numbers_of_paxos_commit_come_out() {
 
 /// Two-phase commit is the case F = 0.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn without_faults_to_tolerate_paxos_commit_costs_what_two_phase_commit_does() {
     for n in 1..=64 {
         for colocated in [false, true] {
@@ -275,6 +280,7 @@ fn without_faults_to_tolerate_paxos_commit_costs_what_two_phase_commit_does() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn three_phases_cost_what_the_conventions_say_for_every_number_of_participants() {
     for n in 1..=64 {
         for (variant, formulas) in

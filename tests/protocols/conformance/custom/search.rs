@@ -1,4 +1,5 @@
 //! A search trusts no declaration of a custom protocol. [`Twisted`](super::twisted::Twisted) lies in all of them.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     explore::{Method, QueryError},

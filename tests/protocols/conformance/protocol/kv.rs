@@ -217,6 +217,7 @@ const SCRIPTS: [&str; 4] = [
 ];
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_process_may_crash_anywhere_and_come_back() {
     for variant in ["kv", "kv-timeout"] {
         for script in SCRIPTS {
@@ -249,6 +250,7 @@ fn every_process_may_crash_anywhere_and_come_back() {
 
 /// Small enough to be searched to the end.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_schedule_breaks_a_promise() {
     let none = Budget { timeouts: Some(2), total_failure: true, ..Budget::default() };
     let deadlock = "T1: w(x) w(y); T2: w(y) w(x)";
@@ -273,6 +275,7 @@ fn answer(query: &Query) -> QueryResult {
 
 /// Nobody waits for ever, in whatever order it all happens: neither in doubt nor in a deadlock.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_schedule_of_a_deadlock_is_without_an_end() {
     for variant in ["kv", "kv-timeout"] {
         for losses in [0, 1] {

@@ -80,6 +80,7 @@ fn a_reader_waits_for_a_prepared_writer_after_a_restart() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_transaction_ends_whichever_process_restarts_at_whichever_step() {
     for variant in LEVELS {
         let script = "T1: r(x for update) w(y); T2: r(y) w(x)";

@@ -1,4 +1,5 @@
 //! Crash and recovery at every single effect of a run: whatever the last record, the run ends well.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},

@@ -15,6 +15,7 @@ use coordinator_tests::draft;
 use crate::protocol::sagas::{counted, every_schedule_within, is_kept, play, played, refused_at};
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_failure_that_is_fanned_out_costs_what_the_formulas_say() {
     for n in 1..=64u8 {
         for k in 1..=n {

@@ -61,6 +61,7 @@ fn completed_sagas_cost_what_the_formulas_say_for_every_number_of_steps() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn refused_sagas_cost_what_the_formulas_say_for_every_step_that_is_refused() {
     for n in 1..=64u8 {
         // Beyond the refused step nothing happens, so a few lengths stand for all.
@@ -110,6 +111,7 @@ fn crash_at_every_step(base: &Draft, process: ProcessId) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_process_may_crash_anywhere_and_come_back() {
     for variant in [
         "saga-orchestrated",
@@ -279,6 +281,7 @@ fn large_sweep_finds_no_schedule_of_two_steps_that_breaks_a_saga() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_schedule_of_two_steps_with_one_fault_breaks_a_saga() {
     let choreographed = [choreographed(), refused_at(choreographed(), 2)];
     for draft in orchestrated_in_two_steps().into_iter().chain(choreographed) {

@@ -51,6 +51,7 @@ fn calm(scenario: &Scenario) -> Draft {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_mistake_is_found_and_nothing_without_it() {
     let limits = Limits { states: 1_500_000, ..Limits::default() };
     for protocol in ProtocolId::all() {

@@ -1,4 +1,5 @@
 //! The exhaustive search over the world that the page animates.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::verdict::Verdict,

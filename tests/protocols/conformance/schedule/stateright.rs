@@ -94,6 +94,7 @@ fn assert_agreement_on_ordered_timeouts(budget: Budget) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn agrees_on_ordered_timeouts_after_a_crash() {
     assert_agreement_on_ordered_timeouts(Budget { crashes: 1, ..Budget::NONE });
 }
@@ -106,6 +107,7 @@ fn agrees_on_ordered_timeouts_after_a_second_crash_or_a_restart() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn agrees_on_transient_goals() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);
@@ -127,6 +129,7 @@ fn agrees_on_transient_goals() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn on_expressions() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);

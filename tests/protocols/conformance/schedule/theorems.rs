@@ -77,6 +77,7 @@ fn assert_agreement(wanted: Level) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_quick_cells_agree_with_the_papers() {
     assert_agreement(Level::Quick);
 }

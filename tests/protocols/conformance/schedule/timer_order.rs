@@ -183,6 +183,7 @@ fn assert_hides_nothing(runs: usize) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_order_forbids_no_timeout_of_the_simulator() {
     assert_hides_nothing(500);
 }
@@ -194,6 +195,7 @@ fn the_order_forbids_no_timeout_in_ten_thousand_runs() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_over_strict_order_forbids_timeouts_of_the_simulator() {
     assert_ne!(Tally::of(Rule::OrderedAfterRestarts, 500).forbidden, [""; 0]);
 }

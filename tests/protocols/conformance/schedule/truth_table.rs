@@ -1,4 +1,5 @@
 //! Tests every cell of the fault matrix against the literature and against the stored results.
+#![cfg(not(playground))]
 
 use coordinator_core::{
     analysis::verdict::Verdict,

@@ -75,6 +75,7 @@ impl Completion {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use coordinator_core::lab::TEMPLATES;

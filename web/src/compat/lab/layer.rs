@@ -51,6 +51,7 @@ fn mark(problems: &[Diagnostic], start: usize, end: usize) -> Option<Severity> {
     problems.iter().find(covers).map(|it| it.severity)
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use coordinator_core::{lab::TEMPLATES, protocol::Program};

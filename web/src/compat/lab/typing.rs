@@ -71,6 +71,7 @@ pub fn in_units(text: &str, bytes: usize) -> usize {
         .sum()
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;

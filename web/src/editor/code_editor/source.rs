@@ -158,6 +158,7 @@ impl Offsets {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use coordinator_core::lab::TEMPLATES;

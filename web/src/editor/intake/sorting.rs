@@ -107,6 +107,7 @@ fn is_valid(home: Option<Destination>, text: &str) -> bool {
     home == Some(Destination::Lab) && Program::parse(text).is_ok()
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -74,9 +74,10 @@ impl Storage for Browser {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, not(playground)))]
 pub(crate) use memory::Memory;
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod memory {
     use std::{cell::Cell, collections::BTreeMap};

@@ -1,4 +1,5 @@
 //! Tests each rule in every format.
+#![cfg(not(playground))]
 
 use std::collections::BTreeMap;
 

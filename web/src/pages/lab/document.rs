@@ -115,6 +115,7 @@ fn unix(text: &str) -> Rc<str> {
     text.replace("\r\n", "\n").into()
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use coordinator_core::lab::TEMPLATES;

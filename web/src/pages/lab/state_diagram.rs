@@ -171,6 +171,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;

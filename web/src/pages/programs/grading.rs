@@ -234,6 +234,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn a_program_is_checked_with_the_settings_of_its_family() {
         let commit = ProtocolFamily::AtomicCommit;
         for (family, expected) in [

@@ -94,6 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn hunks_are_placed_on_the_lines_of_the_old_text() {
         let diff = "@@ -2,3 +2,4 @@\n b\n-c\n+x\n+y\n d\n@@ -9,0 +11 @@\n+z\n\\ No newline at end of file\n";
         let adds = |line, text: &str| (line, "adds", Some(text.to_owned()));

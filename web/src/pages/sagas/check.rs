@@ -334,6 +334,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn an_error_is_marked_only_in_the_revision_that_has_it() {
         let json =
             serde_json::to_string(&Answer::BadDefinition(Error::new(3, 1, "wrong"))).unwrap();

@@ -181,6 +181,7 @@ pub(super) fn waiting(props: &FindingsProps) -> Html {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,7 @@
 //! Draws a workflow as a graph of its steps, and highlights the path of a run.
 
 pub(super) mod export;
+#[cfg(not(playground))]
 #[cfg(test)]
 mod fixtures;
 mod grid;

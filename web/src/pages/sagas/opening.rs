@@ -199,6 +199,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn a_single_line_is_no_definition_unless_it_is_minified() {
         assert!(!is_definition("retries: 2\n"));
         assert!(!is_definition(r#"{"ErrorEquals": ["States.ALL"], "Next": "Undo"}"#));

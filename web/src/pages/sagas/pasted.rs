@@ -115,6 +115,7 @@ impl SavedRoles {
     }
 }
 
+#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -230,6 +230,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn the_fold_counts_every_row_that_is_not_clean() {
         assert_eq!(fold(&[Harm::Clean, Harm::Clean]), "2 more cases: none harmful");
         let hidden = [Harm::Harmful, Harm::LeftToPerson, Harm::Clean];

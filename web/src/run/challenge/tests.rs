@@ -168,6 +168,7 @@ fn the_hints_solve_the_challenges_from_each_default() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_checker_finds_a_run_exactly_where_a_user_does() {
     for challenge in all() {
         let Challenge { id, .. } = challenge;

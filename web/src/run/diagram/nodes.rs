@@ -176,6 +176,7 @@ mod tests {
         [(900, 520), (860, 430), (1200, 720), (362, 480), (362, 640), (300, 420)];
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn no_two_processes_overlap_and_all_are_inside() {
         for participants in 1..=64 {
             for colocated in 0..2 {

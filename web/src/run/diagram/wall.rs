@@ -106,6 +106,7 @@ mod tests {
     use crate::run::diagram::Size;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_partition_has_a_wall_that_crosses_no_card() {
         let mut partitions = 0;
         for trace in LIBRARY.iter().map(|entry| simulate(&entry.scenario())) {

@@ -1,3 +1,5 @@
+#![cfg(not(playground))]
+
 use std::{fs, rc::Rc};
 
 use coordinator_core::{fault::FaultKind, scenario::Link};

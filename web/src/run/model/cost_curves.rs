@@ -236,6 +236,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn simulated_points_lie_on_the_published_lines() {
         let mut compared = 0;
         for question in every_question() {

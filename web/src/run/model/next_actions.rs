@@ -173,6 +173,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn a_saga_is_offered_in_its_other_style() {
         let sagas = LIBRARY.iter().map(|it| Run::of(&it.scenario()));
         let offered: Vec<_> =
@@ -181,6 +182,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_library_run_has_a_lesson_that_exists() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());

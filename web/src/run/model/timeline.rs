@@ -212,6 +212,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_caption_stays_long_enough_to_be_read() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());

@@ -224,6 +224,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn a_narrow_bar_names_a_beat_besides_the_last_one() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());
@@ -234,6 +235,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn the_middle_of_each_step_leads_to_it() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());

@@ -161,6 +161,7 @@ fn a_run_that_is_shrunk_twice_is_shrunk() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn undoing_comes_back_to_the_branch_however_many_were_opened() {
     let opened = LIBRARY
         .iter()

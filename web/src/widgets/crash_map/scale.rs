@@ -61,6 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_moment_of_a_moved_crash_can_be_pointed_at() {
         for run in LIBRARY.iter().map(|it| Run::of(&it.scenario())) {
             let Some(moved) = MovedCrash::of(&run.trace) else { continue };

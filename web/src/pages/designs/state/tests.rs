@@ -1,3 +1,5 @@
+#![cfg(not(playground))]
+
 use coordinator_core::design::check;
 use coordinator_worker::{
     design,

@@ -43,6 +43,7 @@ mod tests {
     };
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn the_preset_applies_only_while_a_template_with_a_bug_is_open() {
         let open = |state: &Rc<State>, id: &str| {
             state.clone().reduce(Action::Open(lab::parse(&format!("#/lab/{id}"))))

@@ -1,3 +1,5 @@
+#![cfg(not(playground))]
+
 use coordinator_core::{
     compare::Parting,
     protocol::ProcessId,

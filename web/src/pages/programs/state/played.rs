@@ -284,6 +284,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(playground, ignore)]
     fn playback_pauses_at_the_violation_and_can_continue() {
         let mut played = Played::new(&Link::parse("m2").unwrap(), "".into());
         let violation = shown_at(&played.state.run);

@@ -1,3 +1,5 @@
+#![cfg(not(playground))]
+
 use coordinator_core::scenario::{Draft, Link};
 use coordinator_learn::solution::MAX_SOURCE;
 

@@ -1,3 +1,4 @@
+#![cfg(not(playground))]
 #![cfg(test)]
 
 use coordinator_core::workflow::{

@@ -65,6 +65,7 @@ fn check_network(network: &str) {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_row_has_its_outcome_on_each_network() {
     for network in ["centre", "region", "regions"] {
         check_network(&format!("network={network}"));
@@ -72,6 +73,7 @@ fn every_row_has_its_outcome_on_each_network() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_row_has_its_outcome_with_extreme_latencies() {
     for latencies in ["0.1,0", "0.1,100", "100,0.1", "0.1,1000", "1000,0", "1000,999"] {
         check_network(&format!("regions={latencies}"));

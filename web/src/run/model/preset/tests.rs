@@ -86,6 +86,7 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() {
     let run = entry("kv-read-skew-across-shards").unwrap().scenario();
     let settings =
@@ -106,6 +107,7 @@ fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() 
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_answer_names_its_fault_or_its_bound() {
     let headline = |question, id| ask(question, variant(id)).headline();
     let split = ask(Question::Safety, variant("3pc"));
@@ -124,6 +126,7 @@ fn an_answer_names_its_fault_or_its_bound() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
     let answer = ask_with(Question::Safety, variant("2pc"), |checked, number| {
         if number == 0 {
@@ -143,6 +146,7 @@ fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_library_run_that_is_unsafe_answers_the_question_itself() {
     let mut count = 0;
     for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
@@ -159,12 +163,14 @@ fn a_library_run_that_is_unsafe_answers_the_question_itself() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_case_grows_to_the_size_that_its_options_need() {
     let cases = cases::all(&entry("course-19-2-5-faster").unwrap().scenario(), Question::Blocking);
     assert_eq!(cases.iter().map(|it| it.votes.len()).collect::<Vec<_>>(), [2]);
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_pass_is_qualified_if_the_protocol_has_another_defect() {
     let answer = ask(Question::Blocking, entry("3pc-commit").unwrap().scenario());
     assert!(
@@ -176,6 +182,7 @@ fn a_pass_is_qualified_if_the_protocol_has_another_defect() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_pass_has_caveats_exactly_if_one_of_its_searches_does() {
     let single =
         || Draft { votes: draft("2pc").votes[..1].into(), ..draft("2pc") }.build().unwrap();
@@ -187,6 +194,7 @@ fn a_pass_has_caveats_exactly_if_one_of_its_searches_does() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
     let mut draft = entry("workflow-cancellation").unwrap().scenario().draft();
     draft.interventions.clear();
@@ -204,6 +212,7 @@ fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
     let stalled = entry("saga-orchestrator-gone").unwrap().scenario();
     let answer = ask(Question::Blocking, stalled.clone());
@@ -221,6 +230,7 @@ fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_built_in_saga_can_stall_half_done() {
     let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
     let library = LIBRARY.iter().map(|entry| (entry.id, entry.scenario()));

@@ -62,6 +62,7 @@ fn the_title_of_a_fix_does_not_outlive_an_edit() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_variation_of_a_library_run_has_a_title_that_claims_no_outcome() {
     let claims =
         ["block", "inconsistent", "disagree", "lost update", "dirty", "deadlock", "no fault"];
@@ -87,6 +88,7 @@ fn every_variation_of_a_library_run_has_a_title_that_claims_no_outcome() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn the_fix_of_every_mistake_has_a_title_and_no_title_is_unused() {
     let mut unused: Vec<_> = titles::FIXES.iter().flat_map(|(_, fixes)| *fixes).collect();
     let mut untitled = Vec::new();

@@ -121,6 +121,7 @@ fn each_mistake_is_visible() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_setup_has_the_picture_in_play() {
     for setup in setups() {
         for (width, height) in [(1_028, 557), (837, 340), (372, 340)] {

@@ -191,6 +191,7 @@ fn has_class(part: &Part, class: &str) -> bool {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_saga_without_a_mistake_never_shows_harm() {
     let mut sagas = 0;
     for entry in LIBRARY {
@@ -249,6 +250,7 @@ fn a_workflow_keeps_its_names_and_has_no_keys() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn cards_stay_apart_and_no_route_passes_under_one() {
     let kinds = [
         ("saga-orchestrated", "sagas", 1),

@@ -138,6 +138,7 @@ fn a_read_is_stale_only_if_its_value_changed_before_the_reader_committed() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn a_snapshot_says_so_if_a_read_returned_another_value() {
     let reader = &ending("kv-no-read-wait")[1];
     assert!(reader.contains("savings\u{a0}$150 (but it read $100)"), "{reader}");
@@ -149,6 +150,7 @@ fn a_snapshot_says_so_if_a_read_returned_another_value() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn only_runs_with_an_anomaly_or_a_violation_are_ever_red() {
     for run in stores() {
         let picture = arrange(&run, room(ROOMS[0])).expect("it fits");
@@ -197,6 +199,7 @@ fn a_wait_and_a_deadlock_are_drawn() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn cards_fit_their_room_and_no_message_passes_under_one() {
     let large =
         [1, 3, 8].into_iter().flat_map(|it| [largest("kv", it), largest("kv-snapshot", it)]);
@@ -224,6 +227,7 @@ fn cards_fit_their_room_and_no_message_passes_under_one() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_block_has_room_at_every_cursor() {
     for run in stores() {
         let all: Vec<_> = (0..=run.end()).filter_map(|it| Facts::at(&run.trace, it)).collect();

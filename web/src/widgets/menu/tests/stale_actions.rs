@@ -161,6 +161,7 @@ fn after(state: Rc<State>, action: Action) -> Rc<State> {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn actions_from_the_previous_run_leave_a_state_that_renders() {
     let links = KINDS.lines().filter_map(|line| line.split_once(' '));
     let mut links: Vec<_> = links.map(|(_, link)| Link::parse(link).unwrap()).collect();

@@ -160,6 +160,7 @@ fn random_runs() -> impl Iterator<Item = Vec<Rc<Run>>> {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn every_message_of_the_library_has_one_label_which_is_on_its_wire_and_covers_nothing() {
     for (entry, room) in LIBRARY.iter().zip(ROOMS.into_iter().cycle()) {
         check(&named(entry.id), room);
@@ -167,6 +168,7 @@ fn every_message_of_the_library_has_one_label_which_is_on_its_wire_and_covers_no
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn labels_keep_to_their_wires_after_random_faults() {
     for runs in random_runs() {
         for run in &runs[1..] {
@@ -178,6 +180,7 @@ fn labels_keep_to_their_wires_after_random_faults() {
 }
 
 #[test]
+#[cfg_attr(playground, ignore)]
 fn no_fault_moves_a_card() {
     let mut failures = Vec::new();
     for runs in random_runs() {
