@@ -93,7 +93,11 @@ jobs:
   pages:
     needs: check
     if: github.ref == 'refs/heads/main'
+    # The called workflow's skipped build also needs its permission.
     permissions:
+      contents: read
       pages: write
       id-token: write
     uses: ./.github/workflows/pages.yml
+    with:
+      uploaded: true

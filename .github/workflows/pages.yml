@@ -1,13 +1,61 @@
-# Deploys the site that ci.yml built and tested. Settings → Pages → Source must be "GitHub Actions".
+# Deploys the site. Settings → Pages → Source must be "GitHub Actions".
+# ci.yml calls this workflow with a site that passed every check. Started by hand, it builds the site itself, and runs only
+# the main end-to-end tests.
 name: Pages
 
 on:
   workflow_call:
+    # A called workflow sees its caller's event, so only an input can tell a call from a start by hand.
+    inputs:
+      uploaded:
+        description: Whether the caller has already uploaded the site
+        type: boolean
+        required: true
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
+  NODE_VERSION: 22.22.3
+  CARGO_INCREMENTAL: 0
+  # AppArmor blocks the sandbox of the image's `chromium`.
+  CHROME: /usr/bin/google-chrome
 
 jobs:
+  build:
+    if: ${{ !inputs.uploaded }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ env.NODE_VERSION }}
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            ~/.cache/coordinator
+            ~/.cargo/registry/cache
+            ~/.cargo/registry/index
+            ~/.npm
+          key: tools-${{ runner.os }}-site-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', 'tests/*/*/package-lock.json', '*/*/requirements.txt', 'tests/*/*/requirements.txt') }}
+          restore-keys: tools-${{ runner.os }}-
+      # This step builds `dist` first.
+      - run: cargo xtask test --yes e2e-gate
+      - uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist
+
   deploy:
+    needs: build
+    # Without `cancelled()`, a skipped build would skip this job too.
+    if: ${{ !cancelled() && (inputs.uploaded || needs.build.result == 'success') }}
     runs-on: ubuntu-latest
     timeout-minutes: 15
+    concurrency: pages
     permissions:
       pages: write
       id-token: write
