@@ -144,6 +144,21 @@ suite('the picture', (test) => {
     await chipsAre(page, ['Payment cut off from Checkout, Inventory and Shipping', 'Network heals']);
   });
 
+  test('is not partitioned by a pen, whose stroke may scroll the page', async ({ page, context, open }) => {
+    await open('#/play/2pc-commit@26');
+    const { x, y } = await onWire(page);
+    // Playwright has no pen.
+    const session = await context.newCDPSession(page);
+    const pen = (type, offset) =>
+      session.send('Input.dispatchMouseEvent', { type, x: x + offset, y, button: 'left', clickCount: 1, pointerType: 'pen' });
+
+    await pen('mousePressed', 50);
+    await pen('mouseMoved', -20);
+    await pen('mouseReleased', -20);
+    await settled(page);
+    await chipsAre(page, []);
+  });
+
   test('freezes at the previous stop while messages land, and plays on after the fault', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     await button(page, 'Play').click();

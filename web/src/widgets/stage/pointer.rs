@@ -70,9 +70,9 @@ impl Pointer {
             return;
         }
 
-        // Touch cannot drag, because a moving finger scrolls the page.
+        // Only a mouse can drag, because a moving finger or pen scrolls the page.
         let is_on_backdrop = !is_within(event, ".node, .flight, button, .wall-button");
-        let may_drag = self.may_cut && is_on_backdrop && event.pointer_type() != "touch";
+        let may_drag = self.may_cut && is_on_backdrop && event.pointer_type() == "mouse";
         let origin = self.point(event).filter(|_| may_drag);
         self.press.replace(Press { request: self.request(event), origin, is_drag: false });
         self.dispatch.dispatch(Action::Hold(self.at.cursor));
