@@ -111,9 +111,9 @@ suite('breaking a run', (test) => {
     await eventually(async () => assert.equal(await step(page), 20));
     await button(page, 'Redo').click();
     await eventually(async () => assert.deepEqual(await onStage(page), after));
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     await eventually(async () => assert.deepEqual(await onStage(page), before));
-    await page.keyboard.press('Control+Shift+z');
+    await page.keyboard.press('ControlOrMeta+Shift+z');
     await eventually(async () => assert.deepEqual(await onStage(page), after));
   });
 

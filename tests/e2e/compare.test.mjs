@@ -67,7 +67,7 @@ suite('runs beside each other', (test) => {
     await page.keyboard.press('Enter');
     await menu(page).waitFor({ state: 'detached' });
     for (const nth of [0, 1]) await card(pane(page, nth), 'C', 'Crashed').waitFor();
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     for (const nth of [0, 1]) await card(pane(page, nth), 'C', 'Crashed').waitFor({ state: 'detached' });
   }, { reducedMotion: 'reduce' });
 

@@ -57,7 +57,7 @@ suite('the code for designs', (test) => {
     await endsAs(page, 'Blocked');
     // Undo does nothing until the history is restored.
     await eventually(async () => {
-      await page.locator('main').press('Control+z');
+      await page.locator('main').press('ControlOrMeta+z');
       assert.notEqual(await page.locator('.design-value').count(), 0);
     });
   });

@@ -65,7 +65,7 @@ suite('the editor', (test) => {
   test('indents and outdents selected lines with Tab', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await setSource(page, 'a\n  b');
-    await page.keyboard.press('Control+a');
+    await page.keyboard.press('ControlOrMeta+a');
     await page.keyboard.press('Tab');
     await hasSource(page, '  a\n    b');
     await page.keyboard.press('Shift+Tab');
@@ -82,7 +82,7 @@ suite('the editor', (test) => {
     assert.equal(await page.locator('.number-has-error').count(), 1);
     await button(page, 'Use WAIT').click();
     await hasSource(page, original);
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     assert.match(await source(page), /goto WAIX/);
   }, STILL);
 
@@ -108,7 +108,7 @@ suite('the editor', (test) => {
   test('finds text that is scrolled out of view', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await caretAfter(page, 'lab 1');
-    await page.keyboard.press('Control+f');
+    await page.keyboard.press('ControlOrMeta+f');
     await page.keyboard.type('force prepare\n');
     await eventually(async () => assert.ok(await isInView(page, page.locator('.cm-searchMatch-selected').first())));
     await assertAccessible(page);
@@ -121,12 +121,12 @@ suite('the editor', (test) => {
     await button(page, 'Edit a copy').waitFor();
     const shared = await source(page);
     await editor(page).focus();
-    for (const key of ['x', 'Enter', 'Delete', 'Control+z', 'Tab']) await page.keyboard.press(key);
+    for (const key of ['x', 'Enter', 'Delete', 'ControlOrMeta+z', 'Tab']) await page.keyboard.press(key);
     assert.equal(await source(page), shared);
     assert.ok(await editor(page).evaluate((field) => field !== document.activeElement));
     await button(page, 'Back to my program').click();
     await hasSource(page, 'mine');
-    await editor(page).press('Control+z');
+    await editor(page).press('ControlOrMeta+z');
     assert.equal(await source(page), 'mine');
   }, STILL);
 

@@ -69,7 +69,7 @@ suite('the Lab', (test) => {
     await page.reload();
     await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await editor(page).focus();
-    await page.keyboard.press('Control+a');
+    await page.keyboard.press('ControlOrMeta+a');
     await page.keyboard.press('Delete');
     assert.equal(await source(page), '');
     await page.reload();
@@ -78,7 +78,7 @@ suite('the Lab', (test) => {
     await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await begin(page, 'Three-phase commit');
     await eventually(async () => assert.match(await source(page), /"Three-phase commit"/));
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     await eventually(async () => assert.match(await source(page), /commit, mine"/));
   }, { reducedMotion: 'reduce' });
 
@@ -336,7 +336,7 @@ suite('the Lab', (test) => {
       await page.keyboard.press('Backspace');
       await problems(page).getByRole('button').first().waitFor();
       await assertAccessible(page);
-      await page.keyboard.press('Control+z');
+      await page.keyboard.press('ControlOrMeta+z');
       for (const part of device === 'phone' ? ['Run', 'Check'] : []) {
         await page.getByRole('group', { name: 'Lab panels' }).getByRole('button', { name: part }).click();
         await assertAccessible(page);

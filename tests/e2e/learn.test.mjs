@@ -172,7 +172,7 @@ suite('Learn', (test) => {
     await card(first, 'p1', 'Crashed').waitFor({ state: 'detached' });
     const kept = () => first.evaluate((it) => it.contains(document.activeElement));
     await eventually(async () => assert.ok(await kept(), 'the focus stays in the run'));
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     await card(first, 'p1', 'Crashed').waitFor();
   }, STILL);
 

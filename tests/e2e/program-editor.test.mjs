@@ -114,17 +114,18 @@ suite('the editor of a task', (test) => {
       for (const key of keys) await page.keyboard.press(key);
       await fold(page, 'preCommit').waitFor({ state: 'detached' });
       assert.equal(await source(page), starter, keys.join());
+      // This shortcut uses Control on macOS too.
       await page.keyboard.press('Control+Alt+[');
     };
 
     await opens(first - 1, 'ArrowDown', 'Enter');
     await opens(first - 1, 'Delete');
     await opens(first, 'Backspace');
-    await opens(first, 'Control+Shift+K');
+    await opens(first, 'ControlOrMeta+Shift+K');
     await opens(end, 'Backspace');
     await opens(end + 1, 'Backspace');
     await opens(first - 1, 'Shift+ArrowDown', 'Shift+ArrowDown');
-    await opens(0, 'Control+A', 'Control+C');
+    await opens(0, 'ControlOrMeta+A', 'ControlOrMeta+C');
     assert.equal(await page.evaluate(() => navigator.clipboard.readText()), starter);
 
     await select(page, first);

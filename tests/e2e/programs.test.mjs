@@ -88,7 +88,7 @@ suite('programs in the Lab', (test) => {
     assert.equal(await step(page), 13);
     await seek(page, await lastStep(page));
     await stage(page).getByText(/blocked/i).first().waitFor();
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     await eventually(async () => assert.equal(await lastStep(page), steps));
   }, STILL);
 

@@ -36,7 +36,7 @@ suite('the script editor', (test) => {
 
     const before = await fragment(page);
     await field.fill(SCRIPT.toUpperCase().replaceAll('\n', '; '));
-    await field.press('Control+Enter');
+    await field.press('ControlOrMeta+Enter');
     await addressAfter(page, before);
     await page.reload();
     await showPanel(page, 'Setup');

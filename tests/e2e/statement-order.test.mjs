@@ -19,7 +19,7 @@ suite('a run of the store', (test) => {
     await levels(page).press('ArrowDown');
     await isAt(page, 'Serialisable');
     await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
-    await page.keyboard.press('Control+z');
+    await page.keyboard.press('ControlOrMeta+z');
     await isAt(page, 'Snapshot');
     await levels(page).selectOption('No isolation');
     await page.waitForURL((url) => !url.hash.includes('kv-first-updater-wins'));
