@@ -63,8 +63,9 @@ suite('the manual', (test) => {
     await open('learn/manual/playground.html');
     await live(page);
     const pictures = await page.locator('main img').all();
-    assert.equal(pictures.length, 3);
+    assert.equal(pictures.length, 8);
     for (const picture of pictures) {
+      await picture.scrollIntoViewIfNeeded();
       // `decode` fails if the file is missing or damaged.
       const right = await picture.evaluate((image) => image.decode().then(() => image.getBoundingClientRect().right));
       assert.ok(right <= DEVICES.phone.viewport.width, await picture.getAttribute('src'));

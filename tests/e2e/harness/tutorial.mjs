@@ -1,0 +1,61 @@
+// The steps of `docs/tutorial-break-a-protocol.md`, for its test and its pictures.
+import { button, chooseFamily, endsAs, faultChips, family, message, stage } from './play.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+/**
+ * Steps `#/play/2pc-commit` forward until the votes are in flight.
+ * @param {Page} page
+ */
+export async function showVotes(page) {
+  await button(stage(page), 'Crash Checkout').waitFor();
+  await page.keyboard.press('ArrowRight');
+  await message(page, 'VOTE-REQ', 'C', 'p1').waitFor();
+  await page.keyboard.press('ArrowRight');
+  await message(page, 'YES', 'p3', 'C').waitFor();
+}
+
+/** @param {Page} page */
+export async function crashCheckout(page) {
+  await button(stage(page), 'Crash Checkout').click();
+  await faultChips(page).waitFor();
+  await skipToOutcome(page, 'Blocked');
+}
+
+/** @param {Page} page */
+export async function tryPaxosCommit(page) {
+  await page.getByText('Same crash in Paxos Commit').click();
+  await familyIs(page, 'Paxos Commit');
+  await skipToOutcome(page, 'Committed');
+}
+
+/** @param {Page} page */
+export async function trySaga(page) {
+  await chooseFamily(page, 'Saga');
+  await familyIs(page, 'Saga');
+  await skipToOutcome(page, 'Unfinished');
+}
+
+/** @param {Page} page */
+export async function restartCheckout(page) {
+  await button(page.getByRole('tabpanel'), 'Restart Checkout').click();
+  await faultChips(page).nth(1).waitFor();
+  await skipToOutcome(page, 'Completed');
+}
+
+/**
+ * @param {Page} page
+ * @param {string} name
+ */
+function familyIs(page, name) {
+  return family(page, name).and(page.getByRole('button', { pressed: true })).waitFor();
+}
+
+/**
+ * @param {Page} page
+ * @param {string} tag The outcome to wait for, such as `Blocked`.
+ */
+async function skipToOutcome(page, tag) {
+  await page.keyboard.press('End');
+  await endsAs(page, tag);
+}

@@ -1,0 +1,39 @@
+// Follows the manual's first tutorial, and compares the page with its quotations.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { openShare } from './harness/header.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, endsAs, onStage, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+import { crashCheckout, restartCheckout, showVotes, tryPaxosCommit, trySaga } from './harness/tutorial.mjs';
+
+const TEXT = readFileSync(new URL('../../docs/tutorial-break-a-protocol.md', import.meta.url), 'utf8');
+const matches = (pattern) => [...TEXT.matchAll(pattern)].map(([, text]) => text);
+
+suite('the first tutorial', (test) => {
+  test('breaks 2PC, carries the crash to Paxos Commit and a saga, and shares the run', async ({ page, context, open }) => {
+    const quotations = matches(/^> (.+)/gm);
+    const quotedSteps = [showVotes, crashCheckout, tryPaxosCommit, trySaga];
+    assert.equal(quotations.length, quotedSteps.length);
+    assert.deepEqual(matches(/\*(.+?)\*/g), ['Same crash in Paxos Commit', 'Saga', 'Restart Checkout', 'Share', 'Copy link']);
+
+    await open(new URL(matches(/`(http:.+?)`/g)[0]).hash);
+    for (const [index, follow] of quotedSteps.entries()) {
+      await follow(page);
+      await page.getByRole('main').getByText(quotations[index]).filter({ visible: true }).first().waitFor();
+    }
+    await restartCheckout(page);
+    const shown = { step: await step(page), stage: await onStage(page) };
+
+    const clipboard = () => page.evaluate(() => navigator.clipboard.readText());
+    await page.evaluate(() => navigator.clipboard.writeText(''));
+    await button(await openShare(page), 'Copy link').click();
+    await eventually(async () => assert.match(await clipboard(), /#\/play\//));
+    const link = await clipboard();
+
+    const tab = await context.newPage();
+    await tab.goto(link);
+    await endsAs(tab, 'Completed');
+    await eventually(async () => assert.deepEqual({ step: await step(tab), stage: await onStage(tab) }, shown));
+  }, { permissions: ['clipboard-read', 'clipboard-write'] });
+});
