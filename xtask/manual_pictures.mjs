@@ -21,7 +21,7 @@ import { crashCheckout, showVotes, tryPaxosCommit, trySaga } from '../tests/e2e/
  * @property {number} [scale] The picture's pixels per CSS pixel, if the default of 1.5 makes the file too large.
  * @property {(page: Page) => Promise<void>} prepare Brings the page into the state to show.
  * @property {string} crop A selector for the elements that the picture must include.
- * @property {number} [margin] The space around those elements, in CSS pixels, if the default would include part of a neighbour.
+ * @property {string} [style] The CSS to apply while the picture is taken. By default, it hides the footer.
  */
 
 const DOCS = new URL('../docs/', import.meta.url);
@@ -31,9 +31,11 @@ const MAX_BYTES = 120_000;
 const MARGIN = 6;
 /** The footer states the size of the site, which changes with every build. */
 const HIDE_FOOTER = '.site-footer { visibility: hidden; }';
+/** Keeps slivers of the neighbouring controls out of the margin around the network view. */
+const HIDE_SURROUNDINGS = 'html, body { background: var(--surface); } body { visibility: hidden; } .scene { visibility: visible; }';
 
 /** The settings for a picture of the network view alone. */
-const NETWORK_VIEW = { viewport: { width: 1200, height: 720 }, crop: '.scene', margin: 0 };
+const NETWORK_VIEW = { viewport: { width: 1200, height: 720 }, crop: '.scene', style: HIDE_SURROUNDINGS };
 const IN_TUTORIAL = { ...NETWORK_VIEW, document: TUTORIAL, route: '#/play/2pc-commit' };
 
 /** @type {Scene[]} */
@@ -58,7 +60,6 @@ const SCENES = [
     scale: 1.25,
     prepare: skipComparisonToEnd,
     crop: '.first-screen',
-    margin: 0,
   },
   {
     name: 'lesson',
@@ -153,16 +154,15 @@ async function awaitCrashMap(page) {
  * Returns the rectangle around all elements that match `selector`, with a margin.
  * @param {Page} page
  * @param {string} selector
- * @param {number} margin
  */
-async function bounds(page, selector, margin) {
+async function bounds(page, selector) {
   const boxes = await page.locator(selector).evaluateAll((elements) => elements.map((element) => element.getBoundingClientRect().toJSON()));
   if (boxes.length !== selector.split(',').length) throw new Error(`each part of "${selector}" must match one element`);
 
-  const x = Math.min(...boxes.map((box) => box.left)) - margin;
-  const y = Math.min(...boxes.map((box) => box.top)) - margin;
-  const right = Math.max(...boxes.map((box) => box.right)) + margin;
-  const bottom = Math.max(...boxes.map((box) => box.bottom)) + margin;
+  const x = Math.min(...boxes.map((box) => box.left)) - MARGIN;
+  const y = Math.min(...boxes.map((box) => box.top)) - MARGIN;
+  const right = Math.max(...boxes.map((box) => box.right)) + MARGIN;
+  const bottom = Math.max(...boxes.map((box) => box.bottom)) + MARGIN;
   return { x, y, width: right - x, height: bottom - y };
 }
 
@@ -183,7 +183,7 @@ function quotation({ name, document }) {
  * @param {Scene} scene
  */
 async function take(page, scene) {
-  const { name, prepare, crop, margin = MARGIN } = scene;
+  const { name, prepare, crop, style = HIDE_FOOTER } = scene;
 
   // The system's font differs between machines. If Roboto is missing, the usual fallback applies.
   await page.evaluate(() => document.documentElement.style.setProperty('--font', 'Roboto, system-ui, sans-serif'));
@@ -192,7 +192,7 @@ async function take(page, scene) {
   await page.mouse.move(0, 0);
   await settled(page);
 
-  const picture = compactPng(await page.screenshot({ clip: await bounds(page, crop, margin), style: HIDE_FOOTER }));
+  const picture = compactPng(await page.screenshot({ clip: await bounds(page, crop), style }));
   if (picture.length > MAX_BYTES) throw new Error(`${name}.png has ${picture.length} bytes, but may have only ${MAX_BYTES}`);
   return picture;
 }
