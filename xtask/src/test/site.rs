@@ -12,7 +12,7 @@ use crate::{browser, files, page};
 /// The end-to-end file that visits every page. It is the only one that also runs against the quick build.
 const JOURNEYS: &str = "journeys.test.mjs";
 /// The end-to-end files of the gate.
-const GATE: [&str; 16] = [
+const GATE: [&str; 17] = [
     JOURNEYS,
     "touching.test.mjs",
     "input.test.mjs",
@@ -22,6 +22,7 @@ const GATE: [&str; 16] = [
     "challenges.test.mjs",
     "safety.test.mjs",
     "compare-faults.test.mjs",
+    "tutorial.test.mjs",
     // Stored data
     "compatibility.test.mjs",
     "lab-work.test.mjs",
