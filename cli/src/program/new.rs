@@ -71,9 +71,11 @@ fn commands(task: &Task, language: Language) -> String {
 
     let mut text = if is_rust {
         format!(
-            "Run `cargo test` in this folder. It builds the program and runs the grader, `coordinator`, which must be on\n\
-             your `PATH`. `cargo test -- --ignored` adds slower checks. To pass other flags to the grader, run it yourself:\n\n\
-             ```sh\ncargo build\n{check}\n```\n"
+            "Run `cargo test` in this folder, with Rust {} or later. It builds the program and runs the grader,\n\
+             `coordinator`, which must be on your `PATH`. `cargo test -- --ignored` adds slower checks. To pass other flags\n\
+             to the grader, run it yourself:\n\n\
+             ```sh\ncargo build\n{check}\n```\n",
+            rust::VERSION
         )
     } else {
         format!(
@@ -86,7 +88,7 @@ fn commands(task: &Task, language: Language) -> String {
         let build = format!("cargo build\ncargo build --manifest-path {folder}/Cargo.toml\n");
         let _ = write!(
             text,
-            "\nThe checks compare your program with the built-in two-phase commit. To use your solution to task {number}\n\
+            "\nBy default, the checks compare your program with the built-in two-phase commit. To use your solution to task {number}\n\
              instead, add its command after a second `--`:\n\n```sh\n{}{check} -- {}\n```\n",
             if is_rust { &build } else { "" },
             command(language, Path::new(&folder)),

@@ -2,6 +2,9 @@
 
 use coordinator_program::{Task, TaskReport};
 
+/// The oldest Rust that a task's crate supports. The tests build it only with the workspace's compiler.
+pub(super) const VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
+
 /// The sections of the API reference. Each starts with a comment that lists its tasks.
 const API: &str = include_str!("rust/api.md");
 
@@ -47,7 +50,10 @@ pub(super) fn crate_files(task: &Task) -> [(String, String); 3] {
         ("rustfmt.toml", "use_small_heuristics = \"Max\"\n"),
         ("tests/grade.rs", include_str!("rust/grade.rs.txt")),
     ];
-    files.map(|(name, text)| (name.into(), text.replace("{number}", &task.number.to_string())))
+    let number = task.number.to_string();
+    files.map(|(name, text)| {
+        (name.into(), text.replace("{number}", &number).replace("{rust}", VERSION))
+    })
 }
 
 /// Returns the specification of a task of the course, with the API reference for Rust.
@@ -97,6 +103,23 @@ mod tests {
                 let words = ["self.", "Python", "JavaScript", "attribute", " class", "\"", "=True"];
                 let word = words.into_iter().find(|word| text.contains(word));
                 assert_eq!(word, None, "add to `SPELLINGS` for task {}: {text}", task.number);
+            }
+        }
+    }
+
+    #[test]
+    fn the_api_reference_cites_only_variants_that_the_starter_has() {
+        for task in Task::all() {
+            let (text, starter) =
+                (specification(task), task.starter(coordinator_program::Language::Rust));
+            let cited = ["Message::", "Record::"].into_iter().flat_map(|it| text.split(it).skip(1));
+            for name in cited.filter_map(|rest| rest.split(|it: char| !it.is_alphanumeric()).next())
+            {
+                assert!(
+                    starter.contains(&format!(" {name} ")),
+                    "task {} lacks {name}",
+                    task.number
+                );
             }
         }
     }

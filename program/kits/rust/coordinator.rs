@@ -334,7 +334,7 @@ fn reply(state: Value, variables: Value, awaits: Map<String, Value>, effects: Ve
 }
 
 fn unsaved(error: &serde_json::Error) -> String {
-    format!("the state cannot be saved as JSON: {error}")
+    format!("The state cannot be saved as JSON: {error}")
 }
 
 /// Calls a function of the program, and describes its panic as the wire protocol requires.
@@ -467,7 +467,7 @@ pub fn serve_ignoring_repeats(program: &Program) -> io::Result<()> {
 fn serve_with_log(program: &Program, log: &str) -> io::Result<()> {
     MAIN.set(Location::caller().file());
     panic::set_hook(Box::new(|panic| {
-        let message = format!("panic: {}", panic.payload_as_str().unwrap_or("no message"));
+        let message = format!("Panic: {}", panic.payload_as_str().unwrap_or("no message"));
         PANIC.set((message, panic.location().and_then(line_in_main)));
     }));
 
@@ -517,14 +517,16 @@ pub mod typed {
     /// Defines the messages, each with its phase or vote. `VoteReq` is named VOTE-REQ.
     macro_rules! messages {
         ($($item:tt)*) => {
-            declared_enum!(&'static str, [tag = "type", rename_all = "SCREAMING-KEBAB-CASE"] $($item)*);
+            require_named_fields!($($item)*);
+            declared_enum!(&'static str, [rename_all = "SCREAMING-KEBAB-CASE"] $($item)*);
         };
     }
 
     /// Defines the log records, each with its purpose. `PreCommit` is named `pre-commit`.
     macro_rules! records {
         ($($item:tt)*) => {
-            declared_enum!(&'static str, [tag = "type", rename_all = "kebab-case"] $($item)*);
+            require_named_fields!($($item)*);
+            declared_enum!(&'static str, [rename_all = "kebab-case"] $($item)*);
         };
     }
 
@@ -543,6 +545,18 @@ pub mod typed {
     macro_rules! states {
         ($($item:tt)*) => {
             declared_enum!(&'static str, [rename_all = "UPPERCASE"] $($item)*);
+        };
+    }
+
+    /// Rejects tuple variants, because a message or a record is a JSON object.
+    macro_rules! require_named_fields {
+        ($(#[$attribute:meta])* enum $name:ident {$(
+            $(#[$note:meta])* $variant:ident $({ $($field:tt)* })? $(($($item:tt)*))? => $value:expr
+        ),* $(,)?}) => {
+            $($(compile_error!(concat!(
+                "`", stringify!($name), "::", stringify!($variant), "(", stringify!($($item)*),
+                ")` needs named fields; write `", stringify!($variant), " { name: Type }`"
+            ));)?)*
         };
     }
 
@@ -770,7 +784,7 @@ pub mod typed {
         /// Sends a message to one process, or to each of several.
         #[track_caller]
         pub fn send(&mut self, dest: impl Recipients, message: P::Message) {
-            let body = to_json(&message);
+            let body = to_body(&message);
             for node in dest.into_nodes() {
                 self.untyped.emit(json!({ "dest": node, "body": body }));
             }
@@ -779,7 +793,7 @@ pub mod typed {
         /// Sends a message that counts as a retransmission.
         #[track_caller]
         pub fn resend(&mut self, dest: impl Recipients, message: P::Message) {
-            let body = to_json(&message);
+            let body = to_body(&message);
             for node in dest.into_nodes() {
                 self.untyped.emit(json!({ "dest": node, "body": body, "again": true }));
             }
@@ -788,19 +802,19 @@ pub mod typed {
         /// Writes a log record. Later effects happen only once it is on disk.
         #[track_caller]
         pub fn force(&mut self, record: P::Record) {
-            self.untyped.emit(json!({ "force": to_json(&record) }));
+            self.untyped.emit(json!({ "force": to_body(&record) }));
         }
 
         /// Writes a log record that a crash may lose.
         #[track_caller]
         pub fn append(&mut self, record: P::Record) {
-            self.untyped.emit(json!({ "append": to_json(&record) }));
+            self.untyped.emit(json!({ "append": to_body(&record) }));
         }
 
         /// Starts local work, whose outcome arrives later in [`Process::on_finished`].
         #[track_caller]
         pub fn perform(&mut self, work: <P::Judge as Judge>::Work) {
-            self.untyped.emit(to_json(&work));
+            self.untyped.emit(json!(work));
         }
 
         /// Starts or restarts a timer, which calls [`Process::on_timeout`] once.
@@ -833,8 +847,25 @@ pub mod typed {
 
     /// Serialises a message or a record. The kit reports a panic as an error of the handler.
     #[track_caller]
-    fn to_json(value: &impl Serialize) -> Value {
-        serde_json::to_value(value).expect("a message or record must serialise to a JSON object")
+    fn to_body(value: &impl Serialize) -> Value {
+        let value = serde_json::to_value(value).expect("a message or record must serialise to JSON");
+        let fields = value.as_object().and_then(|variant| variant.values().next()?.as_object());
+        let mut body = fields.cloned().unwrap_or_default();
+
+        let replaced = body.insert("type".into(), variant_name(&value));
+        assert!(replaced.is_none(), "a message or record has a field named `type`; rename it");
+        body.into()
+    }
+
+    /// Reads a message or a record. Serde's `tag = "type"` cannot read a map with integer keys.
+    fn from_body<T: DeserializeOwned>(subject: &str, body: &Value) -> Result<T, String> {
+        let mut fields = body.as_object().cloned().unwrap_or_default();
+        let name = fields.remove("type").unwrap_or_default();
+        let variant = json!({ name.as_str().unwrap_or_default(): fields });
+
+        // A variant without fields is only its name.
+        let value = T::deserialize(&name).or_else(|_| T::deserialize(&variant));
+        value.map_err(|error| misfit(subject, body, &error))
     }
 
     /// Atomic commit, with the roles `coordinator`, `participant` and `acceptor`.
@@ -1077,7 +1108,7 @@ pub mod typed {
 
     /// Returns serde's names for the variants of an enum. Serde lists them only to reject another.
     fn variant_names<E: DeserializeOwned>() -> &'static [&'static str] {
-        let unknown = MapDeserializer::<_, Expected>::new(iter::once(("type", "")));
+        let unknown = MapDeserializer::<_, Expected>::new(iter::once(("", "")));
         E::deserialize(MapAccessDeserializer::new(unknown)).err().unwrap_or_default().0
     }
 
@@ -1123,9 +1154,10 @@ pub mod typed {
         input: &Value,
     ) -> Result<(), String> {
         if let Some(log) = input.get("boot") {
-            process.on_boot(cx, &read::<Vec<_>>("log", log)?);
+            let records = log.as_array().into_iter().flatten().map(|it| from_body("record", it));
+            process.on_boot(cx, &records.collect::<Result<Vec<_>, _>>()?);
         } else if let Some(src) = input.get("src") {
-            process.on_message(cx, read("sender", src)?, read("message", &input["body"])?);
+            process.on_message(cx, read("sender", src)?, from_body("message", &input["body"])?);
         } else if let Some(work) = input.get("finished") {
             let work = read("work", &json!({ "perform": work, "step": input["step"] }))?;
             process.on_finished(cx, work, read("outcome", &input["outcome"])?);
@@ -1158,7 +1190,10 @@ pub mod typed {
     }
 
     fn read<T: DeserializeOwned>(subject: &str, value: &Value) -> Result<T, String> {
-        T::deserialize(value)
-            .map_err(|error| format!("the {subject} `{value}` does not fit its type: {error}"))
+        T::deserialize(value).map_err(|error| misfit(subject, value, &error))
+    }
+
+    fn misfit(subject: &str, value: &Value, error: &serde_json::Error) -> String {
+        format!("The {subject} `{value}` does not fit its type: {error}")
     }
 }

@@ -8,6 +8,7 @@
 mod origin;
 mod outline;
 mod path;
+mod repair;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,7 @@ use crate::{Language, Session, Task};
 use outline::{Function, Line};
 pub(super) use path::line_of;
 use path::{Behaviour, Fault, Path};
+use repair::Repair;
 
 /// The maximum number of reactions for which the program is asked which functions they call.
 const MAX_TRACED: usize = 1_500;
@@ -31,6 +33,8 @@ pub(super) struct Mark<'a> {
     pub(super) line: Option<u32>,
     /// The learner's other functions that the handler has called in that reaction.
     pub(super) others: Vec<&'a str>,
+    /// A variable that explains the finding, even if another reaction is marked.
+    pub(super) repair: Option<Repair>,
 }
 
 /// The functions of a program.
@@ -101,7 +105,7 @@ impl<'a> Code<'a> {
             let step = restart.unwrap_or(last);
             let place = effect.filter(|_| step == last).unwrap_or(&finding.history[step].reply);
             let function = self.function_of(place);
-            Some(Mark { step, function, line: line_of(place), others: Vec::new() })
+            Some(Mark { step, function, line: line_of(place), others: Vec::new(), repair: None })
         })
     }
 }
@@ -128,6 +132,14 @@ impl<'a, 'b> Inquiry<'a, 'b> {
         let mut samples = Probe::survey(self.session, self.finding);
 
         let has_failed = history[last].reply.get("error").is_some();
+        let may_repair = restart.is_none() && !has_failed;
+        let repair =
+            may_repair.then(|| repair::find(self.session, self.finding, &samples)).flatten();
+        if let Some(mark) = repair.as_ref().and_then(|repair| self.missing_update(repair, &samples))
+        {
+            return Some(Mark { repair, ..mark });
+        }
+
         let earlier = restart.or_else(|| origin::find(history, &samples).filter(|_| !has_failed));
         // Supplied code can only go wrong with variables that the learner's code has left to it.
         let suspects = earlier.into_iter().chain((0..=last).rev());
@@ -151,17 +163,80 @@ impl<'a, 'b> Inquiry<'a, 'b> {
         let culprit = path.culprit(fault);
         let function = match culprit.filter(|culprit| has_failed && own.contains(culprit)) {
             Some(function) => function,
-            None => self.most_suspicious(&path, &candidates, culprit, &samples)?,
+            None => {
+                let function = self.most_suspicious(&path, &candidates, culprit, &samples)?;
+                self.shared_helper(&path, function, culprit, &samples).unwrap_or(function)
+            }
         };
+        Some(Mark { repair, ..self.mark_in(at, &path, function, fault) })
+    }
 
+    fn mark_in(&self, step: usize, path: &Path<'_>, function: usize, fault: Fault) -> Mark<'a> {
         let name = |function: usize| self.code.functions[function].name;
-        let others = own.iter().filter(|other| **other != function && **other != path.ran[0]);
-        Some(Mark {
-            step: at,
+        let own = path.ran.iter().filter(|other| self.code.own.contains(other));
+        let others = own.filter(|other| **other != function && **other != path.ran[0]);
+        Mark {
+            step,
             function: Some(name(function)),
             line: path.line_in(function, fault),
             others: others.map(|other| name(*other)).collect(),
-        })
+            repair: None,
+        }
+    }
+
+    /// Marks the function that should have updated a variable, which is one that has made the other
+    /// updates of that reaction. Returns `None` if it has changed this variable too, because the
+    /// code that reads the value may then just as well be wrong.
+    fn missing_update(&mut self, repair: &Repair, samples: &[Sample]) -> Option<Mark<'a>> {
+        let (code, history) = (self.code, &self.finding.history);
+        let step = &history[repair.step];
+        let path = self.path(step);
+        let updated =
+            |function: usize| code.functions[function].body().iter().filter_map(Line::updated);
+
+        let mut candidates = path.ran.clone();
+        candidates.retain(|function| code.own.contains(function));
+        let has_updated = |function: &usize| updated(*function).any(|it| repair::changes(step, it));
+        if candidates.iter().any(has_updated) {
+            candidates.retain(has_updated);
+        }
+
+        let mut samples = samples.to_vec();
+        origin::blame(&mut samples, step, &history[repair.step + 1].before);
+        let function = self.most_suspicious(&path, &candidates, None, &samples)?;
+
+        let has_set = repair::changes(step, &repair.variable)
+            && updated(function).any(|variable| variable == repair.variable);
+        (!has_set).then(|| self.mark_in(repair.step, &path, function, Fault::Update))
+    }
+
+    /// Returns a helper that a function calls in several places, and whose forbidden effect occurs
+    /// for every kind of input that reaches it. One test that is missing in the helper is likelier
+    /// than one at each call.
+    fn shared_helper(
+        &mut self,
+        path: &Path<'_>,
+        caller: usize,
+        culprit: Option<usize>,
+        samples: &[Sample],
+    ) -> Option<usize> {
+        let (code, culprit) = (self.code, culprit.filter(|_| self.finding.breach.forbids_effect)?);
+        let helper = path.beneath(caller).into_iter().skip(1).find(|helper| {
+            let body = code.functions[caller].body().iter();
+            code.own.contains(helper)
+                && path.beneath(*helper).contains(&culprit)
+                && body.filter(|line| line.calls(code.functions[*helper].name)).count() > 1
+        })?;
+
+        let behaviour = path.behaviour(helper);
+        let mut is_wrong_for: BTreeMap<String, bool> = BTreeMap::new();
+        for sample in samples.iter().take(MAX_TRACED) {
+            let other = self.path(&sample.step);
+            if other.ran.contains(&helper) && other.behaviour(helper) == behaviour {
+                *is_wrong_for.entry(other.input_words().join(" ")).or_default() |= sample.is_wrong;
+            }
+        }
+        (is_wrong_for.len() > 1 && is_wrong_for.values().all(|it| *it)).then_some(helper)
     }
 
     /// Returns the function whose behaviour in a reaction is the most typical of wrong reactions,

@@ -12,7 +12,7 @@ use super::{
 /// The name of a process.
 pub(super) type Name = &'static str;
 
-/// The rule against an effect or an error that no other sentence is about.
+/// The rule against an error, or an effect that no other sentence is about.
 pub(super) const NOTHING_ELSE: &str = "nothing-else";
 
 /// An input that the specification allows.
@@ -105,12 +105,12 @@ impl<'a> Reaction<'a> {
             "task {} has no sentence for `{id}`",
             self.task
         );
-        self.rule = id;
-        // The first rule that a monitor selects is the one for the input, which a handler that
-        // fails cannot follow.
+        // An error discards the effects, so it does not show which other rule the code gets wrong.
         if self.after.has_failed && self.breaches.is_empty() {
+            self.rule = NOTHING_ELSE;
             self.breaks(None, "handle this input without an error");
         }
+        self.rule = id;
         self
     }
 

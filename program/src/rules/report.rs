@@ -32,6 +32,9 @@ pub struct BrokenRule {
     pub task: u8,
     /// The sentence, in which backticks enclose code.
     pub sentence: String,
+    /// The role of the process that breaks the rule. It is not part of the JSON form.
+    #[serde(skip)]
+    pub role: Option<String>,
     /// The function to look at, if the program's source is known.
     pub function: Option<String>,
     /// The line to look at. It is in the learner's own code, if any has run, and is the likeliest
@@ -184,6 +187,15 @@ impl Finding {
             );
             let monitor = last.before.monitor.as_ref();
             rule = monitor.and_then(|monitor| monitor.role().restoring_rule()).unwrap_or(rule);
+        } else if let Some(repair) = &mark.repair {
+            let (name, cause) = (&repair.variable, writer.reaction(&earlier[repair.step], false));
+            what = if repair.step == mark.step {
+                format!("{what} This earlier reaction has probably left `{name}` wrong: {cause}")
+            } else {
+                format!(
+                    "{what} It would follow the rule if this earlier reaction had left another value in `{name}`: {cause}"
+                )
+            };
         } else if let Some(marked) = earlier.get(mark.step) {
             let cause = writer.reaction(marked, false);
             what =
@@ -206,6 +218,7 @@ impl Finding {
             rule: rule.into(),
             task,
             sentence,
+            role: self.request["role"].as_str().map(Into::into),
             function: mark.function.map(Into::into),
             line: mark.line,
             what,

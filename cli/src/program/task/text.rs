@@ -7,7 +7,7 @@ use coordinator_core::{
     scenario::Link,
     story::{Ending, Explanation},
 };
-use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Task};
+use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Hint, Task};
 
 use super::{Graded, failed_check};
 use crate::{explain, lab::story::Story, program::invitation, verdict::CheckVerdict};
@@ -60,7 +60,8 @@ impl Text<'_> {
         let mut text = broken.map(|rule| self.rule("Broken rule", rule)).unwrap_or_default();
         for hint in &failed.hints {
             let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
-            let advice = format!("Hint: {}", advice.collect::<Vec<_>>().join(" "));
+            let advice =
+                format!("{}: {}", heading(hint, broken), advice.collect::<Vec<_>>().join(" "));
             let _ = write!(text, "\n{}", wrapped(&advice));
         }
 
@@ -153,6 +154,17 @@ impl Text<'_> {
             (count > 0).then(|| format!("{count} {label}"))
         });
         format!("\nChecks: {}.\n", counts.collect::<Vec<_>>().join(", "))
+    }
+}
+
+/// Returns the heading of a hint. A hint is chosen for the run of the failed check, which can show
+/// another mistake than the marked one.
+fn heading(hint: &Hint, broken: Option<&BrokenRule>) -> String {
+    let Some(marked) = broken.and_then(|rule| rule.role.as_deref()) else { return "Hint".into() };
+    match hint.when.split_once(": ").and_then(|(_, pattern)| pattern.split(", ").next()) {
+        Some(role) if role == marked => "Hint".into(),
+        Some(role) => format!("Hint about the {role}, not about the {marked}'s line above"),
+        None => "Hint about the failed check below".into(),
     }
 }
 

@@ -62,6 +62,31 @@ fn a_wrong_variable_is_marked_where_it_was_set() {
 }
 
 #[test]
+fn a_missing_update_is_marked_in_the_helper_that_makes_the_others() {
+    let refill = ("state\n        self.missing = set(self.participants)", "state");
+    assert_marks(&solution("refill", 1, &[refill]), 1, "begin_round", "self.state = state");
+
+    let step = ("        self.step = step\n", "");
+    assert_marks(&solution("step", 4, &[step]), 4, "command", "self.state = state");
+
+    let promise = ("        self.promised = ballot\n", "");
+    assert_marks(
+        &solution("promise", 10, &[promise]),
+        10,
+        "remember",
+        "self.accepted[participant] =",
+    );
+}
+
+#[test]
+fn a_hint_about_another_role_says_so() {
+    let edits =
+        [("force(\"prepare\")", "append(\"prepare\")"), ("        self.arm(\"replies\")\n", "")];
+    let out = solution("roles", 2, &edits).run("check --task 2").exits(1).out;
+    assert!(out.contains("\nHint about the participant, not about the coordinator's"), "{out}");
+}
+
+#[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn an_error_in_supplied_code_is_marked_at_its_call() {
     let edit = ("self.finish(\"ABORT\")  # every", "self.finish(None)  # every");

@@ -148,7 +148,29 @@ fn other_tasks(is_commit: bool) -> impl Iterator<Item = u8> {
 }
 
 /// A task, an edit of its answer, and the function and the text of the line that must be marked.
-const BUGS: [(u8, (&str, &str), &str, &str); 7] = [
+const BUGS: [(u8, (&str, &str), &str, &str); 11] = [
+    (
+        1,
+        ("state;\n        self.missing = cx.participants();", "state;"),
+        "begin_round",
+        "self.state = state;",
+    ),
+    (
+        4,
+        (
+            "self.begin(cx, Phase::Compensating, step);",
+            "self.state = Phase::Compensating;\n            cx.send(cx.services()[step], Message::Undo { step });",
+        ),
+        "compensate",
+        "self.state = Phase::Compensat",
+    ),
+    (
+        10,
+        ("&Votes) {\n        self.promised = ballot;", "&Votes) {"),
+        "remember",
+        "self.accepted.insert(",
+    ),
+    (10, ("if ballot >= self.promised {", "{"), "accept", "cx.force(Record::Accept"),
     (
         1,
         (
@@ -203,10 +225,10 @@ fn a_planted_bug_is_marked_in_its_function() {
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_rule_is_quoted_in_the_words_of_the_rust_starter() {
-    let edit = ("State::Ready => ask(cx),", "State::Ready => cx.arm(Timer::Silence),");
-    let report = Crate::answer("wording", 2).edit(&[edit]).build_and_check().exits(1).json();
+    let edit = ("cx.perform(Work::Step(step))", "cx.perform(Work::Compensate(step))");
+    let report = Crate::answer("wording", 14).edit(&[edit]).build_and_check().exits(1).json();
     let sentence = report["task"]["broken_rule"]["sentence"].as_str().unwrap();
-    assert!(sentence.contains("INQUIRY to `cx.coordinator()`"), "{sentence}");
+    assert!(sentence.contains("call `cx.perform(Work::Step(step))`"), "{sentence}");
 }
 
 #[test]
@@ -239,6 +261,26 @@ fn a_state_may_carry_data_in_both_interfaces() {
         ("(\"votes\", Phase::Wait)", "(\"votes\", Phase::Wait(_))"),
     ]);
     untyped.build_and_check().exits(0);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_record_may_have_a_map_with_integer_keys() {
+    let project = Crate::answer("keys", 10).edit(&[
+        ("Promise { ballot: Ballot }", "Promise { ballot: Ballot, by: BTreeMap<Ballot, Node> }"),
+        ("Promise { ballot } =>", "Promise { ballot, .. } =>"),
+        ("Promise { ballot });", "Promise { ballot, by: [(ballot, src)].into() });"),
+    ]);
+    project.build_and_check().exits(0);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_record_without_field_names_does_not_compile() {
+    let project =
+        Crate::answer("tuple", 10).edit(&[("Promise { ballot: Ballot }", "Promise(Ballot)")]);
+    let text = printed(&project.cargo("build").output().unwrap());
+    assert!(text.contains("`Record::Promise(Ballot)` needs named fields"), "{text}");
 }
 
 #[test]

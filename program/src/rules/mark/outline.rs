@@ -84,18 +84,24 @@ impl Line<'_> {
 
     /// Returns whether the line appears to change a variable of the process.
     pub(super) fn updates(&self) -> bool {
-        if self.language == Language::Rust {
-            let statement = self.code.rsplit("=> ").next().unwrap_or_default();
-            let place = statement.trim_start_matches(['*', '(']).strip_prefix("self");
-            let field = place.map(|place| place.trim_start_matches('.'));
-            return field.is_some_and(|it| !it[leading_name(it).len()..].starts_with('('));
-        }
+        self.updated().is_some()
+    }
 
-        let code = self.code.rsplit_once(") this.").map(|(_, statement)| statement);
-        let code = code.or_else(|| self.code.trim_start_matches("del ").strip_prefix("self."));
-        let Some(code) = code.or_else(|| self.code.strip_prefix("this.")) else { return false };
+    /// Returns the name of the variable that the line appears to change. It is empty if the line
+    /// replaces the whole process.
+    pub(super) fn updated(&self) -> Option<&str> {
+        let place = if self.language == Language::Rust {
+            let statement = self.code.rsplit("=> ").next().unwrap_or_default();
+            statement.trim_start_matches(['*', '(']).strip_prefix("self")?.trim_start_matches('.')
+        } else {
+            let code = self.code.rsplit_once(") this.").map(|(_, statement)| statement);
+            let code = code.or_else(|| self.code.trim_start_matches("del ").strip_prefix("self."));
+            code.or_else(|| self.code.strip_prefix("this."))?
+        };
+
         // A method of the process has a parenthesis after its name, unlike a variable.
-        !code[leading_name(code).len()..].starts_with('(')
+        let name = leading_name(place);
+        (!place[name.len()..].starts_with('(')).then_some(name)
     }
 
     /// Returns whether the line has a condition or a loop.

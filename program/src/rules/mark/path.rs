@@ -164,7 +164,7 @@ impl<'a> Path<'a> {
     }
 
     /// Returns the strings with which a handler tells this kind of input from others.
-    fn input_words(&self) -> Vec<&'a str> {
+    pub(super) fn input_words(&self) -> Vec<&'a str> {
         let input = &self.step.input;
         let last_record = input["boot"].as_array().and_then(|log| log.last());
         let kind = &last_record.unwrap_or_else(|| &input["body"])["type"];
