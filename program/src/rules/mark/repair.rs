@@ -45,7 +45,7 @@ pub(super) fn find(session: &Session, finding: &Finding, samples: &[Sample]) -> 
         let variable = variables.keys().filter(|name| *name != "state").find(|name| {
             values(name, &history[step], samples).into_iter().any(|value| {
                 let mut repaired = situation.clone();
-                Arc::make_mut(&mut repaired.process.variables)[*name] = value.clone();
+                Arc::make_mut(&mut repaired.process.variables)[*name] = value;
                 trial.replays(&repaired, &history[step + 1..]) && trial.is_sound(repaired)
             })
         })?;
@@ -63,8 +63,8 @@ fn is_silent(step: &Step) -> bool {
 }
 
 /// Returns the values that a reaction might have given to a variable: the numbers in its messages
-/// and records, and the values that the variable has elsewhere.
-fn values<'a>(variable: &str, step: &'a Step, samples: &'a [Sample]) -> Vec<&'a Value> {
+/// and records, their recipients, and the values that the variable has elsewhere.
+fn values(variable: &str, step: &Step, samples: &[Sample]) -> Vec<Value> {
     let current = &step.reply["state"][variable];
     let effects = effects_of(&step.reply).iter().chain([&step.input]);
     let bodies = effects.filter_map(|it| record_of(it).unwrap_or_else(|| &it["body"]).as_object());
@@ -73,12 +73,26 @@ fn values<'a>(variable: &str, step: &'a Step, samples: &'a [Sample]) -> Vec<&'a 
     let known = samples.iter().filter_map(|sample| sample.after.process.variables.get(variable));
 
     let mut values = Vec::new();
-    for value in numbers.chain(known) {
-        if value != current && !values.contains(&value) && values.len() < MAX_VALUES {
-            values.push(value);
+    for value in numbers.chain(&recipients(step, current)).chain(known) {
+        if value != current && !values.contains(value) && values.len() < MAX_VALUES {
+            values.push(value.clone());
         }
     }
     values
+}
+
+/// Returns the recipients of a reaction's messages in the form of `collection`, if that is one.
+fn recipients(step: &Step, collection: &Value) -> Option<Value> {
+    let mut result = collection.clone();
+    let items = match &mut result {
+        // The kits for Python and JavaScript wrap a set in an object that names its type.
+        Value::Object(wrapper) if wrapper.len() == 1 => wrapper.values_mut().next()?,
+        items => items,
+    };
+
+    let recipients = effects_of(&step.reply).iter().filter_map(|effect| effect.get("dest"));
+    *items.as_array_mut()? = recipients.cloned().collect();
+    Some(result)
 }
 
 /// Judges the process of a finding in situations that it does not reach by itself.
