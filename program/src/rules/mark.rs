@@ -165,7 +165,10 @@ impl<'a, 'b> Inquiry<'a, 'b> {
             Some(function) => function,
             None => {
                 let function = self.most_suspicious(&path, &candidates, culprit, &samples)?;
-                self.shared_helper(&path, function, culprit, &samples).unwrap_or(function)
+                // A function without a condition has not chosen its effect, so start from the handler.
+                let branches = code.functions[function].body().iter().any(Line::branches);
+                let caller = if branches { function } else { path.ran[0] };
+                self.shared_helper(&path, caller, culprit, &samples).unwrap_or(function)
             }
         };
         Some(Mark { repair, ..self.mark_in(at, &path, function, fault) })
