@@ -162,7 +162,7 @@ const BUGS: [(u8, (&str, &str), &str, &str); 11] = [
             "self.state = Phase::Compensating;\n            cx.send(cx.services()[step], Message::Undo { step });",
         ),
         "compensate",
-        "self.state = Phase::Compensat",
+        "self.state = Phase::Compensating",
     ),
     (
         10,

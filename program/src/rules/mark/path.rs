@@ -239,7 +239,7 @@ impl<'a> Path<'a> {
             (
                 leads_to_culprit,
                 fit,
-                updates,
+                (updates, updates && enters_state),
                 acts,
                 acts && names_effect,
                 !acts && tests_input,
