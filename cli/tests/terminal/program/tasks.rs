@@ -213,7 +213,9 @@ fn a_failed_task_shows_the_run_a_hint_and_a_link() {
         .exits(1)
         .out;
     assert!(
-        ["  FAILED  ", "\nWhy:\n", "  step  line\n", "\nHint: "].iter().all(|it| out.contains(it)),
+        ["  FAILED  ", "\nWhy:\n", "  step  line\n", "\nHint about the participant"]
+            .iter()
+            .all(|it| out.contains(it)),
         "{out}"
     );
     assert!(out.starts_with("Fail. Task 2: "), "{out}");
