@@ -105,6 +105,12 @@ fn every_task_opens_with_something_to_break() {
 
 #[test]
 fn a_released_id_names_the_same_exercise() {
+    // The released goal of `saga#break-1` took a crashed Shipping for one that has not shipped.
+    let corrected = |slug: &str, id: &str, subject: &str| match (slug, id) {
+        ("saga", "break-1") => subject.replace("not state(s3)", "not ever state(s3)"),
+        _ => subject.to_owned(),
+    };
+
     for (released, page, body) in released() {
         let mut places = BTreeMap::<&str, usize>::new();
         let mut current = BTreeMap::new();
@@ -115,7 +121,8 @@ fn a_released_id_names_the_same_exercise() {
         }
 
         for (id, subject) in &released.exercises {
-            assert_eq!(current.get(id), Some(subject), "{}#{id}", page.slug);
+            let subject = corrected(&page.slug, id, subject);
+            assert_eq!(current.get(id), Some(&subject), "{}#{id}", page.slug);
         }
     }
 }
