@@ -44,7 +44,7 @@ const SOLUTIONS = {
   'choreography#break-1': [until('writes “Charge”'), power('Crash Payment'), power('Restart Payment')],
   'orchestration#break-1': [until('Payment charges'), power('Crash Payment'), skip, power('Restart Payment')],
   'idempotency#break-1': [until('writes “Charge, no key”'), power('Crash Payment'), power('Restart Payment')],
-  'checkout#break-1': [until('Checkout 1 sends Charge'), fault('Delay', /Charge/)],
+  'checkout#break-1': [until('Checkout 1 sends Charge'), fault('Delay', 'Charge from Checkout 1')],
 };
 
 /** Asserts that the goal, the picture, the result and the controls fit below the rail, and that no text covers another. */

@@ -848,7 +848,7 @@ pub mod typed {
     /// Serialises a message or a record. The kit reports a panic as an error of the handler.
     #[track_caller]
     fn to_body(value: &impl Serialize) -> Value {
-        let value = serde_json::to_value(value).expect("a message or record must serialise to JSON");
+        let value = serde_json::to_value(value).expect("a message or record must be valid JSON");
         let fields = value.as_object().and_then(|variant| variant.values().next()?.as_object());
         let mut body = fields.cloned().unwrap_or_default();
 

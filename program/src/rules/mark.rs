@@ -161,16 +161,14 @@ impl<'a, 'b> Inquiry<'a, 'b> {
         }
 
         let culprit = path.culprit(fault);
-        let function = match culprit.filter(|culprit| has_failed && own.contains(culprit)) {
-            Some(function) => function,
-            None => {
-                let function = self.most_suspicious(&path, &candidates, culprit, &samples)?;
-                // A function without a condition has not chosen its effect, so start from the handler.
-                let branches = code.functions[function].body().iter().any(Line::branches);
-                let caller = if branches { function } else { path.ran[0] };
-                self.shared_helper(&path, caller, culprit, &samples).unwrap_or(function)
-            }
-        };
+        let failed = culprit.filter(|culprit| has_failed && own.contains(culprit));
+        let function = failed.or_else(|| {
+            let function = self.most_suspicious(&path, &candidates, culprit, &samples)?;
+            // A function without a condition has not chosen its effect, so start from the handler.
+            let branches = code.functions[function].body().iter().any(Line::branches);
+            let caller = if branches { function } else { path.ran[0] };
+            Some(self.shared_helper(&path, caller, culprit, &samples).unwrap_or(function))
+        })?;
         Some(Mark { repair, ..self.mark_in(at, &path, function, fault) })
     }
 

@@ -185,7 +185,7 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
     let heading = element.query_selector(":scope > .exercise-title > *").ok().flatten();
     let title = heading.and_then(|heading| {
         heading.parent_element()?.remove();
-        Some(Title { tag: heading.local_name(), text: heading.text_content()? })
+        Some(Title { is_in_section: heading.local_name() == "h3", text: heading.text_content()? })
     });
 
     Some(BlockViewProps {

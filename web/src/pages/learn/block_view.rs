@@ -14,8 +14,8 @@ use crate::{hooks::use_progress::use_progress, platform::progress, widgets::rich
 /// The heading of an exercise.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Title {
-    /// The name of the element, such as `h3`.
-    pub(crate) tag: String,
+    /// Whether an `h2` precedes the exercise.
+    pub(crate) is_in_section: bool,
     pub(crate) text: String,
 }
 
@@ -81,9 +81,9 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
 
     html! {
         <>
-            if let Some(Title { tag, text }) = title {
+            if let Some(Title { is_in_section, text }) = title {
                 <div ref={title_node} class="exercise-title">
-                    <@{tag}>{ text }</@>
+                    if is_in_section { <h3>{ text }</h3> } else { <h2>{ text }</h2> }
                     if grade == Grade::Done {
                         <span class="is-done">{ "✓ Done" }</span>
                     } else if grade == Grade::Wrong {
