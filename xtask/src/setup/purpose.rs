@@ -36,10 +36,8 @@ pub(crate) enum Purpose {
     Go,
     /// Testing the kits for sagas that are written as code.
     SagaCode,
-    /// Running the lessons' SQL examples.
+    /// Running the lessons' SQL examples and the isolation levels in `PostgreSQL`.
     Sql,
-    /// Comparing the isolation levels with `PostgreSQL`.
-    Isolation,
     /// Building and testing the Python wheel.
     Wheel,
     /// Running Trunk.
@@ -49,8 +47,8 @@ pub(crate) enum Purpose {
 /// The values of `setup --for` and their purposes, from the quickest to install to the slowest.
 pub(crate) const GROUPS: [(&str, &[Purpose]); 5] = {
     use Purpose::{
-        BareMetal, Build, Clippy, Components, Go, Interpreters, Isolation, Lab, Licences, Lint,
-        OtherEngines, Pages, Play, Programs, Rustfmt, SagaCode, Sql, Trunk, Wheel,
+        BareMetal, Build, Clippy, Components, Go, Interpreters, Lab, Licences, Lint, OtherEngines,
+        Pages, Play, Programs, Rustfmt, SagaCode, Sql, Trunk, Wheel,
     };
     const ALL: &[Purpose] = &[
         Play,
@@ -69,7 +67,6 @@ pub(crate) const GROUPS: [(&str, &[Purpose]); 5] = {
         Go,
         SagaCode,
         Sql,
-        Isolation,
         Wheel,
         Trunk,
     ];
@@ -145,8 +142,7 @@ impl Purpose {
             Self::SagaCode => {
                 vec![NODE, Packages("web/runner"), Python, Venv, PythonPackages(&python::TESTS)]
             }
-            Self::Sql => vec![NODE, Postgres],
-            Self::Isolation => extend(&[Self::Sql], &[Packages("tests/oracles/sql")]),
+            Self::Sql => vec![NODE, Postgres, Packages("tests/oracles/sql")],
             Self::Wheel => vec![NODE, Python, PythonAlias, Venv, PythonPackages(&python::WHEEL)],
             Self::Trunk => extend(&[Self::Play, Self::Lab], &[Tool(&tools::TRUNK)]),
         }

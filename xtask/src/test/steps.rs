@@ -81,7 +81,7 @@ pub(super) const STEPS: [Step; 32] = [
         .after(&["page"]),
     step(All, "tla", "the TLA+ exports, in an independent checker", native::tla),
     step(All, "isolation", "the isolation levels agree with PostgreSQL", isolation)
-        .needs(&[Purpose::Isolation]),
+        .needs(&[Purpose::Sql]),
     step(All, "docs", "the Rust documentation builds, and its links resolve", docs),
     step(All, "sql", "the lessons' SQL examples run in PostgreSQL", sql).needs(&[Purpose::Sql]),
     step(OnRequest, "play", "Play works without the features of the Lab", site::first_part)
