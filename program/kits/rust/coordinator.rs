@@ -1005,7 +1005,7 @@ pub mod typed {
             Z,
         }
 
-        /// What an operation does with its key.
+        /// The kind of an operation on a key.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[serde(rename_all = "lowercase")]
         pub enum Access {
