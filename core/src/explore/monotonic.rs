@@ -73,11 +73,15 @@ impl Claim {
 
 /// The limit on the states of each search for a short counterexample.
 const PROBE_STATES: u32 = 30_000;
+/// The number of turns that those searches get before the proof starts.
+const HEAD_START: u64 = 16;
+/// After that they get one turn in this many, because their work is wasted if the proof succeeds.
+const TURNS_PER_PROBE: u64 = 16;
 
 /// An incremental attempt to prove a [`Claim`]. The result is [`QueryResult::None`] if it succeeds.
 pub(super) struct Proof {
     /// Brief searches with few faults, last first. They prove nothing, but their counterexamples
-    /// are the shortest.
+    /// are the shortest, so a proof that has failed waits for them.
     probes: Vec<EveryVote>,
     /// The search of the runs in which nothing fails, until it has finished.
     calm: Option<EveryVote>,
@@ -86,7 +90,9 @@ pub(super) struct Proof {
     /// Whether the tables leave out [longer logs](super::schedules::Processes::has_capped_log), and
     /// so prove nothing.
     is_capped: bool,
+    turns: u64,
     calm_progress: Progress,
+    progress: Progress,
     answer: QueryResult,
     reached: Reached,
 }
@@ -123,7 +129,9 @@ impl Proof {
         let search = |it| Box::new(MonotonicSearch::new(query, target, claim, it, confirms));
         Self {
             probes: probes.rev().filter_map(|budget| start(budget, brief, false)).collect(),
+            turns: 0,
             calm_progress: NO_PROGRESS,
+            progress: NO_PROGRESS,
             answer: QueryResult::Unfinished,
             reached: tables.as_ref().map(|it| it.reached()).unwrap_or_default(),
             search: tables.map(search),
@@ -131,30 +139,24 @@ impl Proof {
             is_capped,
         }
     }
-}
 
-/// Returns small budgets with the kinds of fault that `budget` allows, the smallest first.
-fn few_faults(budget: &Budget) -> [Budget; 3] {
-    let none = Budget { all_votes: budget.all_votes, ..Budget::NONE };
-    let mut each = Budget { crashes: 1, recoveries: 1, ..none };
-    for info in BUDGET_KINDS.iter().filter(|info| budget.count(info.kind) > 0) {
-        each.count_mut(info.kind).into_iter().for_each(|count| *count = 1);
-    }
-    [none, Budget { duplicates: 1, ..none }, each]
-}
+    /// Gives the next probe a turn. Its counterexample replaces any result of the proof.
+    fn probe(&mut self, states: u32) {
+        let Some(probe) = self.probes.last_mut() else { return };
+        let progress = probe.advance(states);
 
-impl Exploration for Proof {
-    fn advance(&mut self, states: u32) -> Progress {
-        if let Some(probe) = self.probes.last_mut() {
-            let progress = probe.advance(states);
-            match probe.answer() {
-                answer @ QueryResult::Found(_) => self.answer = answer,
-                QueryResult::Unfinished if progress.states <= PROBE_STATES.into() => {}
-                _ => drop(self.probes.pop()),
+        match probe.answer() {
+            answer @ QueryResult::Found(_) => {
+                (self.answer, self.progress) = (answer, progress);
+                self.probes.clear();
             }
-            return progress;
+            QueryResult::Unfinished if progress.states <= PROBE_STATES.into() => {}
+            _ => drop(self.probes.pop()),
         }
+    }
 
+    /// Gives the proof a turn, and returns its progress.
+    fn prove(&mut self, states: u32) -> Progress {
         if let Some(calm) = &mut self.calm {
             self.calm_progress = calm.advance(states);
             match calm.answer() {
@@ -172,26 +174,81 @@ impl Exploration for Proof {
             }
         };
 
-        if self.answer == QueryResult::Unfinished {
-            self.answer = match search.advance(states) {
-                QueryResult::None | QueryResult::Limit(_) if self.is_capped => {
-                    QueryResult::Limit(QueryLimit::Tables)
-                }
-                answer => answer,
-            };
-        }
+        self.answer = match search.advance(states) {
+            QueryResult::None | QueryResult::Limit(_) if self.is_capped => {
+                QueryResult::Limit(QueryLimit::Tables)
+            }
+            answer => answer,
+        };
 
         // This search is not breadth-first, so it has no depth to report.
         Progress { depth: 0, ..together(&self.calm_progress, search.progress()) }
     }
+}
+
+/// Returns small budgets with the kinds of fault that `budget` allows, the smallest first.
+fn few_faults(budget: &Budget) -> [Budget; 3] {
+    let none = Budget { all_votes: budget.all_votes, ..Budget::NONE };
+    let mut each = Budget { crashes: 1, recoveries: 1, ..none };
+    for info in BUDGET_KINDS.iter().filter(|info| budget.count(info.kind) > 0) {
+        each.count_mut(info.kind).into_iter().for_each(|count| *count = 1);
+    }
+    [none, Budget { duplicates: 1, ..none }, each]
+}
+
+impl Exploration for Proof {
+    fn advance(&mut self, states: u32) -> Progress {
+        self.turns += 1;
+        let is_open = self.answer == QueryResult::Unfinished;
+        let is_probes_turn = self.turns <= HEAD_START || self.turns.is_multiple_of(TURNS_PER_PROBE);
+
+        if !self.probes.is_empty() && (is_probes_turn || !is_open) {
+            self.probe(states);
+        } else if is_open {
+            self.progress = self.prove(states);
+        }
+
+        if self.answer == QueryResult::None {
+            self.probes.clear();
+        }
+        self.progress
+    }
 
     fn answer(&mut self) -> QueryResult {
-        self.answer.clone()
+        if self.probes.is_empty() { self.answer.clone() } else { QueryResult::Unfinished }
     }
 
     /// Returns every part of the program that appears in the tables, although no run may reach some
     /// of them.
     fn reached(&self) -> &Reached {
         &self.reached
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{explore::reduction::Tabulation, protocols::ProtocolId, scenario::Draft};
+
+    fn proof(draft: Draft) -> Proof {
+        let budget = Budget { unbounded: true, ..Budget::NONE };
+        let query = Query { budget, ..Query::new(draft.build().unwrap()) };
+        Proof::new(&query, &Target::Safety, Claim::Safety, Ok(Tabulation::complete(&query)), true)
+    }
+
+    #[test]
+    fn a_proof_that_fails_before_its_probes_still_returns_their_counterexample() {
+        let draft = Draft::new(ProtocolId::named("2pc").unwrap(), 2).with_option("mistake", 2);
+        let mut probing = proof(draft.clone());
+        while probing.answer() == QueryResult::Unfinished {
+            assert!(!probing.probes.is_empty(), "a probe finds this mistake");
+            probing.probe(256);
+        }
+
+        for failure in [QueryLimit::Replay, QueryLimit::States] {
+            let mut failed = Proof { answer: QueryResult::Limit(failure), ..proof(draft.clone()) };
+            assert_eq!(failed.answer(), QueryResult::Unfinished);
+            assert_eq!(failed.finish().0, probing.answer());
+        }
     }
 }

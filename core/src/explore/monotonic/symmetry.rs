@@ -97,17 +97,30 @@ impl Symmetry {
         self.least.clear();
         self.least.extend(0..self.group.len());
         for process in 0..state.locals.len() {
-            let image = |index: &usize| {
-                let Permutation { sources, states, .. } = &self.group[*index];
-                states[process][state.locals[sources[process]] as usize]
-            };
-            let least = self.least.iter().map(image).min().expect("a group is not empty");
-            self.least.retain(|index| image(index) == least);
+            let (mut least, mut kept) = (u32::MAX, 0);
+            for place in 0..self.least.len() {
+                let Permutation { sources, states, .. } = &self.group[self.least[place]];
+                let image = states[process][state.locals[sources[process]] as usize];
+                if image < least {
+                    (least, kept) = (image, 0);
+                }
+                if image == least {
+                    self.least[kept] = self.least[place];
+                    kept += 1;
+                }
+            }
+            self.least.truncate(kept);
             locals.push(least);
         }
 
         let words = state.network.len();
         for index in &self.least {
+            // The identity comes first, and needs no renaming.
+            if *index == 0 {
+                networks.extend(&state.network);
+                continue;
+            }
+
             let messages = &self.group[*index].messages;
             let start = networks.len();
             networks.resize(start + words, 0);
