@@ -1,5 +1,5 @@
 //! The two native builds, which the generators, the CLI and the tests share.
-use std::env::consts::EXE_EXTENSION;
+use std::env::{self, consts::EXE_EXTENSION};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -19,8 +19,8 @@ const QUICK_PACKAGES: [&str; 5] = [
 ];
 /// The CLI's stateright engine, which user builds omit.
 const FEATURES: &str = "--features=coordinator/stateright";
-/// Sets `cfg(playground)`, with which a slow test leaves the first level. Cargo adds it to a target's other flags.
-const PLAYGROUND: &str = "--config=target.'cfg(all())'.rustflags=['--cfg=playground']";
+/// The flag with which a slow test leaves the first level.
+const PLAYGROUND: &str = "--cfg=playground";
 
 /// A profile and a fixed selection of packages. Another selection would give the dependencies other features, and
 /// compile the core again.
@@ -38,7 +38,10 @@ impl Build {
         let mut cargo = environment.own("cargo")?;
         cargo.args([subcommand, "--locked", FEATURES]);
         match self {
-            Self::Quick => cargo.args(["--profile=quick", PLAYGROUND]).args(QUICK_PACKAGES),
+            Self::Quick => {
+                add_rustc_flag(&mut cargo, PLAYGROUND, |name| env::var(name).ok());
+                cargo.arg("--profile=quick").args(QUICK_PACKAGES)
+            }
             Self::Optimised => cargo.arg("--workspace"),
         };
         Ok(cargo)
@@ -60,6 +63,18 @@ impl Build {
     }
 }
 
+/// Adds a flag to those that the user gives rustc. Cargo reads only the first source of flags that is set.
+fn add_rustc_flag(cargo: &mut Command, flag: &str, variable: impl Fn(&str) -> Option<String>) {
+    for (name, separator) in [("CARGO_ENCODED_RUSTFLAGS", '\x1f'), ("RUSTFLAGS", ' ')] {
+        if let Some(flags) = variable(name) {
+            let all = format!("{flags}{separator}{flag}");
+            cargo.env(name, all.trim_start_matches(separator));
+            return;
+        }
+    }
+    cargo.arg(format!("--config=target.'cfg(all())'.rustflags=['{flag}']"));
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -79,5 +94,22 @@ mod tests {
         for line in crates("--edges=normal,build").lines() {
             assert!(of_tests.lines().any(|it| it == line), "the tests add a feature to {line}");
         }
+    }
+
+    #[test]
+    fn a_flag_for_rustc_joins_the_source_of_flags_that_cargo_reads() {
+        let added = |set: &[(&str, &str)]| {
+            let variable = |name: &str| set.iter().find(|it| it.0 == name).map(|it| it.1.into());
+            let mut cargo = Command::new("cargo");
+            add_rustc_flag(&mut cargo, "-O", variable);
+
+            let values = cargo.get_envs().filter_map(|(_, value)| value).chain(cargo.get_args());
+            values.map(|it| it.display().to_string()).collect::<Vec<_>>()
+        };
+
+        assert_eq!(added(&[]), ["--config=target.'cfg(all())'.rustflags=['-O']"]);
+        assert_eq!(added(&[("RUSTFLAGS", "-g")]), ["-g -O"]);
+        assert_eq!(added(&[("RUSTFLAGS", "")]), ["-O"]);
+        assert_eq!(added(&[("RUSTFLAGS", "-v"), ("CARGO_ENCODED_RUSTFLAGS", "-g")]), ["-g\x1f-O"]);
     }
 }
