@@ -124,7 +124,7 @@ pub(crate) fn fragment_of(link: &str) -> String {
 }
 
 /// Returns whether a fragment selects nothing.
-pub(crate) fn is_blank(fragment: &str) -> bool {
+pub fn is_blank(fragment: &str) -> bool {
     matches!(fragment, "" | "#" | "#/")
 }
 

@@ -5,6 +5,7 @@
 use alloc::{format, string::String};
 
 use base64::{DecodeError, Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use thiserror::Error;
 
 use super::{
@@ -13,6 +14,9 @@ use super::{
     program::{LANGUAGE, Language, RECORDINGS, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
 };
 use crate::{nearest::nearest, protocol::Convention};
+
+/// The checksum of a code: the CRC-32 of gzip and PNG.
+const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 
 /// A scenario with a cursor and view settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -300,7 +304,7 @@ impl Link {
     pub fn code(&self) -> String {
         let payload = postcard::to_allocvec(&link_format::fields_of(self))
             .expect("every field of a link serialises");
-        let mut bytes = crc32fast::hash(&payload).to_le_bytes().to_vec();
+        let mut bytes = CRC.checksum(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
         format!("{VERSION}{}", URL_SAFE_NO_PAD.encode(bytes))
     }
@@ -323,7 +327,7 @@ impl Link {
             })?;
 
         let (checksum, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
-        if crc32fast::hash(payload) != u32::from_le_bytes(*checksum) {
+        if CRC.checksum(payload) != u32::from_le_bytes(*checksum) {
             return Err(damaged());
         }
 

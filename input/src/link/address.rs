@@ -3,6 +3,7 @@
 use alloc::{format, string::String};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 
 use super::{
     closing::trimmed,
@@ -15,6 +16,8 @@ use super::{
 const SEPARATORS: [char; 3] = ['/', ',', '~'];
 /// The longest emphasis that Markdown writes with underscores.
 const MAX_UNDERSCORES: usize = 3;
+/// The checksum of a code.
+const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 
 /// The parts of a link.
 pub(super) struct Address {
@@ -130,5 +133,5 @@ pub(super) fn ends_with_code(text: &str) -> bool {
 fn is_code(word: &str) -> bool {
     let bytes = word.strip_prefix('1').and_then(|data| URL_SAFE_NO_PAD.decode(data).ok());
     let parts = bytes.as_deref().and_then(<[u8]>::split_first_chunk);
-    parts.is_some_and(|(sum, data)| crc32fast::hash(data) == u32::from_le_bytes(*sum))
+    parts.is_some_and(|(sum, data)| CRC.checksum(data) == u32::from_le_bytes(*sum))
 }

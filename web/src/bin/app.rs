@@ -10,7 +10,7 @@ use coordinator_web::{
     hooks::{use_address, use_theme},
     pages::compare::Compare,
     platform::{chunks, media::reduced_motion, outside_press, page, panic_banner, pending_effects},
-    routes::Screen,
+    routes::{self, Screen},
     run::{
         opening::Opening,
         store::{Playback, State},
@@ -40,20 +40,19 @@ fn main() {
 }
 
 fn playground() {
-    let received = use_address::received();
-    if received.is_empty() {
-        let first = State::first_visit(!reduced_motion());
-        page::write_address(&use_address::whole_address(&first));
-        return mount(first, page::fragment(), Arrival::Coming);
+    if routes::is_blank(&page::raw_fragment()) {
+        return first_visit();
     }
-    let address = page::fragment();
-    spawn_local(async move {
+
+    spawn_local(async {
         // The loading message already says what to do if the chunk fails to load.
         let Ok(open) = parts::opening().await else { return };
 
-        match open(address.clone(), received).await {
-            Opening::Page(other) => page::go_on_to(&other),
-            Opening::Playground(mut state) => {
+        let (address, opening) = open().await;
+        match opening {
+            None => first_visit(),
+            Some(Opening::Page(other)) => page::go_on_to(&other),
+            Some(Opening::Playground(mut state)) => {
                 state.playback = Playback::starting(state.is_playing() && !reduced_motion());
                 // Wait for the remaining chunks only if the page would have nothing to show without
                 // them.
@@ -63,6 +62,12 @@ fn playground() {
             }
         }
     });
+}
+
+fn first_visit() {
+    let first = State::first_visit(!reduced_motion());
+    page::write_address(&use_address::whole_address(&first));
+    mount(first, page::raw_fragment(), Arrival::Coming);
 }
 
 fn mount(first: State, opened_by: String, arrival: Arrival) {
@@ -76,9 +81,7 @@ const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
 /// Code that a first visit does not need. In a release build, each entry becomes a chunk that is
 /// fetched on demand and contains the code reachable only from that entry.
 mod parts {
-    use std::{future::Future, pin::Pin};
-
-    use super::{Compare, Later, Opening, homework::Builder, use_address};
+    use super::{Compare, Later, homework::Builder, use_address};
     use coordinator_web::routes::link::enable_designs;
     #[cfg(feature = "course")]
     use coordinator_web::{app::Lab, pages::learn};
@@ -103,7 +106,7 @@ mod parts {
 
     parts! {
         /// Parses a URL into the state to open.
-        opening: fn(String, String) -> Pin<Box<dyn Future<Output = Opening>>> = use_address::open_first;
+        opening: fn() -> use_address::FirstOpening = use_address::open_first;
 
         /// The language of service designs, with its search and its narrator.
         designs: () = enable_designs();

@@ -110,14 +110,20 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     });
 }
 
+/// The fragment that a visit starts with, and what it opens unless it is blank.
+pub type FirstOpening = Pin<Box<dyn Future<Output = (String, Option<Opening>)>>>;
+
 /// Resolves the first URL of a visit like [`opening::open`], after loading the code that its run
 /// needs.
-pub fn open_first(address: String, received: String) -> Pin<Box<dyn Future<Output = Opening>>> {
-    Box::pin(async move {
+pub fn open_first() -> FirstOpening {
+    Box::pin(async {
+        let (address, received) = (page::fragment(), received());
         if routes::other_page(&address).is_none() && routes::link::awaits_designs(&received) {
             chunks::load_designs().await;
         }
-        opening::open(&address, &received)
+
+        let opening = (!received.is_empty()).then(|| opening::open(&address, &received));
+        (address, opening)
     })
 }
 

@@ -39,8 +39,12 @@ fn root_attribute(attribute: &str) -> Option<String> {
 /// Returns the URL fragment including the `#`, or an empty string if there is none. Every page
 /// reads its URL here, so this also removes the additions of chat and mail programs.
 pub fn fragment() -> String {
-    let hash = web_sys::window().and_then(|window| window.location().hash().ok());
-    repair_link(&hash.unwrap_or_default()).into_owned()
+    repair_link(&raw_fragment()).into_owned()
+}
+
+/// Returns the URL fragment without repairs, whose code is not in the first load.
+pub fn raw_fragment() -> String {
+    web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default()
 }
 
 /// Returns the percent-decoded URL fragment.
