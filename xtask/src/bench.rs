@@ -92,7 +92,7 @@ fn measure_site(environment: &Environment, parts: &[&str]) -> Result<()> {
     run(environment.command("node")?.arg("xtask/bench/main.mjs").args(parts).env("CHROME", chrome))
 }
 
-/// Runs a benchmark natively in release mode and returns its output.
+/// Runs a benchmark natively, optimised as by `cargo install`, and returns its output.
 fn native(target: &str, expected: &str) -> Result<String> {
     let mut command = Command::new("cargo");
     output(command.current_dir(root()).args(native_arguments(target).split(' ')), expected)
@@ -102,7 +102,7 @@ fn native_arguments(target: &str) -> String {
     format!("test --profile bench --package coordinator-tests --bench {target} -- --nocapture")
 }
 
-/// Runs a benchmark in the browser and returns its output.
+/// Runs a benchmark in the browser, compiled as the site's worker is, and returns its output.
 fn in_browser(environment: &Environment, target: &str, expected: &str) -> Result<String> {
     let mut command = environment.command("wasm-pack")?;
     output(command.args(browser_arguments(target).split(' ')), expected)
@@ -110,7 +110,7 @@ fn in_browser(environment: &Environment, target: &str, expected: &str) -> Result
 
 fn browser_arguments(target: &str) -> String {
     format!(
-        "test --headless --chrome tests/browser --profile bench --bench {target} -- --nocapture"
+        "test --headless --chrome tests/browser --profile worker --bench {target} -- --nocapture"
     )
 }
 
