@@ -9,7 +9,7 @@ use super::use_job::LongJob;
 use crate::run::model::{
     preset::Search,
     run::Run,
-    safety::{Halt, Report, Session, Update},
+    safety::{Halt, Report, Row, Session, Update},
 };
 
 thread_local! {
@@ -22,8 +22,8 @@ thread_local! {
 pub(crate) struct Safety {
     pub(crate) session: UseReducerHandle<Session>,
     pub(crate) report: Rc<Report>,
-    /// The number of states in the current search.
-    pub(crate) states: u32,
+    /// The number of states in the current search of each row.
+    pub(crate) states: [u32; 2],
 }
 
 /// Asks both preset questions about `run`. A search ends as soon as no answer needs it, or the
@@ -37,16 +37,24 @@ pub(crate) fn use_safety(run: &Rc<Run>) -> Safety {
     use_effect_with(run.clone(), move |run| updates.dispatch(Update::Shown(run.clone())));
 
     let report = use_memo(((*session).clone(), run.clone()), |(session, run)| session.report(run));
+    let safety = use_row_search(&report.rows[0], session.dispatcher());
+    let blocking = use_row_search(&report.rows[1], session.dispatcher());
+
+    Safety { session, report, states: [safety, blocking] }
+}
+
+/// Runs the search that a row needs in a worker of its own, and returns its number of states.
+#[hook]
+fn use_row_search(row: &Row, updates: UseReducerDispatcher<Session>) -> u32 {
     let states = use_state_eq(|| 0);
-    let updates = session.dispatcher();
     let counter = states.setter();
-    use_effect_with(report.next.clone(), move |next| {
+    use_effect_with(row.search(), move |next| {
         counter.set(0);
         let job = next.clone().map(|search| start(search, updates, counter));
         move || drop(job)
     });
 
-    Safety { session, report, states: *states }
+    *states
 }
 
 /// Starts a search, which runs until it finishes or the job is dropped.

@@ -26,7 +26,8 @@ use coordinator_worker::messages::{Checked, with_options};
 use super::search_state::{Preset, Question};
 use stall::Stall;
 
-/// The memory limit of each search, in MiB. One click should not exhaust the memory of a phone.
+/// The memory limit of each search, in MiB. Each question runs one search at a time, so that one
+/// click does not exhaust the memory of a phone.
 const MEMORY: u32 = 512;
 /// The state limit of a search that decides the answer. If it is reached, the next smaller case is
 /// tried.
@@ -45,6 +46,7 @@ pub(crate) enum Status {
 /// A search for the worker.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Search {
+    pub(crate) question: Question,
     /// The link code of the case, with the search options.
     pub(crate) link: String,
     pub(crate) settings: SearchSettings,
@@ -359,6 +361,7 @@ impl<'a> Inquiry<'a, '_> {
         };
 
         let search = Search {
+            question: self.question,
             link: with_options(&Link::new(case.clone()).code(), options),
             settings,
             description: format!("{} and {}", words::size(case), faults.name),

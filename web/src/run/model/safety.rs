@@ -28,8 +28,8 @@ const MAX_RESULTS: usize = 128;
 pub(crate) struct Session {
     /// The finished searches, the oldest first.
     results: Vec<Rc<(Search, Checked)>>,
-    /// A search that does not start again until the user asks.
-    halted: Option<(Search, Halt)>,
+    /// The searches that do not start again until the user asks, at most one for each question.
+    halted: Vec<(Search, Halt)>,
     /// The run that the user left to watch `examples`.
     origin: Option<Origin>,
     examples: Vec<Scenario>,
@@ -54,7 +54,7 @@ pub(crate) struct Origin {
 pub(crate) enum Update {
     Finished(Search, Box<Checked>),
     Halted(Search, Halt),
-    Resumed,
+    Resumed(Question),
     /// The user leaves a run to watch one of its counterexamples.
     Watched(Origin, Box<Scenario>),
     /// The stage shows this run.
@@ -64,8 +64,6 @@ pub(crate) enum Update {
 /// The progress of both questions.
 pub(crate) struct Report {
     pub(crate) rows: [Row; 2],
-    /// The search to run now. Only one runs at a time, which limits the memory.
-    pub(crate) next: Option<Search>,
 }
 
 /// The progress of one question.
@@ -80,11 +78,21 @@ pub(crate) struct Row {
 /// The state of a question's searches.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Progress {
-    /// The other question comes first.
+    /// The other question gets its first answer before this one starts.
     Waiting,
     Searching(Box<Search>),
     Halted(Halt),
     Done,
+}
+
+impl Row {
+    /// Returns the search that the question needs now.
+    pub(crate) fn search(&self) -> Option<Search> {
+        match &self.progress {
+            Progress::Searching(search) => Some((**search).clone()),
+            Progress::Waiting | Progress::Halted(_) | Progress::Done => None,
+        }
+    }
 }
 
 impl Report {
@@ -113,16 +121,10 @@ impl Session {
         let run = self.origin_of(run).map_or(run, |origin| &origin.run);
         let safety = self.row(Question::Safety, run);
         let mut blocking = self.row(Question::Blocking, run);
-        if safety.progress != Progress::Done && blocking.progress != Progress::Done {
+        if safety.answer.is_none() && blocking.progress != Progress::Done {
             blocking.progress = Progress::Waiting;
         }
-
-        let rows = [safety, blocking];
-        let next = rows.iter().find_map(|row| match &row.progress {
-            Progress::Searching(search) => Some((**search).clone()),
-            _ => None,
-        });
-        Report { rows, next }
+        Report { rows: [safety, blocking] }
     }
 
     fn row(&self, question: Question, run: &Run) -> Row {
@@ -145,11 +147,16 @@ impl Session {
             _ => (full, None),
         };
 
-        let progress = match &self.halted {
-            Some((halted, why)) if *halted == *search => Progress::Halted(why.clone()),
-            _ => Progress::Searching(search),
+        let progress = match self.halted.iter().find(|(halted, _)| *halted == *search) {
+            Some((_, why)) => Progress::Halted(why.clone()),
+            None => Progress::Searching(search),
         };
         Row { question, progress, answer }
+    }
+
+    fn halt(&mut self, search: Search, why: Halt) {
+        self.halted.retain(|(halted, _)| halted.question != search.question);
+        self.halted.push((search, why));
     }
 
     fn result_of(&self, search: &Search) -> Option<&Checked> {
@@ -164,7 +171,7 @@ impl Reducible for Session {
         let mut next = (*self).clone();
         match update {
             Update::Finished(search, checked) if is_stopped(&checked) => {
-                next.halted = Some((search, Halt::Stopped));
+                next.halt(search, Halt::Stopped);
             }
             Update::Finished(search, checked) => {
                 if next.results.len() == MAX_RESULTS {
@@ -172,8 +179,8 @@ impl Reducible for Session {
                 }
                 next.results.push(Rc::new((search, *checked)));
             }
-            Update::Halted(search, why) => next.halted = Some((search, why)),
-            Update::Resumed => next.halted = None,
+            Update::Halted(search, why) => next.halt(search, why),
+            Update::Resumed(question) => next.halted.retain(|it| it.0.question != question),
             Update::Watched(origin, example) => {
                 next.origin = Some(origin);
                 if !next.examples.contains(&example) {

@@ -103,7 +103,10 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
 
     let runs = Counterexamples { url: use_address::of_link, play: opener(Start::Cursor) };
     let notes = safety.report.script_advice().map(|notes| check_notes(&notes, &runs));
-    let rows = safety.report.rows.iter().zip(notes);
+    let rows =
+        safety.report.rows.iter().zip(notes).zip(safety.states).map(|((row, notes), states)| {
+            question::view(row, notes, states, safety.session.dispatcher(), &watch)
+        });
 
     // The button that leads back disappears when it is pressed.
     let home = use_node_ref();
@@ -126,7 +129,7 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
                         <button type="button" class="plain" {onclick}>{ "Back to your run" }</button>
                     </p>
                 }
-                { for rows.map(|(row, notes)| question::view(row, notes, &safety, &watch)) }
+                { for rows }
             </div>
             { evidence(&safety.report, watch) }
         </>

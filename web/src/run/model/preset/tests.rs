@@ -92,6 +92,7 @@ fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() 
     let settings =
         SearchSettings { budget: Budget::NONE, goal: Goal::Safety, ..SearchSettings::default() };
     let mut pass = searched(&Search {
+        question: Question::Safety,
         link: Link::new(run.clone()).code(),
         settings,
         description: String::new(),

@@ -17,14 +17,19 @@ fn run(id: &str) -> Rc<Run> {
     Run::of(&draft(id, 1).build().unwrap()).into()
 }
 
+/// Returns the search of the first question that needs one.
+fn next(session: &Session, run: &Run) -> Option<Search> {
+    session.report(run).rows.iter().find_map(Row::search)
+}
+
 /// Returns a finished search without a violation, to use as the result of slower searches.
 fn pass() -> Checked {
-    searched(&Session::default().report(&run("2pc")).next.unwrap())
+    searched(&next(&Session::default(), &run("2pc")).unwrap())
 }
 
 /// Ends the next search with a pass, which `edit` may change.
 fn step(session: Rc<Session>, run: &Run, edit: impl Fn(&mut Checked)) -> Rc<Session> {
-    let search = session.report(run).next.expect("a search is needed");
+    let search = next(&session, run).expect("a search is needed");
     let mut checked = pass();
     edit(&mut checked);
     session.reduce(Update::Finished(search, checked.into()))
@@ -32,7 +37,7 @@ fn step(session: Rc<Session>, run: &Run, edit: impl Fn(&mut Checked)) -> Rc<Sess
 
 fn finished(run: &Run, result_of: impl Fn(&Search) -> Checked) -> Rc<Session> {
     let mut session = Rc::<Session>::default();
-    while let Some(search) = session.report(run).next {
+    while let Some(search) = next(&session, run) {
         let checked = result_of(&search);
         session = session.reduce(Update::Finished(search, checked.into()));
         assert!(session.results.len() < MAX_RESULTS);
@@ -47,11 +52,13 @@ fn answers(session: &Session, run: &Run) -> [Option<Answer>; 2] {
 #[test]
 fn the_smallest_case_answers_first_but_does_not_settle_the_question() {
     let run = Run::of(&variant("2pc"));
+    assert_eq!(Session::default().report(&run).rows[1].progress, Progress::Waiting);
+
     let session = step(Rc::default(), &run, |_| {});
     let [safety, blocking] = session.report(&run).rows;
     assert!(matches!(safety.progress, Progress::Searching(_)));
     assert_eq!(safety.answer.unwrap().smaller_case.as_deref(), Some("2 participants"));
-    assert_eq!(blocking.progress, Progress::Waiting);
+    assert!(matches!(blocking.progress, Progress::Searching(_)));
 
     let [full, _] = step(session.clone(), &run, |_| {}).report(&run).rows;
     assert_eq!((full.progress, full.answer.unwrap().smaller_case), (Progress::Done, None));
@@ -132,7 +139,7 @@ fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_sear
 fn a_stopped_or_failed_search_answers_nothing_and_waits_for_the_user() {
     let first = run("2pc");
     let new = Rc::<Session>::default;
-    let search = new().report(&first).next.unwrap();
+    let search = next(&new(), &first).unwrap();
     let sessions = [
         new().reduce(Update::Halted(search.clone(), Halt::Stopped)),
         new().reduce(Update::Halted(search.clone(), Halt::Failed("no worker".into()))),
@@ -140,8 +147,27 @@ fn a_stopped_or_failed_search_answers_nothing_and_waits_for_the_user() {
     ];
 
     for session in sessions {
-        assert_eq!((session.report(&first).next, answers(&session, &first)), (None, [None, None]));
-        assert!(session.report(&run("3pc")).next.is_some());
-        assert_eq!(session.reduce(Update::Resumed).report(&first).next.as_ref(), Some(&search));
+        assert_eq!((next(&session, &first), answers(&session, &first)), (None, [None, None]));
+        assert!(next(&session, &run("3pc")).is_some());
+        assert_eq!(
+            next(&session.reduce(Update::Resumed(Question::Safety)), &first).as_ref(),
+            Some(&search)
+        );
     }
+}
+
+#[test]
+fn each_question_is_stopped_and_continued_on_its_own() {
+    let run = Run::of(&variant("2pc"));
+    let searches = |session: &Session| session.report(&run).rows.each_ref().map(Row::search);
+    let mut session = step(Rc::default(), &run, |_| {});
+    let [safety, blocking] = searches(&session).map(Option::unwrap);
+
+    for search in [safety, blocking.clone()] {
+        session = session.reduce(Update::Halted(search, Halt::Stopped));
+    }
+    assert_eq!(searches(&session), [None, None]);
+
+    let session = session.reduce(Update::Resumed(Question::Blocking));
+    assert_eq!(searches(&session), [None, Some(blocking)]);
 }

@@ -8,18 +8,24 @@ use coordinator_core::{
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_safety::Safety,
     routes,
     run::model::{
         labels,
         preset::{Answer, ShortAnswer},
-        safety::{Halt, Progress, Row, Update},
+        safety::{Halt, Progress, Row, Session, Update},
         search_state::Question,
     },
 };
 
-/// Renders a question, with `notes` below its answer. `watch` plays the run with the given link.
-pub(super) fn view(row: &Row, notes: Html, safety: &Safety, watch: &Callback<String>) -> Html {
+/// Renders a question, with `notes` below its answer. `states` counts those of its current search,
+/// and `watch` plays the run with the given link.
+pub(super) fn view(
+    row: &Row,
+    notes: Html,
+    states: u32,
+    updates: UseReducerDispatcher<Session>,
+    watch: &Callback<String>,
+) -> Html {
     let title = row.question.title();
     let (class, word) = tag(row);
     let is_final = row.progress == Progress::Done;
@@ -31,7 +37,7 @@ pub(super) fn view(row: &Row, notes: Html, safety: &Safety, watch: &Callback<Str
                 { answer(found, is_final, watch) }
             }
             { notes }
-            { progress(&row.progress, safety) }
+            { progress(row, states, updates) }
         </div>
     }
 }
@@ -109,31 +115,31 @@ fn Outcome(OutcomeProps { link }: &OutcomeProps) -> Html {
 
 /// Renders the state of the search. A single button stops and continues it, so that it retains the
 /// focus.
-fn progress(progress: &Progress, safety: &Safety) -> Html {
-    let (words, action, running) = match progress {
+fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> Html {
+    let (words, action) = match &row.progress {
         Progress::Waiting | Progress::Done => return html! {},
         Progress::Searching(search) => {
             let words = format!("Trying every order of events with {}.", search.description);
-            (words, "Stop", Some((**search).clone()))
+            (words, "Stop")
         }
         Progress::Halted(Halt::Stopped) => {
-            ("The search was stopped before it had settled the question.".into(), "Continue", None)
+            ("The search was stopped before it had settled the question.".into(), "Continue")
         }
-        Progress::Halted(Halt::Failed(why)) => (labels::sentence(why), "Try again", None),
+        Progress::Halted(Halt::Failed(why)) => (labels::sentence(why), "Try again"),
     };
 
-    let updates = safety.session.dispatcher();
+    let (question, running) = (row.question, row.search());
     let onclick = move |_| {
         let stop = running.clone().map(|search| Update::Halted(search, Halt::Stopped));
-        updates.dispatch(stop.unwrap_or(Update::Resumed));
+        updates.dispatch(stop.unwrap_or(Update::Resumed(question)));
     };
     html! {
         <>
             <p class="about">{ words }</p>
             <p class="safety-progress">
                 <button type="button" class="plain" {onclick}>{ action }</button>
-                if safety.states > 1 {
-                    <span class="about">{ format!("{} states", labels::grouped(safety.states.into())) }</span>
+                if states > 1 {
+                    <span class="about">{ format!("{} states", labels::grouped(states.into())) }</span>
                 }
             </p>
         </>
