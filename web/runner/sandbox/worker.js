@@ -46,15 +46,23 @@ async function isIsolated() {
 function ask(request) {
   port.postMessage(request);
   try {
-    const reply = /** @type {Respond} */ (respond)(request);
-    port.postMessage('');
-    return reply;
+    return /** @type {Respond} */ (respond)(request);
   } catch (error) {
     requestError = error;
     throw error;
   } finally {
     flush();
   }
+}
+
+/**
+ * Like `ask`, but then tells the page that the time belongs to the search again.
+ * @param {string} request
+ */
+function askForSearch(request) {
+  const reply = ask(request);
+  port.postMessage('');
+  return reply;
 }
 
 /**
@@ -93,7 +101,7 @@ const methods = {
 
   /** @param {{ name: string, source: string, request: string }} job */
   begin({ name, source, request }) {
-    searching(() => (run = new Run(ask, name, engine.language, source, request)));
+    searching(() => (run = new Run(askForSearch, name, engine.language, source, request)));
   },
 
   /** Returns the progress after a slice of the search, or null once it has finished. */
