@@ -175,6 +175,7 @@ impl Translation {
         let mut moments = Vec::new();
         if !is_other_family(origin, target) {
             moments.extend(triggers::end_of_round(origin, target, place));
+            moments.extend(triggers::end_of_vote((origin, target), place, &mut self.left));
             moments.extend(event.ok().filter(|it| is_same_moment(origin, step, target, it)));
         }
 
@@ -182,6 +183,7 @@ impl Translation {
         if is_other_protocol && fault.nature() != Nature::Repair {
             let own = origin.scenario.interventions[place].fault;
             let cursor = progress::same_cursor(origin, step, own, target);
+            let cursor = cursor.map(|cursor| progress::after_interventions(target, cursor, fault));
             moments.extend(cursor.map(|cursor| target.trigger_at(cursor)));
         }
 

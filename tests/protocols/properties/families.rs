@@ -3,9 +3,9 @@
 use coordinator_core::{
     compare::{Side, Under, as_variant, divergence},
     protocol::{ProcessId, ProcessSet},
-    scenario::{Fault, Scenario, Trigger},
+    scenario::{Draft, Fault, Scenario, Trigger},
     simulate::{edited, simulate},
-    story::Ending,
+    story::{Ending, Explanation},
     trace::Trace,
 };
 use coordinator_tests::{draft, library};
@@ -137,4 +137,86 @@ fn a_crash_during_a_rollback_stays_there() {
         trace.steps.iter().position(|step| step.intervention.is_some()).expect("it happens");
     let refusal = trace.messages.iter().find(|it| it.from == ProcessId(3)).expect("s3 answers");
     assert!((refusal.sent_in as usize) < crash, "{}", trace.scenario.to_text());
+}
+
+/// Returns the participants that have sent all of their vote at the first intervention, and the
+/// tick of that intervention.
+fn voters_at_fault(trace: &Trace) -> (ProcessSet, u32) {
+    let step = trace.steps.iter().position(|it| it.intervention.is_some()).expect("it happens");
+    let calm =
+        simulate(&Draft { interventions: vec![], ..trace.scenario.draft() }.build().unwrap());
+    let has_voted = |id: &ProcessId| {
+        let mut votes = calm.messages.iter().filter(|it| it.from == *id && it.vote.is_some());
+        votes.all(|vote| (vote.sent_in as usize) < step)
+    };
+    (trace.setup.workers().into_iter().filter(has_voted).collect(), trace.steps[step].at.0)
+}
+
+#[test]
+fn a_crash_after_a_whole_vote_follows_the_whole_vote_in_every_protocol() {
+    let protocols = ["2pc", "3pc", "paxos-commit"];
+    let pairs = protocols.into_iter().flat_map(|from| protocols.map(|to| (from, to)));
+
+    for (from, to) in pairs.filter(|(from, to)| from != to) {
+        let (_, run, _) = compared("protocol: 2pc", from);
+        let votes = run.messages.iter().filter(|it| run.setup.workers().contains(it.from));
+        let cursor = votes.filter(|it| it.vote.is_some()).map(|it| it.sent_in + 1).max().unwrap();
+
+        for id in run.setup.workers().into_iter().chain([LEADER]) {
+            let crashed = with_fault(&run, cursor, Fault::Crash(id));
+            let (_, other, difference) = compared(&crashed.scenario.to_text(), to);
+
+            let (voters, tick) = voters_at_fault(&other);
+            let nth = run.setup.workers().into_iter().position(|it| it == id).unwrap_or(2);
+            let voter = other.setup.workers().into_iter().nth(nth).unwrap();
+            assert!(voters.contains(voter), "{from}: {}", other.scenario.to_text());
+            assert_eq!((tick, difference), (run.at(cursor).0, None), "{from} to {to}, {id:?}");
+        }
+    }
+}
+
+#[test]
+fn a_crash_in_the_middle_of_a_vote_stays_there_in_a_larger_run() {
+    let text = "protocol: paxos-commit\n\
+        once the 1st message from p2 to a1 is in flight: crash p2";
+    let scenario = Scenario::from_text(text).expect("it is a scenario");
+    let larger = edited(&scenario, |own| own.votes.push(own.votes[0]));
+
+    let trace = simulate(&larger.draft.build().expect("it is valid"));
+    let voter = trace.setup.workers().into_iter().nth(1).expect("there are four");
+    assert_eq!(trace.messages.iter().filter(|it| it.from == voter).count(), 1);
+}
+
+#[test]
+fn a_lost_vote_is_lost_on_its_way_to_the_same_machine_in_paxos_commit() {
+    let text = "protocol: 2pc\n\
+        once the 1st YES from p2 to C is in flight: drop the 1st YES from p2 to C";
+    let (_, trace, difference) = compared(text, "paxos-commit");
+
+    assert_eq!(difference, None);
+    let message = trace.scenario.interventions[0].fault.message().copied().expect("it is a drop");
+    assert_eq!([message.from, message.to].map(|id| trace.setup.name(id)), ["p2", "a1"]);
+}
+
+#[test]
+fn two_crashes_of_one_moment_keep_their_order() {
+    let run = calm("3pc", 3);
+    let last = run.messages.iter().rfind(|it| it.name == "PRE-COMMIT").expect("it commits");
+    let first = with_fault(&run, last.sent_in + 1, Fault::Crash(LEADER));
+    let both = with_fault(&first, last.sent_in + 2, Fault::Crash(ProcessId(1)));
+
+    let steps = switched(&both, "2pc").steps;
+    assert_eq!(steps.iter().filter_map(|step| step.intervention).collect::<Vec<_>>(), [0, 1]);
+}
+
+#[test]
+fn a_standby_that_decides_last_gets_no_credit_for_the_outcome() {
+    let outcome = |fault: &str| {
+        let (_, trace, _) = compared(&format!("protocol: 2pc\n{fault}"), "paxos-commit");
+        Explanation::of(&trace.with_shop_names()).outcome
+    };
+
+    let lost = "once the 1st COMMIT from C to p2 is in flight: drop the 1st COMMIT from C to p2";
+    assert!(!outcome(lost).contains("Standby"), "{}", outcome(lost));
+    assert!(outcome("just after C receives its 3rd vote: crash C").starts_with("Standby stepped"));
 }

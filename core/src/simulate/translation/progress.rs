@@ -41,6 +41,19 @@ pub(super) fn same_cursor(
     })
 }
 
+/// Moves a cursor behind the interventions of its tick, which were made before the fault, unless a
+/// process that the fault affects acts in between.
+pub(super) fn after_interventions(trace: &Trace, cursor: u32, fault: Fault) -> u32 {
+    let affected = affected(trace, fault);
+    let is_affected = |event: &Event| event.process().is_some_and(|id| affected.contains(id));
+
+    let steps = (cursor..trace.len()).take_while(|step| {
+        trace.at(step + 1) == trace.at(cursor) && !trace.events_of(*step).iter().any(is_affected)
+    });
+    let last = steps.filter(|step| trace.steps[*step as usize].intervention.is_some()).last();
+    last.map_or(cursor, |step| step + 1)
+}
+
 /// Returns the machine that crashes, or the side of a cut that loses touch with the rest.
 fn affected(trace: &Trace, fault: Fault) -> ProcessSet {
     let setup = &trace.setup;
@@ -87,6 +100,15 @@ const fn after_delivery(message: &MessageView) -> Option<u32> {
     }
 }
 
+/// Returns the last message of the first answer of a participant or a service. An answer may go to
+/// several processes, as a vote does in Paxos Commit.
+pub(super) fn answer(trace: &Trace, id: ProcessId) -> Option<&MessageView> {
+    let mut sent = trace.messages.iter().filter(|it| it.from == id && it.copy == 0);
+    let first = sent
+        .find(|it| it.vote.is_some() || matches!(it.phase, Phase::Forward | Phase::Compensation))?;
+    Some(sent.take_while(|it| it.name == first.name && !it.again).last().unwrap_or(first))
+}
+
 /// Returns the cursors at which a participant or a service has yet to be asked, is being asked,
 /// works, has logged its work, has answered, has been heard, and has no further part to play.
 fn milestones(trace: &Trace, id: ProcessId) -> [Option<u32>; 7] {
@@ -98,13 +120,7 @@ fn milestones(trace: &Trace, id: ProcessId) -> [Option<u32>; 7] {
     let request = trace.messages.iter().find(|message| message.to == id).map(after_send);
     let asked = request.into_iter().chain(working).min();
 
-    // An answer may go to several processes, as a vote does in Paxos Commit.
-    let mut sent = trace.messages.iter().filter(|it| it.from == id && it.copy == 0);
-    let first = sent
-        .find(|it| it.vote.is_some() || matches!(it.phase, Phase::Forward | Phase::Compensation));
-    let answer = first.map(|first| {
-        sent.take_while(|it| it.name == first.name && !it.again).last().unwrap_or(first)
-    });
+    let answer = answer(trace, id);
     let answered = answer.map(after_send);
     let heard = answer.and_then(after_delivery);
 

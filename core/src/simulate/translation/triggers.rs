@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use super::progress::answer;
 use crate::{
     event::Event,
     num::bounded,
@@ -77,6 +78,46 @@ pub(super) fn end_of_round(before: &Trace, after: &Trace, place: usize) -> Optio
     }
 }
 
+/// Returns the trigger for the end of a participant's vote, if an intervention follows the sending
+/// of that vote. A vote is one message in most protocols, but one for each of several acceptors in
+/// Paxos Commit. `left` is the remaining replay budget, in steps.
+pub(super) fn end_of_vote(
+    (before, after): (&Trace, &Trace),
+    place: usize,
+    left: &mut u64,
+) -> Option<Trigger> {
+    let Intervention { trigger: Trigger::Sent(named), fault } =
+        &before.scenario.interventions[place]
+    else {
+        return None;
+    };
+    let message = &before.messages[before.message(*named)?.index()];
+    if message.vote.is_none() || message.again || !before.setup.workers().contains(message.from) {
+        return None;
+    }
+
+    // A crash may cut the vote short, so its length is that of the run without the intervention.
+    let whole = played_without(before, place, left)?;
+    let is_last = whole.message(*named) == whole.message(answer(&whole, message.from)?.named());
+    let spares_voter =
+        matches!(fault, Fault::Crash(id) if !before.setup.share_host(*id, message.from));
+    let is_other_protocol = before.scenario.protocol != after.scenario.protocol;
+    if !(is_last || spares_voter && is_other_protocol) {
+        return None;
+    }
+
+    let last = answer(after, before.setup.counterpart(message.from, &after.setup)?)?;
+    Some(Trigger::Sent(after.labelled(after.message(last.named())?)))
+}
+
+/// Simulates a run without the intervention at index `place`, unless the budget is spent.
+fn played_without(trace: &Trace, place: usize, left: &mut u64) -> Option<Trace> {
+    *left = left.checked_sub(cost(trace))?;
+    let mut without = trace.scenario.draft();
+    without.interventions.remove(place);
+    Some(played(&without.build().ok()?))
+}
+
 /// Returns the messages to workers that have the same sender, name and time as this one.
 fn broadcast(trace: &Trace, named: MessageRef) -> Option<Vec<MessageRef>> {
     let one = &trace.messages[trace.message(named)?.index()];
@@ -91,9 +132,10 @@ fn broadcast(trace: &Trace, named: MessageRef) -> Option<Vec<MessageRef>> {
     round.map(|message| Some(trace.labelled(trace.message(message.named())?))).collect()
 }
 
-/// Finds the message with the same phase, number, sender and receiver in another run. A trigger
-/// only marks a time, so it may fall back on the sender's first receiver in that phase. Returns
-/// `None` if there is no match, or if the message exists under its original name.
+/// Finds the message with the same phase, number and sender in another run, to the same receiver or
+/// else to its machine. A trigger only marks a time, so it may fall back on the sender's first
+/// receiver in that phase. Returns `None` if there is no match, or if the message exists under its
+/// original name.
 fn counterpart(
     before: &Trace,
     after: &Trace,
@@ -118,7 +160,8 @@ fn counterpart(
 
     let there =
         |to| after.messages.iter().filter(move |other| alike(other, carried.from, to)).nth(number);
-    let found = there(carried.to).or_else(|| {
+    let mut machine = [carried.to].into_iter().chain(after.setup.on_host_of(carried.to));
+    let found = machine.find_map(there).or_else(|| {
         let mut sent = after.messages.iter();
         let first =
             sent.find(|other| named == Named::ByTrigger && alike(other, carried.from, other.to));
@@ -214,10 +257,7 @@ fn same_write(
     let (process, _) = write(there)?;
 
     // The intervention may prevent the write, so the run is simulated without it.
-    *left = left.checked_sub(cost(before))?;
-    let mut without = before.scenario.draft();
-    without.interventions.remove(place);
-    let writes = purposes(&played(&without.build().ok()?), here);
+    let writes = purposes(&played_without(before, place, left)?, here);
 
     let nth = usize::from(nth.checked_sub(1)?);
     let purpose = writes.get(nth)?;
