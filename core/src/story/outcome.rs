@@ -223,7 +223,15 @@ impl<'a> Outcome<'a> {
         let crashes =
             |it: &Event| matches!(it, Event::Crashed { process, .. } if leaders.contains(*process));
         let is_contest = leaders.len() > 1 && !trace.events.iter().any(crashes);
-        (!standbys.is_empty() && decisions.all(|it| it == Some(decision))).then_some(
+
+        // A standby that decides after every database has not caused the outcome.
+        let mut deciders =
+            trace.events.iter().filter(|it| it.new_decision().is_some()).map(Event::process);
+        let is_in =
+            |set: ProcessSet| move |id: Option<ProcessId>| id.is_some_and(|id| set.contains(id));
+        let has_led = deciders.any(is_in(standbys)) && deciders.any(is_in(setup.workers()));
+
+        ((is_contest || has_led) && decisions.all(|it| it == Some(decision))).then_some(
             Self::Ballots {
                 leaders: if is_contest { leaders } else { standbys },
                 is_contest,
