@@ -23,6 +23,8 @@ use crate::{
 const MAX_WORDED_CARDS: usize = 12;
 /// The caption length above which a smaller font is used.
 const LONG_CAPTION: usize = 90;
+/// The length of a caption with its remark above which both get smaller still, to fit four lines.
+const FULL_CAPTION: usize = 180;
 
 /// The context in which a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -113,9 +115,15 @@ fn summary_lines(at: &AtCursor) -> u8 {
 pub(crate) fn caption(at: &AtCursor, playback: Playback) -> Html {
     let Caption { text, remark } = Caption::of(at, playback);
     let authors_note = at.run.note_at(at.cursor);
+    let is_full = authors_note.is_empty() && text.len() + remark.len() > FULL_CAPTION;
+    let class = classes!(
+        "narration",
+        (text.len() > LONG_CAPTION).then_some("is-long"),
+        is_full.then_some("is-full")
+    );
 
     html! {
-        <div class={classes!("narration", (text.len() > LONG_CAPTION).then_some("is-long"))}>
+        <div {class}>
             <p class="now-words">{ with_whole_amounts(&text) }</p>
             if !authors_note.is_empty() {
                 <p class="caption">{ authors_note }</p>

@@ -1,10 +1,10 @@
 //! The headline of the side-by-side view, which names its scenario.
 
-use coordinator_core::{compare::FaultFate, fault::Nature, scenario::Fault};
+use coordinator_core::{compare::FaultFate, fault::Nature};
 use yew::prelude::*;
 
 use super::{examples, state::State, views::View};
-use crate::run::model::labels;
+use crate::run::model::{fault_label::fault_clause, labels};
 
 /// The maximum number of faults that a headline names.
 const MAX_CLAUSES: usize = 3;
@@ -44,23 +44,16 @@ fn clauses(state: &State) -> Vec<String> {
     let happened = (0..state.panes[0].fates.len()).filter_map(|fault| {
         let pane = &state.panes[state.lineup.origin(fault)];
         let run = &pane.state.run;
-        let name = |id| run.trace.setup.display_name(id);
 
         let FaultFate::Happens(step) = pane.fates[fault] else { return None };
         let listed = &pane.under.faults[fault];
         let place = usize::from(*listed.place.as_ref().ok()?);
-        let clause = match run.scenario().interventions.get(place)?.fault {
-            Fault::Crash(id) => format!("{} crashes", name(id)),
-            Fault::Recover(id) => format!("{} restarts", name(id)),
-            Fault::Drop(_) => "a message is lost".into(),
-            Fault::Duplicate(_) => "a message arrives twice".into(),
-            Fault::Delay { .. } => "a message is delayed".into(),
-            Fault::Cut { .. } => "the network splits".into(),
-            Fault::Heal => "the network heals".into(),
-            Fault::Fire { process, .. } => format!("{} times out", name(process)),
-            _ if listed.nature == Nature::Order => return None,
-            _ => listed.words.clone(),
-        };
+        let clause =
+            match fault_clause(&run.trace.setup, run.scenario().interventions.get(place)?.fault) {
+                Some(clause) => clause,
+                None if listed.nature == Nature::Order => return None,
+                None => listed.words.clone(),
+            };
         Some(((run.trace.at(step + 1), step), clause))
     });
 

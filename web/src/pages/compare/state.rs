@@ -21,7 +21,10 @@ use crate::{
         lab::url_of_source,
     },
     run::{
-        model::{labels, lock_time::left_locked},
+        model::{
+            labels,
+            lock_time::{left_locked, locked_while_down},
+        },
         store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
     },
 };
@@ -248,7 +251,8 @@ impl State {
 
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
-        self.database = traces.iter().copied().filter_map(left_locked).min().unwrap_or(0);
+        let first = |row: fn(&Trace) -> Option<usize>| traces.iter().copied().filter_map(row).min();
+        self.database = first(left_locked).or_else(|| first(locked_while_down)).unwrap_or(0);
         self.parted = divergence(&traces).map(Rc::new);
         self.front = self.front.min(self.panes.len() - 1);
         self.align();

@@ -25,7 +25,7 @@ pub(super) fn table(state: &State) -> Html {
             if !alone {
                 { differences(state, &differ) }
             }
-            <p class="about">{ "These times are summed over all processes, whereas a pane times the lock of one row." }</p>
+            <p class="about">{ "Locks and doubt are summed over all processes while they are up, whereas a pane times one row, even while its database is down." }</p>
             { counting(state) }
             if !same.is_empty() {
                 <details>

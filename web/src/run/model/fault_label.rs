@@ -74,3 +74,19 @@ fn message(trace: &Trace, named: MessageRef) -> String {
         _ => format!("{name} from {from} to {to}"),
     }
 }
+
+/// Describes a common fault or repair in a few words, for a title.
+pub(crate) fn fault_clause(setup: &Setup, fault: Fault) -> Option<String> {
+    let name = |id| setup.display_name(id);
+    Some(match fault {
+        Fault::Crash(id) => format!("{} crashes", name(id)),
+        Fault::Recover(id) => format!("{} restarts", name(id)),
+        Fault::Drop(_) => "a message is lost".into(),
+        Fault::Duplicate(_) => "a message arrives twice".into(),
+        Fault::Delay { .. } => "a message is delayed".into(),
+        Fault::Cut { .. } => "the network splits".into(),
+        Fault::Heal => "the network heals".into(),
+        Fault::Fire { process, .. } => format!("{} times out", name(process)),
+        _ => return None,
+    })
+}

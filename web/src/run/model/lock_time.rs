@@ -98,6 +98,16 @@ pub(crate) fn left_locked(trace: &Trace) -> Option<usize> {
     rows.position(|(nth, id)| is_locked(&last.processes[id.index()]) || orders.is_marked(nth))
 }
 
+/// Returns the index of the first database that is down with a locked row at some step.
+pub(crate) fn locked_while_down(trace: &Trace) -> Option<usize> {
+    let mut snapshot = trace.snapshot(0);
+    trace.events.iter().find_map(|event| {
+        snapshot.apply(event);
+        let mut views = trace.setup.workers().into_iter().map(|id| &snapshot.processes[id.index()]);
+        views.position(|view| !view.up && is_locked(view))
+    })
+}
+
 /// Returns whether a database's row is locked. While the database is down or reading its log, the
 /// log decides, because recovery locks the row of a prepared transaction again.
 fn is_locked(view: &ProcessView) -> bool {

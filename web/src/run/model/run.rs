@@ -15,7 +15,7 @@ use coordinator_core::{
     scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of},
     simulate::{continued, simulate, simulate_first_run},
     story::{Beat, Explanation},
-    trace::Trace,
+    trace::{Step, Trace},
 };
 
 use super::{
@@ -167,8 +167,12 @@ impl Run {
 
     /// Returns the injected fault that a beat describes, unless it is a repair.
     pub(crate) fn fault_of(&self, beat: &Beat) -> Option<Fault> {
-        let place = self.trace.steps[beat.first_step as usize - 1].intervention?;
-        let fault = self.scenario().interventions[usize::from(place)].fault;
+        self.fault_in(&self.trace.steps[beat.first_step as usize - 1])
+    }
+
+    /// Returns the fault that a step injects. Repairs and mere orderings do not count.
+    pub(super) fn fault_in(&self, step: &Step) -> Option<Fault> {
+        let fault = self.scenario().interventions[usize::from(step.intervention?)].fault;
         let is_fault = match fault.nature() {
             Nature::Repair => false,
             Nature::Order => matches!(fault, Fault::Delay { .. }),

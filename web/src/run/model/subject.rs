@@ -23,6 +23,7 @@ use coordinator_core::{
 };
 
 use super::{
+    fault_label::fault_clause,
     headline::{first_fault, in_display_words, participants, setting},
     labels,
     run::Run,
@@ -69,7 +70,8 @@ impl Subject {
 
     /// Describes a run by its script, its first fault or its system.
     fn described(run: &Run) -> Option<Self> {
-        let fault = || first_fault(run).map(|beat| fault_title(run, beat));
+        let fault =
+            || first_fault(run).map(|beat| fault_title(run, beat) + &later_faults(run, beat));
         let title = script_title(run)
             .or_else(fault)
             .or_else(|| transactions(run))
@@ -188,6 +190,17 @@ fn fault_title(run: &Run, beat: &Beat) -> String {
         Some(format!("{} crashes {moment} it decides", setup.display_name(id)))
     });
     title.unwrap_or_else(|| first_clause(beat).into())
+}
+
+/// Continues a title with the fault after that of `first`, and says whether more follow.
+fn later_faults(run: &Run, first: &Beat) -> String {
+    let steps = run.trace.steps.iter().skip(first.first_step as usize);
+    let mut faults = steps.filter_map(|step| run.fault_in(step));
+    let Some(second) = faults.next() else { return String::new() };
+
+    let more = if faults.next().is_some() { ", and more" } else { "" };
+    fault_clause(&run.trace.setup, second)
+        .map_or_else(|| ", and more".into(), |clause| format!(", then {clause}{more}"))
 }
 
 /// Returns a beat's heading, or its first sentence if the heading is a mere label such as

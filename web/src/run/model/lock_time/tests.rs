@@ -133,3 +133,10 @@ fn a_stalled_saga_leaves_a_row_locked_only_with_a_semantic_lock() {
     assert_eq!(left_locked(&run("checkout", "at tick 30: crash O")), Some(0));
     assert_eq!(left_locked(&run("saga-orchestrated", "at tick 30: crash O")), None);
 }
+
+#[test]
+fn a_row_that_was_locked_through_an_outage_is_found_after_the_restart() {
+    let restarted = run("2pc", "at tick 20: crash p2\nat tick 300: recover p2");
+    assert_eq!((left_locked(&restarted), locked_while_down(&restarted)), (None, Some(1)));
+    assert_eq!(locked_while_down(&run("2pc", "at tick 5: crash p2")), None);
+}

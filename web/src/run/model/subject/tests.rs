@@ -114,3 +114,17 @@ fn a_store_is_never_named_by_its_participants() {
     assert_eq!(run.title(), "2 transactions on x and y");
     assert_eq!(Headline::of(&run).about, "Isolation level: Serialisable · 1 shard, no fault");
 }
+
+#[test]
+fn a_title_names_the_second_fault_and_says_that_more_follow() {
+    let title = |faults: &str| {
+        let scenario =
+            Scenario::from_text(&format!("protocol: 2pc\n{faults}")).expect("it is valid");
+        Headline::of(&Run::of(&scenario)).title
+    };
+
+    let two = "at tick 20: crash p1\nat tick 20: crash C";
+    assert_eq!(title(two), "Inventory crashes, then Checkout crashes");
+    assert_eq!(title(&format!("{two}\nat tick 21: crash p2")), title(two) + ", and more");
+    assert_eq!(title("at tick 20: crash p1\nat tick 90: recover p1"), "Inventory crashes");
+}
