@@ -140,9 +140,10 @@ impl Proof {
         }
     }
 
-    /// Gives the next probe a turn. Its counterexample replaces any result of the proof.
-    fn probe(&mut self, states: u32) {
-        let Some(probe) = self.probes.last_mut() else { return };
+    /// Gives the next probe a turn, and returns its progress. Its counterexample replaces any result
+    /// of the proof.
+    fn probe(&mut self, states: u32) -> Progress {
+        let Some(probe) = self.probes.last_mut() else { return NO_PROGRESS };
         let progress = probe.advance(states);
 
         match probe.answer() {
@@ -153,6 +154,7 @@ impl Proof {
             QueryResult::Unfinished if progress.states <= PROBE_STATES.into() => {}
             _ => drop(self.probes.pop()),
         }
+        progress
     }
 
     /// Gives the proof a turn, and returns its progress.
@@ -203,7 +205,11 @@ impl Exploration for Proof {
         let is_probes_turn = self.turns <= HEAD_START || self.turns.is_multiple_of(TURNS_PER_PROBE);
 
         if !self.probes.is_empty() && (is_probes_turn || !is_open) {
-            self.probe(states);
+            let progress = self.probe(states);
+            // The probes report their progress while the proof is not running.
+            if !self.probes.is_empty() && (self.turns <= HEAD_START || !is_open) {
+                return progress;
+            }
         } else if is_open {
             self.progress = self.prove(states);
         }

@@ -220,3 +220,15 @@ fn a_standby_that_decides_last_gets_no_credit_for_the_outcome() {
     assert!(!outcome(lost).contains("Standby"), "{}", outcome(lost));
     assert!(outcome("just after C receives its 3rd vote: crash C").starts_with("Standby stepped"));
 }
+
+#[test]
+fn a_restart_that_follows_a_vote_keeps_the_length_of_its_outage() {
+    let text = "protocol: 2pc-pc\nat tick 5: crash p1\n\
+        once the 1st YES from p2 to C is in flight: recover p1";
+    let (origin, trace, _) = compared(text, "3pc");
+
+    let ticks = |trace: Trace| -> Vec<_> {
+        trace.steps.iter().filter(|step| step.intervention.is_some()).map(|step| step.at).collect()
+    };
+    assert_eq!(ticks(trace), ticks(origin));
+}

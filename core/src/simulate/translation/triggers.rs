@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::progress::answer;
 use crate::{
     event::Event,
+    fault::Nature,
     num::bounded,
     protocol::{ProcessId, Purpose},
     scenario::{Fault, Intervention, MAX_TICK, MessageRef, Named, NoPlace, Trigger},
@@ -96,12 +97,17 @@ pub(super) fn end_of_vote(
         return None;
     }
 
+    // In another protocol, a repair keeps the length of its outage instead.
+    let is_other_protocol = before.scenario.protocol != after.scenario.protocol;
+    if is_other_protocol && fault.nature() == Nature::Repair {
+        return None;
+    }
+
     // A crash may cut the vote short, so its length is that of the run without the intervention.
     let whole = played_without(before, place, left)?;
     let is_last = whole.message(*named) == whole.message(answer(&whole, message.from)?.named());
     let spares_voter =
         matches!(fault, Fault::Crash(id) if !before.setup.share_host(*id, message.from));
-    let is_other_protocol = before.scenario.protocol != after.scenario.protocol;
     if !(is_last || spares_voter && is_other_protocol) {
         return None;
     }

@@ -26,8 +26,8 @@ use coordinator_worker::messages::{Checked, with_options};
 use super::search_state::{Preset, Question};
 use stall::Stall;
 
-/// The memory limit of each search, in MiB. Each question runs one search at a time, so that one
-/// click does not exhaust the memory of a phone.
+/// The memory limit of each search, in MiB. Play runs one for each question at once, and most stop
+/// far below it, at [`STATES`].
 const MEMORY: u32 = 512;
 /// The state limit of a search that decides the answer. If it is reached, the next smaller case is
 /// tried.

@@ -30,13 +30,16 @@ fn edit(state: &State, change: impl FnOnce(&mut Draft)) -> Action {
 
 /// p2's vote is lost, and then the coordinator crashes, both by hand.
 fn a_lost_vote_and_a_crash() -> Rc<State> {
-    let vote = MessageRef::new(P2, ProcessId(0), 1);
+    a_loss_and_a_crash(MessageRef::new(P2, ProcessId(0), 1))
+}
+
+fn a_loss_and_a_crash(lost: MessageRef) -> Rc<State> {
     let state = open("2pc-commit");
-    let sent = state.run.trace.message(vote).expect("p2 votes");
+    let sent = state.run.trace.message(lost).expect("it is sent");
     let cursor = state.run.trace.messages[sent.index()].sent_in + 1;
     let acts = [
         Action::Seek(cursor),
-        Action::Intervene(Fault::Drop(vote)),
+        Action::Intervene(Fault::Drop(lost)),
         Action::Intervene(Fault::Crash(ProcessId(0))),
     ];
     after(state, acts)
@@ -70,7 +73,7 @@ fn faults_by_hand_are_anchored_to_their_events_and_stay_there() {
 
 #[test]
 fn a_fault_that_does_not_happen_is_said_in_the_title_and_in_a_notice() {
-    let state = a_lost_vote_and_a_crash();
+    let state = a_loss_and_a_crash(MessageRef::new(P2, ProcessId(0), 2));
     let paxos = ProtocolId::named("paxos-commit").expect("it is in the registry");
     let carried = after(state.clone(), [edit(&state, |draft| *draft = draft.carried_to(paxos))]);
     assert!(
@@ -81,7 +84,7 @@ fn a_fault_that_does_not_happen_is_said_in_the_title_and_in_a_notice() {
     let words = said(&carried).expect("a notice");
     assert!(
         words.starts_with(
-            "1 of 2 faults does not happen here: drop the 1st YES from Payment to Checkout ("
+            "1 of 2 faults does not happen here: drop the 1st ACK from Payment to Checkout ("
         ),
         "{words}"
     );
