@@ -1,5 +1,5 @@
-//! How long exhaustive searches take in the browser. Not a test: `cargo xtask bench checker` runs it in release
-//! mode.
+//! How long exhaustive searches take in the browser. Not a test: `cargo xtask bench checker` runs it, compiled as the
+//! worker is.
 
 #[path = "../bench/checker_speed/measure.rs"]
 mod measure;
