@@ -1,4 +1,4 @@
-//! How fast the core computes in the browser. Not a test: `cargo xtask bench` runs it in release mode.
+//! How fast the core computes in the browser. Not a test: `cargo xtask bench` runs it, compiled as the worker is.
 
 #[path = "../bench/speed/measure.rs"]
 mod measure;

@@ -143,8 +143,8 @@ fn a_crash_during_a_rollback_stays_there() {
 /// tick of that intervention.
 fn voters_at_fault(trace: &Trace) -> (ProcessSet, u32) {
     let step = trace.steps.iter().position(|it| it.intervention.is_some()).expect("it happens");
-    let calm =
-        simulate(&Draft { interventions: vec![], ..trace.scenario.draft() }.build().unwrap());
+    let calm = Draft { interventions: vec![], ..trace.scenario.draft() };
+    let calm = simulate(&calm.build().expect("it is valid"));
     let has_voted = |id: &ProcessId| {
         let mut votes = calm.messages.iter().filter(|it| it.from == *id && it.vote.is_some());
         votes.all(|vote| (vote.sent_in as usize) < step)
@@ -159,8 +159,8 @@ fn a_crash_after_a_whole_vote_follows_the_whole_vote_in_every_protocol() {
 
     for (from, to) in pairs.filter(|(from, to)| from != to) {
         let (_, run, _) = compared("protocol: 2pc", from);
-        let votes = run.messages.iter().filter(|it| run.setup.workers().contains(it.from));
-        let cursor = votes.filter(|it| it.vote.is_some()).map(|it| it.sent_in + 1).max().unwrap();
+        let sent = run.messages.iter().filter(|it| run.setup.workers().contains(it.from));
+        let cursor = sent.filter(|it| it.vote.is_some()).map(|it| it.sent_in + 1).max().unwrap();
 
         for id in run.setup.workers().into_iter().chain([LEADER]) {
             let crashed = with_fault(&run, cursor, Fault::Crash(id));
@@ -168,8 +168,8 @@ fn a_crash_after_a_whole_vote_follows_the_whole_vote_in_every_protocol() {
 
             let (voters, tick) = voters_at_fault(&other);
             let nth = run.setup.workers().into_iter().position(|it| it == id).unwrap_or(2);
-            let voter = other.setup.workers().into_iter().nth(nth).unwrap();
-            assert!(voters.contains(voter), "{from}: {}", other.scenario.to_text());
+            let last = other.setup.workers().into_iter().nth(nth).unwrap();
+            assert!(voters.contains(last), "{from}: {}", other.scenario.to_text());
             assert_eq!((tick, difference), (run.at(cursor).0, None), "{from} to {to}, {id:?}");
         }
     }
