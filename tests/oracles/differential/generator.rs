@@ -4,7 +4,8 @@
 //! of events does not depend on how an interpreter schedules its branches.
 //!
 //! No state changes its input, whose `item` names the current Map iterations, such as `[1][2]`. A Choice takes the rule
-//! whose number the context object holds under its name.
+//! whose number the context object holds under its name. The numbers are inside `State`, because the importer knows
+//! which fields the context has at its top level.
 
 use serde_json::{Map, Value, json};
 
@@ -153,7 +154,7 @@ impl Generator<'_> {
     }
 
     fn choice(&mut self, body: &mut Body, place: usize) -> Value {
-        let variable = format!("$$.Rules.{}", body.path[place].1);
+        let variable = format!("$$.State.Rules.{}", body.path[place].1);
         let next = body.path.get(place + 1).map(|it| it.1.clone());
         let mut targets = vec![next.unwrap_or_else(|| self.end(body, "Succeed"))];
         targets.extend((0..=self.random.below(2)).map(|_| self.target(body, place)));

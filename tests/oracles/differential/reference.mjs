@@ -67,11 +67,11 @@ async function replay({ definition, rounds, validates, keeps_strays: keepsStrays
   };
   const taskResourceLocalHandlers = Object.fromEntries(taskNames(definition).map((name) => [name, handler(name)]));
   const machine = new StateMachine(definition, { validationOptions: { noValidate: !validates } });
-  const options = { overrides: { taskResourceLocalHandlers }, context: { Rules: {} } };
+  const options = { overrides: { taskResourceLocalHandlers }, context: { State: { Rules: {} } } };
   const trace = { rounds: [], ending: 'running' };
   for (const round of rounds) {
     events = [];
-    Object.assign(options.context.Rules, round.rules);
+    Object.assign(options.context.State.Rules, round.rules);
     if (round.reply) {
       reply(requests, round.reply);
     } else {
