@@ -135,8 +135,18 @@ suite('the panels', (test) => {
     assert.deepEqual(await faults.allTextContents(), anchored);
     assert.equal(await page.locator('.fault.refused').count(), 0);
     await family(page, 'Paxos Commit').click();
+    await page.locator('.fault-words', { hasText: /: drop the 1st .* from p2 to a1$/ }).waitFor();
+    assert.equal(await page.locator('.fault.refused').count(), 0);
+  });
+
+  test('another protocol says which faults do not happen in it', async ({ page, open }) => {
+    await open('#/play/2pc-commit@34');
+    await choose(page, pill(page, 'ACK', 'p2', 'C'), 'Drop');
+    await choose(page, process(page, 'C'), 'Crash here');
+    await showPanel(page, 'Setup');
+    await family(page, 'Paxos Commit').click();
     await eventually(async () => assert.match(await library(page).getAttribute('title'), /1 of 2 faults does not happen here$/));
-    const why = /^1 of 2 faults does not happen here: drop the 1st YES from Payment to Checkout \(/;
+    const why = /^1 of 2 faults does not happen here: drop the 1st ACK from Payment to Checkout \(/;
     await page.locator('.notice').getByText(why).waitFor();
     await page.locator('.faults > .remark').getByText(why).waitFor();
     assert.equal(await page.locator('.fault.refused').count(), 1);
