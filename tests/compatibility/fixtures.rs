@@ -8,6 +8,8 @@ use std::{
 
 use serde::de::DeserializeOwned;
 
+use crate::kit_files::{LISTED, assemble, root};
+
 pub(crate) const V0_1_2: Release = Release(Cow::Borrowed("e5ffda5"));
 pub(crate) const V0_1_3: Release = Release(Cow::Borrowed("fe747e2b"));
 pub(crate) const V0_1_4: Release = Release(Cow::Borrowed("51396db6"));
@@ -18,22 +20,24 @@ pub(crate) const V0_1_7: Release = Release(Cow::Borrowed("c4e6ebd8"));
 /// The fixture directory of one release, which is named after its commit.
 pub(crate) struct Release(pub(crate) Cow<'static, str>);
 
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility")
-}
-
 /// Returns the releases that have a fixture.
 pub(crate) fn releases_with(name: &str) -> Vec<Release> {
     let entries = fs::read_dir(root()).expect("the fixtures exist").flatten();
     let all = entries.map(|entry| Release(entry.file_name().to_string_lossy().into_owned().into()));
     let is_commit = |release: &Release| release.0.chars().all(|digit| digit.is_ascii_hexdigit());
     let found: Vec<_> =
-        all.filter(is_commit).filter(|release| release.path(name).exists()).collect();
+        all.filter(is_commit).filter(|release| release.has(name)).collect();
     assert!(!found.is_empty(), "no release has {name}");
     found
 }
 
 impl Release {
+    fn has(&self, name: &str) -> bool {
+        let path = Path::new(&*self.0).join(name);
+        self.path(name).exists() || LISTED.iter().any(|file| file.path.starts_with(&path))
+    }
+
+    /// Returns the path of a fixture. A kit is whole only in a [scratch copy](Self::scratch_copy).
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         root().join(&*self.0).join(name)
     }
@@ -47,7 +51,11 @@ impl Release {
         let name = format!("compatibility-{}-{test}", self.0);
         let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let _ = fs::remove_dir_all(&copy);
-        copy_folder(&self.path(folder), &copy).expect("the fixtures can be copied");
+
+        if self.path(folder).exists() {
+            copy_folder(&self.path(folder), &copy).expect("the fixtures can be copied");
+        }
+        assemble(&self.0, folder, &copy);
         copy
     }
 

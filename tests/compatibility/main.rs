@@ -4,6 +4,8 @@
 
 mod cli;
 mod fixtures;
+mod hashes;
+mod kit_files;
 mod kits;
 mod saved_data;
 #[allow(dead_code, reason = "the generated clients are compiled but never run")]

@@ -15,6 +15,8 @@ mod fault_sentences;
 mod folders;
 mod heard;
 mod help;
+#[path = "../../../tests/compatibility/kit_files.rs"]
+mod kit_files;
 mod kits;
 mod lab;
 mod list;

@@ -8,6 +8,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { releasesWith } from '../releases.mjs';
 import { unusedFlags } from './flags.mjs';
+import { storeKits } from './kits.mjs';
 
 const [executable, checkout, python, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const scratch = mkdtempSync(join(tmpdir(), 'coordinator-fixtures-'));
@@ -112,20 +113,23 @@ function written(...args) {
   return folder;
 }
 
-/** Copies each kit with its example, beside any programs that were written for it. */
+/** Saves each kit with its example and any programs that were written for it. The scratch folder keeps the whole kits. */
 function saveKits() {
-  const copy = (/** @type {string} */ from, /** @type {string[]} */ ...to) => cpSync(from, join(fixtures, 'kits', ...to), { recursive: true });
+  const copy = (/** @type {string} */ from, /** @type {string[]} */ ...to) => cpSync(from, join(scratch, 'kits', ...to), { recursive: true });
+  if (existsSync(join(fixtures, 'kits'))) copy(join(fixtures, 'kits'));
   for (const language of ['python', 'javascript', 'go', 'rust']) copy(written('program', 'new', '2pc', '--language', language), language);
   for (const [task, language, name] of ANSWERS) {
     copy(join(written('program', 'new', '--task', task, '--answer', '--language', language), name.replace(/^\w+/, 'main')), language, name);
   }
   for (const kit of Object.keys(SAGA_KITS)) copy(written('saga', 'new', kit), `saga-${kit}`);
+
+  storeKits(scratch, fixtures);
 }
 
 /** Saves the recording that each program of a saga kit prints, as `recordings/KIT/PROGRAM.json`. */
 function saveRecordings() {
   for (const [kit, interpreter] of Object.entries(SAGA_KITS)) {
-    const [cwd, folder] = [join(fixtures, 'kits', `saga-${kit}`), join(fixtures, 'recordings', kit)];
+    const [cwd, folder] = [join(scratch, 'kits', `saga-${kit}`), join(fixtures, 'recordings', kit)];
     mkdirSync(folder, { recursive: true });
     for (const name of readdirSync(cwd).filter((it) => !/^(coordinator|test_)/.test(it))) {
       const { stdout, stderr } = spawnSync(interpreter, [name], { cwd, env, encoding: 'utf8', maxBuffer: Infinity });

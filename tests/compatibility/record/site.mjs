@@ -1,6 +1,6 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
 // The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run cli.mjs first.
-import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Buffer } from 'node:buffer';
 import process from 'node:process';
@@ -16,7 +16,7 @@ import { DEFECTS, SAGA, findings, pick, verdict } from '../../e2e/harness/saga.m
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
 import { paneRun } from '../panes.mjs';
-import { releasesWith } from '../releases.mjs';
+import { releasesWith, storedPath } from '../releases.mjs';
 import { PASTED, accept, declare } from './pasted.mjs';
 
 const SCRIPT = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >= 80)\nT2: r(cash)\norder: T2 T1';
@@ -44,7 +44,7 @@ const comparisons = [];
 
 /** Returns a fixture of this release, or else of an earlier one. */
 const read = (/** @type {string} */ name) =>
-  (existsSync(join(fixtures, name)) ? readFileSync(join(fixtures, name), 'utf8') : releasesWith(name)[0].read(name));
+  readFileSync(storedPath(fixtures, name) ?? join(releasesWith(name)[0].folder, name), 'utf8');
 const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
 const relative = (/** @type {string} */ url) => url.replace(server.url, '');
 const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));

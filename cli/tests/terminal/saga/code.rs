@@ -240,10 +240,9 @@ fn pasted_code_is_experimental_and_names_its_replaced_functions() {
 
 #[test]
 fn a_renamed_error_from_an_older_kit_is_a_caution() {
-    const KIT: &str = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../tests/compatibility/d49b9469/kits/saga-javascript/coordinator-saga.mjs"
-    );
+    let kit = folder("code-released-kit", &[]);
+    crate::kit_files::assemble("d49b9469", "kits/saga-javascript", &kit);
+
     let check = |name: &str, handler: &str, flags: &str| {
         let program = format!(
             "import {{ pathToFileURL }} from 'node:url';
@@ -257,7 +256,7 @@ fn a_renamed_error_from_an_older_kit_is_a_caution() {
               args: ['order-1'], calls: {{ shop }}, steps: {{ 'shop.charge': null }},
               errors: {{ 'shop.charge': [GatewayError] }},
             }}).record();",
-            kit = json!(KIT)
+            kit = json!(kit.join("coordinator-saga.mjs"))
         );
         let folder = folder("code-older-kit", &[("main.mjs", &program)]);
         saga_in(&folder, &format!("check {flags} --exec -- node main.mjs"))

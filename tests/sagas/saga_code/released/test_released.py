@@ -36,14 +36,35 @@ def result(folder: Path, *command: str | Path) -> list[object]:
     return [done.returncode, *findings, [gap["line"] for gap in machine["gaps"]]]
 
 
+def listed_files(release: Path) -> dict[Path, str]:
+    """Returns the hash of each kit file of a release. Of all paths with the same hash, only one exists."""
+    rows = (line.split("  ") for line in (release / "kits.sha256").read_text().splitlines())
+    return {release / name: digest for digest, name in rows}
+
+
+def assemble(kit: Path, target: Path) -> None:
+    """Copies the files that a release lists below the folder `kit` into `target`."""
+    listed = [row for path in FIXTURES.glob("*/kits.sha256") for row in listed_files(path.parent).items()]
+    stored = {digest: path for path, digest in listed if path.exists()}
+
+    for path, digest in listed:
+        if path.is_relative_to(kit):
+            copy = target / path.relative_to(kit)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(stored[digest], copy)
+
+
 def kit_files(folder: Path) -> dict[Path, bytes]:
     paths = (path.relative_to(folder) for path in folder.rglob("*") if path.is_file())
     return {path: (folder / path).read_bytes() for path in paths if path.parts[0].startswith("coordinator")}
 
 
-def with_each_kit(kit: str, released: Path, current: Path) -> Iterator[Path]:
+def with_each_kit(kit: str, release: Path, scratch: Path) -> Iterator[Path]:
     """Yields the released folder, and then its programs beside the current kit, unless that kit is the same."""
+    released, current = scratch / "released", scratch / "current"
+    assemble(release / "kits" / f"saga-{kit}", released)
     yield released
+
     run(released, CLI, "saga", "new", kit, "--output", current).check_returncode()
     if kit_files(current) != kit_files(released):
         shutil.copytree(released, current, ignore=shutil.ignore_patterns("coordinator*"), dirs_exist_ok=True)
@@ -55,8 +76,8 @@ class Released(unittest.TestCase):
         releases = [path.parents[1] for path in FIXTURES.glob(f"*/recordings/{kit}")]
         self.assertTrue(releases)
         for release in releases:
-            with tempfile.TemporaryDirectory() as current:
-                for folder in with_each_kit(kit, release / "kits" / f"saga-{kit}", Path(current)):
+            with tempfile.TemporaryDirectory(prefix=f"{release.name}-") as scratch:
+                for folder in with_each_kit(kit, release, Path(scratch)):
                     for recording in (release / "recordings" / kit).iterdir():
                         with self.subTest(program=folder / recording.stem):
                             expected = result(folder, "cat", recording)
