@@ -13,12 +13,14 @@ import subprocess
 import sys
 import tempfile
 import unittest
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from pathlib import Path
 
 FIXTURES = Path(__file__).resolve().parents[3] / "compatibility"
 CLI = os.path.abspath(os.environ["COORDINATOR"])
 ENVIRONMENT = {**os.environ, "COORDINATOR": CLI, "PYTHONDONTWRITEBYTECODE": "1"}
+# The results of earlier checks, by their input. Releases often share a recording, a program or a kit.
+RESULTS: dict[Hashable, list[object]] = {}
 
 
 def run(folder: Path, *command: str | Path) -> subprocess.CompletedProcess[str]:
@@ -34,6 +36,13 @@ def result(folder: Path, *command: str | Path) -> list[object]:
     (machine,) = json.loads(done.stdout)["machines"]
     findings = [sorted((it["kind"], it["line"]) for it in machine[key]) for key in ("defects", "requirements")]
     return [done.returncode, *findings, [gap["line"] for gap in machine["gaps"]]]
+
+
+def cached_result(key: Hashable, folder: Path, *command: str | Path) -> list[object]:
+    """Like `result`, but checks only once for each `key`, which must hold everything that the command reads."""
+    if key not in RESULTS:
+        RESULTS[key] = result(folder, *command)
+    return RESULTS[key]
 
 
 def listed_files(release: Path) -> dict[Path, str]:
@@ -72,6 +81,14 @@ def with_each_kit(kit: str, release: Path, scratch: Path) -> Iterator[Path]:
 
 
 class Released(unittest.TestCase):
+    def check_program(self, folder: Path, interpreter: str, recording: Path) -> None:
+        expected = cached_result(recording.read_bytes(), folder, "cat", recording)
+
+        # A recorded program imports its kit, but no other program.
+        name = recording.stem
+        sources = (name, (folder / name).read_bytes(), frozenset(kit_files(folder).items()))
+        self.assertEqual(cached_result(sources, folder, interpreter, name), expected)
+
     def check(self, kit: str, interpreter: str) -> None:
         releases = [path.parents[1] for path in FIXTURES.glob(f"*/recordings/{kit}")]
         self.assertTrue(releases)
@@ -80,8 +97,7 @@ class Released(unittest.TestCase):
                 for folder in with_each_kit(kit, release, Path(scratch)):
                     for recording in (release / "recordings" / kit).iterdir():
                         with self.subTest(program=folder / recording.stem):
-                            expected = result(folder, "cat", recording)
-                            self.assertEqual(result(folder, interpreter, recording.stem), expected)
+                            self.check_program(folder, interpreter, recording)
                     if any(folder.glob("test_*.py")):
                         done = run(folder, sys.executable, "-m", "unittest")
                         self.assertEqual(done.returncode, 0, done.stderr)
