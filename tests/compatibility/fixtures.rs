@@ -16,6 +16,7 @@ pub(crate) const V0_1_4: Release = Release(Cow::Borrowed("51396db6"));
 pub(crate) const V0_1_5: Release = Release(Cow::Borrowed("00fc7335"));
 pub(crate) const V0_1_6: Release = Release(Cow::Borrowed("d49b9469"));
 pub(crate) const V0_1_7: Release = Release(Cow::Borrowed("c4e6ebd8"));
+pub(crate) const V0_1_8: Release = Release(Cow::Borrowed("cd698573"));
 
 /// The fixture directory of one release, which is named after its commit.
 pub(crate) struct Release(pub(crate) Cow<'static, str>);
@@ -25,8 +26,7 @@ pub(crate) fn releases_with(name: &str) -> Vec<Release> {
     let entries = fs::read_dir(root()).expect("the fixtures exist").flatten();
     let all = entries.map(|entry| Release(entry.file_name().to_string_lossy().into_owned().into()));
     let is_commit = |release: &Release| release.0.chars().all(|digit| digit.is_ascii_hexdigit());
-    let found: Vec<_> =
-        all.filter(is_commit).filter(|release| release.has(name)).collect();
+    let found: Vec<_> = all.filter(is_commit).filter(|release| release.has(name)).collect();
     assert!(!found.is_empty(), "no release has {name}");
     found
 }

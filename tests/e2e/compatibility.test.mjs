@@ -402,3 +402,43 @@ suite('data saved by 0.1.7', (test) => {
     await showsMarks(page);
   }, STILL);
 });
+
+suite('data saved by 0.1.8', (test) => {
+  /** @type {(name: string) => string} */
+  const text = (name) => read(`../compatibility/cd698573/${name}`).toString();
+  const { links, attachments, local } = JSON.parse(text('site.json'));
+
+  /** @param {import('playwright-core').Page} page */
+  const caveats = (page) => page.getByRole('list', { name: 'Caveats' }).getByRole('listitem');
+
+  test('a comparison keeps the origins of its faults', async ({ page, url }) => {
+    const origins = (/** @type {string} */ link) => new URLSearchParams(link.split('?')[1]).get('origins');
+    await page.goto(url + links.origins);
+    const faults = page.getByRole('list', { name: 'Faults in these runs' }).getByRole('listitem');
+    await eventually(async () => assert.match((await faults.allTextContents()).join('|'), /^Checkout[^|]*\|Acceptor 2[^|]*$/));
+
+    // After a move, the page writes the URL from what it has read.
+    await slider(page).fill('2');
+    await page.waitForURL(/at=2\b/);
+    assert.equal(origins(page.url()), origins(links.origins));
+  }, STILL);
+
+  test('links open with their caveats, or with the number of them', async ({ page, url }) => {
+    await page.goto(url + links.caveats);
+    await verdict(page, /with caveats/);
+    await becomes(() => caveats(page).count(), attachments.caveats.caveats.length);
+
+    await page.goto(url + links.omittedCaveats);
+    await caveats(page).getByText(`${attachments.omittedCaveats.omitted_caveats} caveat`).waitFor();
+    await verdict(page, /with caveats/);
+  }, STILL);
+
+  test('a saved saga keeps its accepted caveat', async ({ page, url }) => {
+    await restoreStorage(page, { local, session: {} });
+    await page.goto(url + SAGA);
+    await button(page, 'Files').click();
+    await page.getByRole('button', { name: /^ticket\.asl\.json/ }).click();
+    await showsSource(page, text('sagas/ticket.asl.json'));
+    await caveats(page).getByText('The API always sets it').waitFor();
+  }, STILL);
+});

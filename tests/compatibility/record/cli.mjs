@@ -26,6 +26,8 @@ const STATISTICS = /^(states|transitions|depth|complete_depth|bytes|bytes_per_st
 const NARRATIVES = /^(cause|beats|marks|counterexample|broken_rule|table)$/;
 /** Model answers that use the parts of a kit that two-phase commit does not. */
 const ANSWERS = [['13', 'python', 'saga.py'], ['13', 'javascript', 'saga.mjs'], ['5', 'python', 'store.py'], ['5', 'javascript', 'store.mjs']];
+/** A task for each judge. Its answer in Rust is a crate that uses the typed interface, which the example does not. */
+const RUST_ANSWERS = { commit: '2', saga: '13', store: '5' };
 /** Starts a line of `commands.txt` whose flag the command always refuses. It is not run, so a later release may accept it. */
 const REFUSED = '# refused: ';
 /** The interpreter of each saga kit. @type {Record<string, string>} */
@@ -120,6 +122,10 @@ function saveKits() {
   for (const language of ['python', 'javascript', 'go', 'rust']) copy(written('program', 'new', '2pc', '--language', language), language);
   for (const [task, language, name] of ANSWERS) {
     copy(join(written('program', 'new', '--task', task, '--answer', '--language', language), name.replace(/^\w+/, 'main')), language, name);
+  }
+  for (const [judge, task] of Object.entries(RUST_ANSWERS)) {
+    const crate = written('program', 'new', '--task', task, '--answer', '--language', 'rust');
+    for (const name of ['Cargo.toml', 'coordinator.rs', 'main.rs']) copy(join(crate, name), `rust-${judge}`, name);
   }
   for (const kit of Object.keys(SAGA_KITS)) copy(written('saga', 'new', kit), `saga-${kit}`);
 

@@ -35,15 +35,16 @@ const ROLES = {
 };
 
 /**
- * Accepts the selected defect, which must be the only one.
+ * Accepts the selected defect or caveat, which must be the only one.
  * @param {Page} page
  * @param {string} reason
+ * @param {string} headline The verdict that follows.
  */
-export async function accept(page, reason) {
+export async function accept(page, reason, headline = 'This saga has 1 accepted defect') {
   await button(page, 'Accept this risk…').click();
   await page.getByLabel('Why is this risk acceptable?').fill(reason);
   await button(page, 'Accept').click();
-  await verdict(page, 'This saga has 1 accepted defect');
+  await verdict(page, headline);
 }
 
 /**

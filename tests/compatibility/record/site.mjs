@@ -3,6 +3,7 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
 import process from 'node:process';
 import { inflateRawSync } from 'node:zlib';
 import { launch } from '../../e2e/harness/browser.mjs';
@@ -12,7 +13,7 @@ import { block, live, predict } from '../../e2e/harness/learn.mjs';
 import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
 import { addressAfter, button, choose, faultButton, fragment, link, seek, showPanel } from '../../e2e/harness/play.mjs';
 import { STILL, check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
-import { DEFECTS, SAGA, findings, pick, verdict } from '../../e2e/harness/saga.mjs';
+import { DEFECTS, PASSED, SAGA, findings, pick, verdict } from '../../e2e/harness/saga.mjs';
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
 import { paneRun } from '../panes.mjs';
@@ -256,6 +257,34 @@ async function cautions() {
   await share('cautions');
 }
 
+/** Shares a pass whose link has room only for the number of its caveats. Clears the storage, which would hold the padding. */
+async function omittedCaveats() {
+  // Hashes do not compress, so these answers exceed the limit of an attachment.
+  const tasks = Array.from({ length: 500 }, (_, index) => createHash('sha256').update(String(index)).digest('hex'));
+  const answers = `version: 1\nanswers:\n  StateMachine:\n${tasks.map((task) => `    ${task} has an effect: no\n`).join('')}`;
+
+  await open(SAGA);
+  await pick(page, fixture('sagas/ticket.asl.json'), file('ticket.asl.json.assumptions.yaml', answers));
+  await verdict(page, /with caveats/);
+  await share('omittedCaveats');
+
+  await open('learn/index.html');
+  await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
+}
+
+/** Shares a pass with caveats of several kinds. Leaves a definition with an accepted caveat as an earlier version. */
+async function caveats() {
+  const placeholder = page.getByRole('list', { name: 'Caveats' }).getByText('REPLACE_WITH_YOUR_TOPIC_ARN').first();
+  await open(SAGA);
+  await pick(page, fixture('sagas/caveats.asl.json'));
+  await placeholder.waitFor();
+  await share('caveats');
+
+  await pick(page, fixture('sagas/ticket.asl.json'));
+  await placeholder.waitFor({ state: 'detached' });
+  await accept(page, 'The API always sets it', PASSED);
+}
+
 /** Leaves text in the paste box. */
 async function typing() {
   await open(SAGA);
@@ -307,6 +336,15 @@ async function sideBySide() {
   }
 }
 
+/** Shares a comparison with faults from two origins: a library run, and a pane that has acceptors. */
+async function origins() {
+  await open('compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit?at=999');
+  await page.locator('.node.acceptor').nth(1).click();
+  await page.getByRole('menuitem', { name: /crash/i }).first().click();
+  await page.waitForURL(/origins=/);
+  links.origins = relative(page.url());
+}
+
 /** Returns the JSON in the attachment of each link that has one. */
 function attachments() {
   const codes = Object.entries(links).map(([name, url]) => [name, url.split('?review=1')[1]]).filter(([, code]) => code);
@@ -315,7 +353,8 @@ function attachments() {
 
 try {
   const steps = [
-    fastTrack, stages, programs, customTask, challenges, progress, stores, details, costs, sideBySide, cautions, saga, acceptances, designs, typing,
+    omittedCaveats, fastTrack, stages, programs, customTask, challenges, progress, stores, details, costs, sideBySide, origins,
+    cautions, caveats, saga, acceptances, designs, typing,
   ];
   for (const step of steps) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
