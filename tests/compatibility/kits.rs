@@ -12,31 +12,60 @@ use crate::{
 };
 
 /// Runs a command that must succeed, and returns its standard output.
-fn succeed(command: &mut Command) -> String {
+pub(crate) fn succeed(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|why| panic!("cannot start {command:?}: {why}"));
     let [out, error] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
     assert!(output.status.success(), "{command:?}: {out}{error}");
     out.into()
 }
 
-/// Checks each release's example. `build` compiles a folder if necessary, and returns the command that starts the program.
-fn check_example(language: &str, extension: &str, build: impl Fn(&Path) -> Vec<String>) {
-    let (kit, example) = (format!("coordinator.{extension}"), format!("main.{extension}"));
-    let read = |folder: &Path, name: &str| fs::read_to_string(folder.join(name)).expect(name);
-    // Releases often share an example or a kit.
+/// Calls `check` with a copy of each release's `kits/NAME`, first with the released kit and then with the current one.
+///
+/// Releases often share a program or a kit, so each pair of `program` and a kit is checked only once.
+pub(crate) fn with_each_kit(language: &str, name: &str, program: &str, check: impl Fn(&Path)) {
+    let (stem, extension) = program.split_once('.').expect("the program has an extension");
+    let kit = format!("coordinator.{extension}");
+    let read = |folder: &Path, file: &str| fs::read_to_string(folder.join(file)).expect(file);
+
     let mut checked = BTreeSet::new();
-    let kit_folder = format!("kits/{language}");
-    for release in releases_with(&kit_folder) {
-        let folder = release.scratch_copy(&kit_folder, language);
+    for release in releases_with(&format!("kits/{name}/{program}")) {
+        let folder = release.scratch_copy(&format!("kits/{name}"), &format!("{name}-{stem}"));
         let new = ["program", "new", "2pc", "--language", language, "--output", "current"];
         succeed(coordinator(&folder).args(new));
+
         for source in [read(&folder, &kit), read(&folder.join("current"), &kit)] {
             fs::write(folder.join(&kit), &source).expect("the folder is writable");
-            if checked.insert((read(&folder, &example), source)) {
-                check_program(&folder, &build(&folder));
+            if checked.insert((read(&folder, program), source)) {
+                check(&folder);
             }
         }
     }
+}
+
+/// Compiles the crate in a scratch folder, and returns the path of its executable.
+pub(crate) fn build_rust(folder: &Path, package: &str) -> String {
+    // The tests of the current kit compile the same dependencies in this folder, so the executable needs its own name.
+    // Only the default profile shares their build.
+    let target = folder.with_file_name("kit-rust-target");
+    let name = format!("released-{package}");
+    let manifest = fs::read_to_string(folder.join("Cargo.toml")).expect("the kit has a manifest");
+    let manifest = manifest
+        .replace(&format!("\"{package}\""), &format!("\"{name}\""))
+        .replace("[profile.dev]", "[profile.release]");
+    fs::write(folder.join("Cargo.toml"), manifest).expect("the folder is writable");
+
+    let lock = Path::new(env!("CARGO_MANIFEST_DIR")).join("../Cargo.lock");
+    fs::copy(lock, folder.join("Cargo.lock")).expect("the workspace has a lock file");
+
+    let mut cargo = Command::new(env!("CARGO"));
+    succeed(cargo.args(["build", "--offline", "--target-dir"]).arg(&target).current_dir(folder));
+    target.join("debug").join(name).display().to_string()
+}
+
+/// Checks each release's example. `build` compiles a folder if necessary, and returns the command that starts the program.
+fn check_example(language: &str, extension: &str, build: impl Fn(&Path) -> Vec<String>) {
+    let example = format!("main.{extension}");
+    with_each_kit(language, language, &example, |folder| check_program(folder, &build(folder)));
 }
 
 fn check_program(folder: &Path, command: &[String]) {
@@ -113,19 +142,5 @@ mod go {
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_released_rust_program_runs() {
-    check_example("rust", "rs", |folder| {
-        // The tests of the current kit compile the same dependencies in this folder, so the executable needs its own name.
-        let target = folder.with_file_name("kit-rust-target");
-        let manifest =
-            fs::read_to_string(folder.join("Cargo.toml")).expect("the kit has a manifest");
-        let manifest = manifest.replace("\"protocol\"", "\"released\"");
-        fs::write(folder.join("Cargo.toml"), manifest).expect("the folder is writable");
-        let lock = Path::new(env!("CARGO_MANIFEST_DIR")).join("../Cargo.lock");
-        fs::copy(lock, folder.join("Cargo.lock")).expect("the workspace has a lock file");
-        let mut cargo = Command::new(env!("CARGO"));
-        succeed(
-            cargo.args(["build", "--offline", "--target-dir"]).arg(&target).current_dir(folder),
-        );
-        vec![target.join("debug/released").display().to_string()]
-    });
+    check_example("rust", "rs", |folder| vec![build_rust(folder, "protocol")]);
 }

@@ -2,6 +2,7 @@
 //!
 //! This is a test target of the CLI package, so that Cargo builds the executable for it.
 
+mod answers;
 mod cli;
 mod fixtures;
 mod hashes;
