@@ -99,7 +99,7 @@ pub struct Explanation {
     /// The warnings about a store's script.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<ScriptWarning>,
-    /// At most six statements that lead to the outcome, or the whole story of a design's broken rule.
+    /// The statements that lead to the outcome, or the whole story of a design's broken rule.
     pub cause: Vec<Cause>,
     /// The beats, which cover every step in order.
     pub beats: Vec<Beat>,

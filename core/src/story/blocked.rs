@@ -10,11 +10,13 @@ use super::{
     Ending,
     beats::fault,
     counterfactual::Replayer,
+    intervention::left_down,
     mistake, outcome,
-    words::{agree, group, subject},
+    words::{agree, by_machine, either, group, subject},
 };
 use crate::{
-    analysis::verdict::{Blocking, Ruling, Verdict},
+    analysis::verdict::{Blocking, Verdict},
+    event::Event,
     protocol::{Level, OptionKind, ProcessId, ProcessSet},
     scenario::{Fault, Scenario},
     simulate::continued,
@@ -68,7 +70,7 @@ impl Standstill {
         }
 
         let last = trace.snapshot(trace.len());
-        let down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
+        let down = by_machine(&trace.setup, left_down(trace)).into_iter();
         let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
         let all: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
 
@@ -86,6 +88,24 @@ impl Standstill {
         let is_known = Ending::of(trace, verdict) != Ending::Unknown;
         let is_stuck = is_known && is_open(trace, verdict) && continued(trace).is_none();
         is_stuck.then(|| Repairs::needed(&all, replayer, &is_finished))?.map(Self::Unfinished)
+    }
+
+    /// Returns the steps of the crashes and the partition whose repairs this names. Any partition
+    /// among the steps `told` will do.
+    pub(super) fn causes(&self, trace: &Trace, told: &[u32]) -> Vec<u32> {
+        use Obstacle::{Awaits, Harmful, Outstanding};
+        let (Self::Blocked(_, Awaits(repairs) | Outstanding(repairs) | Harmful(repairs), _)
+        | Self::Unfinished(repairs)) = self
+        else {
+            return Vec::new();
+        };
+
+        let is_cut = |step: &u32| matches!(fault(trace, *step), Some(Fault::Cut { .. }));
+        let cut =
+            (0..trace.len()).rfind(is_cut).filter(|_| repairs.heals && !told.iter().any(is_cut));
+        let crashes =
+            repairs.restarts.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
+        crashes.chain(cut).collect()
     }
 
     pub(super) fn words(&self, trace: &Trace) -> String {
@@ -146,8 +166,7 @@ fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
 
 /// Returns whether a transaction or saga lacks an outcome, or a saga still holds a reservation.
 pub(super) fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
-    let is_held = trace.scenario.info().family.info().has_steps
-        && verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds);
+    let is_held = trace.scenario.info().family.info().has_steps && outcome::is_held(verdict);
     match Ending::of(trace, verdict) {
         Ending::Undecided | Ending::Blocked | Ending::Unknown => true,
         Ending::Violated | Ending::Anomaly => {
@@ -260,11 +279,7 @@ impl Repairs {
             Mood::Conditional => ("restarted", "healed"),
         };
 
-        let who = if are_alternatives {
-            restarts.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(" or ")
-        } else {
-            group(setup, restarts)
-        };
+        let who = if are_alternatives { either(setup, restarts) } else { group(setup, restarts) };
         match (restarts.is_empty(), heals) {
             (true, _) => format!("the network {heal}"),
             (false, false) => format!("{who} {restart}"),
@@ -286,5 +301,11 @@ pub(super) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
 pub(super) fn blocking_crash(trace: &Trace) -> Option<u32> {
     let (.., repair) = unblocked(trace)?;
     let Fault::Recover(id) = fault(trace, repair)? else { return None };
-    (0..repair).rfind(|step| fault(trace, *step) == Some(Fault::Crash(id)))
+    last_crash(trace, id, repair)
+}
+
+/// Returns the last step before `end` in which a process crashed.
+fn last_crash(trace: &Trace, id: ProcessId, end: u32) -> Option<u32> {
+    let crashes = |event: &Event| matches!(event, Event::Crashed { process, .. } if *process == id);
+    (0..end).rfind(|step| trace.events_of(*step).iter().any(crashes))
 }

@@ -2,11 +2,15 @@
 
 mod taken;
 
-use alloc::{format, string::String};
+use alloc::{format, string::String, vec::Vec};
 
 pub(super) use taken::{Taken, by_name};
 
-use super::{beats::fault, statement::message, words::group};
+use super::{
+    beats::fault,
+    statement::message,
+    words::{fault_counts, fault_noun, group, list},
+};
 use crate::{
     analysis::narrate,
     event::{Event, Loss},
@@ -14,6 +18,66 @@ use crate::{
     scenario::Fault,
     trace::{Fate, MessageView, Trace},
 };
+
+/// The maximum number of faults that the closing line names one by one.
+const MAX_NAMED: usize = 3;
+
+/// The faults that have no statement of their own.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct OtherFaults {
+    pub(super) steps: Vec<u32>,
+    /// Whether to say that a replay without them has the same headline.
+    pub(super) are_needless: bool,
+}
+
+impl OtherFaults {
+    pub(super) fn words(&self, trace: &Trace) -> String {
+        let steps = self.steps.iter();
+        let names: Vec<_> = if steps.len() > MAX_NAMED {
+            [fault_counts(steps.filter_map(|step| fault(trace, *step)))].into()
+        } else {
+            steps.filter_map(|step| noun(trace, *step)).collect()
+        };
+
+        if self.are_needless {
+            format!("This outcome did not need {}", names.join(", or "))
+        } else {
+            format!("The run also included {}", list(&names))
+        }
+    }
+}
+
+/// Names the fault of a step, as in `the crash of C`. Its step tells it from similar faults.
+fn noun(trace: &Trace, step: u32) -> Option<String> {
+    let own = fault(trace, step)?;
+    let name = |id| trace.setup.display_name(id);
+    let words = match (Disturbance::at(trace, step)?, own.process()) {
+        (Disturbance::Message { mishap, name: label, from, to, .. }, _) => {
+            let kind = if mishap == Mishap::Lost { "loss" } else { fault_noun(own) };
+            let to = group(&trace.setup, to);
+            format!("{kind} of {} from {} to {to}", message(trace, label), name(from))
+        }
+        (_, Some(id)) => format!("{} of {}", fault_noun(own), name(*id)),
+        _ => fault_noun(own).into(),
+    };
+
+    let is_similar = |other: u32| match (Disturbance::at(trace, other), own) {
+        (Some(Disturbance::Partition { .. }), Fault::Cut { .. }) => true,
+        (disturbance, _) => disturbance == Disturbance::at(trace, step),
+    };
+    let is_unique = Taken::all(trace).all(|other| other.step == step || !is_similar(other.step));
+    Some(if is_unique {
+        format!("the {words}")
+    } else {
+        format!("the {words} at step {}", step + 1)
+    })
+}
+
+/// Returns the processes that are down at the end of a run.
+pub(super) fn left_down(trace: &Trace) -> ProcessSet {
+    let last = trace.snapshot(trace.len());
+    trace.setup.ids().filter(|id| !last.processes[id.index()].up).collect()
+}
 
 /// An intervention other than a crash or a restart.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -148,6 +212,11 @@ pub(super) fn stopped(trace: &Trace, step: u32) -> impl Iterator<Item = &Message
             && trace.events_of(step).iter().any(crosses)
             && is_cut_off(trace, it)
     })
+}
+
+/// Returns whether a step makes a partition that stops no message.
+pub(super) fn is_idle_cut(trace: &Trace, step: u32) -> bool {
+    matches!(fault(trace, step), Some(Fault::Cut { .. })) && stopped(trace, step).next().is_none()
 }
 
 /// Returns whether a partition kept a message from a process that was running.

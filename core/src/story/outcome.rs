@@ -8,10 +8,12 @@ mod waiters;
 use alloc::{format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
+use waiters::Waiters;
 
 use super::{
     design::DesignNarrator,
-    store::{Flaw, Store},
+    intervention::left_down,
+    store::{Flaw, Store, Summary},
     violation,
     words::{agree, group, subject},
 };
@@ -140,6 +142,11 @@ pub(super) fn narrowed(mut verdict: Verdict, ids: &[&str]) -> Verdict {
     verdict
 }
 
+/// Returns whether locks or reservations remain.
+pub(super) fn is_held(verdict: &Verdict) -> bool {
+    verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds)
+}
+
 /// Returns the outcome of each transaction or saga.
 pub(super) fn decisions(trace: &Trace, verdict: &Verdict) -> Vec<Option<Decision>> {
     if trace.scenario.info().family == ProtocolFamily::AtomicCommit {
@@ -148,15 +155,47 @@ pub(super) fn decisions(trace: &Trace, verdict: &Verdict) -> Vec<Option<Decision
     trace.setup.leaders().into_iter().map(|id| verdict.decisions[id.index()]).collect()
 }
 
-/// The content of a run's headline.
-enum Outcome<'a> {
-    Violated(&'a Property),
+/// The facts that a run's headline states. Two runs have the same outcome if these are equal.
+#[derive(PartialEq, Eq)]
+pub(super) struct Headline {
+    pub(super) ending: Ending,
+    /// The outcome of each transaction or saga, unless the headline is about a harm or a wait.
+    pub(super) decisions: Vec<Option<Decision>>,
+    pub(super) outcome: Outcome,
+}
+
+impl Headline {
+    pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
+        let ending = Ending::of(trace, verdict);
+        let is_wrong = matches!(ending, Ending::Violated | Ending::Blocked | Ending::Anomaly);
+        Self {
+            ending,
+            decisions: if is_wrong { Vec::new() } else { decisions(trace, verdict) },
+            outcome: Outcome::of(trace, verdict, Store::of(trace, verdict).as_ref()),
+        }
+    }
+
+    /// Returns the headline of a replay, which is about the violation in `original` if that recurs.
+    pub(super) fn of_replay(replay: &Trace, original: &Verdict) -> Self {
+        let id = violation(original).map(|property| property.id);
+        let asked = Verdict::asking(replay, replay.len(), id.as_slice());
+        Self::of(replay, &narrowed(asked, id.as_slice()))
+    }
+}
+
+/// The subject of a run's headline.
+#[derive(PartialEq, Eq)]
+pub(super) enum Outcome {
+    Violated(violation::Facts),
+    /// A store's run has an anomaly, or else all its transactions have ended.
+    Stored(Summary),
     Blocked {
         who: ProcessSet,
         has_locks: bool,
+        waiters: Waiters,
     },
     /// The blocked processes wait only because of a limit of the model.
-    Limited(ModelLimit),
+    Limited(ProcessSet, ModelLimit),
     /// The outcome is decided, but these processes have not learned it.
     Unlearned(ProcessSet),
     /// The outcome is decided, but locks or reservations remain.
@@ -172,10 +211,13 @@ enum Outcome<'a> {
     Plain,
 }
 
-impl<'a> Outcome<'a> {
-    fn of(trace: &Trace, verdict: &'a Verdict) -> Self {
+impl Outcome {
+    fn of(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> Self {
+        if let Some(store) = store.filter(|store| store.harm.is_some()) {
+            return Self::Stored(store.summary());
+        }
         if let Some(property) = violation(verdict) {
-            return Self::Violated(property);
+            return Self::Violated(violation::Facts::of(trace, verdict, property));
         }
         if let Some(outcome) = Self::of_ballots(trace, verdict) {
             return outcome;
@@ -185,9 +227,7 @@ impl<'a> Outcome<'a> {
         let is_unaware =
             |id: &ProcessId| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
         let unaware: ProcessSet = trace.setup.ids().filter(is_unaware).collect();
-        let is_held = verdict.property("RELEASE").is_some_and(|it| it.ruling != Ruling::Holds);
-        let down: ProcessSet =
-            trace.setup.ids().filter(|id| !last.processes[id.index()].up).collect();
+        let down = left_down(trace);
 
         match Ending::of(trace, verdict) {
             Ending::Undecided
@@ -200,11 +240,14 @@ impl<'a> Outcome<'a> {
             Ending::Blocked => {
                 let who = verdict.blocked;
                 let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
-                ModelLimit::of(trace).map_or(Self::Blocked { who, has_locks }, Self::Limited)
+                let blocked = Self::Blocked { who, has_locks, waiters: Waiters::of(trace, who) };
+                ModelLimit::of(trace).map_or(blocked, |limit| Self::Limited(who, limit))
             }
             Ending::Committed | Ending::Aborted if !unaware.is_empty() => Self::Unlearned(unaware),
-            Ending::Committed | Ending::Aborted if is_held => Self::Held,
-            _ => Self::Plain,
+            Ending::Committed | Ending::Aborted if is_held(verdict) => Self::Held,
+            ending => store
+                .filter(|_| ending.is_settled())
+                .map_or(Self::Plain, |store| Self::Stored(store.summary())),
         }
     }
 
@@ -254,16 +297,14 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
 
     let (setup, clause) = (&trace.setup, clause(trace, verdict));
     let store = Store::of(trace, verdict);
-    if let Some((store, harm)) = store.as_ref().and_then(|it| Some((it, it.harm.as_ref()?))) {
-        return harm.outcome(store);
-    }
-
-    let has_ended = Ending::of(trace, verdict).is_settled();
-    match Outcome::of(trace, verdict) {
-        Outcome::Violated(property) => violation::sentence(trace, verdict, property),
-        Outcome::Blocked { who, has_locks } => {
+    match Outcome::of(trace, verdict, store.as_ref()) {
+        Outcome::Violated(_) => {
+            violation::sentence(trace, verdict, violation(verdict).expect("it is the outcome"))
+        }
+        Outcome::Stored(_) => store.expect("it is the outcome").outcome(),
+        Outcome::Blocked { who, has_locks, waiters } => {
             let is = agree(who, "is", "are");
-            if let Some(waiters) = waiters::clause(trace, who) {
+            if let Some(waiters) = waiters.clause(setup) {
                 return format!("{} {is} blocked, and {waiters}.", subject(setup, who));
             }
 
@@ -272,7 +313,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             let who = group(setup, who);
             format!("The transaction cannot finish: {who} {is} blocked{locks}.")
         }
-        Outcome::Limited(limit) => limited(trace, verdict.blocked, limit),
+        Outcome::Limited(who, limit) => limited(trace, who, limit),
         Outcome::Unlearned(who) => {
             let (has, who) = (agree(who, "has", "have"), group(setup, who));
             format!("The {clause}, but {who} {has} not learned the outcome.")
@@ -289,9 +330,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
             format!("{} {did}, and {databases} {ended}.", setup.display_names(leaders))
         }
         Outcome::Held => format!("The {clause}, but locks or reservations are still held."),
-        Outcome::Plain => {
-            store.filter(|_| has_ended).map_or_else(|| format!("The {clause}."), |it| it.outcome())
-        }
+        Outcome::Plain => format!("The {clause}."),
     }
 }
 

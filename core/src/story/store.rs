@@ -12,7 +12,8 @@ pub(super) use flaw::Flaw;
 pub(super) use harm::{Harm, Measure};
 pub(super) use reasons::Fact;
 
-use super::words::{agree, group, list};
+use super::intervention::left_down;
+use super::words::{agree, as_if, group, list};
 use crate::{
     analysis::{
         history::{Failure, History, Row, Statement, Transaction, Verb, VersionState},
@@ -37,6 +38,20 @@ pub(super) struct Store<'a> {
 /// A statement of the script, or a commit: its client and its index in the transaction.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Place(pub(super) ProcessId, usize);
+
+/// The facts that the headline of a store's run states.
+#[derive(PartialEq, Eq)]
+pub(super) enum Summary {
+    /// The statements of an anomaly, its wrong and right values, and the clients that commit.
+    Harm(harm::Shape, Option<(i64, i64)>, ProcessSet),
+    /// These clients have aborted, and must retry.
+    Aborted(ProcessSet),
+    /// Every transaction commits, some on their retries, and leaves these values.
+    Retried(Vec<Option<i64>>),
+    /// Several transactions commit, as if they had run in this order.
+    Serial(Vec<ProcessId>),
+    Committed,
+}
 
 impl<'a> Store<'a> {
     /// Returns `None` for other protocols, including users' stores, which are explained by their
@@ -187,38 +202,43 @@ impl<'a> Store<'a> {
         format!("{} commit{}", self.clients(who), agree(who, "s", ""))
     }
 
-    /// States the outcome of a run without harm, in which every transaction has ended.
-    pub(super) fn outcome(&self) -> String {
+    /// Summarises a run that has a harm, or in which every transaction has ended.
+    pub(super) fn summary(&self) -> Summary {
         let committed = self.history.committed();
         let aborted: ProcessSet = self.left_to_retry().collect();
-        if !aborted.is_empty() {
-            let retry = format!(
-                "{} abort{} and must retry.",
-                self.clients(aborted),
-                agree(aborted, "s", "")
-            );
-            return if committed.is_empty() {
-                retry
-            } else {
-                format!("{}. {retry}", self.commits())
-            };
+        if let Some(harm) = &self.harm {
+            Summary::Harm(harm.shape, harm.error, committed)
+        } else if !aborted.is_empty() {
+            Summary::Aborted(aborted)
+        } else if !self.history.retried().is_empty() {
+            Summary::Retried(
+                self.changed().iter().map(|key| self.history.final_value(*key)).collect(),
+            )
+        } else {
+            let serial = self.history.equivalent_serial_run().filter(|_| committed.len() > 1);
+            serial.map_or(Summary::Committed, |serial| Summary::Serial(serial.order))
         }
+    }
 
-        if !self.history.retried().is_empty() {
-            return self.outcome_of_retries();
-        }
-
-        match self.history.equivalent_serial_run().filter(|_| committed.len() > 1) {
-            Some(serial) => {
-                let names: Vec<_> = serial.order.iter().map(|id| self.name(*id)).collect();
-                format!(
-                    "{}, as if {} ran first, then {}.",
-                    self.commits(),
-                    names[0],
-                    names[1..].join(", then ")
-                )
+    /// States the [summary](Self::summary) as a headline.
+    pub(super) fn outcome(&self) -> String {
+        let commits = self.commits();
+        match (&self.harm, self.summary()) {
+            (Some(harm), _) => harm.outcome(self),
+            (_, Summary::Aborted(who)) => {
+                let retry =
+                    format!("{} abort{} and must retry.", self.clients(who), agree(who, "s", ""));
+                if self.history.committed().is_empty() {
+                    retry
+                } else {
+                    format!("{commits}. {retry}")
+                }
             }
-            None => format!("{}.", self.commits()),
+            (_, Summary::Retried(_)) => self.outcome_of_retries(),
+            (_, Summary::Serial(order)) => {
+                format!("{commits}, {}.", as_if(&self.trace.setup, &order))
+            }
+            _ => format!("{commits}."),
         }
     }
 
@@ -240,9 +260,8 @@ impl<'a> Store<'a> {
             return harm.consequence(self);
         }
 
-        let (setup, last) = (&self.trace.setup, self.trace.snapshot(self.trace.len()));
-        let down: ProcessSet =
-            setup.workers().into_iter().filter(|id| !last.processes[id.index()].up).collect();
+        let setup = &self.trace.setup;
+        let down = left_down(self.trace).intersection(setup.workers());
         let locked = self.history.rows.iter().filter(|it| !it.holders.is_empty());
         let locked: Vec<String> = locked.map(|it| self.key(it.key).into()).collect();
         let rest = match locked.len() {

@@ -20,6 +20,59 @@ use crate::{
     trace::Trace,
 };
 
+/// The facts that the sentence about a violation states. Unlike its reason, they hold no steps.
+#[derive(PartialEq, Eq)]
+pub(super) enum Facts {
+    /// A harm in the shop, and the saga that suffers it.
+    Harm(Harm, u8),
+    Unfinished(Unfinished),
+    /// A property's id, the processes that broke it, and those that they wronged.
+    Processes(&'static str, [ProcessSet; 2]),
+    /// A property's id, and the saga and the step that broke it.
+    Step(&'static str, u8, u8),
+}
+
+impl Facts {
+    pub(super) fn of(trace: &Trace, verdict: &Verdict, property: &Property) -> Self {
+        if let Some((harm, saga)) = harm(trace, verdict, &property.reason) {
+            return Self::Harm(harm, saga);
+        }
+        if let Some(Termination::Never(unfinished)) = property.reason.termination() {
+            return Self::Unfinished(unfinished);
+        }
+
+        let parties = match property.reason {
+            Reason::Saga(
+                Saga::HalfDone(HalfDone { place, .. })
+                | Saga::Repeated { place, .. }
+                | Saga::OutOfOrder { place, .. }
+                | Saga::Unfounded { place, .. }
+                | Saga::Late(place),
+            ) => return Self::Step(property.id, place.saga, place.step),
+            Reason::AtomicCommit(Commit::Diverged { commit, abort }) if commit.0 != abort.0 => {
+                sides(trace, verdict, commit.0, abort.0)
+            }
+            Reason::AtomicCommit(Commit::Diverged { commit, abort })
+            | Reason::Transactions(Store::Diverged { commit, abort, .. }) => {
+                [commit.0, abort.0].map(ProcessSet::one)
+            }
+            Reason::AtomicCommit(
+                Commit::CommittedWithoutVotes { process, missing: others, .. }
+                | Commit::CommittedOnFalseVotes { process, unprepared: others, .. }
+                | Commit::ForgottenInDoubt { process, in_doubt: others, .. },
+            ) => [ProcessSet::one(process), others],
+            Reason::AtomicCommit(
+                Commit::Reversed { process, .. }
+                | Commit::CommittedLostWork { process, .. }
+                | Commit::FalseRead { process, .. }
+                | Commit::WrittenInDoubt { process, .. },
+            ) => [ProcessSet::one(process), ProcessSet::EMPTY],
+            _ => [ProcessSet::EMPTY; 2],
+        };
+        Self::Processes(property.id, parties)
+    }
+}
+
 /// Returns one sentence for a violated property.
 pub(super) fn sentence(trace: &Trace, verdict: &Verdict, property: &Property) -> String {
     if let Some((harm, saga)) = harm(trace, verdict, &property.reason) {
@@ -133,7 +186,12 @@ fn of_commit(trace: &Trace, verdict: &Verdict, reason: Commit) -> Option<String>
             format!("{} {order}.", name(one))
         }
         Commit::Diverged { commit: (one, _), abort: (other, _) } => {
-            disagreement(trace, verdict, one, other)
+            let [committed, aborted] = sides(trace, verdict, one, other);
+            format!(
+                "{} committed, but {} aborted.",
+                subject(setup, committed),
+                group(setup, aborted)
+            )
         }
         Commit::Reversed { process, .. } => format!("{} reversed its decision.", name(process)),
         Commit::CommittedWithoutVotes { process, missing, .. } => {
@@ -177,8 +235,8 @@ fn of_commit(trace: &Trace, verdict: &Verdict, reason: Commit) -> Option<String>
     })
 }
 
-/// States that `one` committed and `other` aborted.
-fn disagreement(trace: &Trace, verdict: &Verdict, one: ProcessId, other: ProcessId) -> String {
+/// Returns the processes that committed like `one`, and those that aborted like `other`.
+fn sides(trace: &Trace, verdict: &Verdict, one: ProcessId, other: ProcessId) -> [ProcessSet; 2] {
     let setup = &trace.setup;
     // The participants hold the data, so their disagreement is the harm.
     let side = |decision, witness, opponent| {
@@ -189,9 +247,7 @@ fn disagreement(trace: &Trace, verdict: &Verdict, one: ProcessId, other: Process
         if workers.is_empty() { ProcessSet::one(witness) } else { workers }
     };
 
-    let (committed, aborted) =
-        (side(Decision::Commit, one, other), side(Decision::Abort, other, one));
-    format!("{} committed, but {} aborted.", subject(setup, committed), group(setup, aborted))
+    [side(Decision::Commit, one, other), side(Decision::Abort, other, one)]
 }
 
 fn of_store(trace: &Trace, reason: &Store) -> Option<String> {

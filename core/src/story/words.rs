@@ -10,7 +10,7 @@ use alloc::{
 pub(super) use crate::words::list;
 use crate::{
     fault::Fault,
-    protocol::{ProcessSet, Role, Setup},
+    protocol::{ProcessId, ProcessSet, Role, Setup},
 };
 
 /// The largest group whose members are named.
@@ -24,6 +24,16 @@ pub(super) fn group(setup: &Setup, set: ProcessSet) -> String {
 /// Names a group at the start of a sentence. A process keeps the case of its name.
 pub(super) fn subject(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["Both", "All"]).unwrap_or_else(|| setup.display_names(set))
+}
+
+/// Names any one member of a group, such as `p1 or p2` or `any of the three participants`.
+pub(super) fn any_of(setup: &Setup, set: ProcessSet) -> String {
+    counted(setup, set, ["either of the", "any of the"]).unwrap_or_else(|| either(setup, set))
+}
+
+/// Names the members of a group as alternatives.
+pub(super) fn either(setup: &Setup, set: ProcessSet) -> String {
+    set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(" or ")
 }
 
 /// Describes a group by its size, if that reads better than a list of names.
@@ -101,6 +111,35 @@ pub(super) const fn fault_noun(fault: Fault) -> &'static str {
         Fault::Duplicate(_) => "duplicate",
         Fault::Delay { .. } => "delay",
         Fault::Fire { .. } => "early timeout",
+        Fault::FailWrite(_) | Fault::UncertainWrite(_) => "disk error",
         _ => "fault",
     }
+}
+
+/// Counts faults by kind, as in `the two crashes and the delay`.
+pub(super) fn fault_counts(faults: impl Iterator<Item = Fault>) -> String {
+    let mut nouns: Vec<_> = faults.map(fault_noun).collect();
+    nouns.sort_unstable();
+
+    let phrase = |equal: &[&str]| match equal {
+        [noun] => format!("the {noun}"),
+        ["crash", ..] => format!("the {} crashes", number(equal.len())),
+        _ => format!("the {} {}s", number(equal.len()), equal[0]),
+    };
+    list(&nouns.chunk_by(PartialEq::eq).map(phrase).collect::<Vec<_>>())
+}
+
+/// Describes a serial order of at least two clients.
+pub(super) fn as_if(setup: &Setup, order: &[ProcessId]) -> String {
+    let names: Vec<_> = order.iter().map(|id| setup.display_name(*id)).collect();
+    format!("as if {} ran first, then {}", names[0], names[1..].join(", then "))
+}
+
+/// Keeps one process of each machine, to stand for it in a sentence. An acceptor is the last choice.
+pub(super) fn by_machine(setup: &Setup, set: ProcessSet) -> ProcessSet {
+    let namesake = |id| {
+        let neighbours = setup.on_host_of(id).intersection(set).into_iter();
+        neighbours.min_by_key(|id| setup.acceptors().contains(*id))
+    };
+    set.into_iter().filter_map(namesake).collect()
 }

@@ -148,8 +148,8 @@ fn a_cause_names_what_mattered_and_nothing_else() {
         ("protocol: checkout-no-lock / participants: 3".into(), "read the stock for saga 2", "began"),
         (
             format!("protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / {}", drop("T1", "s1", "2nd")),
-            "T2 waited for T1's lock on x",
-            "network lost",
+            "T2 waited behind T1 for x",
+            "Without the",
         ),
     ];
     for (text, wanted, unwanted) in cases {
@@ -259,7 +259,7 @@ fn an_explanation_has_what_mattered_and_does_not_mislead() {
             "protocol: kv-timeout / script: T1: w(x) w(y); T2: w(y) w(x) / participants: 2 / \
              once the 2nd message from T1 to s1 is in flight: drop the 2nd message from T1 to s1"
                 .into(),
-            "waited for Client 2's lock on y",
+            "waited behind Client 2 for y",
             "voted NO",
         ),
     ];

@@ -14,9 +14,10 @@ use coordinator_tests::library;
 
 /// The room in Play's side column in a window of 1440 × 900, in characters.
 const MAX_OUTCOME: usize = 100;
-const MAX_CAUSE: usize = 620;
 const MAX_FIX: usize = 230;
-const MAX_STATEMENTS: usize = 6;
+/// The size of the longest cause, which scrolls between the outcome and the buttons.
+const MAX_CAUSE: usize = 1000;
+const MAX_STATEMENTS: usize = 10;
 
 fn in_shop(id: &str) -> Trace {
     simulate(&library(id)).with_shop_names()

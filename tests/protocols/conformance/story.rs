@@ -36,7 +36,7 @@ fn assert_well_formed(trace: &Trace, name: &str) -> usize {
     for Beat { caption, .. } in &beats {
         assert!((1..=25).contains(&caption.split_whitespace().count()), "{name}: {caption}");
     }
-    assert!((1..=6).contains(&cause.len()), "{name}: {cause:?}");
+    assert!((1..=12).contains(&cause.len()), "{name}: {cause:?}");
     assert!(cause.iter().all(|it| (1..=trace.len()).contains(&it.step)), "{name}: {cause:?}");
     for (number, it) in (1..).zip(&cause) {
         let compares = ["would have", "did not change"].iter().any(|w| it.sentence.contains(w));

@@ -111,7 +111,7 @@ fn a_statement_has_the_context_that_makes_it_true() {
             "after step 8: cut the network between L and a1, a2",
             "except within a machine",
         ),
-        ("e3pc", LAST_LEADER_DOWN, "It healed later"),
+        ("e3pc", LAST_LEADER_DOWN, "The network healed"),
         ("3pc-quorum", "after step 34: crash p1", "With C itself, a majority"),
         (
             "saga-choreographed",

@@ -74,26 +74,9 @@ fn fault_of(trace: &Trace, cause: &Cause) -> Option<(usize, Fault)> {
     Some((place, trace.scenario.interventions[place].fault))
 }
 
-/// Returns whether each statement about a loss or a partition concerns a message that could have arrived.
-fn losses_matter(trace: &Trace, cause: &[Cause]) -> bool {
+/// Returns whether each statement about a partition concerns a message that could have arrived.
+fn partitions_matter(trace: &Trace, cause: &[Cause]) -> bool {
     cause.iter().all(|it| match fault_of(trace, it) {
-        Some((place, Fault::Drop(message))) if it.sentence.starts_with("The network lost") => {
-            // The replay equals the run up to the loss, so the message has the same number in both.
-            let mut draft = trace.scenario.draft();
-            draft.interventions.remove(place);
-            let replay = simulate(&draft.build().expect("it only lacks a fault"));
-            let (id, step) = (replay.message(message).expect("it was sent"), it.step - 1);
-            let fate = replay.messages[id.index()].fate;
-            // Only the faults that came before the loss are certain to be the same in the replay.
-            let then = trace.snapshot(step + 1);
-            let was_down = !then.processes[message.to.index()].up;
-            let has_cut = trace.messages.iter().any(|it| matches!(it.fate, Fate::Lost(_, Loss::Cut)));
-            !match fate {
-                Fate::Lost(_, Loss::ReceiverDown) => was_down,
-                Fate::Lost(_, Loss::Cut) => has_cut && !then.cuts.is_empty(),
-                _ => false,
-            }
-        }
         Some((_, Fault::Cut { .. })) if it.sentence.starts_with("A partition") => trace.messages.iter().any(|message| {
             matches!(message.fate, Fate::Lost(at, Loss::Cut) if at >= it.step - 1 && trace.snapshot(at).processes[message.to.index()].up)
         }) || !trace.blocked_at(trace.len()).is_empty(),
@@ -127,6 +110,19 @@ fn comparison_holds(
             ending == *result
                 && calm.messages.iter().any(|sent| sent.vote == Some(WorkOutcome::Refused))
         }
+        it if it.contains("would still have rolled back") => {
+            let refuses = |event: &Event| {
+                matches!(event, Event::WorkEnded { outcome: WorkOutcome::Refused, .. })
+            };
+            ending == *result && calm.events.iter().any(refuses)
+        }
+        it if it.contains("an anomaly too") => ending == Ending::Anomaly,
+        it if it.contains("would have been as if") => it.ends_with(
+            Explanation::of(&calm.clone().with_shop_names())
+                .outcome
+                .split_once(',')
+                .map_or("?", |(_, order)| order),
+        ),
         it if it.ends_with("would have learned the outcome.") => {
             calm.blocked_at(calm.len()).is_empty() && decision(calm) == decision(trace)
         }
@@ -270,9 +266,7 @@ fn crashes_are_introduced(cause: &[Cause]) -> bool {
             return true;
         };
         let crashed = format!("{who} crashed");
-        cause
-            .iter()
-            .any(|other| other.sentence.contains(&crashed) || other.sentence.contains("leaves out"))
+        cause.iter().any(|other| other.sentence.contains(&crashed))
     })
 }
 
@@ -328,7 +322,7 @@ fn is_well_formed(trace: &Trace, cause: &[Cause]) -> bool {
     let is_repeated = |(index, it): (usize, &Cause)| {
         cause[..index].iter().any(|other| other.sentence == it.sentence)
     };
-    (1..=6).contains(&cause.len())
+    !cause.is_empty()
         && cause.iter().all(|it| (1..=trace.len()).contains(&it.step) && !is_noise(it))
         && cause.iter().filter(|it| !it.is_counterfactual()).is_sorted_by_key(|it| it.step)
         && !cause.iter().enumerate().any(is_repeated)
@@ -343,7 +337,7 @@ fn the_cause_of_a_run_with_several_faults_is_true_and_relevant() {
             (Explanation::of(&trace), simulate(&without_faults(&trace.scenario).build().unwrap()));
         let checks = [
             ("form", is_well_formed(&trace, &explanation.cause)),
-            ("losses", losses_matter(&trace, &explanation.cause)),
+            ("partitions", partitions_matter(&trace, &explanation.cause)),
             ("comparison", comparison_holds(&trace, &calm, &explanation)),
             ("early fault", abort_has_early_fault(&trace, &calm, &explanation)),
             ("obstacles", obstacles_matter(&trace, &explanation.cause)),

@@ -197,7 +197,7 @@ fn a_missed_yes_does_not_hide_a_missed_no() {
 }
 
 #[test]
-fn a_crash_that_spares_its_process_the_wait_is_not_blamed() {
+fn a_crash_that_changes_who_is_blocked_is_told() {
     let run = text(
         "protocol: 2pc-pa / \
          participants: 4 / \
@@ -209,7 +209,7 @@ fn a_crash_that_spares_its_process_the_wait_is_not_blamed() {
          after step 12: crash C / \
          at tick 156: recover C",
     );
-    assert_told(&run, "C crashed", "p4 crashed");
+    assert_told(&run, "p4 crashed", "did not need");
 }
 
 #[test]
@@ -231,7 +231,7 @@ fn a_partition_that_turns_a_model_limit_into_blocking_is_named() {
          after step 40: cut the network between L, p1 and p2, p3, p4, a1, a2, a3, L2 / \
          after step 41: cut the network between L, L2 and p1, p2, p3, p4, a1, a2, a3",
     );
-    assert_told(&run, "A partition separated L and p1", "leaves out");
+    assert_told(&run, "A partition separated L and p1", "did not need");
 }
 
 #[test]
@@ -269,4 +269,49 @@ fn three_phase_commit_is_no_fix_for_a_partition() {
          after step 20: cut the network between C, p1, p2, p3 and p4",
     );
     assert_told(&run, "p4 is blocked", "With 3PC");
+}
+
+#[test]
+fn a_deadlock_is_told_by_its_whole_cycle() {
+    let run = text(
+        "protocol: kv-timeout / participants: 1 / script: T1: w(a) w(b); T2: w(b) w(c); \
+         T3: w(c) w(a); T4: w(b); order: T1 T2 T3 T4 T1 T2 T3",
+    );
+    let cycle =
+        "T1 waited behind T2 for b, T2 waited behind T3 for c and T3 waited behind T1 for a";
+    assert_told(&run, cycle, "T4 waited");
+}
+
+#[test]
+fn a_refusal_is_not_among_the_faults_that_changed_nothing() {
+    let wanted = "The duplicate and the lost message did not change the outcome.";
+    assert_told(&file("refusal-and-faults"), wanted, "The faults");
+    assert_told(&file("unsaid-refusal"), "would have refused", "did not change");
+}
+
+#[test]
+fn another_serial_order_is_another_outcome() {
+    assert_told(&file("order-changed"), "the result would have been as if", "did not change");
+}
+
+#[test]
+fn a_coordinator_that_has_ended_a_transaction_is_said_to_have_forgotten_it() {
+    assert_told(
+        &file("unsaid-forgetting"),
+        "C had forgotten the transaction",
+        "C received INQUIRY",
+    );
+}
+
+#[test]
+fn a_repair_names_a_machine_once() {
+    let run = text("protocol: paxos-commit / at tick 30: crash L / at tick 30: crash a2");
+    assert_told(&run, "until L or a2 restarts", "or a1");
+}
+
+#[test]
+fn many_faults_are_counted() {
+    let crashes: Vec<_> = (1..=20).map(|number| format!("at tick 30: crash p{number}")).collect();
+    let run = text(&format!("protocol: 2pc / participants: 20 / {}", crashes.join(" / ")));
+    assert_told(&run, "The run also included the eight crashes.", "did not need");
 }

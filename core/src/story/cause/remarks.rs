@@ -8,7 +8,7 @@ use crate::{
     fault::Fault,
     protocol::{Decision, ProcessSet},
     story::{
-        intervention::Disturbance,
+        intervention::{Disturbance, left_down},
         statement::{
             Statement,
             predicate::{Action, Input, Predicate, Response},
@@ -80,8 +80,7 @@ fn untold_restarts(run: Run<'_>, chosen: &[(Subject, Placed<'_>)]) -> ProcessSet
     });
     let told = described.filter(|reaction| reaction.is_restart()).map(|restart| restart.process);
 
-    let last = run.trace.snapshot(run.trace.len());
-    let up: ProcessSet = run.trace.setup.ids().filter(|id| last.processes[id.index()].up).collect();
+    let up = run.trace.setup.ids().collect::<ProcessSet>().without(left_down(run.trace));
     up.without(told.collect())
 }
 

@@ -5,38 +5,52 @@ use alloc::{format, string::String, vec::Vec};
 use crate::{
     analysis::history::{Failure, History, State, Statement},
     protocol::{ProcessId, ProcessSet, Setup},
-    snapshot::{Rival, Snapshot},
+    snapshot::Rival,
     story::words::{agree, group, list, push_new},
     trace::Trace,
 };
 
 const UNTIL: &str = "until the outcome is known";
 
-/// Returns a clause on the transactions that wait at the end of a run, or that gave up waiting for
-/// a lock that a `blocked` process still holds. Returns `None` if there are none.
-pub(super) fn clause(trace: &Trace, blocked: ProcessSet) -> Option<String> {
-    let setup = &trace.setup;
-    let last = trace.snapshot(trace.len());
-    let mut clauses = Vec::from_iter(of_rivals(setup, &last));
+/// The transactions that wait at the end of a run, or that gave up waiting for a lock that a
+/// blocked process still holds.
+#[derive(Default, PartialEq, Eq)]
+pub(in crate::story) struct Waiters {
+    /// The processes at which a rival transaction waits.
+    wanted: ProcessSet,
+    waiting: Queue,
+    timed_out: Queue,
+}
 
-    if let Some(history) = History::at(trace, trace.len()) {
+impl Waiters {
+    pub(super) fn of(trace: &Trace, blocked: ProcessSet) -> Self {
+        let last = trace.snapshot(trace.len());
+        let has_rival = |id: &ProcessId| last.processes[id.index()].rival == Rival::Waiting;
+        let wanted = trace.setup.ids().filter(has_rival).collect();
+        let Some(history) = History::at(trace, trace.len()) else {
+            return Self { wanted, ..Self::default() };
+        };
+
         let waiting = Queue::of(&history, |client, statement| {
             last.processes[client.index()].up && matches!(statement.state, State::Waiting(_))
         });
         let timed_out = Queue::of(&history, |_, statement| gave_up(&history, statement, blocked));
-
-        let waits = waiting.clause(setup, agree(waiting.clients, "waits", "wait"));
-        clauses.extend(waits.map(|waits| format!("{waits} {UNTIL}")));
-        clauses.extend(timed_out.clause(setup, "gave up waiting"));
+        Self { wanted, waiting, timed_out }
     }
-    (!clauses.is_empty()).then(|| clauses.join(", and "))
-}
 
-fn of_rivals(setup: &Setup, last: &Snapshot) -> Option<String> {
-    let wanted: ProcessSet =
-        setup.ids().filter(|id| last.processes[id.index()].rival == Rival::Waiting).collect();
-    let waits = agree(wanted, "another transaction waits", "other transactions wait");
-    (!wanted.is_empty()).then(|| format!("{waits} for rows at {} {UNTIL}", group(setup, wanted)))
+    /// Returns a clause about the transactions, or `None` if there are none.
+    pub(super) fn clause(&self, setup: &Setup) -> Option<String> {
+        let mut clauses = Vec::new();
+        if !self.wanted.is_empty() {
+            let waits = agree(self.wanted, "another transaction waits", "other transactions wait");
+            clauses.push(format!("{waits} for rows at {} {UNTIL}", group(setup, self.wanted)));
+        }
+
+        let waits = self.waiting.clause(setup, agree(self.waiting.clients, "waits", "wait"));
+        clauses.extend(waits.map(|waits| format!("{waits} {UNTIL}")));
+        clauses.extend(self.timed_out.clause(setup, "gave up waiting"));
+        (!clauses.is_empty()).then(|| clauses.join(", and "))
+    }
 }
 
 /// Returns whether a statement timed out behind a lock that a blocked shard still holds.
@@ -50,7 +64,7 @@ fn gave_up(history: &History, statement: &Statement, blocked: ProcessSet) -> boo
 }
 
 /// Some clients of a store, and the keys that they want.
-#[derive(Default)]
+#[derive(Default, PartialEq, Eq)]
 struct Queue {
     clients: ProcessSet,
     keys: Vec<u8>,

@@ -80,6 +80,8 @@ pub(in crate::story) enum Response<'a> {
         inquiry: &'a str,
         asker: ProcessSet,
         answer: &'a str,
+        /// Whether it had ended the transaction, and so discarded its decision.
+        has_forgotten: bool,
     },
 }
 
@@ -386,9 +388,12 @@ fn presumed_answer<'a>(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Resp
     let before = trace.snapshot(reaction.step).processes.swap_remove(id.index());
     let has_record = before.log.iter().any(|record| record.purpose == Purpose::Decision)
         || matches!(before.status.outcome_status, OutcomeStatus::Decided(_));
-    (!has_record && reaction.decision.is_none()).then_some(Response::Presumed {
+    let has_forgotten = trace.scenario.info().id == "2pc"
+        && before.log.iter().any(|record| record.purpose == Purpose::End);
+    ((has_forgotten || !has_record) && reaction.decision.is_none()).then_some(Response::Presumed {
         inquiry: &inquiry.name,
         asker: ProcessSet::one(*to),
         answer: name,
+        has_forgotten,
     })
 }

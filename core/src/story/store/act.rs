@@ -72,7 +72,7 @@ impl Act {
         let State::Waiting(blockers) = then.transaction(place.0)?.statements[place.1].state else {
             return None;
         };
-        let is_deadlock = then.deadlock().iter().any(|wait| wait.waiter == place.0);
+        let is_deadlock = then.cycle_through(place.0).is_some();
         Some(Self { step, place, kind: Kind::Waits { blockers, is_deadlock } })
     }
 

@@ -23,12 +23,12 @@ pub(in crate::story) struct Harm {
     /// The number that shows the harm, if there is one.
     pub(in crate::story) measure: Option<Measure>,
     /// The measure in this run, and its different value in every serial order.
-    error: Option<(i64, i64)>,
+    pub(super) error: Option<(i64, i64)>,
 }
 
 /// The statements of a flaw.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shape {
+pub(in crate::story) enum Shape {
     DirtyRead {
         write: Place,
         read: Place,

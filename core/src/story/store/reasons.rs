@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     analysis::{
-        history::{State, Statement},
+        history::{History, State, Statement, Wait},
         verdict::Conflict,
     },
     protocol::{Level, ProcessId, ProcessSet},
@@ -18,8 +18,12 @@ use crate::{
         cause::{Chain, Link},
         deviation::Deviation,
         statement,
+        words::list,
     },
 };
+
+/// The number of reasons at which a run without harm is given no more waits and reads.
+const ENOUGH: usize = 4;
 
 /// A statement about a store's run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -62,6 +66,8 @@ enum Reason {
     },
     /// A wait or an abort.
     Act(Act),
+    /// The whole cycle that this wait closes.
+    Deadlock(Act),
     /// A transaction's writes, or else its reads, and its commit.
     Committed(ProcessId),
 }
@@ -175,20 +181,28 @@ impl<'a> Store<'a> {
         edges
     }
 
-    /// Returns the aborts, the waits and the reads from a snapshot, in that order.
+    /// Returns the aborts and the deadlocks. Unless there is a deadlock, the first waits and reads
+    /// from a snapshot complete a short list.
     fn protections(&self) -> Vec<(u32, Reason)> {
-        let reason = |act: Act| match act.kind {
-            Kind::Fails(_) => Some((0, act.step, Reason::Act(act))),
-            Kind::Waits { .. } => Some((1, act.step, Reason::Act(act))),
-            Kind::Runs => {
-                let write = act::hidden_write(self, act.place)?;
-                Some((2, act.step, Reason::Hidden { read: act.place, write }))
+        let (mut needed, mut waits, mut reads) = (Vec::new(), Vec::new(), Vec::new());
+        for act in Act::all(self) {
+            match act.kind {
+                Kind::Fails(_) => needed.push((act.step, Reason::Act(act))),
+                Kind::Waits { is_deadlock: true, .. } => {
+                    needed.push((act.step, Reason::Deadlock(act)))
+                }
+                Kind::Waits { .. } => waits.push((act.step, Reason::Act(act))),
+                Kind::Runs => {
+                    let hidden = |write| (act.step, Reason::Hidden { read: act.place, write });
+                    reads.extend(act::hidden_write(self, act.place).map(hidden));
+                }
             }
-        };
+        }
 
-        let mut all: Vec<_> = Act::all(self).into_iter().filter_map(reason).collect();
-        all.sort_by_key(|(rank, ..)| *rank);
-        all.into_iter().take(4).map(|(_, step, reason)| (step, reason)).collect()
+        if !needed.iter().any(|(_, reason)| matches!(reason, Reason::Deadlock(_))) {
+            needed.extend(waits.into_iter().chain(reads).take(ENOUGH.saturating_sub(needed.len())));
+        }
+        needed
     }
 }
 
@@ -237,6 +251,7 @@ impl Fact<'_> {
                 act::abort(store, place, failure, Tense::Past)
             }
             Reason::Act(Act { place, kind, .. }) => waited(store, place, kind),
+            Reason::Deadlock(act) => deadlock(store, act),
             Reason::Committed(client) => committed(store, client),
         }
     }
@@ -287,6 +302,19 @@ fn edge(store: &Store<'_>, conflict: Conflict) -> String {
         _ => format!("which overwrote its write of {key}"),
     };
     format!("{before} must come before {after}, {reason}")
+}
+
+fn deadlock(store: &Store<'_>, act: Act) -> String {
+    let then = History::at(store.trace, act.step + 1);
+    let mut cycle =
+        then.and_then(|then| then.cycle_through(act.place.0)).expect("the wait closes one");
+    cycle.rotate_left(1);
+
+    let clause = |wait: &Wait| {
+        let (waiter, blocker) = (store.name(wait.waiter), store.name(wait.blocker));
+        format!("{waiter} waited behind {blocker} for {}", store.key(wait.key))
+    };
+    format!("The locks formed a cycle: {}", list(&cycle.iter().map(clause).collect::<Vec<_>>()))
 }
 
 fn waited(store: &Store<'_>, place: Place, kind: Kind) -> String {
