@@ -12,37 +12,27 @@
 //! assert!(explanation.cause.iter().any(|it| it.sentence.starts_with("C crashed")));
 //! ```
 
+// The layers, in order. Each imports only earlier ones, which `tests/tidy/story_layers.rs` checks.
+//
+// - `words`: noun phrases and lists
+// - `facts`: the faults, reactions and work of a run
+// - `outcome`: how it ends, and its headline
+// - `beats`: its parts and their captions
+// - `replay`: the same run with other faults or other rules
+// - `statement`: everything that a cause can say, and its wording
+// - `cause`: the choice of statements
+// - `advice`: fixes, safeguards and alternatives
+// - `crash_map`: the outcome of a crash at every moment
+// - `fault_sentences`: the reader of faults that are written as sentences
 mod advice;
-mod alternative;
 mod beats;
-mod blocked;
-mod caption;
 mod cause;
-mod consensus;
-mod counterfactual;
-mod crash;
 mod crash_map;
-mod design;
-mod deviation;
+mod facts;
 mod fault_sentences;
-mod fix;
-mod intervention;
-mod irregular;
-mod mistake;
-mod one_shard;
 mod outcome;
-mod reaction;
-mod recovery;
-mod retry;
-mod safeguard;
-mod saga;
-mod source_mark;
+mod replay;
 mod statement;
-mod store;
-mod suspects;
-mod three_phase;
-mod variation;
-mod violation;
 mod words;
 
 use alloc::{format, string::String, vec::Vec};
@@ -56,24 +46,23 @@ use crate::{
     simulate::{continued, simulate_to_end},
     trace::Trace,
 };
-pub use advice::Advice;
-pub use alternative::{Alternative, Alternatives};
+pub use advice::{
+    Advice,
+    alternative::{Alternative, Alternatives},
+    fix::Fix,
+    one_shard::OneShard,
+    retry::Retry,
+    safeguard::{Safeguard, SafeguardSearch},
+};
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
-use design::DesignNarrator;
-#[doc(hidden)]
-pub use design::design_story;
+pub use facts::source_mark::{SourceMark, SourceMarkKind};
 pub use fault_sentences::{with_faults, with_faults_noting};
-pub use fix::Fix;
-pub use one_shard::OneShard;
 pub use outcome::Ending;
+use outcome::{design::DesignNarrator, store::Store};
 #[doc(hidden)]
-pub use outcome::order::has_usual_steps;
-pub use retry::Retry;
-pub use safeguard::{Safeguard, SafeguardSearch};
-pub use source_mark::{SourceMark, SourceMarkKind};
-use store::Store;
+pub use {facts::order::has_usual_steps, outcome::design::design_story};
 
 /// The explanation of a whole run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -119,7 +108,7 @@ impl Explanation {
     /// Explains a run. This replays it without some of its faults, a bounded number of times.
     pub fn of(trace: &Trace) -> Self {
         if let Some(narrator) = DesignNarrator::of(trace, &[]) {
-            return narrator.explanation();
+            return Self::of_design(&narrator);
         }
         Self::judged(trace, &Verdict::at(trace, trace.len()))
     }
@@ -129,10 +118,29 @@ impl Explanation {
     /// rule also counts as an id.
     pub fn about(trace: &Trace, properties: &[&str]) -> Self {
         if let Some(narrator) = DesignNarrator::of(trace, properties) {
-            return narrator.explanation();
+            return Self::of_design(&narrator);
         }
         let asked = Verdict::asking(trace, trace.len(), properties);
         Self::judged(trace, &outcome::narrowed(asked, properties))
+    }
+
+    fn of_design(narrator: &DesignNarrator<'_>) -> Self {
+        let beats = narrator.beats();
+        let cause::Account { statements, marks, focus } = cause::design::account(narrator, &beats);
+        Self {
+            result: narrator.ending().0,
+            outcome: narrator.outcome(),
+            anomaly: None,
+            allowed: None,
+            one_shard: None,
+            warnings: Vec::new(),
+            cause: statements,
+            beats,
+            marks,
+            continuation: None,
+            focus,
+            model_limit: None,
+        }
     }
 
     fn judged(trace: &Trace, verdict: &Verdict) -> Self {
@@ -154,7 +162,7 @@ impl Explanation {
             cause: statements,
             beats,
             marks,
-            continuation: longer.map(|longer| fix::link(&longer, &simulate_to_end(&longer).0)),
+            continuation: longer.map(|longer| replay::link(&longer, &simulate_to_end(&longer).0)),
             focus,
             model_limit: verdict.violated().is_none().then(|| ModelLimit::of(trace)).flatten(),
         }

@@ -11,6 +11,7 @@ mod printed;
 mod saga_stages;
 mod shape;
 mod sources;
+mod story_layers;
 mod words;
 
 use sources::Source;

@@ -1,11 +1,19 @@
 //! Reports the fix or the safeguards of a run.
 
+pub(super) mod alternative;
+pub(super) mod fix;
+pub(super) mod one_shard;
+pub(super) mod retry;
+pub(super) mod safeguard;
+
 use alloc::{string::String, vec::Vec};
 use core::fmt;
 
+use alternative::Alternatives;
+use fix::Fix;
+use safeguard::Safeguard;
 use serde::Serialize;
 
-use super::{Alternatives, Fix, Safeguard};
 use crate::trace::Trace;
 
 /// The fix of a run that goes wrong, or the safeguards of one that survives its faults.

@@ -5,24 +5,29 @@
 //! the violation have their own beat, and rounds that only repeat earlier messages or do
 //! bookkeeping are merged into the previous beat.
 
+pub(super) mod act;
+mod breach;
+mod caption;
 mod design;
+mod remains;
 mod store;
 
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::ops::Range;
 
+use breach::Breach;
+use caption::{Caption, Title};
 use serde::Serialize;
 
 use super::{
-    caption::{self, Caption, MAX_WORDS, Title},
-    design::DesignNarrator,
-    outcome::{self, breach::Breach, remains},
-    store::Store,
+    facts::faults::fault,
+    outcome::{self, design::DesignNarrator, store::Store},
+    words::{MAX_WORDS, word_count},
 };
 use crate::{
-    analysis::verdict::{Monitor, Verdict},
+    analysis::verdict::Verdict,
     event::Event,
-    fault::{Fault, FaultKind, Nature},
+    fault::FaultKind,
     protocol::{Phase, ProcessId, ProcessSet, Role},
     simulate::continued,
     trace::{End, Trace},
@@ -232,10 +237,6 @@ impl Beat {
     }
 }
 
-pub(super) fn word_count(text: &str) -> usize {
-    text.split_whitespace().count()
-}
-
 /// Returns the caption of the last beat. If it is too long, the action is shortened, and then the verdict is left out,
 /// because that refers to the action.
 fn closing_caption(mut action: Caption<'_>, verdict: &str, remains: &str) -> String {
@@ -294,27 +295,6 @@ fn is_one_reaction(trace: &Trace, steps: Range<u32>) -> bool {
     let actors = events(trace, steps.clone()).filter(|it| is_action(it)).filter_map(Event::process);
     actors.collect::<ProcessSet>().len() <= 1
         && !events(trace, steps.start + 1..steps.end).any(is_new)
-}
-
-/// Returns the index of the step that violates the explanation's property, and its id. A liveness violation has no step.
-pub(super) fn violating_step(trace: &Trace, verdict: &Verdict) -> Option<(u32, &'static str)> {
-    let id = outcome::violation(verdict)?.id;
-    let mut monitor = Monitor::asked_at(trace, 0, &[id]);
-    let bit = monitor.properties().iter().position(|(info, _)| info.id == id)?;
-
-    let is_violated = |step: &u32| {
-        monitor.see_step(trace, *step);
-        monitor.violated(&trace.setup) >> bit & 1 == 1
-    };
-    Some(((0..trace.len()).find(is_violated)?, id))
-}
-
-/// Returns the intervention that caused a step, unless it only chose the order of events.
-pub(super) fn fault(trace: &Trace, step: u32) -> Option<Fault> {
-    let place = trace.steps[step as usize].intervention?;
-    let fault = trace.scenario.interventions[usize::from(place)].fault;
-    let is_visible = matches!(fault, Fault::Delay { .. } | Fault::Fire { .. });
-    (is_visible || fault.kind().info().nature != Nature::Order).then_some(fault)
 }
 
 fn rounds(trace: &Trace, is_alone: impl Fn(u32) -> bool) -> Vec<Range<u32>> {

@@ -21,6 +21,10 @@ use alloc::{
     vec::Vec,
 };
 
+use activity::Activity;
+use grammar::{Request, When};
+use placement::{Placed, place};
+
 use crate::{
     analysis::narrate,
     protocol::{ProcessId, ProcessSet},
@@ -28,9 +32,6 @@ use crate::{
     simulate::simulate_to_end,
     trace::Trace,
 };
-use activity::Activity;
-use grammar::{Request, When};
-use placement::{Placed, place};
 
 /// The maximum number of faults in sentences. Each costs a replay.
 const MAX_REQUESTS: usize = 64;

@@ -1,25 +1,24 @@
 //! Classifies how a run ends, and states it in one sentence.
 
-pub(super) mod breach;
-pub(super) mod order;
-pub(super) mod remains;
+pub(super) mod design;
+pub(super) mod store;
+pub(super) mod violation;
 mod waiters;
 
 use alloc::{format, string::String, vec::Vec};
 
+use design::DesignNarrator;
 use serde::{Deserialize, Serialize};
+use store::{Flaw, Store, Summary};
 use waiters::Waiters;
 
 use super::{
-    design::DesignNarrator,
-    intervention::left_down,
-    store::{Flaw, Store, Summary},
-    violation,
+    facts::{faults::left_down, order},
     words::{agree, group, subject},
 };
 use crate::{
     analysis::verdict::{
-        Blocking, Bound, Promise, Property, Ruling, Termination, Verdict, has_part,
+        Blocking, Bound, Monitor, Promise, Property, Ruling, Termination, Verdict, has_part,
     },
     compare::ModelLimit,
     event::Event,
@@ -439,4 +438,27 @@ fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> Str
             parts.join(", and the ")
         }
     }
+}
+
+/// Returns whether a transaction or saga lacks an outcome, or a saga still holds a reservation.
+pub(super) fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
+    let is_held = trace.scenario.info().family.info().has_steps && is_held(verdict);
+    match Ending::of(trace, verdict) {
+        Ending::Undecided | Ending::Blocked | Ending::Unknown => true,
+        Ending::Violated | Ending::Anomaly => is_held || decisions(trace, verdict).contains(&None),
+        ending => ending.is_settled() && is_held,
+    }
+}
+
+/// Returns the index of the step that violates the explanation's property, and its id. A liveness violation has no step.
+pub(super) fn violating_step(trace: &Trace, verdict: &Verdict) -> Option<(u32, &'static str)> {
+    let id = violation(verdict)?.id;
+    let mut monitor = Monitor::asked_at(trace, 0, &[id]);
+    let bit = monitor.properties().iter().position(|(info, _)| info.id == id)?;
+
+    let is_violated = |step: &u32| {
+        monitor.see_step(trace, *step);
+        monitor.violated(&trace.setup) >> bit & 1 == 1
+    };
+    Some(((0..trace.len()).find(is_violated)?, id))
 }

@@ -1,17 +1,30 @@
 //! Builds the noun phrases and lists of an explanation.
 
 use alloc::{
+    borrow::Cow,
     format,
     string::{String, ToString},
     vec,
     vec::Vec,
 };
 
-pub(super) use crate::words::list;
+pub(crate) use crate::words::list;
+
 use crate::{
     fault::Fault,
     protocol::{ProcessId, ProcessSet, Role, Setup},
+    trace::Trace,
+    vocabulary::{
+        paxos::{PaxosMessage, Votes},
+        saga::SagaMessage,
+    },
 };
+
+/// The maximum length of a caption.
+pub(super) const MAX_WORDS: usize = 25;
+
+/// The maximum number of steps that one sentence names.
+pub(super) const MAX_STEPS: usize = 3;
 
 /// The largest group whose members are named.
 const MAX_NAMES: u32 = 3;
@@ -142,4 +155,36 @@ pub(super) fn by_machine(setup: &Setup, set: ProcessSet) -> ProcessSet {
         neighbours.min_by_key(|id| setup.acceptors().contains(*id))
     };
     set.into_iter().filter_map(namesake).collect()
+}
+
+/// Returns the noun phrase for a message.
+pub(super) fn message<'a>(trace: &Trace, name: &'a str) -> Cow<'a, str> {
+    let (setup, label) = (&trace.setup, trace.setup.message_label(name));
+    match setup.saga_message(name) {
+        // These have two words, which would merge with the sentence.
+        Some(SagaMessage::Reply(..)) => format!("“{label}”").into(),
+        Some(SagaMessage::Event(..)) if setup.shop_action(0, false).is_none() => {
+            format!("“{label}”").into()
+        }
+        Some(SagaMessage::Receipt(..)) => format!("the {label}").into(),
+        _ => paxos_noun(trace, name).map_or(label, Cow::Borrowed),
+    }
+}
+
+pub(super) fn word_count(text: &str) -> usize {
+    text.split_whitespace().count()
+}
+
+/// Returns a noun phrase for a message that belongs to the consensus.
+pub(super) fn paxos_noun(trace: &Trace, name: &str) -> Option<&'static str> {
+    Some(match trace.setup.paxos_message(name)? {
+        PaxosMessage::Store(Votes { ballot: 0, are_yes: true }) => "a YES vote",
+        PaxosMessage::BeginAndStore => "BEGIN-COMMIT with a YES vote",
+        PaxosMessage::Store(Votes { ballot: 0, .. }) => "a NO vote",
+        PaxosMessage::Store(_) => "a request to store votes",
+        PaxosMessage::Query(_) => "a request for the stored votes",
+        PaxosMessage::Promise(_) => "a report of the stored votes",
+        PaxosMessage::Stored(_) => "a confirmation of the stored votes",
+        PaxosMessage::Rejected(_) => "a rejection",
+    })
 }

@@ -3,11 +3,15 @@
 use alloc::{string::String, vec::Vec};
 use core::iter;
 
-use super::{Beat, BeatKind, fault};
-use crate::{analysis::narrate, event::Event, story::design::DesignNarrator};
+use super::{Beat, BeatKind};
+use crate::{
+    analysis::narrate,
+    event::Event,
+    story::{facts::faults::fault, outcome::design::DesignNarrator},
+};
 
 impl DesignNarrator<'_> {
-    pub(in crate::story) fn beats(&self) -> Vec<Beat> {
+    pub(crate) fn beats(&self) -> Vec<Beat> {
         let (trace, violation) = (self.trace, self.violation());
         let is_break = |act: usize| {
             let (before, step) = (self.steps[act - 1], self.steps[act]);

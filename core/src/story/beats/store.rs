@@ -6,15 +6,14 @@
 use alloc::{format, string::String, vec::Vec};
 use core::ops::Range;
 
-use super::{Beat, BeatKind, Finale, events, fault, ranges, within_limit};
+use super::{
+    Beat, BeatKind, Finale, act::Act, breach::Breach, caption::is_quiet, events, ranges,
+    within_limit,
+};
 use crate::{
     event::Event,
     protocol::{Phase, ProcessId},
-    story::{
-        caption::is_quiet,
-        outcome::breach::Breach,
-        store::{Act, Store},
-    },
+    story::{facts::faults::fault, outcome::store::Store},
     trace::Trace,
 };
 

@@ -2,19 +2,19 @@
 
 use alloc::vec::Vec;
 
-use super::{Placed, Subject};
+use super::{Placed, Subject, suspects::Run};
 use crate::{
     analysis::shortage::{has_site_quorums, majority},
     fault::Fault,
     protocol::{Decision, ProcessSet},
     story::{
-        intervention::{Disturbance, left_down},
+        facts::faults::left_down,
         statement::{
             Statement,
+            disturbance::Disturbance,
             predicate::{Action, Input, Predicate, Response},
+            three_phase,
         },
-        suspects::Run,
-        three_phase,
     },
     trace::Trace,
     vocabulary::commit::Keyword,

@@ -13,15 +13,11 @@ use crate::{
     scenario::Link,
     simulate::simulate,
     story::{
-        Beat, Ending,
-        beats::fault,
-        consensus,
-        counterfactual::is_repair,
-        intervention::Disturbance,
-        outcome, saga,
-        statement::{Statement, message},
-        store::Store,
-        words::any_of,
+        beats::Beat,
+        facts::faults::{fault, is_repair},
+        outcome::{self, Ending, store::Store},
+        statement::{Statement, consensus, disturbance::Disturbance, saga},
+        words::{any_of, message},
     },
     trace::{Fate, Trace},
 };
@@ -132,13 +128,12 @@ impl Told<'_> {
 
     fn omits_vote(&self) -> bool {
         let tells_vote = |statement: &Statement<'_>| statement.sentence(self.trace).contains("YES");
-        let voters = self.parts().filter_map(|statement| match statement {
+        let told = self.parts().filter_map(|statement| match statement {
             Statement::Reacted { who, .. } if tells_vote(statement) => Some(*who),
             Statement::Voted(who) | Statement::Consensus(consensus::Fact::Voted(who)) => Some(*who),
             _ => None,
         });
-        let untold =
-            self.verdict.blocked.without(voters.fold(ProcessSet::EMPTY, ProcessSet::union));
+        let untold = self.verdict.blocked.without(told.fold(ProcessSet::EMPTY, ProcessSet::union));
 
         let mut votes =
             self.trace.messages.iter().filter(|sent| sent.vote == Some(WorkOutcome::Done));

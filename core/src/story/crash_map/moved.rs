@@ -8,7 +8,7 @@ use crate::{
     protocol::{ProcessId, Program},
     scenario::{Draft, Notes, Scenario},
     simulate::simulate_to_end,
-    story::intervention::Taken,
+    story::facts::faults::Taken,
     trace::Trace,
 };
 

@@ -12,7 +12,10 @@ use super::event::{Object, Verb};
 use crate::{
     event::{Event, MessageId},
     protocol::{Phase, ProcessId, Purpose, WorkOutcome},
-    story::{crash::record_clauses, statement::message, words::push_new},
+    story::{
+        statement::crash::record_clauses,
+        words::{message, push_new},
+    },
     trace::Trace,
     vocabulary::{
         commit::Keyword,

@@ -15,7 +15,7 @@ const UNTIL: &str = "until the outcome is known";
 /// The transactions that wait at the end of a run, or that gave up waiting for a lock that a
 /// blocked process still holds.
 #[derive(Default, PartialEq, Eq)]
-pub(in crate::story) struct Waiters {
+pub(crate) struct Waiters {
     /// The processes at which a rival transaction waits.
     wanted: ProcessSet,
     waiting: Queue,

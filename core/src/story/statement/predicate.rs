@@ -9,9 +9,11 @@ use crate::{
         Decision, Level, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
     },
     story::{
-        intervention::is_cut_off,
-        reaction::Reaction,
-        saga::{self, Deed},
+        facts::{
+            faults::is_cut_off,
+            reaction::Reaction,
+            saga::{self, Deed},
+        },
         words::push_new,
     },
     trace::{Fate, MessageView, Trace},
@@ -23,16 +25,16 @@ const MAX_ACTIONS: usize = 3;
 
 /// The input of a reaction, and the response to it.
 #[derive(Clone, PartialEq, Eq)]
-pub(in crate::story) struct Predicate<'a> {
+pub(crate) struct Predicate<'a> {
     /// The input, unless it goes without saying.
-    pub(in crate::story) input: Option<Input<'a>>,
-    pub(in crate::story) response: Response<'a>,
+    pub(crate) input: Option<Input<'a>>,
+    pub(crate) response: Response<'a>,
 }
 
 /// An input. A `state` is given only for a program, whose reader needs it to find the branch that
 /// ran.
 #[derive(Clone, PartialEq, Eq)]
-pub(in crate::story) enum Input<'a> {
+pub(crate) enum Input<'a> {
     /// `refusal` is an earlier NO and its senders, if that is why the process aborts on this vote.
     Received {
         name: &'a str,
@@ -61,14 +63,14 @@ pub(in crate::story) enum Input<'a> {
 
 /// Whether a process had seen PRE-COMMIT, under the name that its protocol gives that message.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::story) enum Knew<'a> {
+pub(crate) enum Knew<'a> {
     Sent(&'a str),
     Received(&'a str),
     Missed(&'a str),
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(in crate::story) enum Response<'a> {
+pub(crate) enum Response<'a> {
     /// These actions, in order. There are none if the input says it all.
     Acted(Vec<Action<'a>>),
     Started(&'a str),
@@ -86,7 +88,7 @@ pub(in crate::story) enum Response<'a> {
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(in crate::story) enum Action<'a> {
+pub(crate) enum Action<'a> {
     Decided { decision: Decision, leads: bool },
     Logged { name: &'a str, is_forced: bool },
     Sent { name: &'a str, to: ProcessSet, lost: ProcessSet, is_retry: bool },
@@ -99,11 +101,7 @@ pub(in crate::story) enum Action<'a> {
 
 impl<'a> Predicate<'a> {
     /// Describes a reaction. `senders` are the processes to name as the senders of its message.
-    pub(in crate::story) fn of(
-        trace: &'a Trace,
-        reaction: &Reaction<'a>,
-        senders: ProcessSet,
-    ) -> Self {
+    pub(crate) fn of(trace: &'a Trace, reaction: &Reaction<'a>, senders: ProcessSet) -> Self {
         if let Some(response) = presumed_answer(trace, reaction) {
             return Self { input: None, response };
         }
@@ -134,7 +132,7 @@ impl<'a> Predicate<'a> {
     }
 }
 
-pub(in crate::story) fn input<'a>(
+pub(crate) fn input<'a>(
     trace: &'a Trace,
     reaction: &Reaction<'a>,
     from: ProcessSet,
@@ -268,7 +266,7 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
 }
 
 /// Returns what a process did with its input, in order.
-pub(in crate::story) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> Vec<Action<'a>> {
+pub(crate) fn actions<'a>(trace: &Trace, reaction: &Reaction<'a>) -> Vec<Action<'a>> {
     let mut all = Vec::new();
     let has_more = reaction
         .effects()

@@ -2,18 +2,13 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{
-    message,
-    predicate::{Action, Input, Knew, Predicate, Response},
-};
+use super::predicate::{Action, Input, Knew, Predicate, Response};
 use crate::{
     analysis::{narrate::awaited_in, verdict::key},
     protocol::{Note, ProcessId, ProcessSet, Work},
     story::{
-        consensus,
-        outcome::order::shop_action,
-        saga,
-        words::{group, list},
+        facts::{order::shop_action, saga},
+        words::{group, list, message, paxos_noun},
     },
     trace::Trace,
 };
@@ -28,7 +23,7 @@ impl Predicate<'_> {
     }
 
     /// Returns the words that follow the name of the process.
-    pub(in crate::story) fn words(&self, trace: &Trace) -> String {
+    pub(super) fn words(&self, trace: &Trace) -> String {
         let input = self.input.as_ref().map(|it| it.words(trace));
         let actions = match &self.response {
             Response::Acted(actions) => actions,
@@ -75,7 +70,7 @@ impl Input<'_> {
 
         match *self {
             Self::Received { name, from, refusal, state, knew } => {
-                let each = if from.len() > 1 && consensus::noun(trace, name).is_some() {
+                let each = if from.len() > 1 && paxos_noun(trace, name).is_some() {
                     "each of "
                 } else {
                     ""

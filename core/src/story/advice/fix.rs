@@ -1,0 +1,340 @@
+//! Finds the change that keeps a run from going wrong under the same faults.
+
+mod variants;
+
+use alloc::{format, string::String, vec::Vec};
+
+use serde::Serialize;
+
+use super::safeguard::Safeguard;
+use crate::{
+    analysis::verdict::{Property, Reason, Ruling, SagaReason, Verdict},
+    compare::ModelLimit,
+    event::Event,
+    fault::Nature,
+    protocol::Decision,
+    scenario::Scenario,
+    story::{
+        facts::mistake::{self, Mistake},
+        outcome::{self, Ending, violation},
+        replay::{
+            as_written, link, recurs_without,
+            variation::{Faults, Variation},
+        },
+        statement::blocked::never_asks,
+        words::{fault_noun, group, list},
+    },
+    trace::Trace,
+};
+
+/// A change of rules under which a run no longer goes wrong. A replay with all faults of the run has confirmed that no
+/// property is violated. It lacks a fault only if the violation did not need that fault, and its trigger no longer occurs.
+///
+/// ```
+/// use coordinator_core::{scenario::entry, simulate::simulate, story::{Ending, Fix}};
+///
+/// let trace = simulate(&entry("m16-key-after-effect").expect("it is in the library").scenario());
+/// let fix = Fix::of(&trace).expect("the run goes wrong through its mistake");
+/// assert_eq!(fix.right, "Save both in one transaction");
+/// assert_eq!(Ending::of_run(&simulate(fix.scenario())), Ending::Committed);
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Fix {
+    /// The rule that the run follows.
+    pub wrong: String,
+    /// The rule to follow instead.
+    pub right: String,
+    /// A link to the run with the right rule and the same faults.
+    pub link: String,
+    /// The steps of the run, counted from 1, whose faults no longer happen with the right rule.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    absent_faults: Vec<u32>,
+    /// The result of the replay, in one sentence. A second one names any faults that no longer happen.
+    #[serde(skip)]
+    pub sentence: String,
+    #[serde(skip)]
+    scenario: Scenario,
+    #[serde(skip)]
+    change: Change,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Change {
+    /// Mistakes are removed. The first of them becomes a safeguard of the fixed run.
+    Mistake(Safeguard),
+    /// The run is played as the variant with this name.
+    Variant(&'static str),
+}
+
+impl Fix {
+    /// Returns the fix of a run that violates a property, has an anomaly or ends blocked: the removal of its mistakes, or else the nearest
+    /// variant that survives its faults. Returns `None` for other runs, for users' protocols, and if no replay confirms a fix.
+    pub fn of(trace: &Trace) -> Option<Self> {
+        let verdict = Verdict::at(trace, trace.len());
+        let ending = Ending::of(trace, &verdict);
+        if !matches!(ending, Ending::Violated | Ending::Anomaly | Ending::Blocked) {
+            return None;
+        }
+
+        let run = Broken { trace, verdict, ending, faults: Faults::of(trace)? };
+        run.without_mistakes().or_else(|| run.as_variant())
+    }
+
+    /// Returns the run with the fix.
+    pub const fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
+    /// Returns the name of the variant, if the fix is another variant rather than the removal of a mistake.
+    pub const fn variant(&self) -> Option<&'static str> {
+        match self.change {
+            Change::Variant(name) => Some(name),
+            Change::Mistake(_) => None,
+        }
+    }
+
+    /// Returns the right rule as a safeguard of the fixed run, if the fix removes a mistake. It links to the original run.
+    pub const fn safeguard(&self) -> Option<&Safeguard> {
+        match &self.change {
+            Change::Mistake(safeguard) => Some(safeguard),
+            Change::Variant(_) => None,
+        }
+    }
+}
+
+/// A run that violates a property or ends blocked.
+struct Broken<'a> {
+    trace: &'a Trace,
+    verdict: Verdict,
+    ending: Ending,
+    faults: Faults<'a>,
+}
+
+impl Broken<'_> {
+    /// Removes one mistake if that is enough, and otherwise all of them.
+    fn without_mistakes(&self) -> Option<Fix> {
+        let run = &self.trace.scenario;
+        let all: Vec<Mistake> = mistake::enabled(run).collect();
+        let mut sets = all.chunks(1).chain((all.len() > 1).then_some(&all[..]));
+        sets.find_map(|set| {
+            let choices = set.iter().fold(run.draft(), |run, it| it.removed_from(&run));
+            // The right rules may be slower, so that a crash at a given time comes too early for
+            // the other faults.
+            let replays = [self.faults.under(&choices), self.faults.aligned_under(&choices)];
+            if replays.iter().flatten().any(|replay| replay.ending == Ending::Violated) {
+                return None;
+            }
+
+            let mended = replays.into_iter().filter_map(|replay| self.if_mended(replay));
+            let replay = mended.min_by_key(|replay| replay.untriggered.len())?;
+
+            // Two settings can make the same mistake.
+            let mut rules: Vec<_> = set.iter().map(|it| it.rules).collect();
+            rules.sort_by_key(|it| it.id);
+            rules.dedup();
+            let wrong: Vec<_> = rules.iter().map(|it| it.wrong).collect();
+            let right: Vec<_> = rules.iter().map(|it| it.right).collect();
+            let change = Change::Mistake(Safeguard::new(rules[0], self.trace));
+            Some(self.fix([&wrong.join(". "), &right.join(". ")], &replay, change))
+        })
+    }
+
+    /// Returns the nearest variant that finishes, or else the nearest that blocks instead of violating a property.
+    fn as_variant(&self) -> Option<Fix> {
+        // The remedies describe participants that ask, and a limit of the model is no wrong rule.
+        let is_limited = self.ending == Ending::Blocked && ModelLimit::of(self.trace).is_some();
+        if is_limited || never_asks(&self.trace.scenario) {
+            return None;
+        }
+
+        // A variant is replayed without the mistakes. It must not get the credit for their removal,
+        // or hide one that could still break a blocked run.
+        let corrected = Variation::without_mistakes(self.trace);
+        if corrected
+            .is_some_and(|replay| self.ending == Ending::Blocked || replay.ending != self.ending)
+        {
+            return None;
+        }
+
+        let is_partitioned = self.trace.events.iter().any(|it| matches!(it, Event::Cut { .. }));
+        let mut blocking = None;
+        for (variant, choices) in variants::near(&mistake::without_any(&self.trace.scenario)) {
+            if is_partitioned && variant.is_unsafe_in_partition() {
+                continue;
+            }
+
+            let Some(replay) = self.if_mended(self.faults.under(&choices)) else { continue };
+            if self.is_outrun(&replay.trace) {
+                continue;
+            }
+
+            let fix =
+                || self.fix([variant.wrong, variant.right], &replay, Change::Variant(variant.name));
+            match replay.ending {
+                Ending::Blocked => blocking = blocking.or_else(|| Some(fix())),
+                Ending::Undecided => {}
+                _ => return Some(fix()),
+            }
+        }
+        blocking
+    }
+
+    /// Returns whether a participant that is blocked in the run has decided before the last crash or
+    /// partition of a replay. That variant is then only faster.
+    fn is_outrun(&self, replay: &Trace) -> bool {
+        let is_outage = |event: &Event| matches!(event, Event::Crashed { .. } | Event::Cut { .. });
+        let earlier = &replay.events[..replay.events.iter().rposition(is_outage).unwrap_or(0)];
+        let has_decided =
+            |id| earlier.iter().any(|it| it.process() == Some(id) && it.new_decision().is_some());
+
+        let mut workers = self.trace.setup.workers().into_iter().zip(replay.setup.workers());
+        workers.any(|(own, other)| self.verdict.blocked.contains(own) && has_decided(other))
+    }
+
+    /// Returns a replay if it has the faults that matter and ends better.
+    fn if_mended(&self, replay: Option<Variation>) -> Option<Variation> {
+        let replay = replay?;
+        let is_better = match replay.ending {
+            Ending::Violated | Ending::Anomaly | Ending::Unknown => false,
+            Ending::Blocked | Ending::Undecided => self.ending != Ending::Blocked,
+            _ => true,
+        };
+        // Another variant may put a participant on another machine, where a crash no longer reaches
+        // it.
+        let has_same_crashes = crashed_workers(&replay.trace) == crashed_workers(self.trace);
+        let has_needed_faults = || {
+            replay.has_all_faults()
+                || (replay.has_other_faults
+                    && self.ending == Ending::Violated
+                    && recurs_without(self.trace, &self.verdict, &replay.untriggered))
+        };
+
+        (is_better && has_same_crashes && has_needed_faults()).then_some(replay)
+    }
+
+    fn fix(&self, [wrong, right]: [&str; 2], replay: &Variation, change: Change) -> Fix {
+        let rules = match change {
+            Change::Mistake(_) => "the fix",
+            Change::Variant(name) => name,
+        };
+        let absent = &replay.untriggered;
+        let faults = self.noun(absent).map(|it| format!(" and the {it}")).unwrap_or_default();
+        let scenario = as_written(self.trace, &replay.trace);
+
+        Fix {
+            wrong: wrong.into(),
+            right: right.into(),
+            link: link(&scenario, &replay.trace),
+            absent_faults: absent.iter().map(|step| step + 1).collect(),
+            sentence: format!(
+                "With {rules}{faults}, {}.{}",
+                self.result(replay),
+                self.absence(absent)
+            ),
+            scenario,
+            change,
+        }
+    }
+
+    /// Names the faults of the run other than those of the `absent` steps, if there are any.
+    fn noun(&self, absent: &[u32]) -> Option<String> {
+        let mut faults = self
+            .faults
+            .iter()
+            .filter(|(step, fault)| fault.nature() != Nature::Repair && !absent.contains(step));
+        Some(match (faults.next()?, faults.next()) {
+            ((_, only), None) => format!("same {}", fault_noun(only)),
+            _ if absent.is_empty() => "same faults".into(),
+            _ => "remaining faults".into(),
+        })
+    }
+
+    /// Returns the sentence about the faults of the `absent` steps, after a space, or else nothing.
+    fn absence(&self, absent: &[u32]) -> String {
+        if absent.is_empty() {
+            return String::new();
+        }
+
+        let faults = self.faults.iter().filter(|(step, _)| absent.contains(step));
+        let names: Vec<_> = faults
+            .map(|(step, fault)| format!("the {} at step {}", fault_noun(fault), step + 1))
+            .collect();
+        format!(" This replay lacks {}, which the violation did not need.", list(&names))
+    }
+
+    /// States how the replay ends, and that the violated property holds if it does.
+    fn result(&self, Variation { trace, verdict, ending, .. }: &Variation) -> String {
+        let info = trace.scenario.info();
+        let is_saga = info.family.info().has_steps;
+        let unit = if trace.setup.is_shop() && is_saga { "order" } else { info.family.info().unit };
+        let every = if outcome::decisions(trace, verdict).len() > 1 { "each" } else { "the" };
+        let verb = |decision| match (decision, is_saga) {
+            (Decision::Commit, true) => "completes",
+            (Decision::Commit, false) => "commits",
+            (Decision::Abort, true) => "is rolled back",
+            (Decision::Abort, false) => "aborts",
+        };
+
+        let end = match ending {
+            Ending::Committed => format!("{every} {unit} {}", verb(Decision::Commit)),
+            Ending::Aborted => format!("{every} {unit} {}", verb(Decision::Abort)),
+            Ending::Mixed | Ending::ReadOnly | Ending::Holds => format!("{every} {unit} finishes"),
+            Ending::Parked => "an operator is alerted".into(),
+            Ending::Blocked => {
+                let who = group(&trace.setup, verdict.blocked);
+                return format!("no guarantee is broken, but {who} must wait for a repair");
+            }
+            _ if awaits_repair(trace) => {
+                return "no guarantee is broken, but a fault is never repaired, and the run has no outcome".into();
+            }
+            _ => return "no guarantee is broken, but the run ends without an outcome".into(),
+        };
+
+        let restored = violation(&self.verdict)
+            .filter(|it| verdict.property(it.id).is_some_and(|it| it.ruling == Ruling::Holds));
+        match restored.and_then(|it| guarantee(self.trace, it)) {
+            Some(guarantee) => format!("{end}, and {guarantee}"),
+            None if self.ending == Ending::Blocked => format!("{end}, and nobody is left blocked"),
+            None => end,
+        }
+    }
+}
+
+/// Returns whether a run ends with a process down or the network partitioned.
+fn awaits_repair(trace: &Trace) -> bool {
+    let last = trace.snapshot(trace.len());
+    !last.cuts.is_empty() || last.processes.iter().any(|process| !process.up)
+}
+
+/// States that a property holds which `broken` violates, unless the outcome already implies it.
+fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
+    if let Reason::Saga(SagaReason::OutOfOrder { place, later }) = property.reason
+        && !violation::is_undone(broken, place.saga, later)
+    {
+        return Some("no compensation is skipped");
+    }
+
+    Some(match property.id {
+        "AC1" => "nobody disagrees",
+        "AC2" | "S6" => "the outcome never changes",
+        "ISO" | "DIRTY" => "nobody else uses its unfinished changes",
+        "SER" => "the result is as if they ran one at a time",
+        "FORGET" => "the decision is kept for as long as it is needed",
+        "RELEASE" => "everything that it held is released",
+        "S1" => "nothing is left half done",
+        "S2" => "nothing takes effect twice",
+        "S3" => "steps are undone in reverse order",
+        "S4" => "no step takes effect after its compensation",
+        _ => return None,
+    })
+}
+
+/// Returns whether each participant crashes.
+fn crashed_workers(trace: &Trace) -> Vec<bool> {
+    let crashes = |id| {
+        trace.events.iter().any(|it| matches!(it, Event::Crashed { process, .. } if *process == id))
+    };
+    trace.setup.workers().into_iter().map(crashes).collect()
+}

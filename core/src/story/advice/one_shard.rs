@@ -1,0 +1,70 @@
+//! Replays a store's anomaly on one database, to tell whether it needs several shards.
+
+use alloc::string::String;
+
+use serde::Serialize;
+
+use crate::{
+    analysis::verdict::Verdict,
+    fault::Nature,
+    protocol::{Level, ProcessSet, WorkOutcome},
+    simulate::{on_one_shard, simulate},
+    story::{
+        facts::mistake,
+        outcome::{
+            Ending,
+            store::{Flaw, Store},
+        },
+        replay::link,
+    },
+    trace::Trace,
+};
+
+/// A replay on one shard, which lacks the anomaly of the original run. It covers one order of statements, not all of them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct OneShard {
+    /// The result of the replay, as a sentence.
+    pub sentence: String,
+    /// A link to the replay.
+    pub link: String,
+}
+
+impl OneShard {
+    /// Replays a run of a built-in store. Returns `None` unless it has ended at `cursor`, with an anomaly that the
+    /// replay lacks.
+    pub fn at(trace: &Trace, cursor: u32) -> Option<Self> {
+        Level::of(&trace.setup).filter(|_| cursor == trace.len())?;
+        Self::of(&Store::of(trace, &Verdict::at(trace, cursor))?)
+    }
+
+    pub(crate) fn of(run: &Store<'_>) -> Option<Self> {
+        let scenario = &run.trace.scenario;
+        let shards: ProcessSet = run.history.rows.iter().map(|row| row.shard).collect();
+        // The cause of a mistake's anomaly is the mistake.
+        let has_mistake =
+            mistake::enabled(scenario).next().is_some() && run.level != Level::NoIsolation;
+        if run.harm.is_none() || shards.len() < 2 || has_mistake {
+            return None;
+        }
+
+        let trace = simulate(&on_one_shard(run.trace)?);
+        let verdict = Verdict::at(&trace, trace.len());
+        let is_clean = trace.refused.is_empty()
+            && Ending::of(&trace, &verdict).is_settled()
+            && Flaw::even_if_blocked(&trace, &verdict).is_none();
+
+        // A fault or a refusal hits other transactions on one shard, which could remove the anomaly
+        // by itself.
+        let is_calm = scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done)
+            && scenario.interventions.iter().all(|own| own.fault.nature() == Nature::Order);
+        let is_comparable =
+            is_calm || Store::of(&trace, &verdict)?.history.committed() == run.history.committed();
+
+        (is_clean && is_comparable).then(|| Self {
+            sentence: "On one database, the same order of statements has no anomaly.".into(),
+            link: link(&trace.scenario, &trace),
+        })
+    }
+}

@@ -1,0 +1,154 @@
+//! Describes the step at which a property is violated.
+
+use alloc::{format, string::String};
+
+use crate::{
+    analysis::{
+        narrate::capitalized,
+        verdict::{
+            AtomicCommitReason as Commit, HalfDone, Property, Reason, SagaReason as Saga,
+            TransactionReason as Store, Verdict,
+        },
+    },
+    protocol::Decision,
+    story::{
+        facts::order::{Count, GOODS, is_order, times},
+        outcome::{violating_step, violation},
+        words::{agree, group},
+    },
+    trace::Trace,
+};
+
+/// The title of a violation's beat, and the sentence that follows the description of its step.
+pub(super) struct Breach {
+    pub(super) step: u32,
+    pub(super) title: String,
+    pub(super) sentence: String,
+}
+
+impl Breach {
+    /// Describes the violation that the headline states, unless it has no step.
+    pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+        let ((first, id), last) = (violating_step(trace, verdict)?, violation(verdict)?);
+        let step = match last.reason {
+            // A lost update is worse than the read that precedes it.
+            Reason::Saga(Saga::Interference { lost_update: Some((.., at)), .. }) => at,
+            _ => first,
+        };
+
+        let then = Verdict::asking(trace, step + 1, &[id]);
+        let property = then.property(id)?;
+        let sentence = of_saga(trace, step, property)
+            .or_else(|| of_commit(trace, property))
+            .or_else(|| violation::plain(trace, &then, property))
+            .unwrap_or_else(|| format!("This violates the property “{}”.", property.name));
+
+        Some(Self { step, title: title(trace, &property.reason), sentence })
+    }
+}
+
+fn title(trace: &Trace, reason: &Reason) -> String {
+    String::from(match *reason {
+        Reason::Saga(Saga::Repeated { place, compensation }) if is_order(trace) => {
+            let verb = GOODS[usize::from(place.step)].verbs[usize::from(compensation)];
+            return capitalized(verb) + " again";
+        }
+        Reason::Saga(Saga::Repeated { .. }) => "Repeated",
+        Reason::Saga(Saga::OutOfOrder { place, later }) => {
+            let is_skipped = Count::of(trace, trace.len(), place.saga, later).undone == 0;
+            if is_skipped { "Undo skipped" } else { "Wrong order" }
+        }
+        Reason::Saga(Saga::Late(_)) => "Too late",
+        Reason::Saga(Saga::HalfDone(_)) => "Half done",
+        Reason::Saga(Saga::Unfounded { .. }) => "False success",
+        Reason::Saga(Saga::Interference { lost_update: Some(_), .. }) => "Lost update",
+        Reason::Saga(Saga::Interference { .. }) | Reason::Transactions(Store::DirtyRead { .. }) => {
+            "Dirty read"
+        }
+        Reason::Saga(Saga::Reversed { .. }) | Reason::AtomicCommit(Commit::Reversed { .. }) => {
+            "Reversal"
+        }
+        Reason::AtomicCommit(Commit::Diverged { .. })
+        | Reason::Transactions(Store::Diverged { .. }) => "Disagreement",
+        Reason::AtomicCommit(Commit::CommittedWithoutVotes { .. }) => "Wrong commit",
+        Reason::AtomicCommit(Commit::WrittenInDoubt { .. }) => "Overwritten",
+        _ => "Violation",
+    })
+}
+
+fn of_commit(trace: &Trace, property: &Property) -> Option<String> {
+    let Reason::AtomicCommit(reason) = property.reason else { return None };
+    let name = |id| trace.setup.display_name(id);
+    Some(match reason {
+        Commit::Diverged { commit: (one, first), abort: (_, second) } if first < second => {
+            format!("But {} has already committed.", name(one))
+        }
+        Commit::Diverged { commit: (_, first), abort: (other, second) } if second < first => {
+            format!("But {} has already aborted.", name(other))
+        }
+        Commit::CommittedWithoutVotes { missing, .. } => {
+            format!(
+                "But {} {} not voted YES.",
+                group(&trace.setup, missing),
+                agree(missing, "has", "have")
+            )
+        }
+        Commit::WrittenInDoubt { process, .. } => {
+            format!("But {} is still in doubt.", name(process))
+        }
+        _ => return None,
+    })
+}
+
+/// Describes a saga's violation as it stands after the step `at`.
+fn of_saga(trace: &Trace, at: u32, property: &Property) -> Option<String> {
+    let Reason::Saga(reason) = property.reason else { return None };
+    let words =
+        |step: u8, undoes: bool| match GOODS.get(usize::from(step)).filter(|_| is_order(trace)) {
+            Some(goods) => (format!("the {}", goods.name), goods.verbs[usize::from(undoes)]),
+            None => (violation::step_name(trace, step), if undoes { "undone" } else { "executed" }),
+        };
+    let is_stock = is_order(trace) && trace.setup.is_built_in();
+
+    Some(match reason {
+        Saga::Repeated { place, compensation } => {
+            let ((name, did), count) =
+                (words(place.step, compensation), Count::of(trace, at + 1, place.saga, place.step));
+            let count = if compensation { count.undone } else { count.done };
+            if count == 1 && !compensation && trace.setup.workflow().is_some() {
+                return Some(format!("Both {name} and an earlier request are in effect."));
+            }
+            format!("Now {name} has been {did} {}.", times(count))
+        }
+        Saga::OutOfOrder { later, .. } => {
+            let (name, undid) = words(later, true);
+            format!("But {name} has not been {undid}.")
+        }
+        Saga::HalfDone(HalfDone { place, decision: Decision::Abort, counts })
+            if counts.applied > 0 && counts.compensated == 0 =>
+        {
+            let (name, undid) = words(place.step, true);
+            format!("The saga has ended, but {name} has not been {undid}.")
+        }
+        Saga::Late(_) => "But that step has already been cancelled.".into(),
+        Saga::Interference { lost_update: Some((_, other, _)), .. } if is_stock => {
+            format!("That overwrites customer {}'s change to the stock count.", other + 1)
+        }
+        Saga::Interference { lost_update: Some((writer, other, _)), .. } => {
+            format!(
+                "Saga {} overwrites a change by saga {} that it has not seen.",
+                writer + 1,
+                other + 1
+            )
+        }
+        Saga::Interference { dirty_read: Some((reader, writer, _)), .. } if is_stock => format!(
+            "Customer {}'s order reads a stock count that customer {}'s order can still undo.",
+            reader + 1,
+            writer + 1
+        ),
+        Saga::Interference { dirty_read: Some((reader, writer, _)), .. } => {
+            format!("Saga {} reads a value that saga {} can still undo.", reader + 1, writer + 1)
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,301 @@
+//! Explains Paxos Commit by the votes that the acceptors held, what a new ballot found, and what
+//! was chosen.
+
+use alloc::{vec, vec::Vec};
+
+use super::{Chain, Link, suspects::Run};
+use crate::{
+    analysis::stored_votes::{Custody, StoredVotes, Vote},
+    event::Event,
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
+    story::{
+        outcome::violating_step,
+        statement::{
+            Statement,
+            consensus::{Fact, Found},
+        },
+    },
+    trace::{Fate, MessageView, Trace},
+    vocabulary::paxos::{PaxosMessage, Votes},
+};
+
+/// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader
+/// reached a decision.
+pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
+    let Run { trace, reactions, .. } = run;
+    StoredVotes::applies(&trace.setup).then_some(())?;
+
+    let concludes = |index: &usize| {
+        let reaction = &reactions[*index];
+        reaction.decision.is_some()
+            && reaction.message(trace).is_some_and(|message| message.phase != Phase::Decision)
+    };
+    let first = |decision| {
+        (0..reactions.len())
+            .filter(concludes)
+            .find(|index| reactions[*index].decision == Some(decision))
+    };
+
+    let mut chain =
+        Chain { essential: broken_promise(run).into_iter().collect(), optional: vec![] };
+    // An abort needs more explanation, since a commit can only repeat the votes.
+    let mut rest = Vec::new();
+    for index in [Decision::Abort, Decision::Commit].into_iter().filter_map(first) {
+        let message = reactions[index].message(trace)?;
+        let Some(PaxosMessage::Stored(votes)) = trace.setup.paxos_message(&message.name) else {
+            let fact = Fact::Refused { leader: reactions[index].process, by: message.from };
+            chain.essential.extend(reactions[index].trigger.map(Link::Reaction));
+            chain.essential.push(link(run, index, fact));
+            continue;
+        };
+
+        let no = reactions[..index].iter().position(|reaction| reaction.has(is_no));
+        chain.essential.extend(chosen(run, index, votes));
+        let no = no.filter(|_| !votes.are_yes).map(Link::Reaction);
+        if let Some((proposal, held)) = proposal(run, reactions[index].process, votes) {
+            let is_first = rest.is_empty();
+            if is_first { &mut chain.essential } else { &mut rest }.push(proposal);
+            rest.extend(no.into_iter().chain(held));
+        } else {
+            rest.extend(no);
+            chain.optional.extend(voted(run, reactions[index].step).filter(|_| votes.are_yes));
+        }
+    }
+
+    // A participant that aborts alone is the other half of a disagreement.
+    if run.verdict.violated().is_some() && first(Decision::Abort).is_none() {
+        let aborts =
+            reactions.iter().position(|reaction| reaction.decision == Some(Decision::Abort));
+        let has_account = !chain.essential.is_empty();
+        chain.essential.extend(aborts.filter(|_| has_account).map(Link::Reaction));
+    }
+
+    chain.essential.extend(rest);
+    (!chain.essential.is_empty()).then_some(chain)
+}
+
+const fn is_no(event: &Event) -> bool {
+    matches!(event, Event::Sent { vote: Some(WorkOutcome::Refused), .. })
+}
+
+fn link(run: Run<'_>, index: usize, fact: Fact) -> Link<'_> {
+    Link::Fact(index, run.reactions[index].main_step(), Statement::Consensus(fact))
+}
+
+/// Returns the messages of one kind that a process had received up to a step.
+fn received(
+    trace: &Trace,
+    id: ProcessId,
+    step: u32,
+    kind: PaxosMessage,
+) -> impl Iterator<Item = &MessageView> + Clone {
+    trace.messages.iter().filter(move |message| {
+        message.to == id
+            && matches!(message.fate, Fate::Received(at) if at <= step)
+            && trace.setup.paxos_message(&message.name) == Some(kind)
+    })
+}
+
+/// Returns the votes that the senders of some messages had when they sent them, with the
+/// participant of each.
+fn reported<'a>(
+    trace: &Trace,
+    messages: impl Iterator<Item = &'a MessageView>,
+) -> Vec<(ProcessId, Vote, Custody)> {
+    let mut all = Vec::new();
+    let mut senders = ProcessSet::EMPTY;
+    for message in messages {
+        if !senders.contains(message.from)
+            && let Some(state) = StoredVotes::at(trace, message.sent_in + 1)
+            && let Some((_, acceptor)) =
+                state.acceptors().iter().find(|(id, _)| *id == message.from)
+        {
+            senders.insert(message.from);
+            let own =
+                trace.setup.workers().into_iter().filter_map(|id| Some((id, acceptor.vote(id)?)));
+            let held = own
+                .filter(|(_, (_, custody))| matches!(custody, Custody::Stored | Custody::Unsaved));
+            all.extend(held.map(|(id, (vote, custody))| (id, vote, custody)));
+        }
+    }
+    all
+}
+
+/// Describes the confirmations on which a process decided, and what became of other ballots.
+fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
+    let trace = run.trace;
+    let reaction = &run.reactions[index];
+    let confirmations =
+        received(trace, reaction.process, reaction.step, PaxosMessage::Stored(votes));
+    let held = reported(trace, confirmations.clone());
+    let fact = Fact::Chosen {
+        by: confirmations.map(|message| message.from).collect(),
+        ballot: votes.ballot,
+        against: held.iter().filter(|(_, vote, _)| !vote.is_yes).map(|(id, ..)| *id).collect(),
+        is_saved: held.iter().all(|(.., custody)| *custody == Custody::Stored),
+        learner: reaction.process,
+        decision: reaction.decision?,
+    };
+
+    let facts = [fact].into_iter().chain(rejected(run, votes)).chain(repeated(run, index, votes));
+    let parts = facts.map(Statement::Consensus).collect();
+    Some(Link::Fact(index, reaction.main_step(), Statement::Several(parts)))
+}
+
+/// Describes the last newer ballot in which a leader reached the same decision, since the acceptors
+/// then hold that ballot.
+fn repeated(Run { trace, reactions, .. }: Run<'_>, index: usize, chosen: Votes) -> Option<Fact> {
+    let decision = reactions[index].decision;
+    reactions[index..].iter().rev().filter(|later| later.decision == decision).find_map(|later| {
+        match trace.setup.paxos_message(&later.message(trace)?.name)? {
+            PaxosMessage::Stored(Votes { ballot, .. }) if ballot > chosen.ballot => {
+                Some(Fact::Repeated { leader: later.process, ballot })
+            }
+            _ => None,
+        }
+    })
+}
+
+/// Describes the rejection of an older ballot that proposed the opposite of the chosen votes,
+/// unless the run has a violation.
+fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> {
+    let rival =
+        trace.messages.iter().find_map(|sent| match trace.setup.paxos_message(&sent.name)? {
+            PaxosMessage::Store(other)
+                if (1..chosen.ballot).contains(&other.ballot)
+                    && other.are_yes != chosen.are_yes =>
+            {
+                Some((sent.from, other))
+            }
+            _ => None,
+        });
+    let (leader, proposal) = rival.filter(|_| verdict.violated().is_none())?;
+
+    let rejects = |message: &&MessageView| {
+        trace.setup.paxos_message(&message.name) == Some(PaxosMessage::Rejected(chosen.ballot))
+            && message.to == leader
+    };
+    let by: ProcessSet =
+        trace.messages.iter().filter(rejects).map(|message| message.from).collect();
+    (!by.is_empty()).then_some(Fact::Rejected { by, leader, proposal })
+}
+
+/// Describes what the leader of a ballot found and proposed, and where the votes were that it did
+/// not find.
+fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, Option<Link<'_>>)> {
+    let Run { trace, reactions, .. } = run;
+    let proposes = |event: &Event| match event {
+        Event::Sent { name, .. } => {
+            trace.setup.paxos_message(name) == Some(PaxosMessage::Store(votes))
+        }
+        _ => false,
+    };
+    let index = reactions.iter().position(|reaction| {
+        votes.ballot > 0 && reaction.process == leader && reaction.has(proposes)
+    })?;
+
+    let promises =
+        received(trace, leader, reactions[index].step, PaxosMessage::Promise(votes.ballot));
+    let reports = reported(trace, promises.clone());
+    let newest = reports.iter().map(|(_, vote, _)| vote.ballot).max();
+    let with = |is_yes| -> ProcessSet {
+        reports
+            .iter()
+            .filter(|(_, vote, _)| Some(vote.ballot) == newest && vote.is_yes == is_yes)
+            .map(|(id, ..)| *id)
+            .collect()
+    };
+    let missing = trace.setup.workers().without(with(true));
+    let found = match with(false) {
+        against if !against.is_empty() => Found::Against(against),
+        _ if missing.is_empty() => Found::AllYes,
+        _ => Found::Missing { who: missing, proposes_yes: votes.are_yes },
+    };
+
+    let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
+    let asked = promises.clone().map(|promise| promise.from).collect();
+
+    let holds_all = |promise: &&MessageView| {
+        let own = reported(trace, [*promise].into_iter());
+        let is_yes = found == Found::AllYes;
+        let holds = |id| own.iter().any(|(voter, vote, _)| (*voter, vote.is_yes) == (id, is_yes));
+        match found {
+            Found::AllYes => trace.setup.workers().into_iter().all(holds),
+            Found::Against(who) => who.into_iter().all(holds),
+            Found::Missing { .. } => true,
+        }
+    };
+    let at = promises.clone().filter(holds_all).map(|promise| promise.from).collect();
+    let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, at, found };
+
+    let start = promises.map(|promise| promise.sent_in).min()?;
+    let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
+    Some((link(run, index, fact), held))
+}
+
+/// Says which acceptors the votes of some participants had reached before a step, if they were no
+/// majority.
+fn held(Run { trace, reactions, .. }: Run<'_>, missing: ProcessSet, step: u32) -> Option<Link<'_>> {
+    let state = StoredVotes::at(trace, step)?;
+    let status = |id| {
+        let holders = state.acceptors().iter().filter(|(_, acceptor)| acceptor.vote(id).is_some());
+        (state.cast_by(id), holders.map(|(holder, _)| *holder).collect::<ProcessSet>())
+    };
+
+    let first = missing.into_iter().min_by_key(|id| state.cast_by(*id))?;
+    let (vote, holders) = status(first);
+    if vote == Some(false) {
+        return reactions
+            .iter()
+            .position(|reaction| reaction.process == first && reaction.has(is_no))
+            .map(Link::Reaction);
+    }
+
+    let who = missing.into_iter().filter(|id| status(*id) == (vote, holders)).collect();
+    let fact = Statement::Consensus(Fact::Held { who, has_voted: vote.is_some(), holders });
+    ((holders.len() as usize) < state.quorum()).then_some(Link::State(step, fact))
+}
+
+/// Says that every participant had sent its YES to the acceptors before a step.
+fn voted(Run { trace, .. }: Run<'_>, step: u32) -> Option<Link<'_>> {
+    let votes = trace.messages.iter().filter(|message| {
+        message.vote == Some(WorkOutcome::Done) && !message.again && message.sent_in < step
+    });
+    let last = votes.clone().map(|message| message.sent_in).max()?;
+    Some(Link::State(
+        last,
+        Statement::Consensus(Fact::Voted(votes.map(|message| message.from).collect())),
+    ))
+}
+
+/// Returns the first reaction before the violation in which an acceptor accepts a ballot below its
+/// promise.
+fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
+    let trace = run.trace;
+    let (end, _) = violating_step(trace, run.verdict)?;
+    let state = StoredVotes::at(trace, end + 1)?;
+    let (who, promised) = state
+        .acceptors()
+        .iter()
+        .find_map(|(id, acceptor)| Some((*id, acceptor.broken_promise?)))?;
+
+    let own = run.reactions.iter().enumerate().filter(|(_, reaction)| reaction.process == who);
+    let ballot = |event: &Event| match event {
+        Event::Sent { name, .. } => match trace.setup.paxos_message(name)? {
+            PaxosMessage::Promise(ballot) | PaxosMessage::Stored(Votes { ballot, .. }) => {
+                Some(ballot)
+            }
+            _ => None,
+        },
+        _ => None,
+    };
+    let answers = own.filter_map(|(index, reaction)| {
+        Some((index, reaction.effects().find_map(|(_, event)| ballot(event))?))
+    });
+    let (index, accepted) = answers
+        .skip_while(|(_, ballot)| *ballot < promised)
+        .find(|(_, ballot)| *ballot < promised)?;
+
+    let from = run.reactions[index].message(trace)?.from;
+    Some(link(run, index, Fact::BrokePromise { who, promised, accepted, from }))
+}

@@ -1,0 +1,118 @@
+//! Finds the faults that an outcome needs. A fault is a cause only if, without it, the headline
+//! changes or is decided by another event.
+
+mod turn;
+
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use turn::Turn;
+
+use super::suspects::Run;
+use crate::{
+    analysis::verdict::Verdict,
+    event::Event,
+    protocol::{Note, ProcessId, ProtocolFamily},
+    story::{
+        facts::faults::{is_idle_cut, is_repair, left_down},
+        outcome::{self, Ending, Headline},
+        replay::Replayer,
+    },
+    trace::Trace,
+};
+
+/// The results of the replays.
+#[derive(Default)]
+pub(super) struct Replays {
+    /// The steps of a minimal set of faults that produces the same headline, and of
+    /// the repairs that it needs. A fault that could not be tested is included.
+    pub(super) necessary: Vec<u32>,
+    /// The run without faults. A recording may cut it off.
+    pub(super) calm: Option<Trace>,
+    /// Whether the run never finishes with only its necessary faults. A fault that is never
+    /// repaired hides that from the verdict.
+    pub(super) never_finishes: bool,
+}
+
+impl Replays {
+    /// Replays a run whose faults and repairs are in the steps `all`.
+    pub(super) fn of(run: Run<'_>, all: &[u32], replayer: &mut Replayer<'_>) -> Self {
+        let Run { trace, verdict, .. } = run;
+        if all.is_empty() {
+            return Self::default();
+        }
+
+        let wanted = Headline::of(trace, verdict);
+        let turns = Turn::deciding(run);
+        let leader = deciding_leader(trace);
+        // If the same processes are blocked even though a leader decides, its silence is no cause.
+        let allows_any_leader = leader.is_none() && wanted.ending == Ending::Blocked;
+        let recurs = |replay: &Trace| {
+            Headline::of_replay(replay, verdict) == wanted
+                && Turn::recur_in(&turns, replay)
+                && (allows_any_leader || deciding_leader(replay) == leader)
+        };
+        let calm = replayer.without(all);
+        let is_known = wanted.ending != Ending::Unknown;
+
+        // If either of two faults is enough, the one that is tested last remains. That should be
+        // the one that acted first.
+        let mut order = all.to_vec();
+        order.sort_by_key(|step| {
+            (is_repair(trace, *step), !is_idle_cut(trace, *step), Reverse(*step))
+        });
+
+        let mut removed = Vec::new();
+        let mut necessary = Vec::new();
+        let mut never_finishes = false;
+        for step in order {
+            let without = [&removed[..], &[step]].concat();
+            let replay = is_known.then(|| replayer.without(&without)).flatten();
+            let is_stuck =
+                replay.as_ref().is_some_and(|replay| is_stuck_alike(trace, &wanted, replay));
+            if !is_stuck && replay.is_none_or(|replay| !recurs(&replay)) {
+                necessary.push(step);
+            } else if !is_repair(trace, step) {
+                // Repairs stay in the replays. Otherwise a fault that was repaired could stand in
+                // for the real cause.
+                removed.push(step);
+                never_finishes = is_stuck;
+            }
+        }
+
+        necessary.sort_unstable();
+        Self { necessary, calm, never_finishes }
+    }
+}
+
+/// Returns whether a run is an undecided saga, and a replay stops for good after the same work.
+fn is_stuck_alike(trace: &Trace, headline: &Headline, replay: &Trace) -> bool {
+    if headline.ending != Ending::Undecided || !trace.scenario.info().family.info().has_steps {
+        return false;
+    }
+
+    let verdict = Verdict::at(replay, replay.len());
+    outcome::violation(&verdict).is_some_and(|property| property.reason.termination().is_some())
+        && outcome::decisions(replay, &verdict) == headline.decisions
+        && effects(trace).eq(effects(replay))
+        && left_down(trace) == left_down(replay)
+}
+
+/// Returns the leader that decides first, if several lead one transaction.
+fn deciding_leader(trace: &Trace) -> Option<ProcessId> {
+    let leaders = trace.setup.leaders();
+    let is_shared =
+        trace.scenario.info().family == ProtocolFamily::AtomicCommit && leaders.len() > 1;
+    let decisions = trace.events.iter().filter(|event| is_shared && event.new_decision().is_some());
+    decisions.filter_map(Event::process).find(|id| leaders.contains(*id))
+}
+
+/// Returns the steps and compensations that take effect, in order.
+fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
+    trace.events.iter().filter_map(|event| match *event {
+        Event::Noted { note: note @ (Note::Applied { .. } | Note::Compensated { .. }), .. } => {
+            Some(note)
+        }
+        _ => None,
+    })
+}

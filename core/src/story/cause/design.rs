@@ -1,0 +1,40 @@
+//! Takes the cause of a design's run from its narrator.
+
+use alloc::vec::Vec;
+
+use coordinator_design::{Mark, MarkKind, Story};
+
+use super::{Account, Cause, MAX_STATEMENTS};
+use crate::{
+    analysis::narrate,
+    num::bounded,
+    story::{
+        beats::{Beat, BeatKind},
+        facts::source_mark::{SourceMark, SourceMarkKind},
+        outcome::design::DesignNarrator,
+    },
+};
+
+/// Returns the story of the broken rule, or else the faults and the end of the run.
+pub(crate) fn account(narrator: &DesignNarrator<'_>, beats: &[Beat]) -> Account {
+    let Story { steps, marks, .. } = narrator.story();
+
+    let told = steps.into_iter().filter(|_| narrator.broken.is_some());
+    let mut cause: Vec<_> =
+        told.map(|it| Cause::new(it.text, bounded(it.act), it.line, it.is_fault)).collect();
+    if cause.is_empty() {
+        let faults = beats.iter().filter(|it| matches!(it.kind(), BeatKind::Fault(_)));
+        let faults =
+            faults.map(|it| Cause::new(it.description().into(), it.first_step, None, false));
+        cause.extend(faults.take(MAX_STATEMENTS));
+        cause.push(Cause::new(narrate::end(narrator.trace), narrator.trace.len(), None, false));
+    }
+
+    let mark = |Mark { kind, lines, text, act, .. }| {
+        let kind =
+            if kind == MarkKind::Crash { SourceMarkKind::Crash } else { SourceMarkKind::Cause };
+        SourceMark { line: lines.0, step: bounded(act), kind, text }
+    };
+    let focus = cause.iter().position(Cause::is_harmful).unwrap_or(cause.len() - 1);
+    Account { statements: cause, marks: marks.into_iter().map(mark).collect(), focus: Some(focus) }
+}

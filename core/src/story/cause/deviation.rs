@@ -1,0 +1,193 @@
+//! Finds the reaction in which a mistake shows, by comparing a run with its replay under the right
+//! rules.
+//!
+//! A process may behave differently only because another process made the mistake, so this module
+//! never states what it should have done.
+
+use super::suspects::{Run, Suspects};
+use crate::{
+    event::{Event, Planned},
+    protocol::{OutcomeStatus, Phase, ProcessSet, Purpose, Role},
+    story::{
+        facts::{faults::fault, reaction::Reaction, saga},
+        outcome::violating_step,
+        replay::variation::{Difference, differences},
+        statement::Omitted,
+    },
+    trace::{MessageView, Trace},
+};
+
+/// A reaction that the right rules handle differently.
+#[derive(Clone, Copy)]
+pub(super) struct Deviation<'a> {
+    /// The index of the reaction.
+    pub(super) reaction: usize,
+    pub(super) omitted: Option<Omitted<'a>>,
+    /// Whether the process did something else in place of the omitted effect, which may be right
+    /// for what it knew.
+    pub(super) is_replaced: bool,
+}
+
+impl<'a> Deviation<'a> {
+    /// Returns the first difference in the causal past of the violation or at a process that a
+    /// fault hit, or else the first one. `fixed` is the run without mistakes, and `faults` are the
+    /// steps of the faults.
+    pub(super) fn of(
+        run: Run<'a>,
+        fixed: &'a Trace,
+        suspects: &Suspects,
+        faults: &[u32],
+    ) -> Option<Self> {
+        let Run { trace, verdict, reactions } = run;
+        let end = violating_step(trace, verdict).map_or(u32::MAX, |(step, _)| step);
+        let hit: ProcessSet =
+            faults.iter().filter_map(|it| fault(trace, *it)?.process().copied()).collect();
+
+        let found =
+            differences(trace, fixed).into_iter().filter(|it| it.step <= end).filter_map(|it| {
+                let index = reactions
+                    .iter()
+                    .position(|own| (own.process, own.step) == (it.process, it.step))?;
+                Self::at(trace, index, &reactions[index], &it)
+            });
+
+        let is_related = |it: &Self| {
+            suspects.past.contains(&it.reaction) || hit.contains(reactions[it.reaction].process)
+        };
+        found.chain(Self::unlocked(run, fixed)).min_by_key(|it| (!is_related(it), it.reaction))
+    }
+
+    /// Returns the deviation in a reaction, unless the difference is in the order, in a record's
+    /// name, or due to a crash.
+    fn at(
+        trace: &'a Trace,
+        index: usize,
+        reaction: &Reaction<'_>,
+        difference: &Difference<'a>,
+    ) -> Option<Self> {
+        let Difference { here, there, .. } = difference;
+        let plan = reaction.events.iter().find_map(|(_, event)| match event {
+            Event::Planned { plan, .. } => Some(&plan[..]),
+            _ => None,
+        });
+        let plan = plan.unwrap_or_default();
+        let is_cut_short = plan.len() > reaction.effects().count();
+
+        let extra = || {
+            let own = here.iter().map(|(_, it)| *it);
+            own.filter(|own| !there.iter().any(|(_, it)| is_same(own, it)) && !is_receipt(own))
+        };
+        let renames = extra().any(|it| matches!(it, Event::Wrote { .. }));
+
+        let missing =
+            there.iter().map(|(_, it)| *it).filter(|it| match (planned(it), it.new_decision()) {
+                (Some(Planned::Write { .. }), _) if renames => false,
+                (Some(effect), _) => {
+                    !is_receipt(it) && !plan.iter().any(|own| is_alike(own, &effect))
+                }
+                (None, decision) => !is_cut_short && decision != reaction.decision,
+            });
+
+        let first = missing.clone().min_by_key(|it| match it {
+            Event::Changed { .. } => 0,
+            Event::Sent { .. } => 1,
+            Event::WorkBegan { .. } => 2,
+            _ => 3,
+        });
+        let is_replaced = extra().any(|it| !matches!(it, Event::Wrote { .. }));
+        let forgets = extra().any(|it| matches!(it, Event::Wrote { purpose: Purpose::End, .. }));
+
+        let omitted = match first {
+            None if !is_replaced && !forgets => return None,
+            Some(Event::Wrote { name, .. }) => Some(Omitted::Log(name)),
+            _ if !reaction.is_restart() => None,
+            Some(Event::Sent { name, .. }) => {
+                let receiver = |it: &Event| match it {
+                    Event::Sent { name: same, to, .. } if same == name => Some(*to),
+                    _ => None,
+                };
+                sending(trace, reaction, name, missing.filter_map(receiver).collect())
+            }
+            other => other.and_then(Event::new_decision).map(Omitted::Decide),
+        };
+        Some(Self { reaction: index, omitted, is_replaced })
+    }
+
+    /// Returns a restart after which a process is in doubt without its locks, if the right rules
+    /// take them again.
+    fn unlocked(Run { reactions, .. }: Run<'_>, fixed: &Trace) -> Option<Self> {
+        let locks = |event: &Event| match event {
+            Event::Changed { status, .. } if status.outcome_status == OutcomeStatus::InDoubt => {
+                Some(status.locks)
+            }
+            _ => None,
+        };
+
+        let reaction = reactions.iter().position(|it| {
+            let own = || fixed.events.iter().filter(|event| event.process() == Some(it.process));
+            it.is_restart()
+                && it.has(|event| locks(event) == Some(false))
+                && own().skip_while(|event| *event != it.input).find_map(locks) == Some(true)
+        })?;
+        Some(Self { reaction, omitted: Some(Omitted::Lock), is_replaced: false })
+    }
+}
+
+/// Returns a message that the replay sends after a restart, if it is due in this run too.
+fn sending<'a>(
+    trace: &Trace,
+    reaction: &Reaction<'_>,
+    name: &'a str,
+    to: ProcessSet,
+) -> Option<Omitted<'a>> {
+    let earlier = sent_before(trace, reaction).filter(|it| it.name == name);
+    let is_retry = to.without(earlier.map(|it| it.to).collect()).is_empty();
+    (!is_outdated(trace, reaction, name)).then_some(Omitted::Send { name, to, is_retry })
+}
+
+/// Returns the messages, other than receipts, that a process had sent before a reaction.
+fn sent_before<'a>(
+    trace: &'a Trace,
+    reaction: &Reaction<'_>,
+) -> impl Iterator<Item = &'a MessageView> {
+    let (id, step) = (reaction.process, reaction.step);
+    trace
+        .messages
+        .iter()
+        .filter(move |it| it.from == id && it.sent_in < step && it.phase != Phase::Receipt)
+}
+
+/// Returns whether a process of a saga had moved past a message before it restarted. In that case
+/// the replay crashed it at an earlier point, so the message that it sends there is not due in this
+/// run.
+fn is_outdated(trace: &Trace, reaction: &Reaction<'_>, name: &str) -> bool {
+    let mut since = sent_before(trace, reaction).skip_while(|it| it.name != name);
+    saga::is_built_in(trace)
+        && trace.setup.with_role(Role::Orchestrator).contains(reaction.process)
+        && since.any(|it| it.name != name)
+}
+
+fn planned(event: &Event) -> Option<Planned> {
+    Some(match event {
+        Event::Sent { to, name, .. } => Planned::Send { to: *to, name: name.clone() },
+        Event::Wrote { name, .. } => Planned::Write { name: name.clone(), forced: true },
+        Event::WorkBegan { work, .. } => Planned::Work(*work),
+        _ => return None,
+    })
+}
+
+/// Compares two effects, without regard to whether a write is forced.
+fn is_alike(one: &Planned, other: &Planned) -> bool {
+    match (one, other) {
+        (Planned::Write { name, .. }, Planned::Write { name: same, .. }) => name == same,
+        _ => one == other,
+    }
+}
+
+fn is_same(one: &Event, other: &Event) -> bool {
+    (planned(one), one.new_decision()) == (planned(other), other.new_decision())
+}
+
+const fn is_receipt(event: &Event) -> bool {
+    matches!(event, Event::Sent { phase: Phase::Receipt, .. })
+}

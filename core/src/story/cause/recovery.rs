@@ -1,0 +1,108 @@
+//! Finds how a commit protocol or a store got over a fault that it tolerated.
+
+use super::{Link, suspects::Run};
+use crate::{
+    event::Event,
+    fault::Fault,
+    protocol::{Phase, ProcessId},
+    story::{
+        facts::{
+            faults::{fault, stopped},
+            reaction::Reaction,
+        },
+        statement::{
+            Statement,
+            recovery::{Recovery, Start},
+        },
+    },
+    trace::{Fate, MessageView},
+    vocabulary::paxos::PaxosMessage,
+};
+
+/// Returns the reaction that made up for the fault of a step: a restart, an inquiry or a retry.
+pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
+    let trace = run.trace;
+    let made_up_for = |lost: &MessageView| {
+        let is_decision = matches!(lost.phase, Phase::PreCommit | Phase::Decision);
+        let decides_alone = |own: &Reaction<'_>| {
+            is_decision && own.process == lost.to && own.is_timeout() && own.decision.is_some()
+        };
+        learned(run, |id| is_decision && id == lost.to)
+            .or_else(|| run.reactions.iter().position(decides_alone).map(Link::Reaction))
+            .or_else(|| retried(run, lost, step))
+    };
+
+    match fault(trace, step)? {
+        Fault::Crash(id) => learned(run, |who| who == id).or_else(|| {
+            let is_restart =
+                |own: &Reaction<'_>| own.process == id && own.is_restart() && own.step > step;
+            run.reactions.iter().position(is_restart).map(Link::Reaction)
+        }),
+        Fault::Drop(_) | Fault::Delay { .. } => {
+            let message = trace.events_of(step).iter().find_map(Event::message)?;
+            made_up_for(&trace.messages[message.index()])
+        }
+        Fault::Cut { .. } => made_up_for(stopped(trace, step).next()?),
+        _ => None,
+    }
+}
+
+/// Returns how the first of some processes learned a decision that it had missed.
+fn learned(
+    Run { trace, reactions, .. }: Run<'_>,
+    is_wanted: impl Fn(ProcessId) -> bool,
+) -> Option<Link<'_>> {
+    reactions.iter().enumerate().find_map(|(index, reaction)| {
+        let who =
+            Some(reaction.process).filter(|id| is_wanted(*id) && !trace.setup.has_source())?;
+        let decision = reaction.decision.filter(|_| reaction.obeys(trace))?;
+        let message = reaction.message(trace)?;
+        let has_missed = trace.messages.iter().any(|lost| {
+            (lost.to, lost.phase) == (who, Phase::Decision)
+                && matches!(lost.fate, Fate::Lost(at, _) if at < reaction.step)
+        });
+
+        let is_own_restart = |other: &Reaction<'_>| other.process == who && other.is_restart();
+        let restart = reactions[..index].iter().rposition(is_own_restart);
+        let restart = restart.map(|at| (at, Start::Restart));
+        let (start, resent) = match question(reactions, reaction) {
+            Some(at) => (restart.or(Some((at, Start::Timeout))), None),
+            None if has_missed && message.again => (restart, Some(&*message.name)),
+            None => return None,
+        };
+        let recovery = Recovery { who, from: message.from, decision, start, resent };
+        Some(Link::Fact(index, reaction.main_step(), Statement::Recovered(recovery)))
+    })
+}
+
+/// Returns the index of the restart or the timeout at which a process asked for the decision that
+/// it learns in a reaction.
+fn question(reactions: &[Reaction<'_>], reaction: &Reaction<'_>) -> Option<usize> {
+    let index = reactions[reaction.trigger?].trigger?;
+    let question = &reactions[index];
+    let asks = |event: &Event| matches!(event, Event::Sent { phase: Phase::Recovery, .. });
+    let is_own = question.process == reaction.process && question.has(asks);
+    (is_own && (question.is_restart() || question.is_timeout())).then_some(index)
+}
+
+/// Returns the first timeout after a step at which either end of a missing message sends something
+/// to the other, unless it gives up.
+fn retried<'a>(
+    Run { trace, reactions, .. }: Run<'a>,
+    missing: &MessageView,
+    step: u32,
+) -> Option<Link<'a>> {
+    let ends = (missing.from, missing.to);
+    let joins = |event: &Event| matches!(*event, Event::Sent { from, to, .. } if [(from, to), (to, from)].contains(&ends));
+    let arrival = if let Fate::Received(at) = missing.fate { at } else { u32::MAX };
+
+    let is_retry = |reaction: &Reaction<'_>| {
+        (step..arrival).contains(&reaction.step) && reaction.is_timeout() && reaction.has(joins)
+    };
+    let index = reactions.iter().position(is_retry)?;
+
+    // The account of Paxos Commit tells of a new ballot itself.
+    let begins_ballot = |event: &Event| matches!(event, Event::Sent { name, .. } if matches!(trace.setup.paxos_message(name), Some(PaxosMessage::Query(_))));
+    (reactions[index].decision.is_none() && !reactions[index].has(begins_ballot))
+        .then_some(Link::Reaction(index))
+}

@@ -1,0 +1,83 @@
+//! Selects the anomaly that the explanation of a store's run is about.
+
+use alloc::{string::String, vec::Vec};
+
+use crate::{
+    analysis::{
+        narrate::capitalized,
+        verdict::{Anomaly, Conflict, Occurrence, Reason, TransactionReason, Verdict},
+    },
+    protocol::Level,
+    story::outcome::violation,
+    trace::Trace,
+};
+
+/// A failure of isolation, whether or not the level promises to prevent it.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Flaw {
+    Named(Occurrence),
+    /// A cycle of conflicts that is none of the named anomalies.
+    Cycle(Vec<Conflict>),
+}
+
+impl Flaw {
+    /// Returns the flaw of a built-in store's run. If the verdict has a violation, this is the flaw
+    /// behind it, or `None` if the property is not about isolation. A run that ends blocked without
+    /// a violation has no flaw, because its explanation is about the blocking.
+    pub(crate) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+        let is_told = verdict.blocked.is_empty() || violation(verdict).is_some();
+        is_told.then(|| Self::even_if_blocked(trace, verdict))?
+    }
+
+    /// Like [`Self::of`], but also returns the flaw of a run that ends blocked.
+    pub(crate) fn even_if_blocked(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+        Level::of(&trace.setup)?;
+        let all = Occurrence::all(trace, trace.len());
+
+        let first = |is_match: &dyn Fn(&Occurrence) -> bool| {
+            let found = all.iter().copied().find(is_match)?;
+            // Of several lost updates, the last one leaves the final value.
+            let same = all
+                .iter()
+                .copied()
+                .filter(|it| (it.anomaly, it.key) == (Anomaly::LostUpdate, found.key));
+            let last = same.max_by_key(|it| it.step).filter(|it| it.anomaly == found.anomaly);
+            Some(Self::Named(last.unwrap_or(found)))
+        };
+        let is_dirty = |it: &Occurrence| it.anomaly == Anomaly::DirtyRead;
+        let among_committed = || first(&|it| !is_dirty(it)).or_else(|| Self::cycle(trace));
+
+        let Some(property) = violation(verdict) else {
+            return among_committed().or_else(|| first(&is_dirty));
+        };
+        match (Anomaly::named(property.id), &property.reason) {
+            (Some(anomaly), _) => first(&|it| it.anomaly == anomaly),
+            (_, Reason::Transactions(TransactionReason::Cycle(_))) => among_committed(),
+            (
+                _,
+                &Reason::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }),
+            ) => {
+                first(&|it| is_dirty(it) && (it.reader, it.key, it.writer) == (reader, key, writer))
+            }
+            _ => None,
+        }
+    }
+
+    fn cycle(trace: &Trace) -> Option<Self> {
+        match &Verdict::asking(trace, trace.len(), &["SER"]).property("SER")?.reason {
+            Reason::Transactions(TransactionReason::Cycle(cycle)) => {
+                Some(Self::Cycle(cycle.clone()))
+            }
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn anomaly(&self) -> Option<Anomaly> {
+        if let Self::Named(it) = self { Some(it.anomaly) } else { None }
+    }
+
+    /// Returns the name as a label, such as `Lost update`.
+    pub(crate) fn label(&self) -> String {
+        capitalized(self.anomaly().map_or("not serialisable", Anomaly::name))
+    }
+}

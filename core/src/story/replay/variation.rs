@@ -1,0 +1,258 @@
+//! Replays a run with other options and the same faults.
+//!
+//! A trigger that counts events, such as "the 2nd log write", can name another moment or none once
+//! the rules change. Each fault is therefore tied to what its process was doing, and the replay is
+//! checked for every one of them.
+
+mod difference;
+
+use alloc::vec::Vec;
+
+pub(crate) use difference::{Difference, differences};
+
+use crate::{
+    analysis::verdict::Verdict,
+    event::Event,
+    fault::{Fault, Nature},
+    num::bounded,
+    scenario::{Draft, Intervention, Notes, Scenario, Trigger},
+    simulate::{anchored, continued, edited, simulate_to_end},
+    story::{
+        facts::{
+            faults::{Taken, by_name},
+            mistake,
+        },
+        outcome::Ending,
+    },
+    trace::{Trace, after},
+};
+
+/// The limit on a run's steps times its interventions. Carrying one intervention to other rules
+/// replays the run.
+const MAX_CARRIED_STEPS: u64 = 100_000;
+
+/// The faults of a run, in a form that other rules can replay.
+pub(crate) struct Faults<'a> {
+    trace: &'a Trace,
+    /// The run without its notes, and without the interventions that had no effect.
+    scenario: Scenario,
+    /// The step of `trace` in which each intervention of `scenario` took effect.
+    steps: Vec<u32>,
+}
+
+/// A run under other options.
+pub(crate) struct Variation {
+    /// The replay. It has the display names of the original run, and every intervention of its
+    /// scenario takes effect.
+    pub(crate) trace: Trace,
+    /// The verdict at the end of the replay.
+    pub(crate) verdict: Verdict,
+    pub(crate) ending: Ending,
+    /// The steps in the original run of the faults whose trigger or message does not occur in the
+    /// replay.
+    pub(crate) untriggered: Vec<u32>,
+    /// Whether every other fault and repair happens in the replay. If not, the replay says nothing
+    /// about them.
+    pub(crate) has_other_faults: bool,
+    /// An estimate of the work that the replay took, in the unit of [`simulate_to_end`].
+    pub(crate) work: u64,
+}
+
+impl Variation {
+    /// Returns whether every fault and repair of the original run happens in the replay.
+    pub(crate) const fn has_all_faults(&self) -> bool {
+        self.has_other_faults && self.untriggered.is_empty()
+    }
+
+    /// Replays a run without its mistakes. Returns `None` if it has none, or is too long.
+    ///
+    /// The right rules may be slower, so a crash at a given time is tied to the event before it
+    /// where that is possible.
+    pub(crate) fn without_mistakes(trace: &Trace) -> Option<Self> {
+        mistake::enabled(&trace.scenario).next()?;
+        let faults = Faults::of(trace)?;
+        let choices = mistake::without_any(&trace.scenario);
+        faults
+            .aligned_under(&choices)
+            .filter(Self::has_all_faults)
+            .or_else(|| faults.under(&choices))
+    }
+}
+
+impl<'a> Faults<'a> {
+    /// Returns the faults of a run, or `None` if the run is too long or its protocol is not built
+    /// in.
+    pub(crate) fn of(trace: &'a Trace) -> Option<Self> {
+        let taken = Taken::in_scenario_order(trace);
+        let size = u64::from(trace.len()) * taken.len() as u64;
+        if !trace.setup.is_built_in() || size > MAX_CARRIED_STEPS {
+            return None;
+        }
+
+        let interventions =
+            taken.iter().map(|taken| portable(trace, taken.intervention(trace))).collect();
+        let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
+        let steps = taken.iter().map(|taken| taken.step).collect();
+        Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
+    }
+
+    /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if
+    /// there is no such crash.
+    pub(crate) fn aligned_under(&self, choices: &Draft) -> Option<Variation> {
+        self.with_anchored_crashes()?.under(choices)
+    }
+
+    /// Returns the same faults with each crash at a given time tied to an event, or `None` if there
+    /// is no such crash.
+    fn with_anchored_crashes(&self) -> Option<Self> {
+        let mut draft = self.scenario.draft();
+        for (intervention, step) in draft.interventions.iter_mut().zip(&self.steps) {
+            if matches!(
+                (&intervention.trigger, intervention.fault),
+                (Trigger::Tick(_), Fault::Crash(_))
+            ) {
+                intervention.trigger = Trigger::Step(*step);
+            }
+        }
+
+        let scenario = draft.build().ok().filter(|scenario| *scenario != self.scenario)?;
+        Some(Self { trace: self.trace, scenario: anchored(&scenario), steps: self.steps.clone() })
+    }
+
+    /// Returns the faults and repairs, each with its step in the original run.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (u32, Fault)> {
+        let faults = self.scenario.interventions.iter().map(|intervention| intervention.fault);
+        self.steps.iter().copied().zip(faults).filter(|(_, fault)| !is_scheduling(fault))
+    }
+
+    /// Replays the faults with the protocol and options of `choices`. Returns `None` if those are
+    /// invalid.
+    pub(crate) fn under(&self, choices: &Draft) -> Option<Variation> {
+        let choices = Draft { notes: Notes::default(), ..choices.clone() };
+        let carried = edited(&self.scenario, |draft| *draft = choices);
+        let mut left_out = carried.left_out.iter().map(|entry| &entry.intervention).peekable();
+        let own = &self.scenario.interventions;
+        // The index in `own` of each intervention that was carried.
+        let origins: Vec<usize> =
+            (0..own.len()).filter(|place| left_out.next_if_eq(&&own[*place]).is_none()).collect();
+
+        // A trigger that names another moment under these rules is replaced by the original time.
+        let mut draft = carried.draft;
+        let (mut replay, once) = simulate_to_end(&draft.clone().build().ok()?);
+        for (place, origin) in origins.iter().enumerate() {
+            let is_movable = !is_bound_to_event(&own[*origin].fault);
+            if is_movable && self.is_displaced(*origin, &replay, place) {
+                let tick = self.trace.steps[self.steps[*origin] as usize].at;
+                draft.interventions.get_mut(place)?.trigger = Trigger::Tick(tick.0);
+                replay = simulate_to_end(&draft.clone().build().ok()?).0;
+            }
+        }
+
+        // A trigger may still occur after the point at which the simulation stopped.
+        if !replay.refused.is_empty() {
+            replay = to_end(replay);
+        }
+
+        let is_untriggered = |(place, origin): &(usize, &usize)| {
+            !is_scheduling(&own[**origin].fault) && lacks_trigger(&replay, *place)
+        };
+        let untriggered = origins.iter().enumerate().filter(is_untriggered);
+        let untriggered: Vec<u32> = untriggered.map(|(_, origin)| self.steps[*origin]).collect();
+        let is_kept = |(place, origin): &(usize, &usize)| {
+            !is_scheduling(&own[**origin].fault)
+                && step_of(&replay, *place).is_some()
+                && !self.is_displaced(**origin, &replay, *place)
+        };
+        let kept = origins.iter().enumerate().filter(is_kept).count();
+
+        let replay = to_end(without_idle_interventions(replay)?).named_like(self.trace);
+        let verdict = Verdict::at(&replay, replay.len());
+        let ending = Ending::of(&replay, &verdict);
+        let work = once * (own.len() as u64 + 1);
+        let has_other_faults =
+            kept + untriggered.len() == self.iter().count() && replay.refused.is_empty();
+        Some(Variation { trace: replay, verdict, ending, untriggered, has_other_faults, work })
+    }
+
+    /// Returns whether the trigger of the intervention at index `place` of a replay names another
+    /// moment than that of its `origin`.
+    fn is_displaced(&self, origin: usize, replay: &Trace, place: usize) -> bool {
+        let here = self.steps[origin];
+        let Some(there) = step_of(replay, place) else { return false };
+
+        let is_same_protocol = replay.scenario.protocol == self.scenario.protocol;
+        match replay.scenario.interventions[place].trigger {
+            Trigger::Step(_) => replay.at(there + 1) != self.trace.at(here + 1),
+            Trigger::BeforeWrite { process, .. } | Trigger::AfterWrite { process, .. } => {
+                let input = |trace, step| difference::latest_input(trace, process, step);
+                is_same_protocol && input(self.trace, here) != input(replay, there)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Continues a replay that stopped before a retry that makes progress.
+fn to_end(replay: Trace) -> Trace {
+    continued(&replay).map_or(replay, |longer| simulate_to_end(&longer).0)
+}
+
+/// Returns whether the fault at index `place` does not happen because its trigger or its message
+/// never occurs.
+fn lacks_trigger(replay: &Trace, place: usize) -> bool {
+    let Intervention { trigger, mut fault } = replay.scenario.interventions[place].clone();
+    let is_unsent = fault.message_mut().is_some_and(|message| replay.message(*message).is_none());
+    let is_event = !matches!(trigger, Trigger::Step(_) | Trigger::Tick(_));
+    step_of(replay, place).is_none()
+        && fault.nature() != Nature::Repair
+        && (is_unsent || is_event && replay.cursor_of(&trigger).is_none())
+}
+
+/// Returns whether an intervention only chooses among events that would happen anyway.
+const fn is_scheduling(fault: &Fault) -> bool {
+    matches!(fault, Fault::Deliver(_) | Fault::Advance(_) | Fault::Finish(_) | Fault::Flush(_))
+}
+
+/// Returns whether a fault is possible only at one event, so that a time cannot trigger it.
+const fn is_bound_to_event(fault: &Fault) -> bool {
+    matches!(fault, Fault::FailWrite(_) | Fault::UncertainWrite(_))
+}
+
+/// Returns the step in which the intervention at index `place` took effect.
+pub(crate) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
+    trace
+        .steps
+        .iter()
+        .position(|step| step.intervention.map(usize::from) == Some(place))
+        .map(bounded)
+}
+
+/// Removes the interventions that have no effect, because the command line rejects a link that has
+/// one.
+pub(crate) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
+    if replay.refused.is_empty() {
+        return Some(replay);
+    }
+
+    // Removing from the end keeps the other indices valid.
+    let mut draft = replay.scenario.draft();
+    for refused in replay.refused.iter().rev() {
+        draft.interventions.remove(usize::from(refused.intervention));
+    }
+    Some(simulate_to_end(&draft.build().ok()?).0)
+}
+
+/// Identifies the messages of an intervention by name, including one that its trigger finds by
+/// counting sends.
+fn portable(trace: &Trace, intervention: &Intervention) -> Intervention {
+    let mut named = by_name(trace, intervention);
+    if let Trigger::AfterSend { process, nth } = named.trigger {
+        let is_sent = |event: &Event| matches!(event, Event::Sent { from, .. } if *from == process);
+        let mut sends = (0..trace.events.len()).filter(|index| is_sent(&trace.events[*index]));
+        let send = usize::from(nth).checked_sub(1).and_then(|nth| sends.nth(nth));
+        if let Some(trigger) = send.and_then(|index| after(trace, index)) {
+            named.trigger = trigger;
+        }
+    }
+    named
+}

@@ -1,0 +1,300 @@
+//! Finds what keeps a run from finishing, and the repairs that would let it.
+
+mod missing;
+
+use alloc::{format, string::String, vec::Vec};
+
+use missing::Missing;
+
+use crate::{
+    analysis::verdict::{Blocking, Verdict},
+    event::Event,
+    protocol::{Level, OptionKind, ProcessId, ProcessSet},
+    scenario::{Fault, Scenario},
+    simulate::continued,
+    story::{
+        facts::{
+            faults::{fault, left_down},
+            mistake,
+        },
+        outcome::{self, Ending, is_open},
+        replay::Replayer,
+        words::{agree, by_machine, either, group, subject},
+    },
+    trace::{End, Trace},
+};
+
+/// The maximum number of repairs to test one by one.
+const MAX_REPAIRS: usize = 6;
+
+/// The reason why a run has not finished.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Standstill {
+    /// These processes are blocked.
+    Blocked(ProcessSet, Obstacle, Missing),
+    /// These participants never ask for the outcome, and their coordinator has nothing left to do.
+    Orphaned(ProcessSet),
+    /// No process is blocked, but a transaction or saga is unfinished until these repairs.
+    Unfinished(Repairs),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    /// Replays show that these repairs end the wait.
+    Awaits(Repairs),
+    /// These repairs are outstanding, but no replay shows that they end the wait.
+    Outstanding(Repairs),
+    /// These repairs are outstanding, and a replay with them violates a property.
+    Harmful(Repairs),
+}
+
+/// Some restarts, and perhaps the end of a partition.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Repairs {
+    restarts: ProcessSet,
+    heals: bool,
+    /// Whether each of them is enough alone.
+    are_alternatives: bool,
+}
+
+impl Standstill {
+    pub(crate) fn of(
+        trace: &Trace,
+        verdict: &Verdict,
+        replayer: &mut Replayer<'_>,
+    ) -> Option<Self> {
+        if let Some(who) = orphans(trace, verdict) {
+            return Some(Self::Orphaned(who));
+        }
+        if verdict.violated().is_some() {
+            return None;
+        }
+
+        let last = trace.snapshot(trace.len());
+        let down = by_machine(&trace.setup, left_down(trace)).into_iter();
+        let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
+        let all: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
+
+        if let Blocking::Blocked { processes: who, .. } = verdict.blocking {
+            let is_free = |replay: &Trace| {
+                let end = replay.snapshot(replay.len());
+                who.into_iter().all(|id: ProcessId| !end.processes[id.index()].in_doubt())
+            };
+            let obstacle = Repairs::needed(&all, replayer, &is_free)
+                .map_or_else(|| Obstacle::outstanding(&all, replayer), Obstacle::Awaits);
+            return Some(Self::Blocked(who, obstacle, Missing::of(trace, who)));
+        }
+
+        let is_finished = |replay: &Trace| !is_open(replay, &Verdict::at(replay, replay.len()));
+        let is_known = Ending::of(trace, verdict) != Ending::Unknown;
+        let is_stuck = is_known && is_open(trace, verdict) && continued(trace).is_none();
+        is_stuck.then(|| Repairs::needed(&all, replayer, &is_finished))?.map(Self::Unfinished)
+    }
+
+    /// Returns the steps of the crashes and the partition whose repairs this names. Any partition
+    /// among the steps `told` will do.
+    pub(crate) fn causes(&self, trace: &Trace, told: &[u32]) -> Vec<u32> {
+        use Obstacle::{Awaits, Harmful, Outstanding};
+        let (Self::Blocked(_, Awaits(repairs) | Outstanding(repairs) | Harmful(repairs), _)
+        | Self::Unfinished(repairs)) = self
+        else {
+            return Vec::new();
+        };
+
+        let is_cut = |step: &u32| matches!(fault(trace, *step), Some(Fault::Cut { .. }));
+        let cut =
+            (0..trace.len()).rfind(is_cut).filter(|_| repairs.heals && !told.iter().any(is_cut));
+        let crashes =
+            repairs.restarts.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
+        crashes.chain(cut).collect()
+    }
+
+    pub(crate) fn words(&self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Blocked(who, obstacle, missing) => {
+                let mut sentences: Vec<String> = missing.sentences(setup).collect();
+                let wait = if sentences.is_empty() {
+                    format!(" must wait: {} may not decide alone, and", agree(*who, "it", "they"))
+                } else {
+                    String::new()
+                };
+
+                if !missing.is_only_limit(*who) {
+                    let who = subject(setup, *who);
+                    let until = obstacle.words(trace);
+                    sentences.push(format!("{who}{wait} cannot learn the outcome {until}"));
+                }
+                sentences.join(". ")
+            }
+            Self::Orphaned(who) => format!(
+                "{} never {} for the outcome, and {} has nothing more to send. XA repairs this with a recovery scan, which this model lacks",
+                subject(setup, *who),
+                agree(*who, "asks", "ask"),
+                group(setup, setup.leaders())
+            ),
+            Self::Unfinished(repairs) => {
+                format!("The run would finish if {}", repairs.words(trace, Mood::Conditional))
+            }
+        }
+    }
+}
+
+/// Returns whether the participants of two-phase commit wait to be contacted, as in XA.
+pub(crate) fn never_asks(scenario: &Scenario) -> bool {
+    let info = scenario.info();
+    let choice = info.option("termination").and_then(|place| match info.options[place].kind {
+        OptionKind::Choice(choices) => choices.get(usize::from(scenario.options.get(place))),
+        OptionKind::Number { .. } => None,
+    });
+    info.id == "2pc" && choice.is_some_and(|choice| choice.id == "nobody")
+}
+
+/// Returns the participants that stay in doubt because no process will contact them, unless the run has
+/// a mistake or is unsafe.
+fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
+    let applies = never_asks(&trace.scenario)
+        && mistake::enabled(&trace.scenario).next().is_none()
+        && outcome::violation(verdict).is_none_or(|broken| broken.reason.termination().is_some());
+    let last = applies.then(|| trace.snapshot(trace.len()))?;
+
+    let view = |id: ProcessId| &last.processes[id.index()];
+    let is_idle =
+        trace.end == End::Quiet && trace.setup.leaders().into_iter().all(|id| view(id).up);
+    let who: ProcessSet = trace.setup.ids().filter(|id| view(*id).in_doubt()).collect();
+    (is_idle && !who.is_empty()).then_some(who)
+}
+
+/// Returns whether a replay violates a property. The anomalies that a store's level allows do not
+/// count.
+fn is_broken(replay: &Trace) -> bool {
+    let is_store = !replay.setup.script.transactions.is_empty();
+    let has_mistake = mistake::enabled(&replay.scenario).next().is_some()
+        && Level::of(&replay.setup) != Some(Level::NoIsolation);
+    (!is_store || has_mistake) && Verdict::at(replay, replay.len()).violated().is_some()
+}
+
+impl Obstacle {
+    fn outstanding(all: &[Fault], replayer: &mut Replayer<'_>) -> Self {
+        let repairs = Repairs::new(all, false);
+        let is_harmful =
+            !all.is_empty() && replayer.with_repairs(all).as_ref().is_some_and(is_broken);
+        if is_harmful { Self::Harmful(repairs) } else { Self::Outstanding(repairs) }
+    }
+
+    fn words(self, trace: &Trace) -> String {
+        let setup = &trace.setup;
+        match self {
+            Self::Awaits(repairs) if repairs.are_alternatives => {
+                format!("until {}", repairs.words(trace, Mood::Present))
+            }
+            // Other repairs together may be enough too.
+            Self::Awaits(repairs) => {
+                format!(
+                    "without repairs. It would be enough if {}",
+                    repairs.words(trace, Mood::Conditional)
+                )
+            }
+            Self::Harmful(repairs) => format!(
+                "{}. If {}, a guarantee would be broken",
+                Self::Outstanding(repairs).words(trace),
+                repairs.words(trace, Mood::Conditional)
+            ),
+            Self::Outstanding(Repairs { restarts: down, heals, .. }) => {
+                let are_down = format!("{} {} down", group(setup, down), agree(down, "is", "are"));
+                match (down.is_empty(), heals) {
+                    (true, false) => "in the rest of this run".into(),
+                    (true, true) => "while the network is partitioned".into(),
+                    (false, false) => format!("while {are_down}"),
+                    (false, true) => format!("while {are_down} and the network is partitioned"),
+                }
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Mood {
+    Present,
+    Conditional,
+}
+
+impl Repairs {
+    fn new(faults: &[Fault], are_alternatives: bool) -> Self {
+        Self {
+            restarts: faults.iter().filter_map(Fault::process).copied().collect(),
+            heals: faults.contains(&Fault::Heal),
+            are_alternatives,
+        }
+    }
+
+    /// Returns the repairs that reach a goal alone, or else a minimal set that reaches it together.
+    /// Returns `None` if the replays do not show that.
+    fn needed(
+        all: &[Fault],
+        replayer: &mut Replayer<'_>,
+        is_reached: &dyn Fn(&Trace) -> bool,
+    ) -> Option<Self> {
+        let mut suffice = |repairs: &[Fault]| {
+            let replay = replayer.with_repairs(repairs)?;
+            Some(replay.end != End::StepLimit && is_reached(&replay) && !is_broken(&replay))
+        };
+        let tested = if all.len() <= MAX_REPAIRS { all } else { &[] };
+
+        let mut kept = Vec::new();
+        for repair in tested {
+            kept.extend(suffice(&[*repair])?.then_some(*repair));
+        }
+        if !kept.is_empty() {
+            return Some(Self::new(&kept, true));
+        }
+
+        kept = (all.len() > 1 && suffice(all)?).then(|| all.to_vec())?;
+        for repair in tested {
+            let others: Vec<Fault> = kept.iter().copied().filter(|other| other != repair).collect();
+            if others.len() > 1 && suffice(&others)? {
+                kept = others;
+            }
+        }
+        Some(Self::new(&kept, false))
+    }
+
+    /// Returns a clause such as `C restarts or the network heals`.
+    fn words(self, trace: &Trace, mood: Mood) -> String {
+        let Self { restarts, heals, are_alternatives } = self;
+        let setup = &trace.setup;
+        let (restart, heal) = match mood {
+            Mood::Present => ("restarts", "heals"),
+            Mood::Conditional => ("restarted", "healed"),
+        };
+
+        let who = if are_alternatives { either(setup, restarts) } else { group(setup, restarts) };
+        match (restarts.is_empty(), heals) {
+            (true, _) => format!("the network {heal}"),
+            (false, false) => format!("{who} {restart}"),
+            (false, true) if are_alternatives => format!("{who} {restart} or the network {heal}"),
+            (false, true) => format!("{who} {restart} and the network {heal}"),
+        }
+    }
+}
+
+/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked,
+/// and the step of the repair. If that happens several times, it is the last one.
+pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
+    let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
+    let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
+    (after.is_empty() && !who.is_empty() && ticks > 0).then_some((who, ticks, end.checked_sub(1)?))
+}
+
+/// Returns the step of the crash whose restart ended the wait that [`unblocked`] returns.
+pub(crate) fn blocking_crash(trace: &Trace) -> Option<u32> {
+    let (.., repair) = unblocked(trace)?;
+    let Fault::Recover(id) = fault(trace, repair)? else { return None };
+    last_crash(trace, id, repair)
+}
+
+/// Returns the last step before `end` in which a process crashed.
+fn last_crash(trace: &Trace, id: ProcessId, end: u32) -> Option<u32> {
+    let crashes = |event: &Event| matches!(event, Event::Crashed { process, .. } if *process == id);
+    (0..end).rfind(|step| trace.events_of(*step).iter().any(crashes))
+}

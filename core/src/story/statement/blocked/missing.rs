@@ -1,0 +1,106 @@
+//! States what the blocked processes of a quorum protocol are missing.
+
+use alloc::{format, string::String, vec::Vec};
+
+use crate::{
+    analysis::shortage::{Shortage, majority},
+    compare::ModelLimit,
+    protocol::{ProcessSet, Setup},
+    story::words::{agree, group, subject},
+    trace::Trace,
+};
+
+/// The maximum number of groups to describe.
+const MAX_GROUPS: usize = 3;
+
+/// The blocked processes, grouped by what they are missing.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct Missing {
+    limit: Option<(ModelLimit, ProcessSet)>,
+    shortages: Vec<(Shortage, ProcessSet)>,
+}
+
+impl Missing {
+    pub(super) fn of(trace: &Trace, blocked: ProcessSet) -> Self {
+        let last = trace.snapshot(trace.len());
+        let mut shortages: Vec<(Shortage, ProcessSet)> = Vec::new();
+        for id in blocked {
+            let Some(shortage) = Shortage::of(trace, &last, id) else { continue };
+            if let Some((_, who)) = shortages.iter_mut().find(|(known, _)| *known == shortage) {
+                who.insert(id);
+            } else {
+                shortages.push((shortage, ProcessSet::one(id)));
+            }
+        }
+        Self { limit: ModelLimit::with_waiting(trace), shortages }
+    }
+
+    /// Returns whether a limit of the model is all that holds up the `blocked` processes.
+    pub(super) fn is_only_limit(&self, blocked: ProcessSet) -> bool {
+        self.limit.is_some_and(|(_, who)| who == blocked)
+    }
+
+    /// Returns a sentence about each group, without its full stop.
+    pub(super) fn sentences(&self, setup: &Setup) -> impl Iterator<Item = String> {
+        let limit = self.limit.map(|(limit, who)| of_limit(setup, limit, who));
+        let shortages =
+            self.shortages.iter().map(|(shortage, who)| of_shortage(setup, *shortage, *who));
+        limit.into_iter().chain(shortages).take(MAX_GROUPS)
+    }
+}
+
+fn of_limit(setup: &Setup, limit: ModelLimit, who: ProcessSet) -> String {
+    let who = subject(setup, who);
+    match limit {
+        ModelLimit::Attempts(option) => format!(
+            "{who} would decide with more attempts than the option “{}” allows. The published protocol has no such limit",
+            option.name
+        ),
+        ModelLimit::Leaders => format!(
+            "{who} can reach a majority of the acceptors, but neither of this model's two leaders. The published protocol would elect another"
+        ),
+    }
+}
+
+fn of_shortage(setup: &Setup, shortage: Shortage, who: ProcessSet) -> String {
+    let sites = setup.workers().len() + 1;
+    let acceptors = setup.acceptors().len();
+    let is = |count| if count == 1 { "is" } else { "are" };
+    let needed = format!("{} {} needed", majority(acceptors), is(majority(acceptors)));
+    let names = subject(setup, who);
+
+    match shortage {
+        Shortage::Sites(1) => format!(
+            "{names} {} alone, and a decision needs {} of {sites} machines",
+            agree(who, "is", "are each"),
+            majority(sites)
+        ),
+        Shortage::Sites(reached) => format!(
+            "{names} can {}reach only {reached} of {sites} machines, including {}, and a decision needs {}",
+            agree(who, "", "each "),
+            agree(who, "itself", "themselves"),
+            majority(sites)
+        ),
+        Shortage::Acceptors { leader: Some(leader), reached: 0 } => {
+            format!("No acceptor is reachable from {}, and {needed}", setup.display_name(leader))
+        }
+        Shortage::Acceptors { leader: Some(leader), reached } => format!(
+            "Only {reached} of {acceptors} acceptors {} reachable from {}, and {needed}",
+            is(reached),
+            setup.display_name(leader)
+        ),
+        Shortage::Acceptors { leader: None, reached: 0 } => {
+            format!("{names} can exchange messages with no leader and no acceptor")
+        }
+        Shortage::Acceptors { leader: None, reached } => format!(
+            "{names} can reach no leader, and only {reached} of {acceptors} acceptors, of which {needed}"
+        ),
+        Shortage::Conflict { pre_committed, pre_aborted } => format!(
+            "{} {} pre-committed, but {} {} pre-aborted. Neither may switch, so no outcome gets a majority",
+            subject(setup, pre_committed),
+            agree(pre_committed, "has", "have"),
+            group(setup, pre_aborted),
+            agree(pre_aborted, "has", "have")
+        ),
+    }
+}

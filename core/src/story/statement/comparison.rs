@@ -1,0 +1,164 @@
+//! Compares the outcome of a run with that of the run without any fault.
+
+use alloc::{format, string::String, vec::Vec};
+
+use crate::{
+    analysis::{narrate::capitalized, verdict::Verdict},
+    event::Event,
+    protocol::{ProcessId, ProcessSet, Work, WorkOutcome},
+    scenario::Fault,
+    story::{
+        facts::faults::fault,
+        outcome::{self, Ending, Headline, Outcome, store::Summary},
+        replay::violates_again,
+        words::{as_if, fault_counts, group},
+    },
+    trace::Trace,
+};
+
+/// A comparison with the run without faults.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct Comparison<'a> {
+    removed: Vec<Fault>,
+    difference: Difference,
+    calm: &'a Trace,
+}
+
+/// The difference between a run and its replay without faults.
+#[derive(Clone, PartialEq, Eq)]
+enum Difference {
+    SameViolation,
+    /// The replay has a violation, which the faults prevent.
+    Violation,
+    /// The replay has the same decisions, and no violation.
+    NoViolation,
+    SameOutcome,
+    OtherAnomaly,
+    /// The replay commits the same transactions, in this serial order.
+    Order(Vec<ProcessId>),
+    /// The replay reaches the same decision without another leader.
+    Leader,
+    /// The replay aborts too, because this process refuses its work.
+    SameRefusal(ProcessId),
+    /// The replay has the same decisions, and releases every lock.
+    Released,
+    /// The replay has the same decisions, and more processes learn them.
+    Known,
+    /// The replay has the same decisions, and these processes are not blocked.
+    Learned(ProcessSet),
+    OtherOutcome,
+}
+
+impl<'a> Comparison<'a> {
+    /// Compares a run with `calm`, its replay without the faults at the steps `faults`. Returns
+    /// `None` if the comparison is uninformative.
+    pub(crate) fn of(
+        trace: &Trace,
+        verdict: &Verdict,
+        calm: &'a Trace,
+        faults: &[u32],
+    ) -> Option<Self> {
+        let calm_verdict = Verdict::at(calm, calm.len());
+        let (here, there) = (Headline::of(trace, verdict), Headline::of(calm, &calm_verdict));
+        let removed: Vec<_> = faults.iter().filter_map(|step| fault(trace, *step)).collect();
+
+        let decides_alike =
+            outcome::decisions(trace, verdict) == outcome::decisions(calm, &calm_verdict);
+        let is_released = outcome::is_held(verdict) && !outcome::is_held(&calm_verdict);
+        let difference = match (here.ending, there.ending) {
+            (Ending::Unknown, _) | (_, Ending::Unknown) => return None,
+            // A search fires a timer by an intervention even if it is due.
+            _ if violates_again(verdict, calm) => {
+                (!are_timeouts(&removed)).then_some(Difference::SameViolation)?
+            }
+            (ending, _) if here == there && ending.is_settled() && is_released => {
+                Difference::Released
+            }
+            (Ending::Aborted, _) if here == there && refuser(calm) != refuser(trace) => {
+                refuser(calm).map_or(Difference::SameOutcome, Difference::SameRefusal)
+            }
+            _ if here == there => Difference::SameOutcome,
+            (Ending::Anomaly, Ending::Anomaly) => Difference::OtherAnomaly,
+            (ending, Ending::Violated) if ending != Ending::Violated => Difference::Violation,
+            (_, Ending::Violated | Ending::Anomaly | Ending::Blocked) => Difference::OtherOutcome,
+            (Ending::Violated | Ending::Anomaly, _) if decides_alike => Difference::NoViolation,
+            (Ending::Blocked, ending) if decides_alike && ending.is_settled() => {
+                Difference::Learned(verdict.blocked)
+            }
+            (own, other) if decides_alike && own == other => match (here.outcome, there.outcome) {
+                (Outcome::Unlearned(_), _) => Difference::Known,
+                (Outcome::Ballots { .. }, _) => Difference::Leader,
+                (Outcome::Held, _) => Difference::Released,
+                (_, Outcome::Stored(Summary::Serial(order))) => Difference::Order(order),
+                _ => return None,
+            },
+            _ => Difference::OtherOutcome,
+        };
+
+        (!removed.is_empty()).then_some(Self { removed, difference, calm })
+    }
+
+    pub(crate) const fn is_same(&self) -> bool {
+        matches!(self.difference, Difference::SameOutcome | Difference::SameViolation)
+    }
+
+    pub(crate) fn words(&self) -> String {
+        let Self { removed, difference, calm } = self;
+        // The page shows a refusal among the faults, but the replay keeps it.
+        let faults = if removed.len() == 1 || calm.scenario.votes.contains(&WorkOutcome::Refused) {
+            fault_counts(removed.iter().copied())
+        } else {
+            if are_timeouts(removed) { "the early timeouts" } else { "the faults" }.into()
+        };
+        let kept = |what| format!("{} did not change {what}", capitalized(&faults));
+
+        let clause = match difference {
+            Difference::SameOutcome => return kept("the outcome"),
+            Difference::Known => return kept("the decision, only who knows it"),
+            Difference::Leader => return kept("the decision, only how it was reached"),
+            Difference::SameViolation => {
+                return format!("The same guarantee would have been broken without {faults}");
+            }
+            Difference::Violation => "a guarantee would have been broken".into(),
+            Difference::NoViolation => "nothing would have gone wrong".into(),
+            Difference::OtherAnomaly => "there would have been an anomaly too".into(),
+            Difference::Released => "every lock and reservation would have been released".into(),
+            Difference::Order(order) => {
+                format!("the result would have been {}", as_if(&calm.setup, order))
+            }
+            Difference::SameRefusal(who) if calm.scenario.info().family.info().has_steps => {
+                let who = calm.setup.display_name(*who);
+                format!("the saga would still have rolled back, because {who} would have refused")
+            }
+            Difference::SameRefusal(who) => {
+                let who = calm.setup.display_name(*who);
+                format!(
+                    "the transaction would still have aborted, because {who} would have voted NO"
+                )
+            }
+            Difference::Learned(who) => {
+                format!("{} would have learned the outcome", group(&calm.setup, *who))
+            }
+            Difference::OtherOutcome => {
+                format!("the {}", outcome::hypothesis(calm, &Verdict::at(calm, calm.len())))
+            }
+        };
+        format!("Without {faults}, {clause}")
+    }
+}
+
+fn are_timeouts(faults: &[Fault]) -> bool {
+    faults.iter().all(|fault| matches!(fault, Fault::Fire { .. }))
+}
+
+/// Returns the first process that refuses its work. A participant must get as far as its vote.
+fn refuser(trace: &Trace) -> Option<ProcessId> {
+    trace.events.iter().find_map(|event| match *event {
+        Event::WorkEnded { process, work, outcome: WorkOutcome::Refused } => {
+            let votes =
+                trace.messages.iter().any(|sent| sent.from == process && sent.vote.is_some());
+            (votes || work != Work::Prepare).then_some(process)
+        }
+        _ => None,
+    })
+}

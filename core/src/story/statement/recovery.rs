@@ -1,0 +1,47 @@
+//! The statement that a process learned a decision that it had missed.
+
+use alloc::{format, string::String};
+
+use crate::{
+    protocol::{Decision, ProcessId},
+    trace::Trace,
+};
+
+/// The way in which a process that had missed the decision learned it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Recovery<'a> {
+    pub(crate) who: ProcessId,
+    pub(crate) from: ProcessId,
+    pub(crate) decision: Decision,
+    /// The input to mention first, with the index of its reaction.
+    pub(crate) start: Option<(usize, Start)>,
+    /// The message that was sent again. Without one, the process asked.
+    pub(crate) resent: Option<&'a str>,
+}
+
+/// The input with which a recovery begins.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Start {
+    Restart,
+    Timeout,
+}
+
+impl Recovery<'_> {
+    pub(crate) fn words(self, trace: &Trace) -> String {
+        let (who, from) = (trace.setup.display_name(self.who), trace.setup.display_name(self.from));
+        let ended = trace.scenario.info().past_tense(self.decision);
+        match (self.start, self.resent) {
+            (Some((_, Start::Restart)), None) => {
+                format!("{who} restarted from its log, asked {from} for the outcome, and {ended}")
+            }
+            (Some((_, Start::Timeout)), None) => {
+                format!("{who} timed out, asked {from} for the outcome, and {ended}")
+            }
+            (None, None) => format!("{who} learned the outcome from {from}, and {ended}"),
+            (Some(_), Some(name)) => {
+                format!("{who} restarted, and {ended} when {from} sent {name} again")
+            }
+            (None, Some(name)) => format!("{from} sent {name} again, and {who} then {ended}"),
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The statements about the stock that several sagas share.
+
+use alloc::{format, string::String};
+
+use super::owner;
+use crate::trace::Trace;
+
+/// One saga's operation on the shared stock.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Stock {
+    /// `pending` is an unfinished saga whose reservation this one has seen.
+    Reserved {
+        left: u32,
+        is_locked: bool,
+        pending: Option<u8>,
+    },
+    /// It read the stock, and its service crashed before it acted on that.
+    Read {
+        pending: u8,
+    },
+    MustWait,
+    SoldOut {
+        pending: Option<u8>,
+    },
+    /// `erased` is a saga that has reserved an item in the meantime.
+    Restored {
+        to: u32,
+        erased: Option<u8>,
+    },
+}
+
+impl Stock {
+    pub(crate) fn words(self, trace: &Trace, saga: u8) -> String {
+        let whose = owner(trace, saga);
+        let unfinished = |pending: Option<u8>| {
+            pending
+                .map(|it| {
+                    format!(" while the reservation of {} could still be undone", owner(trace, it))
+                })
+                .unwrap_or_default()
+        };
+        match self {
+            Self::Reserved { left, is_locked: true, .. } => {
+                format!(
+                    "reserved an item for {whose}, leaving {left} in stock, and locked the stock until that order ended"
+                )
+            }
+            Self::Reserved { left, pending: None, .. } => {
+                format!(
+                    "reserved an item for {whose}, leaving {left} in stock, but did not lock the stock"
+                )
+            }
+            Self::Reserved { left, pending, .. } => format!(
+                "read the stock for {whose}{}, and reserved an item, leaving {left}",
+                unfinished(pending)
+            ),
+            Self::Read { pending } => {
+                format!("read the stock for {whose}{}", unfinished(Some(pending)))
+            }
+            Self::MustWait => format!("made {whose} wait for that lock"),
+            Self::SoldOut { pending } => format!(
+                "read a stock of 0 for {whose}{}, and refused that order as sold out",
+                unfinished(pending)
+            ),
+            Self::Restored { to, erased: None } => {
+                format!("released the item of {whose}, which put the stock back to {to}")
+            }
+            Self::Restored { to, erased: Some(other) } => format!(
+                "released the item of {whose} by writing back the old stock of {to}, which erased the reservation of {}",
+                owner(trace, other)
+            ),
+        }
+    }
+}
