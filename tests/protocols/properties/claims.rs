@@ -315,3 +315,28 @@ fn many_faults_are_counted() {
     let run = text(&format!("protocol: 2pc / participants: 20 / {}", crashes.join(" / ")));
     assert_told(&run, "The run also included the eight crashes.", "did not need");
 }
+
+#[test]
+fn a_fault_is_not_called_needless_if_its_replay_moves_another() {
+    assert_told(&file("moved-partition"), "and the crash of L.", "did not need");
+}
+
+#[test]
+fn the_answer_of_a_restarted_process_that_misleads_another_is_told() {
+    assert_told(&file("answer-while-recovering"), "and sent UNKNOWN to C.", "did not need");
+}
+
+#[test]
+fn equal_reactions_of_one_tick_are_told_together() {
+    assert_told(&file("equal-timeouts"), "p1 and p3 timed out", "p1 timed out");
+}
+
+#[test]
+fn a_replay_that_aborts_names_a_refusal_that_the_run_never_reached() {
+    assert_told(&file("unreached-refusal"), "because s3 would have refused", "would still");
+}
+
+#[test]
+fn a_shard_that_is_down_is_said_to_miss_its_request() {
+    assert_told(&file("request-while-down"), "While it was down, it missed VOTE-REQ", "network");
+}

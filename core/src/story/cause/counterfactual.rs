@@ -12,13 +12,14 @@ use super::suspects::Run;
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
+    fault::Fault,
     protocol::{Note, ProcessId, ProtocolFamily},
     story::{
-        facts::faults::{is_idle_cut, is_repair, left_down},
+        facts::faults::{fault, is_idle_cut, is_repair, left_down},
         outcome::{self, Ending, Headline},
         replay::Replayer,
     },
-    trace::Trace,
+    trace::{Tick, Trace},
 };
 
 /// The results of the replays.
@@ -32,6 +33,8 @@ pub(super) struct Replays {
     /// Whether the run never finishes with only its necessary faults. A fault that is never
     /// repaired hides that from the verdict.
     pub(super) never_finishes: bool,
+    /// Whether a necessary crash or partition happens at another time once the others are removed.
+    pub(super) has_moved: bool,
 }
 
 impl Replays {
@@ -65,23 +68,27 @@ impl Replays {
         let mut removed = Vec::new();
         let mut necessary = Vec::new();
         let mut never_finishes = false;
+        let mut has_moved = false;
         for step in order {
             let without = [&removed[..], &[step]].concat();
             let replay = is_known.then(|| replayer.without(&without)).flatten();
             let is_stuck =
                 replay.as_ref().is_some_and(|replay| is_stuck_alike(trace, &wanted, replay));
-            if !is_stuck && replay.is_none_or(|replay| !recurs(&replay)) {
+            if !is_stuck && replay.as_ref().is_none_or(|replay| !recurs(replay)) {
                 necessary.push(step);
             } else if !is_repair(trace, step) {
                 // Repairs stay in the replays. Otherwise a fault that was repaired could stand in
                 // for the real cause.
                 removed.push(step);
                 never_finishes = is_stuck;
+                has_moved = replay.is_some_and(|replay| {
+                    outages(&replay).any(|own| !outages(trace).any(|other| own == other))
+                });
             }
         }
 
         necessary.sort_unstable();
-        Self { necessary, calm, never_finishes }
+        Self { necessary, calm, never_finishes, has_moved }
     }
 }
 
@@ -115,4 +122,10 @@ fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
         }
         _ => None,
     })
+}
+
+/// Returns the crashes and partitions, with their times.
+fn outages(trace: &Trace) -> impl Iterator<Item = (Fault, Tick)> {
+    let all = (0..trace.len()).filter_map(|step| Some((fault(trace, step)?, trace.at(step + 1))));
+    all.filter(|(fault, _)| matches!(fault, Fault::Crash(_) | Fault::Cut { .. }))
 }

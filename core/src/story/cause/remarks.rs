@@ -5,8 +5,9 @@ use alloc::vec::Vec;
 use super::{Placed, Subject, suspects::Run};
 use crate::{
     analysis::shortage::{has_site_quorums, majority},
+    event::{Event, Loss},
     fault::Fault,
-    protocol::{Decision, ProcessSet},
+    protocol::{Decision, Level, Phase, ProcessId, ProcessSet},
     story::{
         facts::faults::left_down,
         statement::{
@@ -16,13 +17,13 @@ use crate::{
             three_phase,
         },
     },
-    trace::Trace,
+    trace::{Fate, Trace},
     vocabulary::commit::Keyword,
 };
 
 /// Follows a crash or partition with its repair, if no statement mentions that, and a commit on
 /// only some acknowledgements with the reason why they suffice.
-pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
+pub(super) fn add<'a>(run: Run<'a>, chosen: &mut [(Subject, Placed<'a>)]) {
     if !run.trace.setup.is_built_in() {
         return;
     }
@@ -37,6 +38,9 @@ pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
         let mut parts = Vec::new();
         for part in placed.statement.parts() {
             parts.push(part.clone());
+            if let Statement::Crashed(crash) = part {
+                parts.extend(missed_request(run.trace, crash.process, placed.step));
+            }
             parts.extend(match part {
                 Statement::Crashed(crash) => restarted(ProcessSet::one(crash.process)),
                 Statement::CrashedTogether(who) => restarted(*who),
@@ -53,6 +57,21 @@ pub(super) fn add(run: Run<'_>, chosen: &mut [(Subject, Placed<'_>)]) {
             placed.statement = Statement::Several(parts);
         }
     }
+}
+
+/// Returns the first request that a shard misses after its crash in a step. A store's own account
+/// mentions no messages.
+fn missed_request(trace: &Trace, shard: ProcessId, step: u32) -> Option<Statement<'_>> {
+    Level::of(&trace.setup).filter(|_| trace.setup.workers().contains(shard))?;
+    let restarts = |at: &u32| trace.events_of(*at).contains(&Event::Recovered { process: shard });
+    let outage = step..(step..trace.len()).find(restarts).unwrap_or(u32::MAX);
+
+    let lost = trace.messages.iter().find(|message| {
+        message.to == shard
+            && message.phase != Phase::Decision
+            && matches!(message.fate, Fate::Lost(at, Loss::ReceiverDown) if outage.contains(&at))
+    })?;
+    Some(Statement::Missed(&lost.name, lost.from))
 }
 
 const fn is_heal(statement: &Statement<'_>) -> bool {

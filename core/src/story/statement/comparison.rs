@@ -38,8 +38,8 @@ enum Difference {
     Order(Vec<ProcessId>),
     /// The replay reaches the same decision without another leader.
     Leader,
-    /// The replay aborts too, because this process refuses its work.
-    SameRefusal(ProcessId),
+    /// The replay aborts because of a refusal that the run lacks. The flag says that the run aborts too.
+    Refusal(ProcessId, bool),
     /// The replay has the same decisions, and releases every lock.
     Released,
     /// The replay has the same decisions, and more processes learn them.
@@ -74,8 +74,11 @@ impl<'a> Comparison<'a> {
             (ending, _) if here == there && ending.is_settled() && is_released => {
                 Difference::Released
             }
-            (Ending::Aborted, _) if here == there && refuser(calm) != refuser(trace) => {
-                refuser(calm).map_or(Difference::SameOutcome, Difference::SameRefusal)
+            (ending, Ending::Aborted)
+                if let Some(who) = refuser(calm)
+                    && refuser(trace) != Some(who) =>
+            {
+                Difference::Refusal(who, ending == Ending::Aborted)
             }
             _ if here == there => Difference::SameOutcome,
             (Ending::Anomaly, Ending::Anomaly) => Difference::OtherAnomaly,
@@ -126,15 +129,16 @@ impl<'a> Comparison<'a> {
             Difference::Order(order) => {
                 format!("the result would have been {}", as_if(&calm.setup, order))
             }
-            Difference::SameRefusal(who) if calm.scenario.info().family.info().has_steps => {
-                let who = calm.setup.display_name(*who);
-                format!("the saga would still have rolled back, because {who} would have refused")
-            }
-            Difference::SameRefusal(who) => {
-                let who = calm.setup.display_name(*who);
-                format!(
-                    "the transaction would still have aborted, because {who} would have voted NO"
-                )
+            Difference::Refusal(who, is_alike) => {
+                let family = calm.scenario.info().family.info();
+                let [ended, refused] = if family.has_steps {
+                    ["rolled back", "refused"]
+                } else {
+                    ["aborted", "voted NO"]
+                };
+                let still = if *is_alike { " still" } else { "" };
+                let (unit, who) = (family.unit, calm.setup.display_name(*who));
+                format!("the {unit} would{still} have {ended}, because {who} would have {refused}")
             }
             Difference::Learned(who) => {
                 format!("{} would have learned the outcome", group(&calm.setup, *who))

@@ -18,7 +18,7 @@ use crate::{
 const MAX_DISTANCE: usize = 200;
 
 impl<'a> Selection<'a> {
-    /// Describes a reaction, together with the equal ones of other processes in the same beat. The
+    /// Describes a reaction, together with the equal ones of other processes in its beat or tick. The
     /// votes of a blocked run belong together whatever their beats.
     pub(super) fn describe(&self, index: usize) -> Placed<'a> {
         let Run { trace, reactions, .. } = self.run;
@@ -32,7 +32,7 @@ impl<'a> Selection<'a> {
             self.beats.iter().map(Beat::steps).find(|it| it.contains(&step)).unwrap_or_default();
         let is_special = |index| {
             self.crashes.iter().any(|(_, it)| it.interrupted() == Some(index))
-                || self.deviation.is_some_and(|it| it.reaction == index)
+                || self.deviation.is_some_and(|wrong| wrong.reaction == index && !wrong.is_replaced)
         };
 
         // The other predicates read the same for one process and for several.
@@ -42,7 +42,8 @@ impl<'a> Selection<'a> {
             let is_open_vote = self.run.is_open_vote(reaction);
             let nearby = reactions.iter().enumerate().skip(index.saturating_sub(MAX_DISTANCE));
             for (index, other) in nearby.take(2 * MAX_DISTANCE) {
-                let is_in_beat = beat.contains(&other.main_step());
+                let is_in_beat = beat.contains(&other.main_step())
+                    || trace.at(other.step + 1) == trace.at(reaction.step + 1);
                 let is_peer = if is_open_vote { self.run.is_open_vote(other) } else { is_in_beat };
                 if !who.contains(other.process) && is_peer && self.predicate(index) == predicate {
                     who.insert(other.process);
