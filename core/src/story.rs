@@ -21,7 +21,7 @@
 // - `replay`: the same run with other faults or other rules
 // - `statement`: everything that a cause can say, and its wording
 // - `cause`: the choice of statements
-// - `advice`: fixes, safeguards and alternatives
+// - `advice`: fixes, safeguards, alternatives and twins
 // - `crash_map`: the outcome of a crash at every moment
 // - `fault_sentences`: the reader of faults that are written as sentences
 mod advice;
@@ -53,6 +53,7 @@ pub use advice::{
     one_shard::OneShard,
     retry::Retry,
     safeguard::{Safeguard, SafeguardSearch},
+    twins::{Twin, TwinSearch, Twins},
 };
 pub use beats::{Beat, BeatKind};
 pub use cause::Cause;

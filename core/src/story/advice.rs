@@ -5,6 +5,7 @@ pub(super) mod fix;
 pub(super) mod one_shard;
 pub(super) mod retry;
 pub(super) mod safeguard;
+pub(super) mod twins;
 
 use alloc::{string::String, vec::Vec};
 use core::fmt;
@@ -13,6 +14,7 @@ use alternative::Alternatives;
 use fix::Fix;
 use safeguard::Safeguard;
 use serde::Serialize;
+use twins::Twins;
 
 use crate::trace::Trace;
 
@@ -30,6 +32,10 @@ pub struct Advice {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", tsify(optional))]
     pub alternatives: Option<Alternatives>,
+    /// The two runs that show why blocked processes cannot decide, or why a saga's timeout says nothing about its step.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", tsify(optional))]
+    pub twins: Option<Twins>,
     /// The warning about an enabled mistake that has broken nothing.
     #[serde(skip)]
     warning: Option<String>,
@@ -44,6 +50,7 @@ impl Advice {
             fix,
             safeguards: Safeguard::all(trace),
             alternatives: Alternatives::of(trace),
+            twins: Twins::of(trace),
         }
     }
 
@@ -51,13 +58,19 @@ impl Advice {
     pub fn links_mut(&mut self) -> impl Iterator<Item = &mut String> {
         let fix = self.fix.iter_mut().map(|it| &mut it.link);
         let rows = self.alternatives.iter_mut().flat_map(|it| &mut it.rows).map(|it| &mut it.link);
-        fix.chain(self.safeguards.iter_mut().map(|it| &mut it.link)).chain(rows)
+        let twins =
+            self.twins.iter_mut().flat_map(|twins| &mut twins.runs).map(|twin| &mut twin.link);
+        fix.chain(self.safeguards.iter_mut().map(|it| &mut it.link)).chain(rows).chain(twins)
     }
 }
 
 /// Formats the advice as a paragraph that begins with an empty line, or as nothing. Only the first safeguard has its link.
 impl fmt::Display for Advice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(twins) = &self.twins {
+            write!(f, "\n{twins}")?;
+        }
+
         // The only mistake that has alternatives is to take no locks, and its fix is one of their
         // rows.
         let fix = self.fix.as_ref().filter(|_| self.alternatives.is_none());

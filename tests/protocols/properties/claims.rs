@@ -18,7 +18,10 @@ fn text(lines: &str) -> Scenario {
 }
 
 fn explained(run: &Scenario) -> String {
-    AdvisedExplanation::of(&simulate(run)).to_string()
+    let mut explanation = AdvisedExplanation::of(&simulate(run));
+    // The twins describe other runs.
+    explanation.advice.twins = None;
+    explanation.to_string()
 }
 
 #[track_caller]

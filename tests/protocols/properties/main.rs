@@ -23,6 +23,7 @@ mod store_story;
 mod strategies;
 mod three_phase;
 mod translation;
+mod twins;
 mod two_phase;
 
 use coordinator_core::{

@@ -1,0 +1,158 @@
+//! Finds the processes of a run that wait, and the fact that they lack.
+
+use alloc::{vec, vec::Vec};
+
+use crate::{
+    analysis::verdict::Verdict,
+    compare::ModelLimit,
+    event::Event,
+    fault::Fault,
+    num::bounded,
+    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, Role},
+    story::facts::mistake,
+    trace::{Tick, Trace},
+    vocabulary::saga::{Call, SagaMessage},
+};
+
+/// The size of the largest run that is searched. These limits bound the work for one candidate.
+const MAX_STEPS: u32 = 2_000;
+const MAX_INTERVENTIONS: usize = 16;
+
+/// A fact that some processes do not know at some time.
+#[derive(Clone, Copy)]
+pub(super) struct Doubt {
+    pub(super) observers: ProcessSet,
+    pub(super) horizon: Tick,
+    pub(super) unknown: Unknown,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unknown {
+    /// Whether the transaction has committed.
+    Decision,
+    /// Whether this step of the saga has taken effect.
+    Effect(u8),
+}
+
+impl Doubt {
+    /// Returns the doubts of a run. The last has the most observers, and so proves the most.
+    pub(super) fn all(trace: &Trace) -> Vec<Self> {
+        let interventions = &trace.scenario.interventions;
+        let loses_log = interventions
+            .iter()
+            .any(|entry| matches!(entry.fault, Fault::LoseLog(_) | Fault::SetBackLog { .. }));
+        let is_sound = trace.setup.is_built_in()
+            && mistake::enabled(&trace.scenario).next().is_none()
+            && !loses_log;
+        if !is_sound || trace.len() > MAX_STEPS || interventions.len() > MAX_INTERVENTIONS {
+            return Vec::new();
+        }
+
+        let doubts = match trace.scenario.info().family {
+            ProtocolFamily::AtomicCommit => Self::of_blocked(trace),
+            ProtocolFamily::Saga => Self::of_unanswered_call(trace).map(|doubt| vec![doubt]),
+            ProtocolFamily::Transactions => None,
+        };
+        doubts.filter(|_| Verdict::at(trace, trace.len()).violated().is_none()).unwrap_or_default()
+    }
+
+    fn of_blocked(trace: &Trace) -> Option<Vec<Self>> {
+        let blocked = trace.blocked_at(trace.len());
+        let first =
+            blocked.intersection(trace.setup.workers()).into_iter().chain(blocked).next()?;
+        if ModelLimit::of(trace).is_some() {
+            return None;
+        }
+
+        let horizon = trace.at(trace.len());
+        let alone = Self { observers: ProcessSet::one(first), horizon, unknown: Unknown::Decision };
+        let group = reachable(trace, first);
+        let is_shared = group.len() > 1 && deciders(&trace.events).intersection(group).is_empty();
+        Some(if is_shared { vec![alone, Self { observers: group, ..alone }] } else { vec![alone] })
+    }
+
+    /// Returns the doubt at the last timeout of the first step that times out before any reply.
+    fn of_unanswered_call(trace: &Trace) -> Option<Self> {
+        let observers = trace.setup.with_role(Role::Orchestrator);
+        let orchestrator = observers.into_iter().next().filter(|_| observers.len() == 1)?;
+
+        let mut heard = ProcessSet::EMPTY;
+        let mut pending = None;
+        let mut found = None;
+        for step in 0..trace.len() {
+            for event in
+                trace.events_of(step).iter().filter(|event| event.process() == Some(orchestrator))
+            {
+                match event {
+                    Event::Sent { to, name, .. } => {
+                        let sent = trace.setup.saga_message(name).map(|message| (*to, message));
+                        if found.is_some() && sent != pending {
+                            return found;
+                        }
+                        pending = sent;
+                    }
+                    Event::Received { message, .. } => {
+                        _ = heard.insert(trace.messages[message.index()].from)
+                    }
+                    Event::TimedOut { .. } => {
+                        if let Some((service, SagaMessage::Command(Call::Step(call)))) = pending
+                            && !heard.contains(service)
+                        {
+                            let horizon = trace.at(step + 1);
+                            found =
+                                Some(Self { observers, horizon, unknown: Unknown::Effect(call) });
+                        }
+                    }
+                    _ => {}
+                }
+            }
+        }
+        found
+    }
+
+    /// Returns the number of a run's steps up to the horizon.
+    pub(super) fn cursor(self, trace: &Trace) -> u32 {
+        bounded(trace.steps.partition_point(|step| step.at <= self.horizon))
+    }
+
+    /// Returns whether the fact holds at the horizon of a run, or `None` if no process has decided yet.
+    pub(super) fn answer(self, trace: &Trace) -> Option<bool> {
+        let mut events = trace.events_until(self.cursor(trace)).iter();
+        match self.unknown {
+            Unknown::Decision => Some(events.find_map(Event::new_decision)? == Decision::Commit),
+            Unknown::Effect(step) => {
+                let effect = Note::Applied { saga: 0, step };
+                Some(
+                    events
+                        .any(|event| matches!(event, Event::Noted { note, .. } if *note == effect)),
+                )
+            }
+        }
+    }
+}
+
+/// Returns the processes that decide in some events.
+pub(super) fn deciders(events: &[Event]) -> ProcessSet {
+    events
+        .iter()
+        .filter(|event| event.new_decision().is_some())
+        .filter_map(Event::process)
+        .collect()
+}
+
+/// Returns a process, and the running ones that it could ask at the end of a run, directly or not.
+pub(super) fn reachable(trace: &Trace, first: ProcessId) -> ProcessSet {
+    let last = trace.snapshot(trace.len());
+    let mut group = ProcessSet::one(first);
+    let mut pending = vec![first];
+    while let Some(member) = pending.pop() {
+        for id in trace.setup.ids() {
+            let is_linked = last.connected(member, id) && last.connected(id, member);
+            if is_linked && last.processes[id.index()].up && !group.contains(id) {
+                group.insert(id);
+                pending.push(id);
+            }
+        }
+    }
+    group
+}
