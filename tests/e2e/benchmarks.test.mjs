@@ -5,7 +5,7 @@ import { describe } from 'node:test';
 import { recordFrames } from '../../xtask/bench/frames.mjs';
 import { runParts } from '../../xtask/bench/parts.mjs';
 import { modelAnswer } from '../../xtask/bench/programs.mjs';
-import { FAMILIES, LONG } from '../../xtask/bench/runs.mjs';
+import { BLOCKED, FAMILIES, LONG } from '../../xtask/bench/runs.mjs';
 import { FUNCTIONS, source } from '../../xtask/bench/sagas.mjs';
 import { MOTION } from './harness/clock.mjs';
 import * as measure from './harness/measure.mjs';
@@ -69,6 +69,14 @@ describe('the runner of the benchmarks', () => {
 
 // Loading a page costs more than most interactions, so each test does several on one page.
 suite('the benchmarks', (test) => {
+  test('measure the search for twins', async ({ page, url }) => {
+    for (const run of Object.values(BLOCKED)) {
+      await page.goto('about:blank');
+      await measure.openRun(page, url, run);
+      assertTimes(await measure.timeTwins(page));
+    }
+  });
+
   test('measure Play and Compare', async ({ page, url }) => {
     const { seen, usable, shift } = await measure.timeLoad(page, url, 'play');
     assertTimes(seen, usable, shift);

@@ -5,7 +5,7 @@ import { openShare } from './harness/header.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, endsAs, onStage, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
-import { crashCheckout, restartCheckout, showVotes, tryPaxosCommit, trySaga } from './harness/tutorial.mjs';
+import { askWhy, crashCheckout, restartCheckout, showVotes, tryAbortAndReturn, tryPaxosCommit, trySaga } from './harness/tutorial.mjs';
 
 const TEXT = readFileSync(new URL('../../docs/tutorial-break-a-protocol.md', import.meta.url), 'utf8');
 const matches = (pattern) => [...TEXT.matchAll(pattern)].map(([, text]) => text);
@@ -13,9 +13,11 @@ const matches = (pattern) => [...TEXT.matchAll(pattern)].map(([, text]) => text)
 suite('the first tutorial', (test) => {
   test('breaks 2PC, carries the crash to Paxos Commit and a saga, and shares the run', async ({ page, context, open }) => {
     const quotations = matches(/^> (.+)/gm);
-    const quotedSteps = [showVotes, crashCheckout, tryPaxosCommit, trySaga];
+    const quotedSteps = [showVotes, crashCheckout, askWhy, (page) => tryAbortAndReturn(page).then(() => tryPaxosCommit(page)), trySaga];
     assert.equal(quotations.length, quotedSteps.length);
-    assert.deepEqual(matches(/\*(.+?)\*/g), ['Same crash in Paxos Commit', 'Saga', 'Restart Checkout', 'Share', 'Copy link']);
+    assert.deepEqual(matches(/\*(.+?)\*/g), [
+      "Why can't they just decide?", 'Abort anyway?', 'Back to your run', 'Same crash in Paxos Commit', 'Saga', 'Restart Checkout', 'Share', 'Copy link',
+    ]);
 
     await open(new URL(matches(/`(http:.+?)`/g)[0]).hash);
     for (const [index, follow] of quotedSteps.entries()) {

@@ -33,4 +33,5 @@ pub mod use_search;
 pub mod use_smaller_case;
 pub mod use_theme;
 pub mod use_title;
+pub(crate) mod use_twins;
 pub mod use_worker;

@@ -29,5 +29,6 @@ pub mod space_time;
 pub mod stage;
 pub(crate) mod system_row;
 pub(crate) mod task_builder;
+pub(crate) mod twins;
 pub mod verdict_table;
 pub mod window;

@@ -14,7 +14,7 @@ import { measureIdleVisit } from './idle_visit.mjs';
 import { measureIsolation } from './isolation.mjs';
 import { measureLab } from './lab.mjs';
 import { measureMemory } from './memory.mjs';
-import { measureChanges, measureCrashMap, measureFault, measurePaint, measurePlaying, measureScrubbing, measureTask } from './page.mjs';
+import { measureChanges, measureCrashMap, measureFault, measurePaint, measurePlaying, measureScrubbing, measureTask, measureTwins } from './page.mjs';
 import { runParts } from './parts.mjs';
 import { measurePrograms } from './programs.mjs';
 import { measureProofs } from './proofs.mjs';
@@ -50,6 +50,7 @@ const parts = {
   playback: inBrowser(measurePlaying),
   compare: inBrowser(measureCompared),
   'crash-map': inBrowser(measureCrashMap),
+  twins: inBrowser(measureTwins),
   changes: inBrowser(measureChanges),
   fault: inBrowser(measureFault),
   dragging: inBrowser(measureScrubbing),

@@ -1,11 +1,11 @@
 // The page in the browser: how soon it shows a run, how smoothly it plays one, how it scrubs a long one.
 import {
-  faultTimer, hasEnded, openRun, play, systemTimers, timeCrashMaps, timeLoad, timelineDragger,
+  faultTimer, hasEnded, openRun, play, systemTimers, timeCrashMaps, timeLoad, timelineDragger, timeTwins,
 } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 import { framesShown, recordFrames, workShown } from './frames.mjs';
 import { median } from './parts.mjs';
-import { commit, FAMILIES, LONG } from './runs.mjs';
+import { BLOCKED, commit, FAMILIES, LONG } from './runs.mjs';
 
 const VIEWPORT = { width: 1280, height: 800 };
 const PAINTS = 5;
@@ -15,6 +15,8 @@ const SCRUB_GOAL_MS = 50;
 const CRASH_MAP_GOAL_MS = 100;
 const CHANGE_GOAL_MS = 100;
 const CHANGES = 5;
+const TWINS_GOAL_MS = 200;
+const PAIRS = 5;
 const FAULT_GOAL_MS = 100;
 const FAULTS = 7;
 const LONG_RUN = 10_000;
@@ -109,6 +111,30 @@ export async function* measureCrashMap(browser, url) {
     measured: `${median(times).toFixed(0)} ms (${times.map((time) => time.toFixed(0)).join(' ')})`,
     ok: median(times) < CRASH_MAP_GOAL_MS,
   };
+}
+
+/**
+ * Measures the time from the end of a blocked run to its conclusion with a pair of twins.
+ * @param {import('playwright-core').Browser} browser
+ * @param {string} url
+ */
+export async function* measureTwins(browser, url) {
+  for (const [name, run] of Object.entries(BLOCKED)) {
+    const times = [];
+    for (let round = 0; round < PAIRS; round += 1) {
+      const page = await browser.newPage({ viewport: VIEWPORT });
+      await openRun(page, url, run);
+      times.push(await timeTwins(page));
+      await page.close();
+    }
+
+    yield {
+      what: `a pair of twins for five participants in ${name}`,
+      goal: `under ${TWINS_GOAL_MS} ms`,
+      measured: `${median(times).toFixed(0)} ms (${times.map((time) => time.toFixed(0)).join(' ')})`,
+      ok: median(times) < TWINS_GOAL_MS,
+    };
+  }
 }
 
 /**

@@ -12,6 +12,16 @@ export const FAMILIES = {
   'a saga': { ...commit(8), protocol: 'saga-orchestrated' },
 };
 
+/** Blocked runs with five participants. */
+export const BLOCKED = {
+  '2PC': { ...commit(5), interventions: [{ when: { 'before-write': { process: 'C', nth: 1 } }, what: { crash: 'C' } }] },
+  'Paxos Commit': {
+    ...commit(5),
+    protocol: 'paxos-commit',
+    interventions: ['L', 'a2'].map((crash) => ({ when: { tick: 38 }, what: { crash } })),
+  },
+};
+
 /** More than 10,000 events: everybody is in doubt for a long time, and asks again and again. */
 export const LONG = {
   coordinator: 1,

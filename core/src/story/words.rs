@@ -39,6 +39,11 @@ pub(super) fn subject(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["Both", "All"]).unwrap_or_else(|| setup.display_names(set))
 }
 
+/// Like [`subject`], for a negative sentence, in which "all" would be ambiguous.
+pub(super) fn definite_subject(setup: &Setup, set: ProcessSet) -> String {
+    counted(setup, set, ["The two", "The"]).unwrap_or_else(|| setup.display_names(set))
+}
+
 /// Names any one member of a group, such as `p1 or p2` or `any of the three participants`.
 pub(super) fn any_of(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["either of the", "any of the"]).unwrap_or_else(|| either(setup, set))

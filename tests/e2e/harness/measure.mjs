@@ -297,6 +297,23 @@ export async function timeCrashMaps(page, url, count) {
 }
 
 /**
+ * Skips to the end of Play's blocked run, and returns the time until its conclusion offers a pair of twins.
+ * @param {Page} page
+ * @returns {Promise<number>}
+ */
+export async function timeTwins(page) {
+  await settled(page);
+  await page.evaluate(definePaintedWhen);
+
+  const skip = async (/** @type {HTMLElement} */ body) => {
+    const start = performance.now();
+    body.dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
+    return (await globalThis.paintedWhen(() => document.querySelector('.conclusion-question'))) - start;
+  };
+  return patiently('a pair of twins', page.locator('body').evaluate(skip));
+}
+
+/**
  * Simulates many runs of two-phase commit in Compare, and returns the page's statement of their number and rate.
  * @param {Page} page
  * @param {string} url

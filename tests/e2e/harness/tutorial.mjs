@@ -23,6 +23,19 @@ export async function crashCheckout(page) {
 }
 
 /** @param {Page} page */
+export async function askWhy(page) {
+  await button(page, "Why can't they just decide?").click();
+}
+
+/** @param {Page} page */
+export async function tryAbortAndReturn(page) {
+  await page.getByText('Abort anyway?').click();
+  await stage(page).getByText('the order is already committed').waitFor();
+  await button(page, 'Back to your run').click();
+  await endsAs(page, 'Blocked');
+}
+
+/** @param {Page} page */
 export async function tryPaxosCommit(page) {
   await page.getByText('Same crash in Paxos Commit').click();
   await familyIs(page, 'Paxos Commit');

@@ -35,6 +35,7 @@ use crate::{
         panels::inspector::inspector,
         scene::summary,
         space_time::legend,
+        twins::{self, Pair},
     },
 };
 
@@ -78,6 +79,8 @@ fn widget(widget: Lazy) -> Html {
         Lazy::FaultChips(run, dispatch) => html! { <FaultChips {run} {dispatch} /> },
         Lazy::RunNext(run, cursor, dispatch) => html! { <RunNext {run} {cursor} {dispatch} /> },
         Lazy::Conclusion(props) => html! { <Conclusion ..props /> },
+        Lazy::Twins(props) => html! { <Pair ..props /> },
+        Lazy::TwinStyles(at, hidden) => twins::styles(&at, hidden),
         Lazy::Challenges(props) => html! { <Challenges ..props /> },
         Lazy::CrashMap(run, dispatch) => html! { <CrashMapTool {run} {dispatch} /> },
         Lazy::Menu(props) => html! { <ActionMenu ..props /> },

@@ -33,9 +33,6 @@ pub(crate) fn use_safety(run: &Rc<Run>) -> Safety {
     let session = use_reducer_eq(|| KEPT.with_borrow(Session::clone));
     use_effect_with((*session).clone(), |session| KEPT.set(session.clone()));
 
-    let updates = session.dispatcher();
-    use_effect_with(run.clone(), move |run| updates.dispatch(Update::Shown(run.clone())));
-
     let report = use_memo(((*session).clone(), run.clone()), |(session, run)| session.report(run));
     let safety = use_row_search(&report.rows[0], session.dispatcher());
     let blocking = use_row_search(&report.rows[1], session.dispatcher());

@@ -5,6 +5,7 @@ mod tabs;
 
 use std::rc::Rc;
 
+use coordinator_core::protocol::ProcessSet;
 use yew::prelude::*;
 
 use crate::{
@@ -94,6 +95,9 @@ pub fn Play(props: &PlayProps) -> Html {
             if let Some(request) = state.menu.clone() {
                 { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
+            if let Some((twin, twins)) = state.twin() {
+                { lazy(Lazy::TwinStyles(at.clone(), if *cursor <= twin.cursor() { twins.hidden() } else { ProcessSet::EMPTY })) }
+            }
             <RunHelp run={run.clone()} />
         </div>
     }
@@ -142,7 +146,7 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
         <div class={classes!("story", is_at_end.then_some("is-at-end"), is_store.then_some("is-store"))}>
             { dashboard(at, dispatch) }
             { lean_scene(state, at, dispatch) }
-            if !is_wide && state.shows_outcome() {
+            if !is_wide {
                 { conclusion(state, is_wide, dispatch) }
             }
             <div class="transport" role="group" aria-label="Transport">

@@ -5,6 +5,7 @@
 
 mod action;
 mod acts;
+mod detour;
 mod edit;
 mod fault_button;
 mod inject;
@@ -25,6 +26,7 @@ use yew::{Callback, MouseEvent, UseReducerDispatcher};
 
 pub use action::Action;
 pub use acts::Acts;
+pub use detour::Detour;
 pub use fault_button::FaultButton;
 pub(crate) use fault_button::MessageFault;
 pub(crate) use kind::{Kind, Move, Transport};

@@ -18,13 +18,17 @@ use coordinator_core::{
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_safeguard::{Search, use_safeguard},
+    hooks::{
+        use_safeguard::{Search, use_safeguard},
+        use_twins::use_twins,
+    },
     run::{
         model::{labels, run::Run},
         store::{Action, Dispatch},
     },
-    widgets::{rich_text::with_whole_amounts, window::show_picture},
+    widgets::{rich_text::with_whole_amounts, twins, window::show_picture},
 };
+pub(super) use actions::leave;
 use brief::Brief;
 use terms::Terms;
 
@@ -144,6 +148,9 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let warning = use_memo(run.clone(), |run| Safeguard::observed(&run.trace));
     let warning = (*warning).as_ref().filter(|_| *offer == Offer::Everything);
 
+    let pair = use_twins(run, *offer == Offer::Everything);
+    let question = pair.map(|pair| twins::question(&pair, &props.dispatch));
+
     let explanation = run.explanation();
     let class = Look::of_run(run).class;
     let tag = if props.untagged { Html::default() } else { outcome_tag(run) };
@@ -194,7 +201,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         <div {class} role="group" aria-label="Outcome">
             <style>{ STYLE }</style>
             if *brief {
-                <Brief {tag} {outcome} {actions}>{ script::remarks(props) }{ reasons }</Brief>
+                <Brief {tag} {outcome} {actions}>{ script::remarks(props) }{ reasons }{ question }</Brief>
             } else if *folded {
                 <details>
                     <summary>{ tag }{ " " }<b>{ outcome }</b>{ " " }<u>{ "Why?" }</u></summary>
@@ -207,6 +214,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
                 <p class="conclusion-outcome">{ outcome }</p>
                 { script::remarks(props) }
                 <div class="conclusion-reasons">{ reasons }</div>
+                { question }
                 { actions }
             }
         </div>

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::Convention;
+use coordinator_core::protocol::{Convention, ProcessSet};
 use yew::prelude::*;
 
 use super::{
@@ -16,6 +16,7 @@ use super::{
         share::run::DialogProps,
     },
     menu::ActionMenuProps,
+    twins::PairProps,
 };
 use crate::{
     platform::worker::WorkerHandle,
@@ -37,6 +38,8 @@ pub(crate) enum Lazy {
     FaultChips(Rc<Run>, Dispatch),
     RunNext(Rc<Run>, u32, Dispatch),
     Conclusion(ConclusionProps),
+    Twins(PairProps),
+    TwinStyles(Rc<AtCursor>, ProcessSet),
     Challenges(ChallengesProps),
     CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),

@@ -70,7 +70,7 @@ fn scene_with(
                     dispatch={dispatch.clone()}
                 />
             </div>
-            { caption(at, state.playback) }
+            { twin_caption(state).unwrap_or_else(|| caption(at, state.playback)) }
             { overlays }
         </section>
     }
@@ -113,8 +113,17 @@ fn summary_lines(at: &AtCursor) -> u8 {
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
 pub(crate) fn caption(at: &AtCursor, playback: Playback) -> Html {
-    let Caption { text, remark } = Caption::of(at, playback);
-    let authors_note = at.run.note_at(at.cursor);
+    narration(Caption::of(at, playback), at.run.note_at(at.cursor))
+}
+
+/// Renders the caption of a twin, if the cursor is at the moment of its pair.
+fn twin_caption(state: &State) -> Option<Html> {
+    let (twin, _) = state.twin().filter(|(twin, _)| twin.cursor() == state.cursor)?;
+    let remark = "The striped parts are hidden from those who wait.".into();
+    Some(narration(Caption { text: twin.caption().into(), remark }, String::new()))
+}
+
+fn narration(Caption { text, remark }: Caption, authors_note: String) -> Html {
     let is_full = authors_note.is_empty() && text.len() + remark.len() > FULL_CAPTION;
     let class = classes!(
         "narration",

@@ -15,6 +15,7 @@ use crate::{
         challenges::ChallengesProps,
         conclusion::{ConclusionProps, Offer},
         lazy::{Lazy, lazy},
+        twins::PairProps,
         window::show_picture,
     },
 };
@@ -50,8 +51,8 @@ pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
 /// Renders the beats so far. In the wide layout, the conclusion replaces them once the user has
 /// seen the end.
 pub(super) fn story(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
-    if is_wide && state.shows_outcome() {
-        return conclusion(state, is_wide, dispatch);
+    if is_wide && let Some(conclusion) = conclusion(state, is_wide, dispatch) {
+        return conclusion;
     }
 
     let run = &state.run;
@@ -59,9 +60,16 @@ pub(super) fn story(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
     html! { <Beats run={run.clone()} {told} dispatch={dispatch.clone()} /> }
 }
 
-/// Renders the conclusion, which is brief in the narrow layout.
-pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
-    lazy(Lazy::Conclusion(ConclusionProps {
+/// Renders the pair of the twin on the stage, or else the conclusion once it is due. That is brief in
+/// the narrow layout.
+pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> Option<Html> {
+    if let Some((_, twins)) = state.twin() {
+        let pair =
+            PairProps { twins: twins.clone(), run: state.run.clone(), dispatch: dispatch.clone() };
+        return Some(lazy(Lazy::Twins(pair)));
+    }
+
+    let conclusion = ConclusionProps {
         run: state.run.clone(),
         dispatch: dispatch.clone(),
         offer: Offer::Everything,
@@ -69,7 +77,8 @@ pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> H
         brief: !is_wide,
         untagged: false,
         on_line: None,
-    }))
+    };
+    state.shows_outcome().then(|| lazy(Lazy::Conclusion(conclusion)))
 }
 
 /// Renders the challenges of the run's family. A user's own protocol has none.

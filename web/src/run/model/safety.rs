@@ -9,7 +9,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::{checker::CheckVerdict, report::NoteReport, scenario::Scenario};
+use coordinator_core::{checker::CheckVerdict, report::NoteReport};
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
@@ -30,9 +30,6 @@ pub(crate) struct Session {
     results: Vec<Rc<(Search, Checked)>>,
     /// The searches that do not start again until the user asks, at most one for each question.
     halted: Vec<(Search, Halt)>,
-    /// The run that the user left to watch `examples`.
-    origin: Option<Origin>,
-    examples: Vec<Scenario>,
 }
 
 /// The reason why a search has no result.
@@ -43,22 +40,11 @@ pub(crate) enum Halt {
     Failed(String),
 }
 
-/// The run that the answers are about, and its cursor when the user left it.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Origin {
-    pub(crate) run: Rc<Run>,
-    pub(crate) cursor: u32,
-}
-
 /// An update to a [`Session`].
 pub(crate) enum Update {
     Finished(Search, Box<Checked>),
     Halted(Search, Halt),
     Resumed(Question),
-    /// The user leaves a run to watch one of its counterexamples.
-    Watched(Origin, Box<Scenario>),
-    /// The stage shows this run.
-    Shown(Rc<Run>),
 }
 
 /// The progress of both questions.
@@ -109,16 +95,8 @@ impl Report {
 }
 
 impl Session {
-    /// Returns the run that the user came from, if `run` is a counterexample that the tab has
-    /// opened.
-    pub(crate) fn origin_of(&self, run: &Run) -> Option<&Origin> {
-        let is_example = self.examples.contains(run.scenario());
-        self.origin.as_ref().filter(|origin| is_example && *origin.run != *run)
-    }
-
-    /// Returns the answers about `run`, or about its origin if it is a counterexample.
+    /// Returns the answers about `run`.
     pub(crate) fn report(&self, run: &Run) -> Report {
-        let run = self.origin_of(run).map_or(run, |origin| &origin.run);
         let safety = self.row(Question::Safety, run);
         let mut blocking = self.row(Question::Blocking, run);
         if safety.answer.is_none() && blocking.progress != Progress::Done {
@@ -181,14 +159,6 @@ impl Reducible for Session {
             }
             Update::Halted(search, why) => next.halt(search, why),
             Update::Resumed(question) => next.halted.retain(|it| it.0.question != question),
-            Update::Watched(origin, example) => {
-                next.origin = Some(origin);
-                if !next.examples.contains(&example) {
-                    next.examples.push(*example);
-                }
-            }
-            Update::Shown(run) if self.origin_of(&run).is_some() => return self,
-            Update::Shown(_) => (next.origin, next.examples) = (None, vec![]),
         }
         next.into()
     }

@@ -8,6 +8,7 @@ use coordinator_core::{
     protocol::{Convention, ProcessId, WorkOutcome},
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
     simulate::Turn,
+    story::Twins,
 };
 
 use super::{
@@ -41,6 +42,17 @@ pub enum Action {
         /// Whether playback starts immediately.
         play: bool,
     },
+    /// Like [`Self::Open`], but keeps the user's run for [`Self::Return`].
+    Detour {
+        /// The run and its cursor.
+        link: Box<Link>,
+        /// Whether playback starts immediately.
+        play: bool,
+        /// The pair that the run belongs to, if it is a twin.
+        twins: Option<Rc<Twins>>,
+    },
+    /// Returns from a detour to the user's run.
+    Return,
     /// Reports a failure to open a link or file, keeping the current run.
     CannotOpen(Problem),
     /// Replaces the scenario with an edited one, listing the interventions that no longer apply.

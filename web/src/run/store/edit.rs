@@ -28,6 +28,8 @@ impl State {
     pub(super) fn act(&mut self, action: Action) {
         match action {
             Action::Open { link, play } | Action::OpenOwn { link, play } => self.open(&link, play),
+            Action::Detour { link, play, twins } => self.begin_detour(&link, play, twins),
+            Action::Return => self.end_detour(),
             Action::Edit(scenario, left_out) => self.edit(&scenario, &left_out),
             Action::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
             Action::Continue { play } => self.lengthen(play),
@@ -50,7 +52,7 @@ impl State {
         }
     }
 
-    fn open(&mut self, link: &Link, play: bool) {
+    pub(super) fn open(&mut self, link: &Link, play: bool) {
         self.problem = None;
 
         // The editor of a store's transactions would hide the story of the new run.

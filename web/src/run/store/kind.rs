@@ -84,7 +84,7 @@ impl Action {
             Self::Undo | Self::Redo | Self::Switch(_) | Self::Resume(_) => {
                 Kind::Run(Origin::Revisited)
             }
-            Self::Open { .. } => Kind::Run(Origin::Opened),
+            Self::Open { .. } | Self::Detour { .. } | Self::Return => Kind::Run(Origin::Opened),
 
             Self::Seek(cursor) => Kind::Move(Move::Seek(cursor)),
             Self::StepBack => Kind::Move(Move::StepBack),

@@ -99,9 +99,13 @@ impl State {
     fn make_run(&mut self, origin: Origin, action: Action) {
         let Some(acts) = self.acts else { return };
         let old = self.run.clone();
+        let is_detour = matches!(action, Action::Detour { .. });
 
         (acts.apply)(self, action);
         self.lineage.record(origin, &old, &self.run);
+        if !is_detour && self.run != old {
+            self.detour = None;
+        }
     }
 
     /// Dismisses the topmost item.

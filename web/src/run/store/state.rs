@@ -11,7 +11,7 @@ use coordinator_core::{
 };
 use coordinator_worker::input::Destination;
 
-use super::{Acts, FaultButton, Lineage, Playback, Rules, kind::Pace, notice::Notice};
+use super::{Acts, Detour, FaultButton, Lineage, Playback, Rules, kind::Pace, notice::Notice};
 use crate::{
     routes::{self, Screen},
     run::model::{
@@ -42,6 +42,8 @@ pub struct State {
     pub by_hand: Rc<Vec<Intervention>>,
     /// The runs from which the user made this one.
     pub lineage: Lineage,
+    /// The run that the user has left for a look at this one.
+    pub detour: Option<Detour>,
     /// The state of playback.
     pub playback: Playback,
     /// The changes that the user may make.
@@ -141,6 +143,7 @@ impl State {
             furthest: cursor,
             by_hand: Rc::default(),
             lineage: Lineage::default(),
+            detour: None,
             playback: Playback::default(),
             rules: Rules::default(),
             speed: Speed::default(),

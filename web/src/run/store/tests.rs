@@ -21,6 +21,7 @@ use crate::{
 };
 
 mod choosing;
+mod detours;
 mod faults;
 mod free_play;
 mod rewinding;

@@ -86,7 +86,7 @@ fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Call
 
 /// Moves the focus to the player that a conclusion belongs to, because this click is about to
 /// remove the conclusion. Play also returns to its first screen.
-pub(super) fn leave(event: &MouseEvent) {
+pub(crate) fn leave(event: &MouseEvent) {
     let target = event.target_unchecked_into::<web_sys::Element>();
     let player = target.closest(".player, body");
     let button =

@@ -18,11 +18,11 @@ use crate::{
             at_cursor::AtCursor,
             panel::Column,
             run::Run,
-            safety::{Origin, Progress, Report, Session, Update},
+            safety::{Progress, Report},
             system::Family,
         },
         opening,
-        store::{Action, Dispatch, State},
+        store::{Action, Detour, Dispatch, State},
     },
     widgets::{
         check_notes::check_notes,
@@ -42,7 +42,7 @@ pub(super) fn safety_panel(state: &State, at: &AtCursor, dispatch: &Dispatch) ->
         <div class="panel safety">
             <style>{ STYLE }</style>
             if Family::of(state.run.scenario()).is_some() {
-                <Answers run={state.run.clone()} cursor={state.cursor} dispatch={dispatch.clone()} />
+                <Answers run={state.run.clone()} detour={state.detour.clone()} dispatch={dispatch.clone()} />
                 <details>
                     <summary>{ "The guarantees in this run" }</summary>
                     { verdict_panel(at, dispatch) }
@@ -87,18 +87,15 @@ fn own_checker(run: &Rc<Run>) -> Html {
 #[derive(PartialEq, Properties)]
 struct AnswersProps {
     run: Rc<Run>,
-    cursor: u32,
+    detour: Option<Detour>,
     dispatch: Dispatch,
 }
 
 /// Asks both questions, and renders their progress, their answers and the searches behind them.
 #[component]
-fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
-    let safety = use_safety(run);
-    let left = safety.session.origin_of(run);
-    let origin = left.cloned().unwrap_or_else(|| Origin { run: run.clone(), cursor: *cursor });
-    let opener =
-        |start| watcher(origin.clone(), start, safety.session.dispatcher(), dispatch.clone());
+fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
+    let safety = use_safety(detour.as_ref().map_or(run, |detour| &detour.origin));
+    let opener = |start| watcher(start, dispatch.clone());
     let watch = opener(Start::Beginning);
 
     let runs = Counterexamples { url: use_address::of_link, play: opener(Start::Cursor) };
@@ -112,21 +109,18 @@ fn Answers(AnswersProps { run, cursor, dispatch }: &AnswersProps) -> Html {
     let home = use_node_ref();
     let returns = use_state(|| 0_u32);
     use_focus_rescued(&home, *returns);
-    let back = left.cloned().map(|Origin { run, cursor }| {
-        let link = Link { cursor: Some(cursor), ..Link::new(run.scenario().clone()) };
-        dispatch.on_click(Action::Open { link: link.into(), play: false }).reform(move |event| {
-            returns.set(returns.wrapping_add(1));
-            event
-        })
+    let back = dispatch.on_click(Action::Return).reform(move |event| {
+        returns.set(returns.wrapping_add(1));
+        event
     });
 
     html! {
         <>
             <div ref={home} class="safety-answers" tabindex="-1">
-                if let Some(onclick) = back {
+                if let Some(detour) = detour.as_ref().filter(|detour| detour.origin != *run) {
                     <p class="safety-origin">
-                        <span>{ "This is the checker’s example." }</span>
-                        <button type="button" class="plain" {onclick}>{ "Back to your run" }</button>
+                        <span>{ if detour.twins.is_some() { "This is another possible run." } else { "This is the checker’s example." } }</span>
+                        <button type="button" class="plain" onclick={back}>{ "Back to your run" }</button>
                     </p>
                 }
                 { for rows }
@@ -147,23 +141,16 @@ enum Start {
 }
 
 /// Returns a callback that opens the link of an example on the stage.
-fn watcher(
-    origin: Origin,
-    start: Start,
-    updates: UseReducerDispatcher<Session>,
-    dispatch: Dispatch,
-) -> Callback<String> {
+fn watcher(start: Start, dispatch: Dispatch) -> Callback<String> {
     Callback::from(move |link: String| {
-        let mut action = opening::action(&link, false);
-        if let Action::Open { link, play } = &mut action {
-            if start == Start::Beginning {
-                link.cursor = None;
-                *play = true;
+        dispatch.dispatch(match opening::action(&link, false) {
+            Action::Open { mut link, .. } => {
+                let play = start == Start::Beginning;
+                link.cursor.take_if(|_| play);
+                Action::Detour { link, play, twins: None }
             }
-            updates.dispatch(Update::Watched(origin.clone(), link.scenario.clone().into()));
-        }
-
-        dispatch.dispatch(action);
+            failure => failure,
+        });
         if !is_wide() {
             focus::show_first(".play .dashboard");
         }

@@ -14,7 +14,7 @@ use crate::{
     story::{
         facts::{faults::fault_steps, reaction::Reaction, saga},
         statement::disturbance::Disturbance,
-        words::{agree, by_machine, group, push_new, subject},
+        words::{agree, by_machine, definite_subject, group, push_new, subject},
     },
     trace::Trace,
 };
@@ -25,12 +25,12 @@ pub(super) fn twins(original: &Trace, doubt: Doubt, runs: [Trace; 2]) -> Twins {
     let setup = &original.setup;
     let has_original = runs.iter().any(|run| run.scenario == original.scenario);
     let which = if has_original { "these two runs apart" } else { "your run from these two" };
-    let cannot_tell = format!("{} cannot tell {which}", subject(setup, observers));
+    let cannot_tell = format!("{} cannot tell {which}", definite_subject(setup, observers));
 
     let (question, sentence, conclusion) = match unknown {
         Unknown::Decision => (
             agree(
-                original.blocked_at(original.len()),
+                original.blocked_at(original.len()).union(observers),
                 "Why can't it just decide?",
                 "Why can't they just decide?",
             ),
@@ -88,11 +88,15 @@ fn twin(original: &Trace, doubt: Doubt, run: &Trace) -> Twin {
         Unknown::Decision => {
             let unit = if setup.is_shop() { "order" } else { "transaction" };
             let (guess, ended, harm) = if holds {
-                ("Abort anyway?", "committed", "Aborting would undo part of a committed")
+                ("Abort anyway?", "committed", "undo a committed")
             } else {
-                ("Commit anyway?", "aborted", "Committing would keep part of an aborted")
+                ("Commit anyway?", "aborted", "commit an aborted")
             };
-            (guess, format!("this {unit} is already {ended}"), format!("{harm} {unit}"))
+            let who = definite_subject(
+                setup,
+                doubt.observers.intersection(original.blocked_at(original.len())),
+            );
+            (guess, format!("the {unit} is already {ended}"), format!("{who} would {harm} {unit}"))
         }
         Unknown::Effect(step) => {
             let (guess, has) = if holds {
@@ -102,24 +106,28 @@ fn twin(original: &Trace, doubt: Doubt, run: &Trace) -> Twin {
             };
             let service = saga::service(run, step).map_or("", |id| setup.display_name(id));
             let effect = format!("{service} {has} {}", saga::done(run, step, false));
-            (guess, format!("here {effect}"), effect)
+            (guess, effect.clone(), effect)
         }
     };
 
     let mut sentences = unseen(doubt, run);
-    if run.scenario == original.scenario {
-        sentences.insert(0, "This is your run".into());
-    }
     sentences.push(harm);
 
-    let (who, have) = (subject(setup, doubt.observers), agree(doubt.observers, "has", "have"));
+    let who = definite_subject(setup, doubt.observers);
+    let caption = if run.scenario == original.scenario {
+        sentences.insert(0, "This is your run".into());
+        format!("{who} cannot know that in your run {fact}.")
+    } else {
+        format!("{who} saw the same as in your run, but in this one {fact}.")
+    };
+
     let link =
         Link { cursor: Some(cursor), check: Some(run.digest()), ..Link::new(run.scenario.clone()) };
     Twin {
         guess: guess.into(),
         sentence: sentences.join(". ") + ".",
         link: link.address(),
-        caption: format!("{who} {have} seen exactly the same, but {fact}."),
+        caption,
         scenario: link.scenario,
         cursor,
     }

@@ -89,27 +89,6 @@ fn another_system_never_gets_the_old_answers() {
 }
 
 #[test]
-fn a_counterexample_keeps_the_answers_of_its_origin_until_another_run_is_shown() {
-    let first = run("2pc");
-    let session = finished(&first, searched);
-    let before = answers(&session, &first);
-    let link = before[1].as_ref().unwrap().link.as_ref().unwrap();
-    let example = Rc::new(Run::of(&Link::parse(link).unwrap().scenario));
-
-    let session = session
-        .reduce(Update::Watched(
-            Origin { run: first, cursor: 7 },
-            example.scenario().clone().into(),
-        ))
-        .reduce(Update::Shown(example.clone()));
-    assert_eq!(answers(&session, &example), before);
-    assert_eq!(session.origin_of(&example).unwrap().cursor, 7);
-
-    assert_eq!(answers(&session, &run("3pc")), [None, None]);
-    assert!(session.reduce(Update::Shown(run("3pc"))).origin_of(&example).is_none());
-}
-
-#[test]
 fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_search() {
     let pass = pass();
     let mut limit = pass.clone();

@@ -1,0 +1,66 @@
+// "Why can't they just decide?", and the room that a conclusion has.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { SIZES } from './harness/layout.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import { button, endsAs, fragment, outcome, process, stage } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const WHY = "Why can't they just decide?";
+
+const isShaded = (element) => getComputedStyle(element, '::after').backgroundImage.includes('repeating') && getComputedStyle(element, '::after').content !== 'none';
+const shaded = (page) => Promise.all(['C', 'p1'].map((name) => process(page, name).evaluate(isShaded)));
+const databases = (page) => Promise.all(['p1', 'p2', 'p3'].map((name) => process(page, name).textContent()));
+
+suite('twins', (test) => {
+  for (const size of ['laptop', 'phone']) {
+    test(`change only the hidden cards, and lead back to the run, on a ${size}`, async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@999');
+      await endsAs(page, 'Blocked');
+      await settled(page);
+      const before = await databases(page);
+
+      if (size === 'phone') await button(page, 'Why?').click();
+      await button(page, WHY).press('Enter');
+      await stage(page).getByText('the order is already aborted').waitFor();
+      await eventually(async () => assert.deepEqual(await shaded(page), [true, false]));
+      assert.deepEqual(await databases(page), before);
+      await assertAccessible(page);
+
+      await page.keyboard.press('Tab');
+      await page.keyboard.press('Enter');
+      await stage(page).getByText('the order is already committed').waitFor();
+      assert.deepEqual(await databases(page), before);
+
+      await button(page, 'Back to your run').click();
+      await endsAs(page, 'Blocked');
+      await eventually(async () => assert.match(await fragment(page), /2pc-coordinator-crash/));
+      assert.deepEqual(await shaded(page), [false, false]);
+    }, SIZES[size]);
+  }
+
+  test('ask whether a call happened, until the user edits the run', async ({ page, open }) => {
+    await open('#/play/saga-unknown-outcome@999');
+    await button(page, 'Did it happen?').click();
+    await stage(page).getByText('in this one Payment has not charged $30').waitFor();
+    await page.getByText('Assume that it failed?').click();
+    await stage(page).getByText('in your run Payment has charged $30').waitFor();
+
+    await button(stage(page), 'Crash Checkout').click();
+    await button(page, 'Back to your run').waitFor({ state: 'detached' });
+  });
+});
+
+suite('the longest cause of the library', (test) => {
+  test('leaves the outcome and the main button in view', async ({ page, open }) => {
+    await open('#/play/m10-ignores-mbal@999');
+    await endsAs(page, 'Went wrong');
+    await settled(page);
+
+    const isUncovered = (element) => {
+      const { left, top, width, bottom } = element.getBoundingClientRect();
+      return [top + 2, bottom - 2].every((y) => element.contains(document.elementFromPoint(left + width / 2, y)));
+    };
+    for (const part of ['.conclusion-outcome', '.primary']) assert.ok(await outcome(page).locator(part).evaluate(isUncovered), part);
+  }, SIZES.laptop);
+});

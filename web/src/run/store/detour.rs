@@ -1,0 +1,59 @@
+//! A look at another run, from which the user can return to their own.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    scenario::{Intervention, Link},
+    story::{Twin, Twins},
+};
+
+use super::State;
+use crate::run::model::run::Run;
+
+/// The run that the user has left to see a counterexample or a twin. Any other change of the run ends
+/// the detour.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Detour {
+    pub(crate) origin: Rc<Run>,
+    /// The pair that the current run belongs to, unless it is a counterexample.
+    pub(crate) twins: Option<Rc<Twins>>,
+    cursor: u32,
+    furthest: u32,
+    by_hand: Rc<Vec<Intervention>>,
+}
+
+impl State {
+    /// Returns the twin on the stage, and its pair.
+    pub(crate) fn twin(&self) -> Option<(&Twin, &Rc<Twins>)> {
+        let twins = self.detour.as_ref()?.twins.as_ref()?;
+        Some((twins.runs.iter().find(|twin| twin.scenario() == self.run.scenario())?, twins))
+    }
+
+    pub(super) fn begin_detour(&mut self, link: &Link, play: bool, twins: Option<Rc<Twins>>) {
+        // A new pair is about the current run, even if that is a counterexample.
+        let continued =
+            self.detour.take().filter(|detour| twins.is_none() || detour.twins == twins);
+        let detour = continued.unwrap_or_else(|| Detour {
+            origin: self.run.clone(),
+            twins: None,
+            cursor: self.cursor,
+            furthest: self.furthest,
+            by_hand: self.by_hand.clone(),
+        });
+
+        self.pause();
+        self.open(link, play);
+        let has_left = twins.is_some() || self.run != detour.origin;
+        self.detour = has_left.then_some(Detour { twins, ..detour });
+    }
+
+    pub(super) fn end_detour(&mut self) {
+        let Some(Detour { origin, cursor, furthest, by_hand, .. }) = self.detour.take() else {
+            return;
+        };
+        self.pause();
+        self.open(&Link { cursor: Some(cursor), ..Link::new(origin.scenario().clone()) }, false);
+        self.furthest = furthest;
+        self.by_hand = by_hand;
+    }
+}

@@ -1,0 +1,50 @@
+//! The user looks at a twin or a counterexample, and returns.
+
+use coordinator_core::story::Twins;
+
+use super::*;
+
+/// Returns a run that the user has blocked, and the actions that show its twins.
+fn blocked() -> (Rc<State>, [Action; 2]) {
+    let crash = Action::InjectAt { cursor: 22, fault: Fault::Crash(ProcessId(0)), play: false };
+    let state = after(open("2pc-commit"), [crash, Action::End]);
+    let twins = Rc::new(Twins::of(&state.run.trace).expect("the run is blocked"));
+
+    let actions = twins.runs.each_ref().map(|twin| {
+        let link = Link::parse(&twin.link).expect("it is valid").into();
+        Action::Detour { link, play: false, twins: Some(twins.clone()) }
+    });
+    (state, actions)
+}
+
+fn example(name: &str) -> Action {
+    Action::Detour { link: open(name).link().into(), play: true, twins: None }
+}
+
+#[test]
+fn one_return_leads_from_twins_and_counterexamples_to_the_users_run() {
+    let (own, [aborted, committed]) = blocked();
+    let away = after(own.clone(), [aborted, Action::Home, committed]);
+    assert_eq!(away.twin().unwrap().0.guess, "Abort anyway?");
+    assert!(away.by_hand.is_empty() && away.lineage.before(&away.run).is_empty());
+
+    let further = after(away, [example("2pc-lost-vote")]);
+    assert!(further.twin().is_none());
+
+    let back = after(further, [Action::Return]);
+    assert_eq!((&back.run, back.cursor, &back.by_hand), (&own.run, own.cursor, &own.by_hand));
+    assert!(back.detour.is_none() && back.shows_outcome());
+}
+
+#[test]
+fn editing_or_leaving_a_twin_ends_the_detour() {
+    let (own, [aborted, _]) = blocked();
+    let away = after(own, [aborted]);
+    let other = Action::Open { link: open("3pc-split-brain").link().into(), play: false };
+
+    for action in [Action::Remove(0), Action::Undo, other] {
+        let left = after(away.clone(), [action]);
+        assert!(left.detour.is_none());
+        assert_eq!(after(left.clone(), [Action::Return]), left);
+    }
+}
