@@ -13,7 +13,11 @@ use store::{Flaw, Store, Summary};
 use waiters::Waiters;
 
 use super::{
-    facts::{faults::left_down, order},
+    facts::{
+        events::{crashed, is_parked},
+        faults::left_down,
+        order,
+    },
     words::{agree, group, subject},
 };
 use crate::{
@@ -22,7 +26,7 @@ use crate::{
     },
     compare::ModelLimit,
     event::Event,
-    protocol::{Decision, Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
+    protocol::{Decision, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     trace::{End, MessageView, Trace},
     vocabulary::paxos::PaxosMessage,
 };
@@ -96,8 +100,6 @@ impl Ending {
             return narrator.ending().0;
         }
 
-        let is_parked =
-            |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
         let decisions = decisions(trace, verdict);
         let has = |decision| decisions.contains(&decision);
         match (has(Some(Decision::Commit)), has(Some(Decision::Abort))) {
@@ -262,16 +264,14 @@ impl Outcome {
         let mut decisions = setup.workers().into_iter().map(|id| verdict.decisions[id.index()]);
         let decision = decisions.next()??;
 
-        let crashes =
-            |it: &Event| matches!(it, Event::Crashed { process, .. } if leaders.contains(*process));
-        let is_contest = leaders.len() > 1 && !trace.events.iter().any(crashes);
+        let is_contest =
+            leaders.len() > 1 && crashed(&trace.events).intersection(leaders).is_empty();
 
         // A standby that decides after every database has not caused the outcome.
-        let mut deciders =
-            trace.events.iter().filter(|it| it.new_decision().is_some()).map(Event::process);
-        let is_in =
-            |set: ProcessSet| move |id: Option<ProcessId>| id.is_some_and(|id| set.contains(id));
-        let has_led = deciders.any(is_in(standbys)) && deciders.any(is_in(setup.workers()));
+        let decides = trace.events.iter().filter(|event| event.new_decision().is_some());
+        let mut deciders = decides.filter_map(Event::process);
+        let has_led = deciders.any(|id| standbys.contains(id))
+            && deciders.any(|id| setup.workers().contains(id));
 
         ((is_contest || has_led) && decisions.all(|it| it == Some(decision))).then_some(
             Self::Ballots {

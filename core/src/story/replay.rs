@@ -9,7 +9,10 @@ pub(super) mod variation;
 use alloc::{string::String, vec::Vec};
 
 use super::{
-    facts::faults::{Taken, by_name},
+    facts::{
+        events::message_at,
+        faults::{Taken, by_name},
+    },
     outcome,
 };
 use crate::{
@@ -197,7 +200,7 @@ const fn is_message_fault(intervention: &Intervention) -> bool {
 }
 
 fn message_name(trace: &Trace, step: u32) -> Option<&str> {
-    Some(&trace.messages[trace.events_of(step).iter().find_map(Event::message)?.index()].name)
+    Some(&message_at(trace, step)?.name)
 }
 
 /// Returns the event that triggered the fault of a step, unless its trigger is a time or its target

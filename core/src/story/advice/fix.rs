@@ -15,7 +15,10 @@ use crate::{
     protocol::Decision,
     scenario::Scenario,
     story::{
-        facts::mistake::{self, Mistake},
+        facts::{
+            events::crashed,
+            mistake::{self, Mistake},
+        },
         outcome::{self, Ending, violation},
         replay::{
             as_written, link, recurs_without,
@@ -333,8 +336,6 @@ fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
 
 /// Returns whether each participant crashes.
 fn crashed_workers(trace: &Trace) -> Vec<bool> {
-    let crashes = |id| {
-        trace.events.iter().any(|it| matches!(it, Event::Crashed { process, .. } if *process == id))
-    };
-    trace.setup.workers().into_iter().map(crashes).collect()
+    let victims = crashed(&trace.events);
+    trace.setup.workers().into_iter().map(|id| victims.contains(id)).collect()
 }

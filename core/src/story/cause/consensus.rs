@@ -9,13 +9,14 @@ use crate::{
     event::Event,
     protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     story::{
+        facts::events::inbox,
         outcome::violating_step,
         statement::{
             Statement,
             consensus::{Fact, Found},
         },
     },
-    trace::{Fate, MessageView, Trace},
+    trace::{MessageView, Trace},
     vocabulary::paxos::{PaxosMessage, Votes},
 };
 
@@ -83,25 +84,14 @@ fn link(run: Run<'_>, index: usize, fact: Fact) -> Link<'_> {
 }
 
 /// Returns the messages of one kind that a process had received up to a step.
-fn received(
-    trace: &Trace,
-    id: ProcessId,
-    step: u32,
-    kind: PaxosMessage,
-) -> impl Iterator<Item = &MessageView> + Clone {
-    trace.messages.iter().filter(move |message| {
-        message.to == id
-            && matches!(message.fate, Fate::Received(at) if at <= step)
-            && trace.setup.paxos_message(&message.name) == Some(kind)
-    })
+fn received(trace: &Trace, id: ProcessId, step: u32, kind: PaxosMessage) -> Vec<&MessageView> {
+    let all = inbox(trace, id, step + 1);
+    all.filter(|message| trace.setup.paxos_message(&message.name) == Some(kind)).collect()
 }
 
 /// Returns the votes that the senders of some messages had when they sent them, with the
 /// participant of each.
-fn reported<'a>(
-    trace: &Trace,
-    messages: impl Iterator<Item = &'a MessageView>,
-) -> Vec<(ProcessId, Vote, Custody)> {
+fn reported(trace: &Trace, messages: &[&MessageView]) -> Vec<(ProcessId, Vote, Custody)> {
     let mut all = Vec::new();
     let mut senders = ProcessSet::EMPTY;
     for message in messages {
@@ -127,9 +117,9 @@ fn chosen(run: Run<'_>, index: usize, votes: Votes) -> Option<Link<'_>> {
     let reaction = &run.reactions[index];
     let confirmations =
         received(trace, reaction.process, reaction.step, PaxosMessage::Stored(votes));
-    let held = reported(trace, confirmations.clone());
+    let held = reported(trace, &confirmations);
     let fact = Fact::Chosen {
-        by: confirmations.map(|message| message.from).collect(),
+        by: confirmations.iter().map(|message| message.from).collect(),
         ballot: votes.ballot,
         against: held.iter().filter(|(_, vote, _)| !vote.is_yes).map(|(id, ..)| *id).collect(),
         is_saved: held.iter().all(|(.., custody)| *custody == Custody::Stored),
@@ -196,7 +186,7 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
 
     let promises =
         received(trace, leader, reactions[index].step, PaxosMessage::Promise(votes.ballot));
-    let reports = reported(trace, promises.clone());
+    let reports = reported(trace, &promises);
     let newest = reports.iter().map(|(_, vote, _)| vote.ballot).max();
     let with = |is_yes| -> ProcessSet {
         reports
@@ -213,10 +203,10 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
     };
 
     let takes_over = trace.setup.leaders().into_iter().next() != Some(leader);
-    let asked = promises.clone().map(|promise| promise.from).collect();
+    let asked = promises.iter().map(|promise| promise.from).collect();
 
     let holds_all = |promise: &&MessageView| {
-        let own = reported(trace, [*promise].into_iter());
+        let own = reported(trace, &[*promise]);
         let is_yes = found == Found::AllYes;
         let holds = |id| own.iter().any(|(voter, vote, _)| (*voter, vote.is_yes) == (id, is_yes));
         match found {
@@ -225,10 +215,10 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
             Found::Missing { .. } => true,
         }
     };
-    let at = promises.clone().filter(holds_all).map(|promise| promise.from).collect();
+    let at = promises.iter().copied().filter(holds_all).map(|promise| promise.from).collect();
     let fact = Fact::Proposed { leader, takes_over, ballot: votes.ballot, asked, at, found };
 
-    let start = promises.map(|promise| promise.sent_in).min()?;
+    let start = promises.iter().map(|promise| promise.sent_in).min()?;
     let held = matches!(found, Found::Missing { .. }).then(|| held(run, missing, start)).flatten();
     Some((link(run, index, fact), held))
 }

@@ -6,13 +6,13 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::suspects::Run;
+use super::suspects::{Run, is_access};
 use crate::{
     analysis::verdict::{Reason, TransactionReason as Store},
     event::Event,
     protocol::{Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome},
     story::{
-        facts::reaction::Reaction,
+        facts::{reaction::Reaction, saga::notes},
         outcome::{self, violating_step},
     },
 };
@@ -96,15 +96,13 @@ impl Run<'_> {
     /// transaction.
     fn between_accesses(self, holder: ProcessId, other: ProcessId, key: u8) -> Option<usize> {
         let uses = |it: &Reaction<'_>, client: ProcessId| {
-            it.has(|event| {
-                matches!(event, Event::Noted {
-                    note: Note::Read { transaction, key: at, .. } | Note::Wrote { transaction, key: at }, ..
-                } if (*transaction, *at) == (client.0, key))
+            notes(it).any(|note| {
+                is_access(note, client, key, false) || is_access(note, client, key, true)
             })
         };
         let ended = |it: &Reaction<'_>| {
-            it.events.iter().find_map(|(_, event)| match event {
-                Event::Noted { note: Note::Ended { transaction, .. }, .. } => Some(*transaction),
+            notes(it).find_map(|note| match note {
+                Note::Ended { transaction, .. } => Some(transaction),
                 _ => None,
             })
         };

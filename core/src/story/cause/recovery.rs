@@ -7,6 +7,7 @@ use crate::{
     protocol::{Phase, ProcessId},
     story::{
         facts::{
+            events::message_at,
             faults::{fault, stopped},
             reaction::Reaction,
         },
@@ -38,10 +39,7 @@ pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
                 |own: &Reaction<'_>| own.process == id && own.is_restart() && own.step > step;
             run.reactions.iter().position(is_restart).map(Link::Reaction)
         }),
-        Fault::Drop(_) | Fault::Delay { .. } => {
-            let message = trace.events_of(step).iter().find_map(Event::message)?;
-            made_up_for(&trace.messages[message.index()])
-        }
+        Fault::Drop(_) | Fault::Delay { .. } => made_up_for(message_at(trace, step)?),
         Fault::Cut { .. } => made_up_for(stopped(trace, step).next()?),
         _ => None,
     }

@@ -17,6 +17,8 @@ use crate::{
     protocol::{Decision, Note, Phase, ProcessId, Role, WorkOutcome},
     story::{
         facts::{
+            events::inbox,
+            faults::left_down,
             reaction::Reaction,
             saga::{is_built_in, is_choreographed, notes, service},
         },
@@ -312,16 +314,13 @@ fn never_asked<'a>(
 
 /// Returns whether a process receives a message of this name at any time in the run.
 fn has_arrived(trace: &Trace, who: ProcessId, name: &str) -> bool {
-    trace.messages.iter().any(|message| {
-        message.to == who && message.name == name && matches!(message.fate, Fate::Received(_))
-    })
+    inbox(trace, who, trace.len()).any(|message| message.name == name)
 }
 
 /// Returns a process that is still down at the end, if a saga is unfinished or its lock is held.
 fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
     let is_held = outcome::is_held(verdict);
     let is_open = |id: ProcessId| verdict.decisions[id.index()].is_none();
-    let last = trace.snapshot(trace.len());
     let leaders = trace.setup.leaders();
     let last_lost = |who| {
         let mut own = trace
@@ -332,8 +331,7 @@ fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
             .filter(|message| matches!(message.fate, Fate::Lost(..)))
     };
 
-    let mut down = trace.setup.ids().filter(|id| !last.processes[id.index()].up);
-    let who = down.find(|id| {
+    let who = left_down(trace).into_iter().find(|id| {
         let is_needed = if leaders.contains(*id) { is_open(*id) } else { last_lost(*id).is_some() };
         is_needed && (is_held || leaders.into_iter().any(is_open))
     })?;

@@ -10,7 +10,11 @@ use crate::{
     event::Event,
     protocol::{Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role, WorkOutcome},
     story::{
-        facts::{reaction::Reaction, saga::is_built_in},
+        facts::{
+            events::is_parked,
+            reaction::Reaction,
+            saga::{is_built_in, notes, service},
+        },
         outcome::{self, violating_step},
     },
     trace::Trace,
@@ -126,7 +130,7 @@ impl Run<'_> {
                 | Unfinished::AwaitsAcknowledgements(who),
             )) => who,
             Some(Never(Unfinished::Reserved(step))) => {
-                setup.workers().into_iter().skip(step.into()).take(1).collect()
+                service(self.trace, step).into_iter().collect()
             }
             Some(_) => setup.leaders(),
             None if violating_step(self.trace, self.verdict).is_none() => setup.leaders(),
@@ -137,12 +141,9 @@ impl Run<'_> {
     /// Returns whether a reaction of a blocked run votes YES. A shard's vote does not count if the
     /// shard later learns the outcome.
     pub(super) fn is_open_vote(self, reaction: &Reaction<'_>) -> bool {
-        let is_yes = |event: &Event| {
-            matches!(event, Event::Sent { vote: Some(WorkOutcome::Done), again: false, .. })
-        };
         !self.verdict.blocked.is_empty()
             && self.verdict.violated().is_none()
-            && reaction.has(is_yes)
+            && reaction.has(is_first_yes)
             && !votes_on_ended(self.trace, reaction)
     }
 
@@ -252,12 +253,12 @@ impl Run<'_> {
             Some(&Reason::Saga(SagaReason::OutOfOrder { place: Place { saga, .. }, later })) => {
                 let effect = Note::Applied { saga, step: later };
                 let is_later =
-                    |event: &Event| matches!(event, Event::Noted { note, .. } if *note == effect);
+                    |reaction: &&Reaction<'_>| notes(reaction).any(|note| note == effect);
                 // The mistake is to ask for the compensation, so begin with that request.
                 let request = self
                     .at(step)
                     .and_then(|index| self.reactions[self.reactions[index].trigger?].trigger);
-                let applied = self.reactions.iter().find(|reaction| reaction.has(is_later));
+                let applied = self.reactions.iter().find(is_later);
                 vec![
                     request.map(|index| self.reactions[index].step),
                     Some(step),
@@ -283,8 +284,6 @@ impl Run<'_> {
     /// Returns the reactions that decide each transaction or saga, or else the last one that has an
     /// effect.
     fn deciding(self) -> Vec<usize> {
-        let is_parked =
-            |event: &Event| matches!(event, Event::Noted { note: Note::Parked { .. }, .. });
         let ends = self.indices().filter(|index| {
             self.reactions[*index].decision.is_some() || self.reactions[*index].has(is_parked)
         });
@@ -343,11 +342,10 @@ impl Run<'_> {
         let last =
             |is_match: &dyn Fn(&Reaction<'_>) -> bool| self.reactions.iter().rposition(is_match);
         let doubts = |event: &Event| match event {
-            Event::Sent { vote, again, .. } => *vote == Some(WorkOutcome::Done) && !again,
             Event::Changed { status, was, .. } => {
                 (*was, status.outcome_status) == (OutcomeStatus::Undecided, OutcomeStatus::InDoubt)
             }
-            _ => false,
+            _ => is_first_yes(event),
         };
 
         let vote = last(&|reaction| {
@@ -415,7 +413,7 @@ fn last_note(trace: &Trace, end: u32, is_match: &dyn Fn(Note) -> bool) -> Option
 }
 
 /// Returns whether a note reports a client's read or write of a key.
-fn is_access(note: Note, by: ProcessId, wanted: u8, writes: bool) -> bool {
+pub(super) fn is_access(note: Note, by: ProcessId, wanted: u8, writes: bool) -> bool {
     match note {
         Note::Read { transaction, key, .. } => (transaction, key, false) == (by.0, wanted, writes),
         Note::Wrote { transaction, key } => (transaction, key, true) == (by.0, wanted, writes),
@@ -427,12 +425,13 @@ fn is_access(note: Note, by: ProcessId, wanted: u8, writes: bool) -> bool {
 /// receipt does not count.
 fn is_ignored(trace: &Trace, reaction: &Reaction<'_>) -> bool {
     let is_input = reaction.is_timeout()
-        || matches!(
-            reaction.input,
-            Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }
-        )
+        || is_refusal(reaction.input)
         || reaction.message(trace).is_some_and(|message| message.phase != Phase::Receipt);
     is_input && reaction.is_idle() && !reaction.has(|event| matches!(event, Event::Changed { .. }))
+}
+
+const fn is_first_yes(event: &Event) -> bool {
+    matches!(event, Event::Sent { vote: Some(WorkOutcome::Done), again: false, .. })
 }
 
 const fn is_refusal(event: &Event) -> bool {

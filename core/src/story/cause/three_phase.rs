@@ -12,10 +12,10 @@ use crate::{
     event::Event,
     protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     story::{
-        facts::reaction::Reaction,
+        facts::{events::inbox, reaction::Reaction},
         statement::{Statement, three_phase::Fact},
     },
-    trace::{Fate, MessageView, Trace},
+    trace::{MessageView, Trace},
     vocabulary::commit::{
         Keyword,
         three_phase::{QUORUM_PRE_ABORTED, QUORUM_PRE_COMMITTED},
@@ -109,13 +109,10 @@ fn turning_point(run: Run<'_>, deciding: &[usize]) -> Option<usize> {
 
 /// Returns whether a process had logged, sent or received PRE-COMMIT before a step.
 fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
-    let tells = |message: &MessageView| {
-        (message.from == id && message.sent_in < step)
-            || (message.to == id && matches!(message.fate, Fate::Received(at) if at < step))
-    };
+    let sent = trace.messages.iter().filter(|message| message.from == id && message.sent_in < step);
     let is_pre_commit = |name: &str| Keyword::of(name) == Some(Keyword::PreCommit);
     let logs = |event: &Event| matches!(event, Event::Wrote { process, name, .. } if *process == id && is_pre_commit(name));
-    trace.messages.iter().any(|message| tells(message) && is_pre_commit(&message.name))
+    sent.chain(inbox(trace, id, step)).any(|message| is_pre_commit(&message.name))
         || trace.events_until(step).iter().any(logs)
 }
 
@@ -168,11 +165,8 @@ fn reports_pre_commit(answer: &str) -> bool {
 fn suspected(Run { trace, reactions, .. }: Run<'_>, index: usize) -> Option<Link<'_>> {
     let reaction = &reactions[index];
     let who = reaction.process;
-    let is_acknowledgement = |message: &&MessageView| {
-        (message.to, Keyword::of(&message.name)) == (who, Some(Keyword::Ack))
-            && matches!(message.fate, Fate::Received(at) if at < reaction.step)
-    };
-    let heard = trace.messages.iter().filter(is_acknowledgement).map(|message| message.from);
+    let is_acknowledgement = |reply: &&MessageView| Keyword::of(&reply.name) == Some(Keyword::Ack);
+    let heard = inbox(trace, who, reaction.step).filter(is_acknowledgement).map(|reply| reply.from);
     let silent = trace.setup.workers().without(heard.collect());
 
     // Under quorum rules, a commit rests on the answers rather than on the silence.

@@ -2,6 +2,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use super::events::note_of;
 use crate::{
     event::Event,
     protocol::{Decision, FactValue, Note, Status, Work},
@@ -45,11 +46,9 @@ impl Count {
     /// Counts the effects of a saga's step in the first `cursor` steps of a run.
     pub(crate) fn of(trace: &Trace, cursor: u32, saga: u8, step: u8) -> Self {
         let mut count = Self::default();
-        for event in trace.events_until(cursor) {
-            if let Event::Noted { note, .. } = event {
-                count.done += u32::from(*note == Note::Applied { saga, step });
-                count.undone += u32::from(*note == Note::Compensated { saga, step });
-            }
+        for note in trace.events_until(cursor).iter().filter_map(note_of) {
+            count.done += u32::from(note == Note::Applied { saga, step });
+            count.undone += u32::from(note == Note::Compensated { saga, step });
         }
         count
     }

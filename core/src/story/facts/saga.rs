@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use super::{order::shop_action, reaction::Reaction};
+use super::{events::note_of, order::shop_action, reaction::Reaction};
 use crate::{
     event::Event,
     protocol::{Note, ProcessId, Role, Work, WorkOutcome},
@@ -152,10 +152,7 @@ impl Deed {
 }
 
 pub(crate) fn notes(reaction: &Reaction<'_>) -> impl Iterator<Item = Note> {
-    reaction.events.iter().filter_map(|(_, event)| match event {
-        Event::Noted { note, .. } => Some(*note),
-        _ => None,
-    })
+    reaction.events.iter().filter_map(|(_, event)| note_of(event))
 }
 
 /// Returns whether work that ends in these steps takes effect. That needs a later log write, which

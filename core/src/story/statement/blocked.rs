@@ -8,12 +8,12 @@ use missing::Missing;
 
 use crate::{
     analysis::verdict::{Blocking, Verdict},
-    event::Event,
     protocol::{Level, OptionKind, ProcessId, ProcessSet},
     scenario::{Fault, Scenario},
     simulate::continued,
     story::{
         facts::{
+            events::crashed,
             faults::{fault, left_down},
             mistake,
         },
@@ -295,6 +295,5 @@ pub(crate) fn blocking_crash(trace: &Trace) -> Option<u32> {
 
 /// Returns the last step before `end` in which a process crashed.
 fn last_crash(trace: &Trace, id: ProcessId, end: u32) -> Option<u32> {
-    let crashes = |event: &Event| matches!(event, Event::Crashed { process, .. } if *process == id);
-    (0..end).rfind(|step| trace.events_of(*step).iter().any(crashes))
+    (0..end).rfind(|step| crashed(trace.events_of(*step)).contains(id))
 }

@@ -9,6 +9,7 @@ use crate::{
     simulate::SourceLines,
     story::{
         facts::{
+            events::crashed,
             faults::fault,
             reaction::Reaction,
             saga,
@@ -90,8 +91,7 @@ impl<'a> Crash<'a> {
 
     /// Returns the process and the others on its machine.
     pub(crate) fn victims(&self) -> ProcessSet {
-        let events = self.trace.events_of(self.step).iter();
-        events.filter(|it| matches!(it, Event::Crashed { .. })).filter_map(Event::process).collect()
+        crashed(self.trace.events_of(self.step))
     }
 
     /// Returns whether the crash interrupted nothing, lost nothing and has no place in a source.

@@ -4,11 +4,13 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::narrate,
-    event::Event,
     protocol::{Phase, ProcessId, ProcessSet},
     scenario::Fault,
     story::{
-        facts::faults::{Taken, fault, stopped},
+        facts::{
+            events::message_at,
+            faults::{Taken, fault, stopped},
+        },
         words::{fault_counts, fault_noun, group, list, message},
     },
     trace::{Fate, MessageView, Trace},
@@ -96,15 +98,8 @@ pub(crate) enum Mishap {
 impl<'a> Disturbance<'a> {
     pub(crate) fn at(trace: &'a Trace, step: u32) -> Option<Self> {
         let of_message = |mishap| {
-            let id = trace.events_of(step).iter().find_map(Event::message)?;
-            let MessageView { name, from, to, .. } = &trace.messages[id.index()];
-            Some(Self::Message {
-                mishap,
-                name,
-                from: *from,
-                to: ProcessSet::one(*to),
-                is_repeated: false,
-            })
+            let &MessageView { ref name, from, to, .. } = message_at(trace, step)?;
+            Some(Self::Message { mishap, name, from, to: ProcessSet::one(to), is_repeated: false })
         };
 
         match fault(trace, step)? {

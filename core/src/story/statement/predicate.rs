@@ -10,6 +10,7 @@ use crate::{
     },
     story::{
         facts::{
+            events::{crashed, inbox},
             faults::is_cut_off,
             reaction::Reaction,
             saga::{self, Deed},
@@ -184,11 +185,8 @@ fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a
     let is_no = |vote| matches!(vote, WorkOutcome::Refused | WorkOutcome::Failed);
     let last = reaction.message(trace).filter(|_| reaction.decision == Some(Decision::Abort))?;
 
-    let mut refusals = trace.messages.iter().filter(|message| {
-        message.to == last.to
-            && message.vote.is_some_and(is_no)
-            && matches!(message.fate, Fate::Received(at) if at < reaction.step)
-    });
+    let mut refusals =
+        inbox(trace, last.to, reaction.step).filter(|message| message.vote.is_some_and(is_no));
     let first = refusals.next().filter(|_| last.vote.is_some_and(|vote| !is_no(vote)))?;
     let senders = refusals
         .filter(|message| message.name == first.name)
@@ -212,12 +210,10 @@ fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>>
 
     let id = reaction.process;
     let now = reaction.step;
-    let all = || trace.messages.iter().filter(|message| message.name == *name);
-    Some(if all().any(|message| message.from == id && message.sent_in < now) {
+    let mut all = trace.messages.iter().filter(|message| message.name == *name);
+    Some(if all.any(|message| message.from == id && message.sent_in < now) {
         Knew::Sent(name)
-    } else if all()
-        .any(|message| message.to == id && matches!(message.fate, Fate::Received(at) if at < now))
-    {
+    } else if inbox(trace, id, now).any(|message| message.name == *name) {
         Knew::Received(name)
     } else {
         Knew::Missed(name)
@@ -227,10 +223,6 @@ fn pre_commit<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<Knew<'a>>
 /// Returns whether an effect of a built-in protocol is bookkeeping that no fault of the run makes
 /// relevant.
 fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
-    let crashes = |event: &Event| match event {
-        Event::Crashed { process, .. } => *process == reaction.process,
-        _ => false,
-    };
     match event {
         Event::Wrote { purpose: Purpose::Accept | Purpose::Promise, .. } => {
             StoredVotes::applies(&trace.setup)
@@ -249,7 +241,7 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
         Event::Wrote { .. } => {
             saga::is_built_in(trace)
                 && (reaction.effects().nth(1).is_some() || reaction.decision.is_some())
-                && !trace.events.iter().any(crashes)
+                && !crashed(&trace.events).contains(reaction.process)
         }
         Event::Sent { message, .. } => {
             // With several sagas, the reply shows which of them the work was for.

@@ -8,6 +8,7 @@ use crate::{
     story::{
         cause::suspects::Run,
         facts::{
+            events::is_parked,
             reaction::Reaction,
             saga::{Deed, is_choreographed, service},
         },
@@ -196,11 +197,7 @@ impl<'a> History<'a> {
                 ) if step == undone => Next::Undo(next),
                 _ => Next::Send(next, to),
             },
-            None if reaction
-                .has(|it| matches!(it, Event::Noted { note: Note::Parked { .. }, .. })) =>
-            {
-                Next::Park
-            }
+            None if reaction.has(is_parked) => Next::Park,
             None => reaction.decision.map(|_| Next::End)?,
         };
 
