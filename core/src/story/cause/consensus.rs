@@ -174,14 +174,10 @@ fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> 
 /// not find.
 fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, Option<Link<'_>>)> {
     let Run { trace, reactions, .. } = run;
-    let proposes = |event: &Event| match event {
-        Event::Sent { name, .. } => {
-            trace.setup.paxos_message(name) == Some(PaxosMessage::Store(votes))
-        }
-        _ => false,
-    };
+    let store = Some(PaxosMessage::Store(votes));
+    let proposes = |sent: &MessageView| trace.setup.paxos_message(&sent.name) == store;
     let index = reactions.iter().position(|reaction| {
-        votes.ballot > 0 && reaction.process == leader && reaction.has(proposes)
+        votes.ballot > 0 && reaction.process == leader && reaction.sent(trace).any(proposes)
     })?;
 
     let promises =
@@ -270,18 +266,12 @@ fn broken_promise(run: Run<'_>) -> Option<Link<'_>> {
         .find_map(|(id, acceptor)| Some((*id, acceptor.broken_promise?)))?;
 
     let own = run.reactions.iter().enumerate().filter(|(_, reaction)| reaction.process == who);
-    let ballot = |event: &Event| match event {
-        Event::Sent { name, .. } => match trace.setup.paxos_message(name)? {
-            PaxosMessage::Promise(ballot) | PaxosMessage::Stored(Votes { ballot, .. }) => {
-                Some(ballot)
-            }
-            _ => None,
-        },
+    let ballot = |sent: &MessageView| match trace.setup.paxos_message(&sent.name)? {
+        PaxosMessage::Promise(ballot) | PaxosMessage::Stored(Votes { ballot, .. }) => Some(ballot),
         _ => None,
     };
-    let answers = own.filter_map(|(index, reaction)| {
-        Some((index, reaction.effects().find_map(|(_, event)| ballot(event))?))
-    });
+    let answers =
+        own.filter_map(|(index, reaction)| Some((index, reaction.sent(trace).find_map(ballot)?)));
     let (index, accepted) = answers
         .skip_while(|(_, ballot)| *ballot < promised)
         .find(|(_, ballot)| *ballot < promised)?;

@@ -43,13 +43,8 @@ impl<'a> Deviation<'a> {
         let hit: ProcessSet =
             faults.iter().filter_map(|it| fault(trace, *it)?.process().copied()).collect();
 
-        let found =
-            differences(trace, fixed).into_iter().filter(|it| it.step <= end).filter_map(|it| {
-                let index = reactions
-                    .iter()
-                    .position(|own| (own.process, own.step) == (it.process, it.step))?;
-                Self::at(trace, index, &reactions[index], &it)
-            });
+        let early = differences(trace, fixed).into_iter().filter(|it| it.step <= end);
+        let found = early.filter_map(|difference| Self::at(run, &difference));
 
         let is_related = |it: &Self| {
             suspects.past.contains(&it.reaction) || hit.contains(reactions[it.reaction].process)
@@ -59,13 +54,9 @@ impl<'a> Deviation<'a> {
 
     /// Returns the deviation in a reaction, unless the difference is in the order, in a record's
     /// name, or due to a crash.
-    fn at(
-        trace: &'a Trace,
-        index: usize,
-        reaction: &Reaction<'_>,
-        difference: &Difference<'a>,
-    ) -> Option<Self> {
+    fn at(Run { trace, reactions, .. }: Run<'a>, difference: &Difference<'a>) -> Option<Self> {
         let Difference { here, there, .. } = difference;
+        let reaction = &reactions[difference.reaction];
         let plan = reaction.events.iter().find_map(|(_, event)| match event {
             Event::Planned { plan, .. } => Some(&plan[..]),
             _ => None,
@@ -110,7 +101,7 @@ impl<'a> Deviation<'a> {
             }
             other => other.and_then(Event::new_decision).map(Omitted::Decide),
         };
-        Some(Self { reaction: index, omitted, is_replaced })
+        Some(Self { reaction: difference.reaction, omitted, is_replaced })
     }
 
     /// Returns a restart after which a process is in doubt without its locks, if the right rules

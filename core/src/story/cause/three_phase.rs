@@ -118,15 +118,12 @@ fn knew(trace: &Trace, id: ProcessId, step: u32) -> bool {
 
 /// Returns the last reaction, up to this one and since its last restart, in which a process asked
 /// for the others' states.
-fn poll(Run { reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
-    let asks = |event: &Event| match event {
-        Event::Sent { name, again: false, .. } => Keyword::of(name) == Some(Keyword::Poll),
-        _ => false,
-    };
+fn poll(Run { trace, reactions, .. }: Run<'_>, index: usize) -> Option<usize> {
+    let asks = |sent: &MessageView| !sent.again && Keyword::of(&sent.name) == Some(Keyword::Poll);
     let own =
         (0..=index).rev().filter(|earlier| reactions[*earlier].process == reactions[index].process);
     own.take_while(|earlier| !reactions[*earlier].is_restart())
-        .find(|earlier| reactions[*earlier].has(asks))
+        .find(|earlier| reactions[*earlier].sent(trace).any(asks))
 }
 
 /// Describes a decision that follows from who knew of PRE-COMMIT. Under quorum rules, a newer

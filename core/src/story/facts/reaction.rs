@@ -126,6 +126,11 @@ impl<'a> Reaction<'a> {
         trace.messages.get(self.input.message()?.index())
     }
 
+    /// Returns the messages that the process sent, in order.
+    pub(crate) fn sent<'t>(&self, trace: &'t Trace) -> impl Iterator<Item = &'t MessageView> {
+        self.effects().filter_map(|(_, event)| trace.messages.get(event.message()?.index()))
+    }
+
     pub(crate) const fn is_restart(&self) -> bool {
         matches!(self.input, Event::Recovered { .. })
     }

@@ -227,10 +227,8 @@ impl<'a> Moment<'a> {
             effects.rfind(|it| !matches!(it, Event::Sent { name, .. } if is_receipt(trace, name)));
         Some(match last.unwrap_or(reaction.input) {
             Event::Sent { name, .. } => {
-                let receivers = reaction.effects().filter_map(|(_, event)| match event {
-                    Event::Sent { name: same, to, .. } if same == name => Some(*to),
-                    _ => None,
-                });
+                let copies = reaction.sent(trace).filter(|sent| sent.name == *name);
+                let receivers = copies.map(|sent| sent.to);
                 // A vote that travels with BEGIN-COMMIT has another name, so the list would be
                 // incomplete.
                 let is_partial = reaction.has(|event| {

@@ -331,34 +331,22 @@ fn is_told(trace: &Trace, note: Note) -> bool {
 }
 
 /// Returns one action for all messages of one name that a reaction sent.
-fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, wanted: &'a str) -> Action<'a> {
-    let mut receivers = ProcessSet::EMPTY;
-    let mut lost = ProcessSet::EMPTY;
-    let mut is_missed = false;
-    let mut is_retry = true;
-    let mut is_vote = false;
-    for (_, event) in &reaction.events {
-        if let Event::Sent { message, name, to, again, vote, phase, .. } = event
-            && name == wanted
-        {
-            receivers.insert(*to);
-            // A dropped message has a statement of its own if it matters.
-            let message = &trace.messages[message.index()];
-            let is_lost = matches!(message.fate, Fate::Lost(_, Loss::Cut));
-            is_missed |= is_cut_off(trace, message);
-            lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
-            is_retry &= *again && *phase != Phase::Receipt;
-            is_vote = vote.is_some() && Keyword::of(wanted) == Some(Keyword::Vote);
-        }
+fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, name: &'a str) -> Action<'a> {
+    let all = || reaction.sent(trace).filter(|message| message.name == name);
+    let is_retry = all().all(|message| message.again && message.phase != Phase::Receipt);
+    if Keyword::of(name) == Some(Keyword::Vote) && all().any(|message| message.vote.is_some()) {
+        return Action::Voted { name, is_retry };
     }
 
-    if is_vote {
-        Action::Voted { name: wanted, is_retry }
-    } else {
-        // A partition is beside the point if it only cut off processes that were down.
-        let lost = if is_missed { lost } else { ProcessSet::EMPTY };
-        Action::Sent { name: wanted, to: receivers, lost, is_retry }
+    // A partition is beside the point if it only cut off processes that were down.
+    let is_missed = all().any(|message| is_cut_off(trace, message));
+    let mut lost = ProcessSet::EMPTY;
+    for MessageView { to, fate, phase, .. } in all() {
+        // A dropped message has a statement of its own if it matters.
+        let is_lost = is_missed && matches!(fate, Fate::Lost(_, Loss::Cut));
+        lost.set(*to, is_lost && matches!(phase, Phase::Decision | Phase::PreCommit));
     }
+    Action::Sent { name, to: all().map(|message| message.to).collect(), lost, is_retry }
 }
 
 fn presumed_answer<'a>(trace: &'a Trace, reaction: &Reaction<'a>) -> Option<Response<'a>> {

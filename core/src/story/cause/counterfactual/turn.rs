@@ -43,7 +43,7 @@ impl<'a> Turn<'a> {
         let is_deciding = |(index, _): &(usize, Self)| {
             past.binary_search(index).is_ok() || ends_transaction(&reactions[*index])
         };
-        let all = Self::all(reactions).into_iter().rev();
+        let all = Self::all(trace, reactions).into_iter().rev();
         all.filter(is_deciding).map(|(_, turn)| turn).take(MAX_TURNS).collect()
     }
 
@@ -54,35 +54,27 @@ impl<'a> Turn<'a> {
         }
 
         let reactions = Reaction::all(replay, &SourceLines::default());
-        let found = Turn::all(&reactions);
+        let found = Turn::all(replay, &reactions);
         turns.iter().all(|turn| found.iter().any(|(_, other)| other == turn))
     }
 
     /// Returns the turns among some reactions, each with its index.
-    fn all(reactions: &[Reaction<'a>]) -> Vec<(usize, Self)> {
+    fn all(trace: &'a Trace, reactions: &[Reaction<'a>]) -> Vec<(usize, Self)> {
         let mut requests = BTreeMap::new();
         let mut turns = Vec::new();
         for (index, reaction) in reactions.iter().enumerate() {
             let &Reaction { process, decision, states, .. } = reaction;
+            let turn = Self { process, timer: None, request: None, decision };
             match reaction.input {
                 Event::TimedOut { timer, .. } if decision.is_some() || states.0 != states.1 => {
                     let request = requests.get(&process).copied();
-                    turns.push((
-                        index,
-                        Self { process, timer: Some(timer.kind), request, decision },
-                    ));
+                    turns.push((index, Self { timer: Some(timer.kind), request, ..turn }));
                 }
-                Event::Recovered { .. } if decision.is_some() => {
-                    turns.push((index, Self { process, timer: None, request: None, decision }));
-                }
+                Event::Recovered { .. } if decision.is_some() => turns.push((index, turn)),
                 _ => {}
             }
 
-            for (_, event) in reaction.effects() {
-                if let Event::Sent { name, .. } = event {
-                    requests.insert(process, &**name);
-                }
-            }
+            requests.extend(reaction.sent(trace).map(|message| (process, &*message.name)));
         }
         turns
     }

@@ -14,7 +14,7 @@ use crate::{
         },
         statement::saga::{Fact, Guard, Job, Next, stock::Stock},
     },
-    trace::Trace,
+    trace::{MessageView, Trace},
     vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
 };
 
@@ -73,19 +73,14 @@ impl<'a> History<'a> {
 
     fn read(&mut self, reaction: &Reaction<'a>) {
         let (trace, who) = (self.trace, reaction.process);
-        let sent = reaction.effects().find_map(|(_, event)| match event {
-            Event::Sent { name, to, again, phase, .. } if *phase != Phase::Receipt => {
-                Some((&**name, *to, *again))
-            }
-            _ => None,
-        });
+        let sent = reaction.sent(trace).find(|message| message.phase != Phase::Receipt);
+        let sent_name = sent.map(|message| &*message.name);
 
         let fact = match reaction.input {
-            Event::Recovered { .. } => {
-                Some(sent.map_or(Fact::Restarted { who, retry: None }, |(name, ..)| {
-                    Fact::Resumed { who, name }
-                }))
+            Event::Recovered { .. } if let Some(name) = sent_name => {
+                Some(Fact::Resumed { who, name })
             }
+            Event::Recovered { .. } => Some(Fact::Restarted { who, retry: None }),
             Event::TimedOut { .. } => self.timeout(reaction, sent),
             Event::Received { .. } => self.repeat(reaction),
             Event::WorkEnded { .. } => {
@@ -93,7 +88,7 @@ impl<'a> History<'a> {
                     it.outcome == WorkOutcome::Failed
                         || (it.undoes && it.outcome == WorkOutcome::Refused)
                 });
-                let saga = sent.filter(|_| !is_choreographed(trace)).map_or(0, |(_, to, _)| to.0);
+                let saga = sent.filter(|_| !is_choreographed(trace)).map_or(0, |reply| reply.to.0);
                 failed.map(|deed| Fact::Unsuccessful { who, saga, deed, times: 1, event: None })
             }
             _ => None,
@@ -104,7 +99,7 @@ impl<'a> History<'a> {
 
         for &(step, event) in &reaction.events {
             let fact = match *event {
-                Event::Noted { note, .. } => self.note(reaction, note, sent.map(|it| it.0)),
+                Event::Noted { note, .. } => self.note(reaction, note, sent_name),
                 Event::Sent { ref name, to, .. } => {
                     let is_busy = matches!(
                         trace.setup.saga_message(name),
@@ -119,7 +114,7 @@ impl<'a> History<'a> {
             }
         }
 
-        self.remember(reaction, sent.map(|(name, ..)| name));
+        self.remember(reaction, sent_name);
     }
 
     fn remember(&mut self, reaction: &Reaction<'a>, sent: Option<&'a str>) {
@@ -179,14 +174,10 @@ impl<'a> History<'a> {
         }
     }
 
-    fn timeout(
-        &self,
-        reaction: &Reaction<'_>,
-        sent: Option<(&'a str, ProcessId, bool)>,
-    ) -> Option<Fact<'a>> {
+    fn timeout(&self, reaction: &Reaction<'_>, sent: Option<&'a MessageView>) -> Option<Fact<'a>> {
         let (who, setup) = (reaction.process, &self.trace.setup);
         let (name, had_reply) = self.processes[who.index()].sent?;
-        let next = match sent {
+        let next = match sent.map(|message| (&*message.name, message.to, message.again)) {
             Some((name, _, true)) => return Some(Fact::Retried { who, name, had_reply, times: 1 }),
             Some((next, to, false)) => match (setup.saga_message(name)?, setup.saga_message(next)?)
             {
@@ -245,8 +236,7 @@ impl<'a> History<'a> {
             });
 
         let job = Job { saga, step: u8::try_from(own).ok().filter(|_| only_answers)?, undoes };
-        let says_done =
-            reaction.has(|it| matches!(it, Event::Sent { name, .. } if is_success(trace, name)));
+        let says_done = reaction.sent(trace).any(|reply| is_success(trace, &reply.name));
         if self.settled.contains(&(job, true)) && !says_done {
             return Some(Fact::TurnedAway { who, name });
         }
