@@ -18,6 +18,7 @@ use crate::{
         facts::{
             events::crashed,
             mistake::{self, Mistake},
+            order::is_undone,
         },
         outcome::{self, Ending, violation},
         replay::{
@@ -314,7 +315,7 @@ fn awaits_repair(trace: &Trace) -> bool {
 /// States that a property holds which `broken` violates, unless the outcome already implies it.
 fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
     if let Reason::Saga(SagaReason::OutOfOrder { place, later }) = property.reason
-        && !violation::is_undone(broken, place.saga, later)
+        && !is_undone(broken, place.saga, later)
     {
         return Some("no compensation is skipped");
     }

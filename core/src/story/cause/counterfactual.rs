@@ -13,9 +13,13 @@ use crate::{
     analysis::verdict::Verdict,
     event::Event,
     fault::Fault,
-    protocol::{Note, ProcessId, ProtocolFamily},
+    protocol::{ProcessId, ProtocolFamily},
     story::{
-        facts::faults::{fault, is_idle_cut, is_repair, left_down},
+        facts::{
+            events::note_of,
+            faults::{fault, is_idle_cut, is_repair, left_down},
+            saga::Job,
+        },
         outcome::{self, Ending, Headline},
         replay::Replayer,
     },
@@ -115,13 +119,8 @@ fn deciding_leader(trace: &Trace) -> Option<ProcessId> {
 }
 
 /// Returns the steps and compensations that take effect, in order.
-fn effects(trace: &Trace) -> impl Iterator<Item = Note> {
-    trace.events.iter().filter_map(|event| match *event {
-        Event::Noted { note: note @ (Note::Applied { .. } | Note::Compensated { .. }), .. } => {
-            Some(note)
-        }
-        _ => None,
-    })
+fn effects(trace: &Trace) -> impl Iterator<Item = Job> {
+    trace.events.iter().filter_map(note_of).filter_map(Job::of)
 }
 
 /// Returns the crashes and partitions, with their times.

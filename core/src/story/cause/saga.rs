@@ -13,19 +13,20 @@ use super::{
 };
 use crate::{
     analysis::verdict::{Place, Reason, SagaReason},
-    event::{Event, Loss},
-    protocol::{Decision, Note, Phase, ProcessId, Role, WorkOutcome},
+    event::Loss,
+    protocol::{Decision, Phase, ProcessId, WorkOutcome},
     story::{
         facts::{
             events::inbox,
             faults::left_down,
+            order::is_undone,
             reaction::Reaction,
-            saga::{is_built_in, is_choreographed, notes, service},
+            saga::{Job, is_built_in, is_choreographed, notes, service},
         },
         outcome::{self, violating_step},
         statement::{
             Omitted, Statement,
-            saga::{Fact, Guard, Job, Missed, stock::Stock},
+            saga::{Fact, Guard, Missed, stock::Stock},
         },
     },
     trace::{Fate, MessageView, Trace},
@@ -41,7 +42,7 @@ const ESSENTIAL: u8 = 4;
 /// Returns the account of a run of a built-in saga.
 pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Option<Chain<'a>> {
     let Run { trace, verdict, .. } = run;
-    if !trace.setup.is_built_in() || trace.setup.with_role(Role::Service).is_empty() {
+    if !trace.setup.is_built_in_saga() {
         return None;
     }
 
@@ -73,7 +74,7 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
         });
     }
 
-    let entries = merge_effects(entries).into_iter().chain(stays_down(run));
+    let entries = merge_effects(entries).into_iter();
 
     let rank = |fact: &Fact<'_>| {
         reason.map_or_else(
@@ -81,8 +82,13 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
             |reason| rank_if_wrong(trace, fact, reason),
         )
     };
-    let mut ranked: Vec<(u8, Link<'a>)> =
-        entries.filter_map(|entry| Some((rank(&entry.fact)?, entry.into()))).collect();
+    let link = |Entry { reaction, step, fact }| {
+        Some((rank(&fact)?, Link::Fact(reaction, step, Statement::Saga(fact))))
+    };
+    let at_end = |fact| Some((rank(&fact)?, Link::State(trace.len() - 1, Statement::Saga(fact))));
+    let mut ranked: Vec<_> =
+        entries.filter_map(link).chain(stays_down(run).and_then(at_end)).collect();
+
     // The facts of rank 0 are mistakes that describe themselves.
     if let Some(deviation) = deviation.filter(|_| ranked.iter().all(|(rank, _)| *rank > 0)) {
         add_deviation(run, deviation, &effects, &mut ranked);
@@ -107,21 +113,11 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
     Some(Chain { essential: links(ranked), optional: links(optional) })
 }
 
-impl<'a> From<Entry<'a>> for Link<'a> {
-    fn from(Entry { reaction, step, fact }: Entry<'a>) -> Self {
-        match fact {
-            Fact::StaysDown { .. } => Self::State(step, Statement::Saga(fact)),
-            _ => Self::Fact(reaction, step, Statement::Saga(fact)),
-        }
-    }
-}
-
 /// Returns whether a fact may bear on a violation. Work on other steps does not.
 fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
-    let Fact::Effects(all) = fact else { return true };
     let is_at =
-        |job: &Job, Place { saga, step, .. }: Place<u32>| (job.saga, job.step) == (saga, step);
-    all.iter().all(|(_, job)| match reason {
+        |job: Job, Place { saga, step, .. }: Place<u32>| (job.saga, job.step) == (saga, step);
+    jobs(fact).all(|job| match reason {
         SagaReason::Repeated { place, compensation } => {
             is_at(job, place) && job.undoes == compensation
         }
@@ -137,10 +133,7 @@ fn concerns(fact: &Fact<'_>, reason: SagaReason) -> bool {
 /// with it.
 fn merge_effects(entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
     let mut merged: Vec<Entry<'_>> = Vec::new();
-    let kind = |fact: &Fact<'_>| match fact {
-        Fact::Effects(all) => all.first().map(|(_, job)| (job.saga, job.undoes)),
-        _ => None,
-    };
+    let kind = |fact: &Fact<'_>| jobs(fact).next().map(|job| (job.saga, job.undoes));
 
     for mut entry in entries {
         let own_kind = kind(&entry.fact);
@@ -200,11 +193,8 @@ fn rank_if_correct(trace: &Trace, fact: &Fact<'_>) -> Option<u8> {
 fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u8> {
     let is_repeat = |name| match (trace.setup.saga_message(name), reason) {
         (Some(SagaMessage::Command(call)), SagaReason::Repeated { place, compensation }) => {
-            call == if compensation {
-                Call::Compensation(place.step)
-            } else {
-                Call::Step(place.step)
-            }
+            let repeated = if compensation { Call::Compensation } else { Call::Step };
+            call == repeated(place.step)
         }
         _ => false,
     };
@@ -273,7 +263,7 @@ fn add_deviation<'a>(
         (Some((rank, _)), _) => *rank = 1,
         (None, Some((name, is_retry))) if is_choreographed(trace) => {
             let fact = Fact::Forgot { who: reaction.process, name, is_retry };
-            ranked.push((1, Entry { reaction: index, step: reaction.step, fact }.into()));
+            ranked.push((1, Link::Fact(index, reaction.step, Statement::Saga(fact))));
         }
         (None, _) => ranked.push((1, Link::Reaction(index))),
     }
@@ -318,7 +308,7 @@ fn has_arrived(trace: &Trace, who: ProcessId, name: &str) -> bool {
 }
 
 /// Returns a process that is still down at the end, if a saga is unfinished or its lock is held.
-fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
+fn stays_down(Run { trace, verdict, .. }: Run<'_>) -> Option<Fact<'_>> {
     let is_held = outcome::is_held(verdict);
     let is_open = |id: ProcessId| verdict.decisions[id.index()].is_none();
     let leaders = trace.setup.leaders();
@@ -336,12 +326,7 @@ fn stays_down(Run { trace, verdict, reactions }: Run<'_>) -> Option<Entry<'_>> {
         is_needed && (is_held || leaders.into_iter().any(is_open))
     })?;
 
-    let reaction = reactions.iter().position(|reaction| reaction.process == who)?;
-    Some(Entry {
-        reaction,
-        step: trace.len() - 1,
-        fact: Fact::StaysDown { who, missed: last_lost(who).and_then(|lost| missed(trace, lost)) },
-    })
+    Some(Fact::StaysDown { who, missed: last_lost(who).and_then(|lost| missed(trace, lost)) })
 }
 
 /// Returns what the receiver of a lost message missed by being down. That is nothing if the message
@@ -356,43 +341,17 @@ fn missed<'a>(trace: &Trace, lost: &'a MessageView) -> Option<Missed<'a>> {
     }
 }
 
-/// Returns the steps of a saga that took effect and were never compensated, in order.
-fn not_undone(trace: &Trace, wanted: u8) -> Vec<u8> {
-    let (mut applied, mut undone) = (Vec::new(), Vec::new());
-    for event in &trace.events {
-        match *event {
-            Event::Noted { note: Note::Applied { saga, step }, .. } if saga == wanted => {
-                applied.push(step);
-            }
-            Event::Noted { note: Note::Compensated { saga, step }, .. } if saga == wanted => {
-                undone.push(step);
-            }
-            _ => {}
-        }
-    }
-
-    applied.sort_unstable();
-    applied.dedup();
-    applied.retain(|it| !undone.contains(it));
-    applied
-}
-
 /// Describes a reaction of a workflow together with the reactions in which other services did the
 /// same. Also returns the step of the last of them.
 pub(super) fn together<'a>(run: Run<'_>, reaction: &Reaction<'_>) -> Option<(Fact<'a>, u32)> {
-    let half_undone = half_undone(run).map(|saga| (saga, not_undone(run.trace, saga)));
+    let half_undone = half_undone(run);
     let is_routine = is_built_in(run.trace) && run.verdict.violated().is_none();
-    let job = |it: &Reaction<'_>| {
-        notes(it).find_map(|note| match (note, &half_undone) {
-            (Note::Applied { saga, step }, Some((wanted, left))) => (saga == *wanted
-                && left.contains(&step))
-            .then_some(Job { saga, step, undoes: false }),
-            (Note::Compensated { saga, step }, None) => {
-                is_routine.then_some(Job { saga, step, undoes: true })
-            }
-            _ => None,
-        })
+    let is_told = |job: &Job| match (half_undone, job.undoes) {
+        (Some(saga), false) => job.saga == saga && !is_undone(run.trace, saga, job.step),
+        (None, true) => is_routine,
+        _ => false,
     };
+    let job = |reaction: &Reaction<'_>| notes(reaction).filter_map(Job::of).find(is_told);
 
     job(reaction)?;
     let all: Vec<_> = run.reactions.iter().filter_map(|it| Some((it, job(it)?))).collect();

@@ -8,6 +8,7 @@ use crate::{
     protocol::{Decision, FactValue, Note, Status, Work},
     story::words::list,
     trace::Trace,
+    vocabulary::saga::STOCK_FACT,
 };
 
 const ITEM: usize = 0;
@@ -57,6 +58,11 @@ impl Count {
     pub(crate) const fn left(self) -> u32 {
         self.done.saturating_sub(self.undone)
     }
+}
+
+/// Returns whether a step is compensated at any time in a run.
+pub(crate) fn is_undone(trace: &Trace, saga: u8, step: u8) -> bool {
+    Count::of(trace, trace.len(), saga, step).undone > 0
 }
 
 pub(crate) fn times(count: u32) -> String {
@@ -306,14 +312,9 @@ impl Stock {
     pub(crate) fn of(trace: &Trace) -> Option<Self> {
         let inventory =
             trace.setup.workers().into_iter().next().filter(|_| trace.setup.is_built_in())?;
-        let count = |status: &Status| match status.facts.iter().find(|it| it.name == "stock")?.value
-        {
-            FactValue::Number(count) => Some(count),
-            _ => None,
-        };
 
         let mut counts = trace.events.iter().filter_map(|event| match event {
-            Event::Changed { process, status, .. } if *process == inventory => count(status),
+            Event::Changed { process, status, .. } if *process == inventory => stock_in(status),
             _ => None,
         });
         let (initial, last) = (counts.next()?, counts.next_back());
@@ -322,4 +323,10 @@ impl Stock {
         let reserved = (0..).zip(trace.setup.leaders()).map(reserved).sum::<Option<u32>>()?;
         Some(Self { shown: last.unwrap_or(initial), right: initial.checked_sub(reserved)? })
     }
+}
+
+/// Returns the stock count that a service reports.
+pub(crate) fn stock_in(status: &Status) -> Option<u32> {
+    let fact = status.facts.iter().find(|fact| fact.name == STOCK_FACT)?;
+    if let FactValue::Number(count) = fact.value { Some(count) } else { None }
 }

@@ -74,6 +74,25 @@ pub(crate) fn done(trace: &Trace, step: u8, undoes: bool) -> String {
     format!("{past} {object}")
 }
 
+/// A step or its compensation in one saga. Both count from 0.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Job {
+    pub(crate) saga: u8,
+    pub(crate) step: u8,
+    pub(crate) undoes: bool,
+}
+
+impl Job {
+    /// Returns the work that has taken effect according to a note.
+    pub(crate) const fn of(note: Note) -> Option<Self> {
+        match note {
+            Note::Applied { saga, step } => Some(Self { saga, step, undoes: false }),
+            Note::Compensated { saga, step } => Some(Self { saga, step, undoes: true }),
+            _ => None,
+        }
+    }
+}
+
 /// A step or a compensation that a service ended or refused.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Deed {
@@ -87,19 +106,9 @@ pub(crate) struct Deed {
 impl Deed {
     /// Returns the work whose end is the input of a reaction.
     pub(crate) const fn ended(reaction: &Reaction<'_>) -> Option<Self> {
-        match *reaction.input {
-            Event::WorkEnded {
-                work: work @ (Work::Step(step) | Work::Compensate(step)),
-                outcome,
-                ..
-            } => Some(Self {
-                step,
-                undoes: matches!(work, Work::Compensate(_)),
-                outcome,
-                is_void: false,
-            }),
-            _ => None,
-        }
+        let Event::WorkEnded { work, outcome, .. } = *reaction.input else { return None };
+        let (Work::Step(step) | Work::Compensate(step)) = work else { return None };
+        Some(Self { step, undoes: matches!(work, Work::Compensate(_)), outcome, is_void: false })
     }
 
     pub(crate) fn of(trace: &Trace, reaction: &Reaction<'_>) -> Option<Self> {
@@ -109,8 +118,7 @@ impl Deed {
         });
         // A service that finishes one saga's step may refuse that of a queued saga in the same
         // reaction.
-        let has_effect =
-            notes(reaction).any(|it| matches!(it, Note::Applied { .. } | Note::Compensated { .. }));
+        let has_effect = notes(reaction).any(|note| Job::of(note).is_some());
         let refused = refused.filter(|_| !has_effect);
 
         let (work, outcome) = match *reaction.input {

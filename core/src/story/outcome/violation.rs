@@ -11,7 +11,10 @@ use crate::{
     event::Event,
     protocol::{Decision, Note, ProcessId, ProcessSet, WorkOutcome},
     story::{
-        facts::order::{Count, Harm, Order, Stock},
+        facts::{
+            order::{Count, Harm, Order, Stock, is_undone},
+            saga::service,
+        },
         words::{MAX_STEPS, agree, group, list, subject},
     },
     trace::Trace,
@@ -127,10 +130,6 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
         }
         _ => None,
     }
-}
-
-pub(crate) fn is_undone(trace: &Trace, saga: u8, step: u8) -> bool {
-    Count::of(trace, trace.len(), saga, step).undone > 0
 }
 
 /// States a violation in the terms of its protocol, unless its property has no sentence of its own.
@@ -355,8 +354,7 @@ fn saga_name(trace: &Trace, saga: u8) -> String {
 /// Names a step after its task, or after its service if that has a name, as in `the Payment step`.
 pub(crate) fn step_name(trace: &Trace, step: u8) -> String {
     let setup = &trace.setup;
-    let service =
-        setup.workers().into_iter().nth(step.into()).filter(|_| setup.workflow().is_none());
+    let service = service(trace, step).filter(|_| setup.workflow().is_none());
     let name =
         service.filter(|id| setup.story_role(*id).is_some()).map(|id| setup.display_name(id));
     name.map_or_else(|| setup.step_label("step", step), |name| format!("the {name} step"))

@@ -9,19 +9,11 @@ use stock::Stock;
 use crate::{
     protocol::{Decision, ProcessId, ProcessSet},
     story::{
-        facts::saga::{Deed, call, done, is_choreographed},
+        facts::saga::{Deed, Job, call, done, is_choreographed},
         words::{MAX_STEPS, agree, list, message, number, subject},
     },
     trace::Trace,
 };
-
-/// A step or its compensation in one saga. Both count from 0.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Job {
-    pub(crate) saga: u8,
-    pub(crate) step: u8,
-    pub(crate) undoes: bool,
-}
 
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Fact<'a> {

@@ -4,15 +4,16 @@ use alloc::{vec, vec::Vec};
 
 use crate::{
     event::Event,
-    protocol::{FactValue, Note, Phase, ProcessId, ProcessSet, WorkOutcome},
+    protocol::{Note, Phase, ProcessId, ProcessSet, WorkOutcome},
     story::{
         cause::suspects::Run,
         facts::{
             events::is_parked,
+            order::stock_in,
             reaction::Reaction,
-            saga::{Deed, is_choreographed, service},
+            saga::{Deed, Job, is_choreographed, service},
         },
-        statement::saga::{Fact, Guard, Job, Next, stock::Stock},
+        statement::saga::{Fact, Guard, Next, stock::Stock},
     },
     trace::{MessageView, Trace},
     vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
@@ -256,12 +257,6 @@ impl<'a> History<'a> {
     ) -> Option<Fact<'a>> {
         let (trace, who) = (self.trace, reaction.process);
         match note {
-            Note::Applied { saga, step } => {
-                Some(self.effect(reaction, Job { saga, step, undoes: false }))
-            }
-            Note::Compensated { saga, step } => {
-                Some(self.effect(reaction, Job { saga, step, undoes: true }))
-            }
             Note::Refused { saga, step } => {
                 let has_worked =
                     Deed::ended(reaction).is_some_and(|it| it.outcome != WorkOutcome::Done);
@@ -297,7 +292,7 @@ impl<'a> History<'a> {
                     reaction.message(trace).filter(|_| is_choreographed(trace)).map(|it| &*it.name);
                 Some(Fact::Ended { decision, event })
             }
-            _ => None,
+            _ => Job::of(note).map(|job| self.effect(reaction, job)),
         }
     }
 
@@ -367,10 +362,7 @@ impl<'a> History<'a> {
             Event::Changed { status, .. } if self.trace.setup.leaders().len() > 1 => Some(status),
             _ => None,
         })?;
-        match status.facts.iter().find(|it| it.name == "stock")?.value {
-            FactValue::Number(count) => Some(count),
-            _ => None,
-        }
+        stock_in(status)
     }
 }
 
