@@ -11,7 +11,7 @@ use alloc::{string::String, vec::Vec};
 use super::{
     facts::{
         events::message_at,
-        faults::{Taken, by_name},
+        faults::{Taken, by_name, left_down, step_of},
     },
     outcome,
 };
@@ -19,7 +19,6 @@ use crate::{
     analysis::verdict::{Ruling, Verdict},
     event::{Event, Planned},
     fault::Nature,
-    num::bounded,
     protocol::{ProcessId, Work},
     scenario::{Draft, Fault, Intervention, Link, Notes, Scenario, Trigger},
     simulate::{anchored, simulate_patiently, simulate_to_end},
@@ -88,7 +87,7 @@ impl<'a> Replayer<'a> {
 
         for _ in 0..MAX_ATTEMPTS {
             let active = pins.iter().filter(|pin| !pin.is_paused);
-            let draft = self.draft(active.map(|pin| pin.intervention.clone()));
+            let draft = redrafted(self.trace, active.map(|pin| pin.intervention.clone()));
             let replay = self.simulate(draft, simulate_to_end)?;
             if self.settle(&mut pins, &replay)? {
                 return Some(replay);
@@ -104,12 +103,7 @@ impl<'a> Replayer<'a> {
             repairs.iter().map(|fault| Intervention { trigger: trigger.clone(), fault: *fault });
         let own = self.pins.iter().map(|pin| pin.intervention.clone());
 
-        self.simulate(self.draft(own.chain(added)), simulate_patiently)
-    }
-
-    fn draft(&self, interventions: impl Iterator<Item = Intervention>) -> Draft {
-        let interventions = interventions.collect();
-        Draft { interventions, notes: Notes::default(), ..self.trace.scenario.draft() }
+        self.simulate(redrafted(self.trace, own.chain(added)), simulate_patiently)
     }
 
     fn simulate(&mut self, draft: Draft, run: fn(&Scenario) -> (Trace, u64)) -> Option<Trace> {
@@ -125,9 +119,8 @@ impl<'a> Replayer<'a> {
         let mut place = 0;
         let mut order: Vec<(usize, Option<u32>)> = Vec::new();
         for (index, pin) in pins.iter().enumerate() {
-            let step = replay.steps.iter().position(|step| step.intervention == Some(place));
-            order.push((index, step.filter(|_| !pin.is_paused).map(bounded)));
-            place += u16::from(!pin.is_paused);
+            order.push((index, step_of(replay, place).filter(|_| !pin.is_paused)));
+            place += usize::from(!pin.is_paused);
         }
         order.sort_by_key(|(index, _)| pins[*index].step);
 
@@ -172,9 +165,7 @@ impl<'a> Replayer<'a> {
                 let is_same = message.copy == 0 && message_name(self.trace, pin.step) == Some(name);
                 is_same.then_some(Trigger::Sent(message))?
             }
-            Fault::Recover(id) => {
-                (!replay.snapshot(u32::MAX).processes[id.index()].up).then_some(then)?
-            }
+            Fault::Recover(id) => left_down(replay).contains(id).then_some(then)?,
             Fault::Heal => (!replay.snapshot(u32::MAX).cuts.is_empty()).then_some(then)?,
             _ => {
                 let (wanted, earlier) = pin.moment?;
@@ -193,6 +184,12 @@ impl<'a> Replayer<'a> {
 
         (pin.is_paused || aimed != *trigger).then_some(aimed)
     }
+}
+
+/// Returns the scenario of a run with other interventions, and without its notes.
+pub(super) fn redrafted(trace: &Trace, interventions: impl Iterator<Item = Intervention>) -> Draft {
+    let interventions = interventions.collect();
+    Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() }
 }
 
 const fn is_message_fault(intervention: &Intervention) -> bool {

@@ -131,8 +131,7 @@ impl Alternatives {
         // No level cures blocking, although a replay may avoid it by chance.
         let run = Store::of(trace, &verdict)
             .filter(|run| run.harm.is_some() || Ending::of(trace, &verdict).is_settled())?;
-        let has_mistake = mistake::enabled(&trace.scenario).next().is_some();
-        if run.history.transactions.len() < 2 || has_mistake && run.level != Level::NoIsolation {
+        if run.history.transactions.len() < 2 || mistake::has_bug(trace) {
             return None;
         }
 

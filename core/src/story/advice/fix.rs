@@ -17,6 +17,7 @@ use crate::{
     story::{
         facts::{
             events::crashed,
+            faults::open_repairs,
             mistake::{self, Mistake},
             order::is_undone,
         },
@@ -25,7 +26,6 @@ use crate::{
             as_written, link, recurs_without,
             variation::{Faults, Variation},
         },
-        statement::blocked::never_asks,
         words::{fault_noun, group, list},
     },
     trace::Trace,
@@ -149,7 +149,7 @@ impl Broken<'_> {
     fn as_variant(&self) -> Option<Fix> {
         // The remedies describe participants that ask, and a limit of the model is no wrong rule.
         let is_limited = self.ending == Ending::Blocked && ModelLimit::of(self.trace).is_some();
-        if is_limited || never_asks(&self.trace.scenario) {
+        if is_limited || mistake::never_asks(&self.trace.scenario) {
             return None;
         }
 
@@ -290,7 +290,7 @@ impl Broken<'_> {
                 let who = group(&trace.setup, verdict.blocked);
                 return format!("no guarantee is broken, but {who} must wait for a repair");
             }
-            _ if awaits_repair(trace) => {
+            _ if !open_repairs(trace).is_empty() => {
                 return "no guarantee is broken, but a fault is never repaired, and the run has no outcome".into();
             }
             _ => return "no guarantee is broken, but the run ends without an outcome".into(),
@@ -304,12 +304,6 @@ impl Broken<'_> {
             None => end,
         }
     }
-}
-
-/// Returns whether a run ends with a process down or the network partitioned.
-fn awaits_repair(trace: &Trace) -> bool {
-    let last = trace.snapshot(trace.len());
-    !last.cuts.is_empty() || last.processes.iter().any(|process| !process.up)
 }
 
 /// States that a property holds which `broken` violates, unless the outcome already implies it.

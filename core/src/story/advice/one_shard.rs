@@ -43,9 +43,7 @@ impl OneShard {
         let scenario = &run.trace.scenario;
         let shards: ProcessSet = run.history.rows.iter().map(|row| row.shard).collect();
         // The cause of a mistake's anomaly is the mistake.
-        let has_mistake =
-            mistake::enabled(scenario).next().is_some() && run.level != Level::NoIsolation;
-        if run.harm.is_none() || shards.len() < 2 || has_mistake {
+        if run.harm.is_none() || shards.len() < 2 || mistake::has_bug(run.trace) {
             return None;
         }
 

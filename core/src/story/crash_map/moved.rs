@@ -6,9 +6,9 @@ use super::{Crash, CrashMap, CrashMapError, CrashMapper, anchored_run};
 use crate::{
     fault::Fault,
     protocol::{ProcessId, Program},
-    scenario::{Draft, Notes, Scenario},
+    scenario::Scenario,
     simulate::simulate_to_end,
-    story::facts::faults::Taken,
+    story::{facts::faults::Taken, replay::redrafted},
     trace::Trace,
 };
 
@@ -61,12 +61,7 @@ impl MovedCrash {
         let anchored = anchored_run(trace);
         let all = (0..).zip(&anchored.as_ref().unwrap_or(trace).scenario.interventions);
         let kept = all.filter(|(index, _)| !moved.contains(index)).map(|(_, kept)| kept.clone());
-        let draft = Draft {
-            interventions: kept.collect(),
-            notes: Notes::default(),
-            ..trace.scenario.draft()
-        };
-        let rest = simulate_to_end(&draft.build().ok()?).0.named_like(trace);
+        let rest = simulate_to_end(&redrafted(trace, kept).build().ok()?).0.named_like(trace);
         Some(Self { step: step.min(rest.len()), rest, crash: Crash { process, fault, sequel } })
     }
 

@@ -2,11 +2,13 @@
 
 use alloc::vec::Vec;
 
+use super::events::crashed;
 use crate::{
     event::{Event, Loss},
     fault::Nature,
-    protocol::ProcessSet,
+    protocol::{ProcessId, ProcessSet},
     scenario::{Fault, Intervention, MessageRef, Trigger},
+    story::words::by_machine,
     trace::{Fate, MessageView, Trace},
 };
 
@@ -57,10 +59,8 @@ pub(crate) fn by_name(trace: &Trace, intervention: &Intervention) -> Interventio
 
 /// Counts the faults that happen in a run.
 pub(crate) fn faults(trace: &Trace) -> usize {
-    (0..trace.len())
-        .filter_map(|step| fault(trace, step))
-        .filter(|fault| fault.nature() == Nature::Fault)
-        .count()
+    let all = Taken::all(trace).map(|taken| taken.intervention(trace).fault);
+    all.filter(|fault| fault.nature() == Nature::Fault).count()
 }
 
 /// Returns the intervention that caused a step, unless it only chose the order of events.
@@ -68,11 +68,11 @@ pub(crate) fn fault(trace: &Trace, step: u32) -> Option<Fault> {
     let place = trace.steps[step as usize].intervention?;
     let fault = trace.scenario.interventions[usize::from(place)].fault;
     let is_visible = matches!(fault, Fault::Delay { .. } | Fault::Fire { .. });
-    (is_visible || fault.kind().info().nature != Nature::Order).then_some(fault)
+    (is_visible || fault.nature() != Nature::Order).then_some(fault)
 }
 
 pub(crate) fn is_repair(trace: &Trace, step: u32) -> bool {
-    fault(trace, step).is_some_and(|fault| fault.kind().info().nature == Nature::Repair)
+    fault(trace, step).is_some_and(|fault| fault.nature() == Nature::Repair)
 }
 
 /// Returns the steps of the faults, without the repairs.
@@ -110,4 +110,35 @@ pub(crate) fn is_cut_off(trace: &Trace, message: &MessageView) -> bool {
     let Fate::Lost(at, Loss::Cut) = message.fate else { return false };
     let mut own = trace.events_until(at).iter().rev().filter(|it| it.process() == Some(message.to));
     !matches!(own.find(|it| !matches!(it, Event::Fault { .. })), Some(Event::Crashed { .. }))
+}
+
+/// Returns the repairs that a run still lacks at its end, with one restart for each machine.
+pub(crate) fn open_repairs(trace: &Trace) -> Vec<Fault> {
+    let heal = (!trace.snapshot(trace.len()).cuts.is_empty()).then_some(Fault::Heal);
+    by_machine(&trace.setup, left_down(trace)).into_iter().map(Fault::Recover).chain(heal).collect()
+}
+
+/// Returns the step in which the intervention at index `place` took effect.
+pub(crate) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
+    Taken::all(trace).find(|taken| usize::from(taken.index) == place).map(|taken| taken.step)
+}
+
+/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked,
+/// and the step of the repair. If that happens several times, it is the last one.
+pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
+    let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
+    let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
+    (after.is_empty() && !who.is_empty() && ticks > 0).then_some((who, ticks, end.checked_sub(1)?))
+}
+
+/// Returns the step of the crash whose restart ended the wait that [`unblocked`] returns.
+pub(crate) fn blocking_crash(trace: &Trace) -> Option<u32> {
+    let (.., repair) = unblocked(trace)?;
+    let Fault::Recover(id) = fault(trace, repair)? else { return None };
+    last_crash(trace, id, repair)
+}
+
+/// Returns the last step before `end` in which a process crashed.
+pub(crate) fn last_crash(trace: &Trace, id: ProcessId, end: u32) -> Option<u32> {
+    (0..end).rfind(|step| crashed(trace.events_of(*step)).contains(id))
 }

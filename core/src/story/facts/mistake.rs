@@ -4,8 +4,9 @@ mod rules;
 
 use crate::{
     num::bounded,
-    protocol::{OptionKind, ProtocolInfo},
+    protocol::{Level, OptionKind, ProtocolInfo},
     scenario::Draft,
+    trace::Trace,
 };
 
 /// The id of the option that enables a mistake.
@@ -75,15 +76,30 @@ pub(crate) fn without_any(run: &Draft) -> Draft {
     enabled(run).fold(run.clone(), |run, it| it.removed_from(&run))
 }
 
+/// Returns whether a run has a mistake other than a store's lack of locks, which is a level of its own.
+pub(crate) fn has_bug(trace: &Trace) -> bool {
+    enabled(&trace.scenario).next().is_some() && Level::of(&trace.setup) != Some(Level::NoIsolation)
+}
+
+/// Returns whether the participants of two-phase commit wait to be contacted, as in XA.
+pub(crate) fn never_asks(run: &Draft) -> bool {
+    let passive = setting(run.info(), "termination", "nobody");
+    run.info().id == "2pc" && passive.is_some_and(|(place, value)| run.options.get(place) == value)
+}
+
+/// Returns the index of an option, and the value of one of its choices.
+fn setting(info: &ProtocolInfo, option: &str, choice: &str) -> Option<(usize, u8)> {
+    let option = info.option(option)?;
+    let OptionKind::Choice(choices) = info.options[option].kind else { return None };
+    Some((option, bounded(choices.iter().position(|known| known.id == choice)?)))
+}
+
 fn aliases(info: &ProtocolInfo) -> impl Iterator<Item = Mistake> {
-    ALIASES.iter().filter(|[protocol, ..]| *protocol == info.id).filter_map(
-        |[_, option, choice, id]| {
-            let option = info.option(option)?;
-            let OptionKind::Choice(choices) = info.options[option].kind else { return None };
-            let value = bounded(choices.iter().position(|it| it.id == *choice)?);
-            Some(Mistake { rules: rules_of(info, id)?, option, value })
-        },
-    )
+    let own = ALIASES.iter().filter(|[protocol, ..]| *protocol == info.id);
+    own.filter_map(|[_, option, choice, id]| {
+        let (option, value) = setting(info, option, choice)?;
+        Some(Mistake { rules: rules_of(info, id)?, option, value })
+    })
 }
 
 fn rules_of(info: &ProtocolInfo, id: &str) -> Option<&'static Rules> {

@@ -10,16 +10,16 @@ use alloc::vec::Vec;
 
 pub(crate) use difference::{Difference, differences};
 
+use super::redrafted;
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
     fault::{Fault, Nature},
-    num::bounded,
     scenario::{Draft, Intervention, Notes, Scenario, Trigger},
     simulate::{anchored, continued, edited, simulate_to_end},
     story::{
         facts::{
-            faults::{Taken, by_name},
+            faults::{Taken, by_name, step_of},
             mistake,
         },
         outcome::Ending,
@@ -89,9 +89,8 @@ impl<'a> Faults<'a> {
             return None;
         }
 
-        let interventions =
-            taken.iter().map(|taken| portable(trace, taken.intervention(trace))).collect();
-        let draft = Draft { interventions, notes: Notes::default(), ..trace.scenario.draft() };
+        let interventions = taken.iter().map(|taken| portable(trace, taken.intervention(trace)));
+        let draft = redrafted(trace, interventions);
         let steps = taken.iter().map(|taken| taken.step).collect();
         Some(Self { trace, scenario: anchored(&draft.build().ok()?), steps })
     }
@@ -216,15 +215,6 @@ const fn is_scheduling(fault: &Fault) -> bool {
 /// Returns whether a fault is possible only at one event, so that a time cannot trigger it.
 const fn is_bound_to_event(fault: &Fault) -> bool {
     matches!(fault, Fault::FailWrite(_) | Fault::UncertainWrite(_))
-}
-
-/// Returns the step in which the intervention at index `place` took effect.
-pub(crate) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
-    trace
-        .steps
-        .iter()
-        .position(|step| step.intervention.map(usize::from) == Some(place))
-        .map(bounded)
 }
 
 /// Removes the interventions that have no effect, because the command line rejects a link that has

@@ -8,18 +8,17 @@ use missing::Missing;
 
 use crate::{
     analysis::verdict::{Blocking, Verdict},
-    protocol::{Level, OptionKind, ProcessId, ProcessSet},
-    scenario::{Fault, Scenario},
+    protocol::{ProcessId, ProcessSet},
+    scenario::Fault,
     simulate::continued,
     story::{
         facts::{
-            events::crashed,
-            faults::{fault, left_down},
-            mistake,
+            faults::{fault, last_crash, open_repairs},
+            mistake::{self, never_asks},
         },
         outcome::{self, Ending, is_open},
         replay::Replayer,
-        words::{agree, by_machine, either, group, subject},
+        words::{agree, either, group, subject},
     },
     trace::{End, Trace},
 };
@@ -70,10 +69,7 @@ impl Standstill {
             return None;
         }
 
-        let last = trace.snapshot(trace.len());
-        let down = by_machine(&trace.setup, left_down(trace)).into_iter();
-        let heal = (!last.cuts.is_empty()).then_some(Fault::Heal);
-        let all: Vec<Fault> = down.map(Fault::Recover).chain(heal).collect();
+        let all = open_repairs(trace);
 
         if let Blocking::Blocked { processes: who, .. } = verdict.blocking {
             let is_free = |replay: &Trace| {
@@ -140,16 +136,6 @@ impl Standstill {
     }
 }
 
-/// Returns whether the participants of two-phase commit wait to be contacted, as in XA.
-pub(crate) fn never_asks(scenario: &Scenario) -> bool {
-    let info = scenario.info();
-    let choice = info.option("termination").and_then(|place| match info.options[place].kind {
-        OptionKind::Choice(choices) => choices.get(usize::from(scenario.options.get(place))),
-        OptionKind::Number { .. } => None,
-    });
-    info.id == "2pc" && choice.is_some_and(|choice| choice.id == "nobody")
-}
-
 /// Returns the participants that stay in doubt because no process will contact them, unless the run has
 /// a mistake or is unsafe.
 fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
@@ -169,9 +155,8 @@ fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
 /// count.
 fn is_broken(replay: &Trace) -> bool {
     let is_store = !replay.setup.script.transactions.is_empty();
-    let has_mistake = mistake::enabled(&replay.scenario).next().is_some()
-        && Level::of(&replay.setup) != Some(Level::NoIsolation);
-    (!is_store || has_mistake) && Verdict::at(replay, replay.len()).violated().is_some()
+    (!is_store || mistake::has_bug(replay))
+        && Verdict::at(replay, replay.len()).violated().is_some()
 }
 
 impl Obstacle {
@@ -276,24 +261,4 @@ impl Repairs {
             (false, true) => format!("{who} {restart} and the network {heal}"),
         }
     }
-}
-
-/// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked,
-/// and the step of the repair. If that happens several times, it is the last one.
-pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
-    let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
-    let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
-    (after.is_empty() && !who.is_empty() && ticks > 0).then_some((who, ticks, end.checked_sub(1)?))
-}
-
-/// Returns the step of the crash whose restart ended the wait that [`unblocked`] returns.
-pub(crate) fn blocking_crash(trace: &Trace) -> Option<u32> {
-    let (.., repair) = unblocked(trace)?;
-    let Fault::Recover(id) = fault(trace, repair)? else { return None };
-    last_crash(trace, id, repair)
-}
-
-/// Returns the last step before `end` in which a process crashed.
-fn last_crash(trace: &Trace, id: ProcessId, end: u32) -> Option<u32> {
-    (0..end).rfind(|step| crashed(trace.events_of(*step)).contains(id))
 }

@@ -11,7 +11,7 @@ use crate::{
     protocol::{Note, Phase, ProcessId},
     scenario::{Draft, Trigger},
     simulate::simulate_to_end,
-    story::{outcome::store::Store, replay::variation::step_of},
+    story::{facts::faults::step_of, outcome::store::Store},
     trace::Trace,
 };
 
