@@ -107,13 +107,10 @@ fn moment(
     step: u32,
     work: &mut u64,
 ) -> Result<Option<Moment>, Invalid> {
+    let unknown =
+        |why: &str| Moment { step, result: Ending::Unknown, outcome: why.into(), harm: None };
     if *work > 2 * MAX_WORK {
-        return Ok(Some(Moment {
-            step,
-            result: Ending::Unknown,
-            outcome: NOT_TRIED.into(),
-            harm: None,
-        }));
+        return Ok(Some(unknown(NOT_TRIED)));
     }
 
     let scenario = crash.added_to(trace, step)?;
@@ -126,7 +123,7 @@ fn moment(
     let has_crashed = replay.steps.iter().any(|it| it.intervention == Some(0));
     Ok(has_crashed.then(|| {
         if replay.design_run().is_some_and(|it| it.contradiction().is_some()) {
-            return Moment { step, result: Ending::Unknown, outcome: RULED_OUT.into(), harm: None };
+            return unknown(RULED_OUT);
         }
 
         let verdict = Verdict::at(&replay, replay.len());

@@ -95,6 +95,11 @@ impl Ending {
         matches!(self, Self::Committed | Self::Aborted | Self::Mixed)
     }
 
+    /// Returns whether the run violates a property, has an anomaly or ends blocked.
+    pub(super) const fn is_wrong(self) -> bool {
+        matches!(self, Self::Violated | Self::Anomaly | Self::Blocked)
+    }
+
     pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
         if let Some(narrator) = DesignNarrator::of(trace, &[]) {
             return narrator.ending().0;
@@ -168,10 +173,9 @@ pub(super) struct Headline {
 impl Headline {
     pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Self {
         let ending = Ending::of(trace, verdict);
-        let is_wrong = matches!(ending, Ending::Violated | Ending::Blocked | Ending::Anomaly);
         Self {
             ending,
-            decisions: if is_wrong { Vec::new() } else { decisions(trace, verdict) },
+            decisions: if ending.is_wrong() { Vec::new() } else { decisions(trace, verdict) },
             outcome: Outcome::of(trace, verdict, Store::of(trace, verdict).as_ref()),
         }
     }
@@ -294,7 +298,7 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         return narrator.outcome();
     }
 
-    let (setup, clause) = (&trace.setup, clause(trace, verdict));
+    let (setup, clause) = (&trace.setup, clause(trace, verdict, false));
     let store = Store::of(trace, verdict);
     match Outcome::of(trace, verdict, store.as_ref()) {
         Outcome::Violated(_) => {
@@ -372,17 +376,8 @@ fn bound(verdict: &Verdict) -> Option<Bound> {
     })
 }
 
-/// Returns the outcome as a clause that follows "the".
-fn clause(trace: &Trace, verdict: &Verdict) -> String {
-    clause_in_mood(trace, verdict, false)
-}
-
-/// Returns the outcome of a replay as a conditional clause that follows "the".
-pub(super) fn hypothesis(trace: &Trace, verdict: &Verdict) -> String {
-    clause_in_mood(trace, verdict, true)
-}
-
-fn clause_in_mood(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> String {
+/// Returns the outcome as a clause that follows "the". That of a replay is conditional.
+pub(super) fn clause(trace: &Trace, verdict: &Verdict, is_conditional: bool) -> String {
     let (info, decisions) = (trace.scenario.info(), decisions(trace, verdict));
     let is_order = is_shop_saga(trace);
     let unit = if is_order { "order" } else { info.family.info().unit };

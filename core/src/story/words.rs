@@ -75,13 +75,7 @@ fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<Str
         0..=MAX_NAMES => return None,
         count if set == peers => format!("{all} {count} {noun}s"),
         count if set.without(peers).is_empty() => format!("{count} {noun}s"),
-        _ => {
-            let (first, rest) = (set.intersection(peers), set.without(peers));
-            list(
-                &[by_role(setup, first, [both, all]), by_role(setup, rest, ["both", "all"])]
-                    .concat(),
-            )
-        }
+        _ => list(&by_role(setup, set, [both, all])),
     })
 }
 
@@ -93,13 +87,13 @@ fn has_numbered_names(setup: &Setup, set: ProcessSet) -> bool {
         && set.into_iter().all(is_named)
 }
 
-/// Names the members of each role in a group, or counts them.
+/// Names the members of each role in a group, or counts them. `words` apply to the first role.
 fn by_role(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Vec<String> {
     let Some(first) = set.into_iter().next() else { return Vec::new() };
     let peers = set.intersection(setup.with_role(setup.processes[first.index()].role));
     let names = || peers.into_iter().map(|id| setup.display_name(id).into()).collect();
     let own = counted(setup, peers, words).map_or_else(names, |it| vec![it]);
-    [own, by_role(setup, set.without(peers), words)].concat()
+    [own, by_role(setup, set.without(peers), ["both", "all"])].concat()
 }
 
 /// Returns `one` for a single process and `many` for several.

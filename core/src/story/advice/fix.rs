@@ -12,7 +12,6 @@ use crate::{
     compare::ModelLimit,
     event::Event,
     fault::Nature,
-    protocol::Decision,
     scenario::Scenario,
     story::{
         facts::{
@@ -78,7 +77,7 @@ impl Fix {
     pub fn of(trace: &Trace) -> Option<Self> {
         let verdict = Verdict::at(trace, trace.len());
         let ending = Ending::of(trace, &verdict);
-        if !matches!(ending, Ending::Violated | Ending::Anomaly | Ending::Blocked) {
+        if !ending.is_wrong() {
             return None;
         }
 
@@ -140,7 +139,7 @@ impl Broken<'_> {
             rules.dedup();
             let wrong: Vec<_> = rules.iter().map(|it| it.wrong).collect();
             let right: Vec<_> = rules.iter().map(|it| it.right).collect();
-            let change = Change::Mistake(Safeguard::new(rules[0], self.trace));
+            let change = Change::Mistake(Safeguard::new(rules[0], run, self.trace));
             Some(self.fix([&wrong.join(". "), &right.join(". ")], &replay, change))
         })
     }
@@ -274,16 +273,12 @@ impl Broken<'_> {
         let is_saga = info.family.info().has_steps;
         let unit = if trace.setup.is_shop() && is_saga { "order" } else { info.family.info().unit };
         let every = if outcome::decisions(trace, verdict).len() > 1 { "each" } else { "the" };
-        let verb = |decision| match (decision, is_saga) {
-            (Decision::Commit, true) => "completes",
-            (Decision::Commit, false) => "commits",
-            (Decision::Abort, true) => "is rolled back",
-            (Decision::Abort, false) => "aborts",
-        };
 
         let end = match ending {
-            Ending::Committed => format!("{every} {unit} {}", verb(Decision::Commit)),
-            Ending::Aborted => format!("{every} {unit} {}", verb(Decision::Abort)),
+            Ending::Committed if is_saga => format!("{every} {unit} completes"),
+            Ending::Committed => format!("{every} {unit} commits"),
+            Ending::Aborted if is_saga => format!("{every} {unit} is rolled back"),
+            Ending::Aborted => format!("{every} {unit} aborts"),
             Ending::Mixed | Ending::ReadOnly | Ending::Holds => format!("{every} {unit} finishes"),
             Ending::Parked => "an operator is alerted".into(),
             Ending::Blocked => {

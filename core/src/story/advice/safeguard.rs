@@ -61,18 +61,13 @@ impl Safeguard {
     /// reaches an outcome without going wrong, blocking or stopping early. Unlike [`Self::all`], this tries no mistake.
     pub fn may_apply(trace: &Trace) -> bool {
         let run = &trace.scenario;
+        let ends_well =
+            |end: Ending| !end.is_wrong() && !matches!(end, Ending::Undecided | Ending::Unknown);
         trace.setup.is_built_in()
             && !run.info().mistakes.is_empty()
             && mistake::enabled(run).next().is_none()
             && trace.steps.iter().any(|it| it.intervention.is_some())
-            && !matches!(
-                Ending::of_run(trace),
-                Ending::Violated
-                    | Ending::Anomaly
-                    | Ending::Blocked
-                    | Ending::Undecided
-                    | Ending::Unknown
-            )
+            && ends_well(Ending::of_run(trace))
             && continued(trace).is_none()
     }
 
@@ -104,11 +99,7 @@ impl Safeguard {
     }
 
     /// Creates the safeguard whose absence breaks a run.
-    pub(crate) fn new(rules: &Rules, broken: &Trace) -> Self {
-        Self::linking(rules, &broken.scenario, broken)
-    }
-
-    fn linking(rules: &Rules, scenario: &Scenario, broken: &Trace) -> Self {
+    pub(crate) fn new(rules: &Rules, scenario: &Scenario, broken: &Trace) -> Self {
         Self {
             mistake: rules.id.into(),
             sentence: rules.safeguard.into(),
@@ -150,7 +141,7 @@ impl<'a> SafeguardSearch<'a> {
         let Some(replay) = faults.under(&choices) else { return Some(0) };
         if replay.ending == Ending::Violated && replay.has_all_faults() && is_harmless(choices) {
             let scenario = as_written(trace, &replay.trace);
-            let safeguard = Safeguard::linking(mistake.rules, &scenario, &replay.trace);
+            let safeguard = Safeguard::new(mistake.rules, &scenario, &replay.trace);
             let unlikeness = unlikeness(&scenario, mistake.rules.id);
             self.found.push(((unlikeness, distance(trace, &replay.trace, faults)), safeguard));
         }

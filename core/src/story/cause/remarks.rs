@@ -1,6 +1,6 @@
 //! Completes the statements about a built-in protocol that would mislead alone.
 
-use alloc::vec::Vec;
+use alloc::vec;
 
 use super::{Placed, Subject, suspects::Run};
 use crate::{
@@ -32,30 +32,25 @@ pub(super) fn add<'a>(run: Run<'a>, chosen: &mut [(Subject, Placed<'a>)]) {
     let restarted = |who: ProcessSet| {
         Some(who.intersection(untold)).filter(|who| !who.is_empty()).map(Statement::Restarted)
     };
-    let is_heal_told = chosen.iter().flat_map(|(_, placed)| placed.statement.parts()).any(is_heal);
+    let is_heal_told = chosen.iter().any(|(_, placed)| is_heal(&placed.statement));
 
     for (_, placed) in chosen {
-        let mut parts = Vec::new();
-        for part in placed.statement.parts() {
-            parts.push(part.clone());
-            if let Statement::Crashed(crash) = part {
+        let mut parts = vec![placed.statement.clone()];
+        match &placed.statement {
+            Statement::Crashed(crash) => {
                 parts.extend(missed_request(run.trace, crash.process, placed.step));
+                parts.extend(restarted(ProcessSet::one(crash.process)));
             }
-            parts.extend(match part {
-                Statement::Crashed(crash) => restarted(ProcessSet::one(crash.process)),
-                Statement::CrashedTogether(who) => restarted(*who),
-                Statement::Disturbed(Disturbance::Partition { from, to, .. }) if !is_heal_told => {
-                    has_healed(run.trace, *from, *to).then_some(Statement::Healed)
-                }
-                Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
-                    Some(Statement::ThreePhase(three_phase::Fact::Quorum(*who)))
-                }
-                _ => None,
-            });
+            Statement::CrashedTogether(who) => parts.extend(restarted(*who)),
+            Statement::Disturbed(Disturbance::Partition { from, to, .. }) if !is_heal_told => {
+                parts.extend(has_healed(run.trace, *from, *to).then_some(Statement::Healed));
+            }
+            Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
+                parts.push(Statement::ThreePhase(three_phase::Fact::Quorum(*who)));
+            }
+            _ => continue,
         }
-        if parts.len() > placed.statement.parts().len() {
-            placed.statement = Statement::Several(parts);
-        }
+        placed.statement = Statement::Several(parts);
     }
 }
 

@@ -132,11 +132,11 @@ impl<'a> Store<'a> {
     /// from a snapshot complete a short list.
     fn protections(&self) -> Vec<(u32, Reason)> {
         let (mut needed, mut waits, mut reads) = (Vec::new(), Vec::new(), Vec::new());
-        for act in Act::all(self) {
+        let acts = Act::all(self);
+        for &act in &acts {
             match act.kind {
-                Kind::Fails(_) => needed.push((act.step, Reason::Act(act))),
-                Kind::Waits { is_deadlock: true, .. } => {
-                    needed.push((act.step, Reason::Deadlock(act)));
+                Kind::Fails(_) | Kind::Waits { is_deadlock: true, .. } => {
+                    needed.push((act.step, Reason::Act(act)));
                 }
                 Kind::Waits { .. } => waits.push((act.step, Reason::Act(act))),
                 Kind::Runs => {
@@ -146,7 +146,7 @@ impl<'a> Store<'a> {
             }
         }
 
-        if !needed.iter().any(|(_, reason)| matches!(reason, Reason::Deadlock(_))) {
+        if !acts.iter().any(|act| matches!(act.kind, Kind::Waits { is_deadlock: true, .. })) {
             needed.extend(waits.into_iter().chain(reads).take(ENOUGH.saturating_sub(needed.len())));
         }
         needed

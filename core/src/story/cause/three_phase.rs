@@ -22,8 +22,8 @@ use crate::{
     },
 };
 
-/// Returns the account of a run in which every participant voted YES, and a timeout or a restart
-/// then mattered.
+/// Returns the account of a built-in protocol's run in which every participant voted YES, and a
+/// timeout or a restart then mattered.
 pub(super) fn chain<'a>(
     run: Run<'a>,
     deviation: Option<Deviation<'a>>,
@@ -36,8 +36,7 @@ pub(super) fn chain<'a>(
         .filter(|message| message.vote == Some(WorkOutcome::Done))
         .map(|message| message.from)
         .collect();
-    let is_three_phase =
-        trace.setup.is_built_in() && ["3pc", "3pc-quorum"].contains(&trace.scenario.info().id);
+    let is_three_phase = ["3pc", "3pc-quorum"].contains(&trace.scenario.info().id);
     if !is_three_phase || voters != trace.setup.workers() {
         return None;
     }

@@ -83,7 +83,7 @@ impl<'a> Comparison<'a> {
             _ if here == there => Difference::SameOutcome,
             (Ending::Anomaly, Ending::Anomaly) => Difference::OtherAnomaly,
             (ending, Ending::Violated) if ending != Ending::Violated => Difference::Violation,
-            (_, Ending::Violated | Ending::Anomaly | Ending::Blocked) => Difference::OtherOutcome,
+            (_, ending) if ending.is_wrong() => Difference::OtherOutcome,
             (Ending::Violated | Ending::Anomaly, _) if decides_alike => Difference::NoViolation,
             (Ending::Blocked, ending) if decides_alike && ending.is_settled() => {
                 Difference::Learned(verdict.blocked)
@@ -144,7 +144,7 @@ impl<'a> Comparison<'a> {
                 format!("{} would have learned the outcome", group(&calm.setup, *who))
             }
             Difference::OtherOutcome => {
-                format!("the {}", outcome::hypothesis(calm, &Verdict::at(calm, calm.len())))
+                format!("the {}", outcome::clause(calm, &Verdict::at(calm, calm.len()), true))
             }
         };
         format!("Without {faults}, {clause}")

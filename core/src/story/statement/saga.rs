@@ -207,11 +207,9 @@ impl Fact<'_> {
                 label(it),
                 if is_retry { " again" } else { "" }
             ),
-            Self::NeverAsked { who, name: it, job } if !has_events => {
-                format!("{} never got {}, so it never {}", name(who), label(it), job.done(trace))
-            }
             Self::NeverAsked { who, name: it, job } => {
-                format!("{} acts only on {}, so it never {}", name(who), label(it), job.done(trace))
+                let lacks = if has_events { "acts only on" } else { "never got" };
+                format!("{} {lacks} {}, so it never {}", name(who), label(it), job.done(trace))
             }
             Self::StaysDown { who, missed: Some(Missed::Retry(it)) } => {
                 format!("{} stayed down, so the last retry of {} was lost", name(who), label(it))
@@ -307,18 +305,13 @@ fn gave_up(trace: &Trace, who: ProcessId, name: &str, had_reply: bool, next: Nex
 fn nothing_to_undo(trace: &Trace, who: ProcessId, step: u8, guard: Guard) -> String {
     let (who, undo, step) =
         (trace.setup.display_name(who), call(trace, step, true), call(trace, step, false));
-    let start = format!("{who} had no record of {step}, so it had nothing to undo");
-    match guard {
-        Guard::Tombstone => {
-            format!("{start}. It saved a tombstone, a record that forbids the step")
-        }
-        Guard::Nothing => {
-            format!("{start}. It did not save a tombstone, a record that forbids the step")
-        }
-        Guard::TooLate => {
-            format!("{who} was still running {step} when {undo} arrived, but replied “done”")
-        }
+    if guard == Guard::TooLate {
+        return format!("{who} was still running {step} when {undo} arrived, but replied “done”");
     }
+
+    let start = format!("{who} had no record of {step}, so it had nothing to undo");
+    let saved = if guard == Guard::Tombstone { "saved" } else { "did not save" };
+    format!("{start}. It {saved} a tombstone, a record that forbids the step")
 }
 
 fn ended(trace: &Trace, decision: Decision, event: Option<&str>) -> String {

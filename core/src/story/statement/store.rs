@@ -54,10 +54,8 @@ pub(crate) enum Reason {
         read: Place,
         write: Place,
     },
-    /// A wait or an abort.
+    /// An abort, a wait, or the whole cycle that a wait closes.
     Act(Act),
-    /// The whole cycle that this wait closes.
-    Deadlock(Act),
     /// A transaction's writes, or else its reads, and its commit.
     Committed(ProcessId),
 }
@@ -103,11 +101,11 @@ impl Fact<'_> {
                 name(write.0),
                 store.value_of(write)
             ),
-            Reason::Act(Act { place, kind: Kind::Fails(failure), .. }) => {
-                act::abort(store, place, failure, Tense::Past)
-            }
-            Reason::Act(Act { place, kind, .. }) => waited(store, place, kind),
-            Reason::Deadlock(act) => deadlock(store, act),
+            Reason::Act(act) => match act.kind {
+                Kind::Fails(failure) => act::abort(store, act.place, failure, Tense::Past),
+                Kind::Waits { is_deadlock: true, .. } => deadlock(store, act),
+                kind => waited(store, act.place, kind),
+            },
             Reason::Committed(client) => committed(store, client),
         }
     }

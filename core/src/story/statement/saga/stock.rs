@@ -40,15 +40,13 @@ impl Stock {
                 .unwrap_or_default()
         };
         match self {
-            Self::Reserved { left, is_locked: true, .. } => {
-                format!(
-                    "reserved an item for {whose}, leaving {left} in stock, and locked the stock until that order ended"
-                )
-            }
-            Self::Reserved { left, pending: None, .. } => {
-                format!(
-                    "reserved an item for {whose}, leaving {left} in stock, but did not lock the stock"
-                )
+            Self::Reserved { left, is_locked, pending } if is_locked || pending.is_none() => {
+                let lock = if is_locked {
+                    "and locked the stock until that order ended"
+                } else {
+                    "but did not lock the stock"
+                };
+                format!("reserved an item for {whose}, leaving {left} in stock, {lock}")
             }
             Self::Reserved { left, pending, .. } => format!(
                 "read the stock for {whose}{}, and reserved an item, leaving {left}",
