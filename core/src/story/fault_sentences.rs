@@ -90,8 +90,8 @@ pub fn with_faults_noting(
     let mut faults = Vec::new();
     for line in &sentences {
         match read(&base, line)? {
-            Line::Faults(more) => faults.extend(more),
-            Line::Note => base = base.with_lines(&[line])?,
+            Some(more) => faults.extend(more),
+            None => base = base.with_lines(&[line])?,
         }
     }
 
@@ -121,33 +121,23 @@ const fn has_own_moment<M>(fault: &Fault<ProcessId, ProcessSet, M>) -> bool {
     fault.message().is_some() || matches!(fault, Fault::Recover(_))
 }
 
-enum Line<'a> {
-    Faults(Vec<Added<'a>>),
-    /// A note or a comment.
-    Note,
-}
-
 enum Added<'a> {
     Resolved(Intervention),
     Pending { line: &'a str, request: Box<Request> },
 }
 
-fn read<'a>(base: &Scenario, line: &'a str) -> Result<Line<'a>, String> {
+fn pending(line: &str, requests: Vec<Request>) -> Vec<Added<'_>> {
+    requests.into_iter().map(Box::new).map(|request| Added::Pending { line, request }).collect()
+}
+
+/// Returns the faults of a line, or `None` if it is a note or a comment.
+fn read<'a>(base: &Scenario, line: &'a str) -> Result<Option<Vec<Added<'a>>>, String> {
     let setup = base.setup();
     let sentence = grammar::read(line, Names { setup: &setup, info: base.info() });
-    let pending = |requests: Vec<Request>| {
-        Line::Faults(
-            requests
-                .into_iter()
-                .map(Box::new)
-                .map(|request| Added::Pending { line, request })
-                .collect(),
-        )
-    };
 
     let changed = match (base.with_lines(&[line]), &sentence) {
         (Ok(changed), _) => changed,
-        (Err(_), Ok(requests)) => return Ok(pending(requests.clone())),
+        (Err(_), Ok(requests)) => return Ok(Some(pending(line, requests.clone()))),
         (Err(_), Err(Some(why))) => {
             return Err(examples::append(&format!("`{line}`: {why}"), base));
         }
@@ -155,13 +145,11 @@ fn read<'a>(base: &Scenario, line: &'a str) -> Result<Line<'a>, String> {
         (Err(why), Err(None)) => return Err(examples::append(&why, base)),
     };
 
-    let Some(added) = changed.interventions.get(base.interventions.len()) else {
-        return Ok(Line::Note);
-    };
+    let Some(added) = changed.interventions.get(base.interventions.len()) else { return Ok(None) };
     let is_untimed = |it: &Vec<Request>| it.iter().all(|it| matches!(it.when, When::Unstated));
     Ok(match sentence.ok().filter(is_untimed) {
-        Some(requests) if has_own_moment(&added.fault) => pending(requests),
-        _ => Line::Faults(Vec::from([Added::Resolved(added.clone())])),
+        Some(requests) if has_own_moment(&added.fault) => Some(pending(line, requests)),
+        _ => Some(Vec::from([Added::Resolved(added.clone())])),
     })
 }
 

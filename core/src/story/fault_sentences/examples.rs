@@ -1,8 +1,8 @@
 //! Suggests sentences that work in a run.
 
-use alloc::{boxed::Box, format, string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
-use super::{Added, activity::Activity, event::Verb, grammar, resolve, saga};
+use super::{activity::Activity, event::Verb, grammar, pending, resolve, saga};
 use crate::{
     protocol::{ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Scenario, phrases::Names},
@@ -35,8 +35,7 @@ pub(super) fn append(why: &str, base: &Scenario) -> String {
     }
     phrases.retain(|phrase| {
         let requests = grammar::read(phrase, Names { setup, info: base.info() });
-        let pending = |request| Added::Pending { line: phrase, request: Box::new(request) };
-        requests.is_ok_and(|all| resolve(base, all.into_iter().map(pending).collect()).is_ok())
+        requests.is_ok_and(|all| resolve(base, pending(phrase, all)).is_ok())
     });
     phrases.push(format!("crash {worker} after step 5, then restart it"));
 

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The maximum number of words in a sentence. It bounds the ways to match a template.
-const MAX_WORDS: usize = 60;
+pub(super) const MAX_WORDS: usize = 60;
 
 /// The error for a fault on several messages.
 pub(super) const ONE_MESSAGE: &str =

@@ -31,6 +31,12 @@ pub(super) struct Placed {
     pub(super) note: Option<String>,
 }
 
+impl Placed {
+    const fn derived(trigger: Trigger, fault: Fault, cursor: u32) -> Self {
+        Self { intervention: Intervention { trigger, fault }, cursor, is_derived: true, note: None }
+    }
+}
+
 /// Places a request no earlier than `floor`, the cursor of the latest fault placed so far.
 pub(super) fn place(
     activity: &Activity<'_>,
@@ -46,12 +52,7 @@ pub(super) fn place(
 
     let given = |trigger: Trigger| {
         let cursor = trace.cursor_of(&trigger).unwrap_or_else(|| trace.len()).max(floor);
-        Ok(Placed {
-            intervention: Intervention { trigger, fault },
-            cursor,
-            is_derived: false,
-            note: None,
-        })
+        Ok(Placed { is_derived: false, ..Placed::derived(trigger, fault, cursor) })
     };
     let after_crash = |ticks: u32| {
         let crashed = trace.at(unrepaired_crash(activity, fault)? + 1);
@@ -85,7 +86,7 @@ pub(super) fn place(
     }
     let trigger = trigger.unwrap_or_else(|| trace.trigger_at(cursor));
     let note = ambiguity::earlier_recipients(activity, &request.when);
-    Ok(Placed { intervention: Intervention { trigger, fault }, cursor, is_derived: true, note })
+    Ok(Placed { note, ..Placed::derived(trigger, fault, cursor) })
 }
 
 /// Places the failed write that causes a crash. If the crash prevents something other than a write,
@@ -114,12 +115,7 @@ fn disk_error(
 
     let cursor = ready_for(activity.trace, &write);
     let trigger = before_write(activity, &write).filter(|_| cursor >= floor).ok_or(unclear)?;
-    Ok(Placed {
-        intervention: Intervention { trigger, fault },
-        cursor,
-        is_derived: true,
-        note: None,
-    })
+    Ok(Placed::derived(trigger, fault, cursor))
 }
 
 /// Returns the step of the crash that a restart repairs.

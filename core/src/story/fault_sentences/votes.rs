@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    grammar::{self, Request},
+    grammar::{self, MAX_WORDS, Request},
     processes, saga,
     template::{Words, capture, is_any, joined, spaced, stripped},
 };
@@ -11,9 +11,6 @@ use crate::{
     protocol::{ProcessSet, Role, Setup, WorkOutcome},
     scenario::{Scenario, phrases::Names},
 };
-
-/// The maximum number of words in a sentence with votes.
-const MAX_WORDS: usize = 60;
 
 /// The wordings whose subject is a step.
 const OF_STEP: &[(&str, WorkOutcome)] = &[
