@@ -147,9 +147,6 @@ impl Alternatives {
         let mut rows: Vec<_> =
             drafts.filter_map(|(level, draft)| Alternative::of(&run, level, draft)).collect();
         Policy::mention(&run, &mut rows);
-        if run.harm.is_none() {
-            return Some(Self { heading: "The same order under other rules".into(), rows });
-        }
 
         rows.sort_by_key(|row| (!row.is_fix, !row.is_unconfirmed));
         let levels = || rows.iter().filter(|row| row.is_fix && row.level.is_some());

@@ -14,7 +14,7 @@ use crate::{
         replay::variation::{Difference, differences},
         statement::Omitted,
     },
-    trace::{MessageView, Trace},
+    trace::Trace,
 };
 
 /// A reaction that the right rules handle differently.
@@ -131,31 +131,16 @@ fn sending<'a>(
     name: &'a str,
     to: ProcessSet,
 ) -> Option<Omitted<'a>> {
-    let earlier = sent_before(trace, reaction).filter(|it| it.name == name);
-    let is_retry = to.without(earlier.map(|it| it.to).collect()).is_empty();
-    (!is_outdated(trace, reaction, name)).then_some(Omitted::Send { name, to, is_retry })
-}
+    let own = trace.messages.iter().filter(|sent| sent.from == reaction.process);
+    let earlier = own.filter(|sent| sent.sent_in < reaction.step && sent.phase != Phase::Receipt);
+    let copies = earlier.clone().filter(|sent| sent.name == name);
+    let is_retry = to.without(copies.map(|sent| sent.to).collect()).is_empty();
 
-/// Returns the messages, other than receipts, that a process had sent before a reaction.
-fn sent_before<'a>(
-    trace: &'a Trace,
-    reaction: &Reaction<'_>,
-) -> impl Iterator<Item = &'a MessageView> {
-    let (id, step) = (reaction.process, reaction.step);
-    trace
-        .messages
-        .iter()
-        .filter(move |it| it.from == id && it.sent_in < step && it.phase != Phase::Receipt)
-}
-
-/// Returns whether a process of a saga had moved past a message before it restarted. In that case
-/// the replay crashed it at an earlier point, so the message that it sends there is not due in this
-/// run.
-fn is_outdated(trace: &Trace, reaction: &Reaction<'_>, name: &str) -> bool {
-    let mut since = sent_before(trace, reaction).skip_while(|it| it.name != name);
-    saga::is_built_in(trace)
+    // If an orchestrator had moved past the message, the replay crashed it at an earlier point.
+    let is_outdated = saga::is_built_in(trace)
         && trace.setup.with_role(Role::Orchestrator).contains(reaction.process)
-        && since.any(|it| it.name != name)
+        && earlier.skip_while(|sent| sent.name != name).any(|sent| sent.name != name);
+    (!is_outdated).then_some(Omitted::Send { name, to, is_retry })
 }
 
 fn planned(event: &Event) -> Option<Planned> {

@@ -191,12 +191,10 @@ fn rank_if_correct(trace: &Trace, fact: &Fact<'_>) -> Option<u8> {
 
 /// Ranks a fact of a run by how much it says about the violation.
 fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u8> {
-    let is_repeat = |name| match (trace.setup.saga_message(name), reason) {
-        (Some(SagaMessage::Command(call)), SagaReason::Repeated { place, compensation }) => {
-            let repeated = if compensation { Call::Compensation } else { Call::Step };
-            call == repeated(place.step)
-        }
-        _ => false,
+    let is_repeat = |name| {
+        let SagaReason::Repeated { place, compensation } = reason else { return false };
+        let call = if compensation { Call::Compensation } else { Call::Step };
+        trace.setup.saga_message(name) == Some(SagaMessage::Command(call(place.step)))
     };
 
     Some(match (fact, reason) {

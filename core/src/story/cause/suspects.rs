@@ -104,10 +104,7 @@ impl Run<'_> {
             return Vec::new();
         };
 
-        let changes = own.filter(|index| {
-            let (before, after) = self.reactions[*index].states;
-            *index > first && before != after
-        });
+        let changes = own.filter(|index| *index > first && self.reactions[*index].changes_state());
         let steps: Vec<usize> = [first].into_iter().chain(changes.take(2)).collect();
 
         let discards = |event: &Event| {
@@ -173,7 +170,7 @@ impl Run<'_> {
         let id = self.reactions[index].process;
         self.reactions[..index]
             .iter()
-            .rposition(|reaction| reaction.process == id && reaction.states.0 != reaction.states.1)
+            .rposition(|reaction| reaction.process == id && reaction.changes_state())
     }
 
     /// Returns the reactions that may be why a program's timer fired: the last input that got no
@@ -371,8 +368,7 @@ impl Run<'_> {
 
         let acts = |reaction: &Reaction<'_>| !reaction.is_idle() && !reaction.is_restart();
         let own = last(&|reaction| waiting.contains(reaction.process) && acts(reaction));
-        let moves =
-            |reaction: &Reaction<'_>| acts(reaction) && reaction.states.0 != reaction.states.1;
+        let moves = |reaction: &Reaction<'_>| acts(reaction) && reaction.changes_state();
         let other = last(&|reaction| {
             !waiting.contains(reaction.process)
                 && moves(reaction)

@@ -224,8 +224,8 @@ pub(crate) enum Harm {
         shown: u32,
         right: u32,
     },
-    /// The saga of this customer was refused because of a reservation that was then undone.
-    FalselySoldOut(u8),
+    /// The saga was refused because of a reservation that was then undone.
+    FalselySoldOut,
 }
 
 fn customer(trace: &Trace, saga: u8) -> String {
@@ -290,11 +290,8 @@ impl Harm {
             Self::WrongStock { shown, right } => {
                 format!("The stock count is {shown}, but should be {right}.")
             }
-            Self::FalselySoldOut(saga) => {
-                format!(
-                    "Customer {} was told “sold out”, but the item is still in stock.",
-                    saga + 1
-                )
+            Self::FalselySoldOut => {
+                format!("{customer} was told “sold out”, but the item is still in stock.")
             }
         }
     }

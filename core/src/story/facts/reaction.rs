@@ -111,9 +111,13 @@ impl<'a> Reaction<'a> {
         })
     }
 
+    pub(crate) fn changes_state(&self) -> bool {
+        self.states.0 != self.states.1
+    }
+
     /// Returns whether the process neither planned an effect nor entered another state.
     pub(crate) fn is_idle(&self) -> bool {
-        self.states.0 == self.states.1
+        !self.changes_state()
             && !self.has(|event| matches!(event, Event::Planned { .. } | Event::Noted { .. }))
     }
 

@@ -126,7 +126,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
             let was_sold_out = shown == 1
                 && trace.events.iter().any(is_refusal)
                 && trace.scenario.votes.first() == Some(&WorkOutcome::Done);
-            was_sold_out.then_some((Harm::FalselySoldOut(saga), saga))
+            was_sold_out.then_some((Harm::FalselySoldOut, saga))
         }
         _ => None,
     }

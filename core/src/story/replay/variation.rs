@@ -98,12 +98,6 @@ impl<'a> Faults<'a> {
     /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if
     /// there is no such crash.
     pub(crate) fn aligned_under(&self, choices: &Draft) -> Option<Variation> {
-        self.with_anchored_crashes()?.under(choices)
-    }
-
-    /// Returns the same faults with each crash at a given time tied to an event, or `None` if there
-    /// is no such crash.
-    fn with_anchored_crashes(&self) -> Option<Self> {
         let mut draft = self.scenario.draft();
         for (intervention, step) in draft.interventions.iter_mut().zip(&self.steps) {
             if matches!(
@@ -115,7 +109,8 @@ impl<'a> Faults<'a> {
         }
 
         let scenario = draft.build().ok().filter(|scenario| *scenario != self.scenario)?;
-        Some(Self { trace: self.trace, scenario: anchored(&scenario), steps: self.steps.clone() })
+        let steps = self.steps.clone();
+        Self { trace: self.trace, scenario: anchored(&scenario), steps }.under(choices)
     }
 
     /// Returns the faults and repairs, each with its step in the original run.

@@ -12,6 +12,7 @@ use crate::{
     scenario::Fault,
     simulate::continued,
     story::{
+        beats::act::Tense,
         facts::{
             faults::{fault, last_crash, open_repairs},
             mistake::{self, never_asks},
@@ -130,7 +131,7 @@ impl Standstill {
                 group(setup, setup.leaders())
             ),
             Self::Unfinished(repairs) => {
-                format!("The run would finish if {}", repairs.words(trace, Mood::Conditional))
+                format!("The run would finish if {}", repairs.words(trace, Tense::Past))
             }
         }
     }
@@ -171,19 +172,19 @@ impl Obstacle {
         let setup = &trace.setup;
         match self {
             Self::Awaits(repairs) if repairs.are_alternatives => {
-                format!("until {}", repairs.words(trace, Mood::Present))
+                format!("until {}", repairs.words(trace, Tense::Present))
             }
             // Other repairs together may be enough too.
             Self::Awaits(repairs) => {
                 format!(
                     "without repairs. It would be enough if {}",
-                    repairs.words(trace, Mood::Conditional)
+                    repairs.words(trace, Tense::Past)
                 )
             }
             Self::Harmful(repairs) => format!(
                 "{}. If {}, a guarantee would be broken",
                 Self::Outstanding(repairs).words(trace),
-                repairs.words(trace, Mood::Conditional)
+                repairs.words(trace, Tense::Past)
             ),
             Self::Outstanding(Repairs { restarts: down, heals, .. }) => {
                 let are_down = format!("{} {} down", group(setup, down), agree(down, "is", "are"));
@@ -196,12 +197,6 @@ impl Obstacle {
             }
         }
     }
-}
-
-#[derive(Clone, Copy)]
-enum Mood {
-    Present,
-    Conditional,
 }
 
 impl Repairs {
@@ -245,12 +240,12 @@ impl Repairs {
     }
 
     /// Returns a clause such as `C restarts or the network heals`.
-    fn words(self, trace: &Trace, mood: Mood) -> String {
+    fn words(self, trace: &Trace, tense: Tense) -> String {
         let Self { restarts, heals, are_alternatives } = self;
         let setup = &trace.setup;
-        let (restart, heal) = match mood {
-            Mood::Present => ("restarts", "heals"),
-            Mood::Conditional => ("restarted", "healed"),
+        let (restart, heal) = match tense {
+            Tense::Present => ("restarts", "heals"),
+            Tense::Past => ("restarted", "healed"),
         };
 
         let who = if are_alternatives { either(setup, restarts) } else { group(setup, restarts) };

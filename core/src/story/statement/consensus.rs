@@ -183,11 +183,9 @@ impl Found {
                 } else {
                     (format!("no vote from {}", names(who)), agree(who, "it", "them").into())
                 };
-                if proposes_yes {
-                    format!("{found}, but proposed YES for {whom}")
-                } else {
-                    format!("{found}, so it proposed Abort for {whom}")
-                }
+                let proposed =
+                    if proposes_yes { "but proposed YES" } else { "so it proposed Abort" };
+                format!("{found}, {proposed} for {whom}")
             }
         }
     }

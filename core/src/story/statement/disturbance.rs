@@ -63,11 +63,8 @@ fn noun(trace: &Trace, step: u32) -> Option<String> {
         (disturbance, _) => disturbance == Disturbance::at(trace, step),
     };
     let is_unique = Taken::all(trace).all(|other| other.step == step || !is_similar(other.step));
-    Some(if is_unique {
-        format!("the {words}")
-    } else {
-        format!("the {words} at step {}", step + 1)
-    })
+    let when = if is_unique { String::new() } else { format!(" at step {}", step + 1) };
+    Some(format!("the {words}{when}"))
 }
 
 /// An intervention other than a crash or a restart.
@@ -173,11 +170,9 @@ impl<'a> Disturbance<'a> {
 
                 let exception = narrate::local_exception(setup, from, to);
                 let (from, to) = (group(setup, from), group(setup, to));
-                if both_ways {
-                    format!("A partition separated {from} from {to}{exception}{effect}")
-                } else {
-                    format!("A partition blocked messages from {from} to {to}{exception}{effect}")
-                }
+                let (verb, link) =
+                    if both_ways { ("separated", "from") } else { ("blocked messages from", "to") };
+                format!("A partition {verb} {from} {link} {to}{exception}{effect}")
             }
             Self::Other(fault) => other(trace, fault),
         }

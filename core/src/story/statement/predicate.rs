@@ -1,6 +1,6 @@
 //! Represents the input and the effects of one reaction as data.
 
-use alloc::vec::Vec;
+use alloc::{string::String, vec::Vec};
 
 use crate::{
     analysis::stored_votes::StoredVotes,
@@ -57,7 +57,7 @@ pub(crate) enum Input<'a> {
     CouldNotPrepare,
     Restarted {
         state: Option<&'a str>,
-        last_record: Option<&'a str>,
+        last_record: Option<String>,
         has_more: bool,
     },
 }
@@ -167,12 +167,7 @@ pub(crate) fn input<'a>(
         } => Input::CouldNotPrepare,
         Event::Recovered { process } => {
             let log = trace.snapshot(reaction.step).processes.swap_remove(process.index()).log;
-            let last_record = log.last().and_then(|last| {
-                trace.events.iter().find_map(|event| match event {
-                    Event::Wrote { name, .. } if *name == last.name => Some(&**name),
-                    _ => None,
-                })
-            });
+            let last_record = log.last().map(|last| String::from(&*last.name));
             let state = shown(reaction.states.1);
             Input::Restarted { state, last_record, has_more: log.len() > 1 }
         }
@@ -232,16 +227,11 @@ fn is_routine(trace: &Trace, reaction: &Reaction<'_>, event: &Event) -> bool {
         {
             true
         }
-        // The record of a saga's end has the name of its decision.
-        Event::Wrote { forced: true, .. }
-            if saga::is_built_in(trace) && reaction.decision.is_some() =>
-        {
-            true
-        }
-        Event::Wrote { .. } => {
-            saga::is_built_in(trace)
-                && (reaction.effects().nth(1).is_some() || reaction.decision.is_some())
-                && !crashed(&trace.events).contains(reaction.process)
+        Event::Wrote { forced, .. } if saga::is_built_in(trace) => {
+            // The record of a saga's end has the name of its decision.
+            let is_end = *forced && reaction.decision.is_some();
+            let has_more = reaction.effects().nth(1).is_some() || reaction.decision.is_some();
+            is_end || (has_more && !crashed(&trace.events).contains(reaction.process))
         }
         Event::Sent { message, .. } => {
             // With several sagas, the reply shows which of them the work was for.

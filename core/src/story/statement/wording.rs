@@ -104,7 +104,7 @@ impl Input<'_> {
             Self::Restarted { state, last_record: None, .. } => {
                 format!("restarted{} with an empty log", in_state(state))
             }
-            Self::Restarted { state, last_record: Some(name), has_more } => {
+            Self::Restarted { state, last_record: Some(ref name), has_more } => {
                 let (name, last) = (setup.record_label(name), if has_more { " last" } else { "" });
                 format!("restarted{} with “{name}”{last} in its log", in_state(state))
             }

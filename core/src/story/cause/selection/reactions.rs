@@ -81,7 +81,7 @@ impl<'a> Selection<'a> {
         let reaction = &reactions[index];
         let Some(message) = reaction.message(trace) else { return ProcessSet::EMPTY };
 
-        let is_retry = |it: &Reaction<'_>| it.is_timeout() && it.states.0 == it.states.1;
+        let is_retry = |it: &Reaction<'_>| it.is_timeout() && !it.changes_state();
         let earlier = reactions[..index].iter().rev().filter(|it| it.process == reaction.process);
         let earlier = earlier
             .take_while(|it| (it.is_idle() || is_retry(it)) && !reaction.is_idle())

@@ -84,12 +84,16 @@ impl Measure {
         runs.iter().all(|it| self.in_serial(it) == Some(first)).then_some(first)
     }
 
+    /// Returns the key of each term.
+    fn keys(&self, store: &Store<'_>) -> Vec<u8> {
+        match self {
+            Self::Final(keys) => keys.clone(),
+            Self::Seen(reads) => reads.iter().filter_map(|it| store.statement(*it).key).collect(),
+        }
+    }
+
     fn amount(&self, store: &Store<'_>, value: i64) -> String {
-        let key = match self {
-            Self::Final(keys) => keys.first().copied(),
-            Self::Seen(reads) => reads.first().and_then(|it| store.statement(*it).key),
-        };
-        store.amount(key.unwrap_or_default(), Some(value))
+        store.amount(self.keys(store).first().copied().unwrap_or_default(), Some(value))
     }
 
     /// Formats the value in a run, as in `$120` or `total $50`.
@@ -104,14 +108,7 @@ impl Measure {
 
     fn labelled(&self, store: &Store<'_>, value: i64) -> String {
         let amount = self.amount(store, value);
-        if self.terms() > 1 { format!("total {amount}") } else { amount }
-    }
-
-    const fn terms(&self) -> usize {
-        match self {
-            Self::Final(keys) => keys.len(),
-            Self::Seen(reads) => reads.len(),
-        }
+        if self.keys(store).len() > 1 { format!("total {amount}") } else { amount }
     }
 }
 
