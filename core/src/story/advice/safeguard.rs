@@ -129,7 +129,7 @@ impl<'a> SafeguardSearch<'a> {
         Self { trace, faults, tried: 0, found: Vec::new(), work: 0 }
     }
 
-    /// Tries one more mistake and returns its work, in the unit of [`CrashMapper::advance`](super::CrashMapper::advance).
+    /// Tries one more mistake and returns its work, in the unit of [`CrashMapper::advance`](crate::story::CrashMapper::advance).
     /// Returns `None` if the search has ended.
     pub fn advance(&mut self) -> Option<u64> {
         let trace = self.trace;

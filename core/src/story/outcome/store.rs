@@ -1,4 +1,4 @@
-//! Explains a run of a built-in store by its statements and values, rather than by its messages.
+//! States the outcome of a built-in store's run by its statements and values, not by its messages.
 
 mod flaw;
 pub(crate) mod harm;

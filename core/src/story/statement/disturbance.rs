@@ -1,4 +1,4 @@
-//! Describes a fault other than a crash.
+//! Describes a fault other than a crash, and names the faults that have no statement.
 
 use alloc::{format, string::String, vec::Vec};
 
