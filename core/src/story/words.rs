@@ -27,7 +27,7 @@ pub(super) const MAX_WORDS: usize = 25;
 pub(super) const MAX_STEPS: usize = 3;
 
 /// The largest group whose members are named.
-const MAX_NAMES: u32 = 3;
+pub(super) const MAX_NAMES: u32 = 3;
 
 /// Names a group of processes, such as `p1 and p2` or `all three participants`.
 pub(super) fn group(setup: &Setup, set: ProcessSet) -> String {
@@ -46,7 +46,8 @@ pub(super) fn definite_subject(setup: &Setup, set: ProcessSet) -> String {
 
 /// Names any one member of a group, such as `p1 or p2` or `any of the three participants`.
 pub(super) fn any_of(setup: &Setup, set: ProcessSet) -> String {
-    counted(setup, set, ["either of the", "any of the"]).unwrap_or_else(|| either(setup, set))
+    let group = counted(setup, set, ["either of the", "any of the"]);
+    group.map_or_else(|| either(setup, set), |names| names.replace(" and ", " or "))
 }
 
 /// Names the members of a group as alternatives.

@@ -21,6 +21,12 @@ fn runs() -> Vec<Trace> {
         let batch = Batch::new(&run(name), rates, Convention::RStar).expect("the rates are valid");
         runs.extend((1..=6).map(|seed| batch.run(seed)));
     }
+
+    // An explanation counts the many receivers that a broadcast did not reach.
+    for name in ["2pc", "3pc"] {
+        let lines = ["participants: 5", "just after C's 6th message: crash C"];
+        runs.push(simulate(&run(name).with_lines(&lines).expect("they are valid")));
+    }
     runs
 }
 

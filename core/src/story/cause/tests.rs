@@ -122,7 +122,9 @@ impl Told<'_> {
                 }
                 _ => None,
             });
-            !unsent.contains(&format!("to {}", any_of(&self.trace.setup, receivers.collect())))
+            let receivers: ProcessSet = receivers.collect();
+            !unsent.contains(&format!("to {}", any_of(&self.trace.setup, receivers)))
+                && !unsent.contains(&format!("or {} others", receivers.len().saturating_sub(1)))
         })
     }
 

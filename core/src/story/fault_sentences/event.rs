@@ -243,10 +243,10 @@ fn predicate(words: Words<'_>, setup: &Setup, process: ProcessId) -> Option<Desc
         return Some(found);
     };
 
-    let (name, peers) = (&plain[..at], &plain[at + 1..]);
+    let (name, peers) = (&plain[..at], stripped(&["* or * others"], &plain[at + 1..]));
     let quantity = if fits("everyone|everybody|all", peers) {
         Some(Quantity::All)
-    } else if fits("a|an|some *", peers) || fits("some", peers) {
+    } else if fits("a|an|some|either *", peers) || fits("some", peers) {
         Some(Quantity::Nth(1))
     } else if let Some(count) = peers.first().and_then(|word| cardinal(word)) {
         Some(Quantity::Nth(count))
@@ -255,6 +255,9 @@ fn predicate(words: Words<'_>, setup: &Setup, process: ProcessId) -> Option<Desc
     } else if let Ok(named) = processes::read(peers, setup, ProcessSet::EMPTY) {
         (found.peers, found.is_exclusive) = (named, rest.iter().any(is_only));
         fits("all|every|each|both *", peers).then_some(Quantity::All)
+    } else if let Some(named) = processes::alternatives(peers, setup) {
+        found.peers = named;
+        Some(Quantity::Nth(1))
     } else {
         return Some(found);
     };

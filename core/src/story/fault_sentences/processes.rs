@@ -1,6 +1,6 @@
 //! Reads the name of a process or a group, such as `the coordinator` or `all three participants`.
 
-use alloc::string::String;
+use alloc::{string::String, vec::Vec};
 
 use super::template::{Words, capture, cardinal, fits, is_any, joined, stripped};
 use crate::{
@@ -35,6 +35,12 @@ pub(super) fn read(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<Pr
     } else {
         Ok(all)
     }
+}
+
+/// Reads a list such as `p1 or p2`.
+pub(super) fn alternatives(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
+    let items: Vec<_> = words.split(|word| is_any(word, "or")).collect();
+    read(&items.join(&","), setup, ProcessSet::EMPTY).ok()
 }
 
 /// Reads the name of exactly one process.

@@ -15,7 +15,7 @@ use crate::{
             saga,
             source_mark::{SourceMark, SourceMarkKind},
         },
-        words::{any_of, group, message, number, push_new},
+        words::{MAX_NAMES, any_of, group, message, number, push_new},
     },
     trace::Trace,
     vocabulary::{
@@ -291,6 +291,13 @@ impl Crashed<'_> {
         let but = if self.after.is_some() { ", but" } else { "" };
         let before = match &self.before {
             Some(Planned::Write { name, .. }) => Some(unsaved(trace, name)),
+            // A count alone would not say where the broadcast stopped.
+            Some(Planned::Send { name, to })
+                if self.unsent.len() > MAX_NAMES && self.unsent != setup.workers() =>
+            {
+                let (next, others) = (setup.display_name(*to), self.unsent.len() - 1);
+                Some(format!("it sent {} to {next} or {others} others", message(trace, name)))
+            }
             // "Before it sent COMMIT to all three" would suggest that it had sent some.
             Some(Planned::Send { name, .. }) if self.unsent.len() > 1 => {
                 Some(format!("it sent {} to {}", message(trace, name), any_of(setup, self.unsent)))
