@@ -340,6 +340,15 @@ fn a_replay_that_aborts_names_a_refusal_that_the_run_never_reached() {
 }
 
 #[test]
+fn an_abort_is_not_contrasted_with_a_blocked_run_that_has_aborted() {
+    let run = text(
+        "protocol: 2pc / votes: yes, yes, no / at tick 1: crash p3 / \
+         just after C's 1st log write: crash C",
+    );
+    assert_told(&run, "p1 and p2 would have learned the outcome", "would have aborted");
+}
+
+#[test]
 fn a_shard_that_is_down_is_said_to_miss_its_request() {
     assert_told(&file("request-while-down"), "While it was down, it missed VOTE-REQ", "network");
 }

@@ -74,9 +74,11 @@ impl<'a> Comparison<'a> {
             (ending, _) if here == there && ending.is_settled() && is_released => {
                 Difference::Released
             }
+            // If a blocked or broken run has aborted too, the abort is not the difference.
             (ending, Ending::Aborted)
                 if let Some(who) = refuser(calm)
-                    && refuser(trace) != Some(who) =>
+                    && refuser(trace) != Some(who)
+                    && (ending == Ending::Aborted || !decides_alike) =>
             {
                 Difference::Refusal(who, ending == Ending::Aborted)
             }
