@@ -12,6 +12,7 @@ mod manual;
 mod paths;
 mod scope;
 mod search;
+mod twins;
 
 /// The folder of the project.
 fn project() -> PathBuf {
