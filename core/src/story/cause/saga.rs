@@ -59,20 +59,7 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
         });
     }
 
-    if is_choreographed(trace)
-        && entries.iter().any(|entry| matches!(entry.fact, Fact::Resumed { .. }))
-    {
-        // The outbox is what saved such a run. The repeated events are a side effect of the crash.
-        let is_down = |who| {
-            trace.messages.iter().any(|message| {
-                message.from == who && matches!(message.fate, Fate::Lost(_, Loss::ReceiverDown))
-            })
-        };
-        entries.retain(|entry| {
-            !matches!(entry.fact, Fact::Retried { who, .. } if is_down(who))
-                && !matches!(entry.fact, Fact::Recognised { .. })
-        });
-    }
+    omit_repeated_events(trace, &mut entries);
 
     let entries = merge_effects(entries).into_iter();
 
@@ -111,6 +98,23 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
     let optional = ranked.split_off(essential.min(MAX_ESSENTIAL));
     let links = |all: Vec<(u8, Link<'a>)>| all.into_iter().map(|(_, link)| link).collect();
     Some(Chain { essential: links(ranked), optional: links(optional) })
+}
+
+/// Leaves out the repeated events of a run that its outbox saved. They are a side effect of the
+/// crash.
+fn omit_repeated_events(trace: &Trace, entries: &mut Vec<Entry<'_>>) {
+    let is_resumed = entries.iter().any(|entry| matches!(entry.fact, Fact::Resumed { .. }));
+    if !is_choreographed(trace) || !is_resumed {
+        return;
+    }
+
+    let is_missed = |sent: &MessageView| matches!(sent.fate, Fate::Lost(_, Loss::ReceiverDown));
+    let met_outage = |who| trace.messages.iter().any(|sent| sent.from == who && is_missed(sent));
+    entries.retain(|entry| match entry.fact {
+        Fact::Retried { who, .. } => !met_outage(who),
+        Fact::Recognised { .. } => false,
+        _ => true,
+    });
 }
 
 /// Returns whether a fact may bear on a violation. Work on other steps does not.
