@@ -18,7 +18,7 @@ use crate::{
 const MAX_DISTANCE: usize = 200;
 
 impl<'a> Selection<'a> {
-    /// Describes a reaction, together with the equal ones of other processes in its beat or tick. The
+    /// Describes a reaction, together with the equal ones of other processes in its beat. The
     /// votes of a blocked run belong together whatever their beats.
     pub(super) fn describe(&self, index: usize) -> Placed<'a> {
         let Run { trace, reactions, .. } = self.run;
@@ -42,8 +42,10 @@ impl<'a> Selection<'a> {
             let is_open_vote = self.run.is_open_vote(reaction);
             let nearby = reactions.iter().enumerate().skip(index.saturating_sub(MAX_DISTANCE));
             for (index, other) in nearby.take(2 * MAX_DISTANCE) {
-                let is_in_beat = beat.contains(&other.main_step())
-                    || trace.at(other.step + 1) == trace.at(reaction.step + 1);
+                // A search may deliver every message in one tick, so the time groups only timeouts.
+                let is_simultaneous = trace.at(other.step + 1) == trace.at(reaction.step + 1);
+                let is_in_beat =
+                    beat.contains(&other.main_step()) || (other.is_timeout() && is_simultaneous);
                 let is_peer = if is_open_vote { self.run.is_open_vote(other) } else { is_in_beat };
                 if !who.contains(other.process) && is_peer && self.predicate(index) == predicate {
                     who.insert(other.process);
