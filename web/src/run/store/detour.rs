@@ -8,7 +8,7 @@ use coordinator_core::{
 };
 
 use super::State;
-use crate::run::model::run::Run;
+use crate::run::model::{history::History, run::Run};
 
 /// The run that the user has left to see a counterexample or a twin. Any other change of the run ends
 /// the detour.
@@ -20,6 +20,9 @@ pub struct Detour {
     cursor: u32,
     furthest: u32,
     by_hand: Rc<Vec<Intervention>>,
+    history: Rc<History>,
+    /// The detour that led to the origin, if that is a counterexample.
+    outer: Option<Rc<Self>>,
 }
 
 impl State {
@@ -31,14 +34,15 @@ impl State {
 
     pub(super) fn begin_detour(&mut self, link: &Link, play: bool, twins: Option<Rc<Twins>>) {
         // A new pair is about the current run, even if that is a counterexample.
-        let continued =
-            self.detour.take().filter(|detour| twins.is_none() || detour.twins == twins);
+        let continued = self.detour.take_if(|detour| twins.is_none() || detour.twins == twins);
         let detour = continued.unwrap_or_else(|| Detour {
             origin: self.run.clone(),
             twins: None,
             cursor: self.cursor,
             furthest: self.furthest,
             by_hand: self.by_hand.clone(),
+            history: self.history.clone(),
+            outer: self.detour.take().map(|outer| Detour { outer: None, ..outer }.into()),
         });
 
         self.pause();
@@ -48,12 +52,16 @@ impl State {
     }
 
     pub(super) fn end_detour(&mut self) {
-        let Some(Detour { origin, cursor, furthest, by_hand, .. }) = self.detour.take() else {
+        let Some(Detour { origin, cursor, furthest, by_hand, history, outer, .. }) =
+            self.detour.take()
+        else {
             return;
         };
         self.pause();
         self.open(&Link { cursor: Some(cursor), ..Link::new(origin.scenario().clone()) }, false);
         self.furthest = furthest;
         self.by_hand = by_hand;
+        self.history = history;
+        self.detour = outer.map(Rc::unwrap_or_clone);
     }
 }

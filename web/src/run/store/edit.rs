@@ -44,6 +44,7 @@ impl State {
             Action::TakeTurn { turn, play } => self.take_turn(&turn, play),
             Action::Shrunk { of, to, words } => self.shrunk(&of, &to, words),
             Action::Remove(place) => self.remove(place),
+            Action::Undo if self.detour.is_some() => self.end_detour(),
             Action::Undo => self.undo(),
             Action::Redo => self.redo(),
             Action::Switch(branch) => self.switch(branch),

@@ -99,11 +99,14 @@ impl State {
     fn make_run(&mut self, origin: Origin, action: Action) {
         let Some(acts) = self.acts else { return };
         let old = self.run.clone();
-        let is_detour = matches!(action, Action::Detour { .. });
+        let is_detour = matches!(action, Action::Detour { .. } | Action::Return | Action::Undo);
 
         (acts.apply)(self, action);
         self.lineage.record(origin, &old, &self.run);
-        if !is_detour && self.run != old {
+
+        // The browser's Back button opens the other twin.
+        let is_in_pair = origin == Origin::Opened && self.twin().is_some();
+        if !is_detour && !is_in_pair && self.run != old {
             self.detour = None;
         }
     }

@@ -2,7 +2,7 @@ use coordinator_core::{
     protocol::WorkOutcome,
     protocols::ProtocolId,
     report::SearchResult,
-    scenario::{Draft, Link, entry},
+    scenario::{Draft, entry},
 };
 
 use super::*;

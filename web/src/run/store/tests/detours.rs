@@ -34,6 +34,7 @@ fn one_return_leads_from_twins_and_counterexamples_to_the_users_run() {
     let back = after(further, [Action::Return]);
     assert_eq!((&back.run, back.cursor, &back.by_hand), (&own.run, own.cursor, &own.by_hand));
     assert!(back.detour.is_none() && back.shows_outcome());
+    assert_eq!(after(back, [Action::Undo]).run, open("2pc-commit").run);
 }
 
 #[test]
@@ -47,4 +48,22 @@ fn editing_or_leaving_a_twin_ends_the_detour() {
         assert!(left.detour.is_none());
         assert_eq!(after(left.clone(), [Action::Return]), left);
     }
+}
+
+#[test]
+fn the_browsers_history_keeps_the_pair() {
+    let (own, [aborted, committed]) = blocked();
+    let first = after(own, [aborted]);
+    let reopen = Action::Open { link: first.link().into(), play: false };
+    assert_eq!(after(first, [committed, reopen]).twin().unwrap().0.guess, "Commit anyway?");
+}
+
+#[test]
+fn the_twins_of_a_counterexample_lead_back_through_it() {
+    let (found, [aborted, _]) = blocked();
+    let watch = Action::Detour { link: found.link().into(), play: false, twins: None };
+    let back = after(open("2pc-lost-vote"), [watch, aborted, Action::Return]);
+
+    assert_eq!(back.run, found.run);
+    assert_eq!(after(back, [Action::Return]).run, open("2pc-lost-vote").run);
 }
