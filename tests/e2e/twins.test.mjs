@@ -42,9 +42,9 @@ suite('twins', (test) => {
   test('ask whether a call happened, until the user edits the run', async ({ page, open }) => {
     await open('#/play/saga-unknown-outcome@999');
     await button(page, 'Did it happen?').click();
-    await stage(page).getByText('in this one Payment has not charged $30').waitFor();
+    await stage(page).getByText('in this one Charge has not taken effect').waitFor();
     await page.getByText('Assume that it failed?').click();
-    await stage(page).getByText('in your run Payment has charged $30').waitFor();
+    await stage(page).getByText('in your run Charge has taken effect').waitFor();
 
     await button(stage(page), 'Crash Checkout').click();
     await button(page, 'Back to your run').waitFor({ state: 'detached' });

@@ -11,7 +11,7 @@ use alloc::{string::String, vec::Vec};
 use super::{
     facts::{
         events::message_at,
-        faults::{Taken, by_name, left_down, step_of},
+        faults::{Taken, by_name, left_down},
     },
     outcome,
 };
@@ -21,7 +21,7 @@ use crate::{
     fault::Nature,
     protocol::{ProcessId, Work},
     scenario::{Draft, Fault, Intervention, Link, Notes, Scenario, Trigger},
-    simulate::{anchored, simulate_patiently, simulate_to_end},
+    simulate::{anchored, simulate_patiently, simulate_to_end, step_of},
     trace::{Trace, after, counts},
 };
 

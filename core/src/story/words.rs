@@ -125,6 +125,7 @@ pub(super) const fn fault_noun(fault: Fault) -> &'static str {
         Fault::Delay { .. } => "delay",
         Fault::Fire { .. } => "early timeout",
         Fault::FailWrite(_) | Fault::UncertainWrite(_) => "disk error",
+        Fault::LoseLog(_) | Fault::SetBackLog { .. } => "damaged log",
         _ => "fault",
     }
 }

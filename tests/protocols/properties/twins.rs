@@ -250,3 +250,25 @@ fn asking_is_not_called_useless_if_a_peer_knows_the_outcome() {
         "p2 cannot tell these two runs apart. p1 knows the outcome, but p2 has not learned it."
     );
 }
+
+#[test]
+fn a_twin_tells_its_events_in_order_and_whole() {
+    for (text, wanted) in [
+        (
+            "protocol: 2pc\njust before C's 1st log write: crash C\n\
+             at tick 90: cut the network between p1 and C\nat tick 100: recover C",
+            "C restarted. p2 received ABORT from C, and decided to abort.",
+        ),
+        (
+            "protocol: faster-paxos-commit\nat tick 20: crash a1\nat tick 20: crash a2",
+            "L and a1 crashed",
+        ),
+        (
+            "protocol: saga-orchestrated\nat tick 20: crash s2",
+            "s2 executed step 2. s2 crashed. Step 2 has taken effect",
+        ),
+    ] {
+        let twins = Twins::of(&simulate(&Scenario::from_text(text).unwrap())).unwrap();
+        assert!(twins.to_string().contains(wanted), "{twins}");
+    }
+}

@@ -118,11 +118,6 @@ pub(crate) fn open_repairs(trace: &Trace) -> Vec<Fault> {
     by_machine(&trace.setup, left_down(trace)).into_iter().map(Fault::Recover).chain(heal).collect()
 }
 
-/// Returns the step in which the intervention at index `place` took effect.
-pub(crate) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
-    Taken::all(trace).find(|taken| usize::from(taken.index) == place).map(|taken| taken.step)
-}
-
 /// Returns the processes that a repair unblocked, the ticks for which all of them had been blocked,
 /// and the step of the repair. If that happens several times, it is the last one.
 pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {

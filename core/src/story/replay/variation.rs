@@ -16,10 +16,10 @@ use crate::{
     event::Event,
     fault::{Fault, Nature},
     scenario::{Draft, Intervention, Notes, Scenario, Trigger},
-    simulate::{anchored, continued, edited, simulate_to_end},
+    simulate::{anchored, continued, edited, simulate_to_end, step_of},
     story::{
         facts::{
-            faults::{Taken, by_name, step_of},
+            faults::{Taken, by_name},
             mistake,
         },
         outcome::Ending,

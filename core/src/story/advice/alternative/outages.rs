@@ -10,8 +10,8 @@ use crate::{
     fault::{Fault, Nature},
     protocol::{Note, Phase, ProcessId},
     scenario::{Draft, Trigger},
-    simulate::simulate_to_end,
-    story::{facts::faults::step_of, outcome::store::Store},
+    simulate::{simulate_to_end, step_of},
+    story::outcome::store::Store,
     trace::Trace,
 };
 

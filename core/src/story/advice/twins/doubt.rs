@@ -71,7 +71,7 @@ impl Doubt {
         Some(if is_shared { vec![alone, Self { observers: group, ..alone }] } else { vec![alone] })
     }
 
-    /// Returns the doubt at the last timeout of the first step that times out before any reply.
+    /// Returns the doubt at the last timeout of the first step in which an attempt gets no reply.
     fn of_unanswered_call(trace: &Trace) -> Option<Self> {
         let observers = trace.setup.with_role(Role::Orchestrator);
         let orchestrator = observers.into_iter().next().filter(|_| observers.len() == 1)?;
@@ -90,6 +90,7 @@ impl Doubt {
                             return found;
                         }
                         pending = sent;
+                        heard.remove(*to);
                     }
                     Event::Received { message, .. } => {
                         _ = heard.insert(trace.messages[message.index()].from)

@@ -7,14 +7,20 @@ use super::{
     doubt::{Doubt, Unknown, deciders, reachable},
 };
 use crate::{
+    analysis::narrate::capitalized,
     event::Event,
-    protocol::{Decision, OutcomeStatus, Phase, ProcessId, ProcessSet, Work, WorkOutcome},
-    scenario::Link,
+    protocol::{Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
+    scenario::{Fault, Link},
     simulate::SourceLines,
     story::{
-        facts::{faults::fault_steps, reaction::Reaction, saga},
+        facts::{
+            events::crashed,
+            faults::{fault, is_idle_cut},
+            reaction::Reaction,
+            saga,
+        },
         statement::disturbance::Disturbance,
-        words::{agree, by_machine, definite_subject, group, push_new, subject},
+        words::{agree, definite_subject, group, subject},
     },
     trace::Trace,
 };
@@ -35,7 +41,10 @@ pub(super) fn twins(original: &Trace, doubt: Doubt, runs: [Trace; 2]) -> Twins {
                 "Why can't they just decide?",
             ),
             cannot_tell + &asking(original, observers),
-            format!("Either guess can be wrong, so {}.", agree(observers, "it waits", "they wait")),
+            format!(
+                "Either guess can be wrong, so {} must wait.",
+                agree(observers, &group(setup, observers), "they")
+            ),
         ),
         Unknown::Effect(step) => (
             "Did it happen?",
@@ -104,9 +113,9 @@ fn twin(original: &Trace, doubt: Doubt, run: &Trace) -> Twin {
             } else {
                 ("Assume that it worked?", "has not")
             };
-            let service = saga::service(run, step).map_or("", |id| setup.display_name(id));
-            let effect = format!("{service} {has} {}", saga::done(run, step, false));
-            (guess, effect.clone(), effect)
+            let effect = format!("{} {has} taken effect", saga::call(run, step, false));
+            let unheard = if holds { ", but its reply has not arrived" } else { "" };
+            (guess, effect.clone(), capitalized(&effect) + unheard)
         }
     };
 
@@ -133,79 +142,94 @@ fn twin(original: &Trace, doubt: Doubt, run: &Trace) -> Twin {
     }
 }
 
-/// Describes the faults, the refusals and the first decision that the observers have not seen, in order.
+/// Describes the faults and repairs that the observers have not seen, and the event that settles their
+/// doubt, in order.
 fn unseen(doubt: Doubt, run: &Trace) -> Vec<String> {
-    let cursor = doubt.cursor(run);
-    let mut told = faults(doubt, run);
-
-    let reactions = Reaction::all(run, &SourceLines::default());
-    let reactions = reactions.iter().filter(|reaction| reaction.main_step() < cursor);
-    let first = reactions
-        .filter(|reaction| reaction.decision.is_some())
-        .min_by_key(|reaction| reaction.main_step());
-    told.extend(
-        first
-            .filter(|_| doubt.unknown == Unknown::Decision)
-            .map(|first| (first.main_step(), decision(run, first))),
-    );
-    told.sort_by_key(|(step, _)| *step);
-
-    let mut sentences = Vec::new();
-    for (_, sentence) in told {
-        push_new(&mut sentences, sentence);
-    }
-    sentences
-}
-
-fn decision(run: &Trace, reaction: &Reaction<'_>) -> String {
-    let reason = match (reaction.input, reaction.message(run)) {
-        (Event::TimedOut { .. }, _) => "timed out, and ",
-        (Event::Recovered { .. }, _) => "restarted, and ",
-        (Event::WorkEnded { work: Work::Prepare, outcome: WorkOutcome::Refused, .. }, _) => {
-            "could not prepare, and "
-        }
-        (_, Some(message))
-            if message.vote.is_some() && reaction.decision == Some(Decision::Commit) =>
-        {
-            "received every vote, and "
-        }
-        _ => "",
+    let settling = match doubt.unknown {
+        Unknown::Decision => first_decision(run),
+        Unknown::Effect(step) => effect(run, step),
     };
-    let verb = reaction.decision.map_or("", Decision::name);
-    format!("{} {reason}decided to {verb}", run.setup.display_name(reaction.process))
+
+    let mut told = faults(doubt, run);
+    told.extend(settling.filter(|(step, _)| *step < doubt.cursor(run)));
+    told.sort_by_key(|(step, _)| *step);
+    told.into_iter().map(|(_, sentence)| sentence).collect()
 }
 
-/// Describes the faults up to the horizon, except those of the observers, each with its step.
+fn effect(run: &Trace, step: u8) -> Option<(u32, String)> {
+    let process = saga::service(run, step)?;
+    let applied = Event::Noted { process, note: Note::Applied { saga: 0, step } };
+    let at = (0..run.len()).find(|at| run.events_of(*at).contains(&applied))?;
+    Some((at, format!("{} {}", run.setup.display_name(process), saga::done(run, step, false))))
+}
+
+fn first_decision(run: &Trace) -> Option<(u32, String)> {
+    let reactions = Reaction::all(run, &SourceLines::default());
+    let deciding = reactions.iter().filter(|reaction| reaction.decision.is_some());
+    let reaction = deciding.min_by_key(|reaction| reaction.main_step())?;
+    let decision = reaction.decision?;
+
+    let name = |id| run.setup.display_name(id);
+    let reason = match (reaction.input, reaction.message(run)) {
+        (Event::TimedOut { .. }, _) => "timed out, and ".into(),
+        (Event::WorkEnded { outcome: WorkOutcome::Refused | WorkOutcome::Failed, .. }, _) => {
+            "could not prepare, and ".into()
+        }
+        (_, Some(message)) if message.vote.is_some() && decision == Decision::Commit => {
+            "received every vote, and ".into()
+        }
+        (_, Some(message)) if reaction.obeys(run) => {
+            format!("received {} from {}, and ", message.name, name(message.from))
+        }
+        _ => String::new(),
+    };
+    Some((
+        reaction.main_step(),
+        format!("{} {reason}decided to {}", name(reaction.process), decision.name()),
+    ))
+}
+
+/// Describes the faults and repairs up to the horizon, except those of the observers, each with its step.
 fn faults(doubt: Doubt, run: &Trace) -> Vec<(u32, String)> {
     let mut told = Vec::new();
-    let mut disturbances: Vec<(u32, Disturbance<'_>)> = Vec::new();
-    for step in fault_steps(run).filter(|step| *step < doubt.cursor(run)) {
-        let crashes =
-            run.events_of(step).iter().filter(|event| matches!(event, Event::Crashed { .. }));
-        let victims: ProcessSet = crashes.filter_map(Event::process).collect();
+    let mut messages: Vec<(u32, Disturbance<'_>)> = Vec::new();
+    let mut is_cut = false;
+    for step in 0..doubt.cursor(run) {
+        let Some(disturbance) = Disturbance::at(run, step) else { continue };
+        let victims = crashed(run.events_of(step));
+        let machine =
+            fault(run, step).and_then(|fault| Some(run.setup.on_host_of(*fault.process()?)));
 
-        match Disturbance::at(run, step) {
-            _ if !victims.intersection(doubt.observers).is_empty() => {}
+        match disturbance {
+            _ if machine
+                .is_some_and(|machine| !machine.intersection(doubt.observers).is_empty()) => {}
             _ if !victims.is_empty() => told.push((step, crash(run, step, victims))),
-            // The messages that a partition stops may come after the horizon.
-            Some(Disturbance::Partition { from, to, both_ways, .. }) => {
-                disturbances
-                    .push((step, Disturbance::Partition { from, to, both_ways, missed: None }));
+            Disturbance::Other(Fault::Recover(id)) => {
+                told.push((step, format!("{} restarted", run.setup.display_name(id))));
             }
-            Some(new @ Disturbance::Message { .. }) => {
-                match disturbances
+            Disturbance::Other(Fault::Heal) if is_cut => told.push((step, disturbance.words(run))),
+            // The messages that a partition stops may come after the horizon.
+            Disturbance::Partition { from, to, both_ways, .. } if !is_idle_cut(run, step) => {
+                is_cut = true;
+                told.push((
+                    step,
+                    Disturbance::Partition { from, to, both_ways, missed: None }.words(run),
+                ));
+            }
+            Disturbance::Message { .. } => {
+                match messages
                     .iter_mut()
-                    .find_map(|(_, known)| Some((known.merged(new)?, known)))
+                    .find_map(|(_, known)| Some((known.merged(disturbance)?, known)))
                 {
                     Some((merged, known)) => *known = merged,
-                    None => disturbances.push((step, new)),
+                    None => messages.push((step, disturbance)),
                 }
             }
-            Some(Disturbance::Other(_)) | None => {}
+            Disturbance::Partition { .. } | Disturbance::Other(_) => {}
         }
     }
 
-    told.extend(disturbances.into_iter().map(|(step, disturbance)| (step, disturbance.words(run))));
+    told.extend(messages.into_iter().map(|(step, disturbance)| (step, disturbance.words(run))));
     told
 }
 
@@ -215,6 +239,6 @@ fn crash(run: &Trace, step: u32, victims: ProcessSet) -> String {
     let announces = |event: &Event| matches!(event, Event::Sent { phase: Phase::Decision, .. });
     let is_secret = !informed.is_empty() && !earlier.iter().any(announces);
 
-    let who = subject(&run.setup, by_machine(&run.setup, victims));
+    let who = subject(&run.setup, victims);
     format!("{who} crashed{}", if is_secret { " before telling anyone" } else { "" })
 }
