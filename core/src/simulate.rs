@@ -21,6 +21,7 @@ mod repairs;
 mod scheduler;
 mod to_interventions;
 mod translation;
+mod waiting;
 mod workflow;
 
 use alloc::{vec, vec::Vec};
@@ -381,6 +382,7 @@ impl<'a> Simulation<'a> {
             order.observe(&self.trace, step);
         }
         self.follow(first);
+        self.record_waits(first);
         self.lose_by_chance(messages);
         Ok(())
     }

@@ -17,12 +17,14 @@ mod design;
 mod digest;
 mod message_names;
 mod occurrences;
+mod waiting;
 
 pub use cuts::Cut;
 pub use design::{DesignRun, RuleStatus};
 pub(crate) use design::{Judged, Moment};
 use digest::Fnv;
 pub(crate) use occurrences::{after, counts};
+pub use waiting::{Countdown, Tally, TallyKind, Waiting};
 
 /// Simulated time. Ticks have no physical unit; only their order and ratios matter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -55,6 +57,8 @@ pub struct Trace {
     pub(crate) outlook: Option<Vec<Event>>,
     /// The step count at which the run was first extended beyond `patience_ticks`.
     pub(crate) prolonged_at: Option<u32>,
+    /// The waits of each process. Each entry applies from its cursor until the next entry.
+    waits: Vec<Vec<(u32, Waiting)>>,
     design: Option<design::Hidden>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
@@ -157,6 +161,7 @@ impl Trace {
     /// Creates an empty trace.
     pub(crate) fn new(scenario: Scenario, setup: Setup, initial: Snapshot) -> Self {
         Self {
+            waits: setup.ids().map(|_| Vec::new()).collect(),
             scenario,
             setup,
             steps: Vec::new(),

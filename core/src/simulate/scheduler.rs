@@ -13,7 +13,7 @@ use crate::{
     num::bounded,
     protocol::{Process, ProcessId, ProcessSet, Setup, Timer, Work, WorkOutcome},
     scenario::{Environment, Scenario, Slow},
-    trace::Tick,
+    trace::{Countdown, Tick},
 };
 
 /// A scheduled event, which occurs unless it becomes stale.
@@ -115,6 +115,8 @@ struct Clock {
     advancing: bool,
     /// The version of each of its timers.
     timers: Vec<u32>,
+    /// The time at which each of its timers was last started.
+    started: Vec<u32>,
     /// The inputs that arrived while the process was busy.
     waiting: Vec<(Due, u32)>,
 }
@@ -127,6 +129,7 @@ impl Scheduler {
             epoch: 0,
             advancing: false,
             timers: vec![0; kinds],
+            started: vec![0; kinds],
             waiting: vec![],
         };
 
@@ -199,18 +202,28 @@ impl Scheduler {
     /// timeout.
     fn restart_timers(&mut self) {
         for Reverse(mut entry) in mem::take(&mut self.agenda.heap) {
-            if let Due::Fire(_, timer) = entry.due {
-                entry.at = self.expiry(timer);
+            if let Due::Fire(process, timer) = entry.due
+                && self.is_valid(&entry)
+            {
+                entry.at = self.start(process, timer);
             }
             self.agenda.heap.push(Reverse(entry));
         }
     }
 
-    /// Returns the time at which a timer fires if it starts now.
-    fn expiry(&self, timer: Timer) -> Tick {
+    /// Notes that a timer starts now, and returns the time at which it fires.
+    fn start(&mut self, process: ProcessId, timer: Timer) -> Tick {
+        self.processes[process.index()].started[usize::from(timer.kind)] = self.now.0;
+        self.countdown(process, timer).deadline
+    }
+
+    /// Returns the start and the deadline of an armed timer.
+    pub(super) fn countdown(&self, process: ProcessId, timer: Timer) -> Countdown {
+        let started = self.processes[process.index()].started[usize::from(timer.kind)];
         let timeouts = self.timeouts[usize::from(timer.kind)];
         let ticks = u32::from(self.environment.timeout_ticks) * u32::from(timeouts);
-        self.later(ticks << timer.attempt.min(MAX_DOUBLINGS))
+        let deadline = started.saturating_add(ticks << timer.attempt.min(MAX_DOUBLINGS));
+        Countdown { kind: timer.kind, started: Tick(started), deadline: Tick(deadline) }
     }
 
     /// Returns the clients that wait for their turn.
@@ -301,7 +314,7 @@ impl Scheduler {
                 self.agenda.add(at, Due::Finish(*process, *work, outcome), epoch);
             }
             Event::Armed { process, timer } => {
-                let at = self.expiry(*timer);
+                let at = self.start(*process, *timer);
                 let version = self.next_version(*process, timer.kind);
                 self.agenda.add(at, Due::Fire(*process, *timer), version);
             }

@@ -25,6 +25,7 @@ mod three_phase;
 mod translation;
 mod twins;
 mod two_phase;
+mod waiting;
 
 use coordinator_core::{
     analysis::{
