@@ -3,7 +3,8 @@
 //! A beat is one round of messages: the work and log writes of the senders, the sends, and the
 //! deliveries. The next beat begins when a receiver reacts, or when a timer fires. Each fault and
 //! the violation have their own beat, and rounds that only repeat earlier messages or do
-//! bookkeeping are merged into the previous beat.
+//! bookkeeping are merged into the previous beat. Votes that leave a coordinator waiting until a
+//! timeout arrive in a beat of their own.
 
 pub(super) mod act;
 mod breach;
@@ -30,7 +31,7 @@ use crate::{
     fault::FaultKind,
     protocol::{Phase, ProcessId, ProcessSet, Role},
     simulate::continued,
-    trace::{End, Trace},
+    trace::{End, TallyKind, Trace},
 };
 
 /// A range of steps that one caption describes.
@@ -278,10 +279,34 @@ fn ranges(trace: &Trace, violation: Option<u32>) -> Vec<Range<u32>> {
         };
         match beats.last_mut() {
             Some(last) if continues(last) => last.end = round.end,
+            Some(last) if !is_alone(round.start) => {
+                let wait = start_of_wait(trace, last.clone())..last.end;
+                last.end = wait.start;
+                beats.extend((!wait.is_empty()).then_some(wait));
+                beats.push(round);
+            }
             _ => beats.push(round),
         }
     }
     beats
+}
+
+/// Returns the step from which a beat only delivers votes that are not enough to prevent a timeout,
+/// or else the end of the beat.
+fn start_of_wait(trace: &Trace, beat: Range<u32>) -> u32 {
+    let [Event::TimedOut { process: leader, .. }, ..] = trace.events_of(beat.end) else {
+        return beat.end;
+    };
+    let tally = trace.waiting(*leader, beat.end).tally;
+    let lacks_votes = role(trace, *leader) == Role::Coordinator
+        && tally.is_some_and(|tally| tally.kind == TallyKind::Votes);
+
+    let is_arrival = |step| matches!(trace.events_of(step), [Event::Received { process, .. }, ..] if process == leader);
+    match beat.clone().rfind(|step| !is_arrival(*step)) {
+        // Votes that arrive together with a loss stay in its beat.
+        Some(step) if lacks_votes && trace.at(step + 1) < trace.at(step + 2) => step + 1,
+        _ => beat.end,
+    }
 }
 
 fn only_retries(trace: &Trace, steps: Range<u32>) -> bool {

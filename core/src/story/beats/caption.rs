@@ -6,6 +6,7 @@
 
 mod action;
 mod clause;
+mod delivery;
 mod predicate;
 #[cfg(test)]
 mod tests;
@@ -16,6 +17,7 @@ use core::ops::Range;
 
 use action::{Action, Detail, Extent, Meaning, action};
 use clause::{Clause, clauses};
+use delivery::{Delivery, deliveries};
 use predicate::{Subject, label};
 pub(crate) use title::Title;
 
@@ -42,7 +44,7 @@ enum Sentence<'a> {
         from: ProcessSet,
         to: ProcessSet,
     },
-    Received(ProcessSet, &'a str),
+    Received(Delivery<'a>),
     /// A fault drops, duplicates or delays a message.
     Disturbed(&'a MessageView, FaultKind),
     Crash(ProcessSet),
@@ -177,7 +179,7 @@ impl Sentence<'_> {
                 titles.min().expect("a clause has an action")
             }
             Self::Lost { .. } => Title::Loss,
-            Self::Received(..) => Title::Delivery,
+            Self::Received(ref delivery) => delivery.title(),
             Self::Disturbed(message, FaultKind::Drop) => {
                 Title::of_loss(Meaning::of(&trace.setup, message))
             }
@@ -207,14 +209,7 @@ impl Sentence<'_> {
                 format!("{} {}", subject(setup, who), list(&all))
             }
             Self::Lost { why, ref names, from, to } => loss(trace, why, names, from, to),
-            Self::Received(who, name) => {
-                format!(
-                    "{} receive{} {}",
-                    subject(setup, who),
-                    agree(who, "s", ""),
-                    label(setup, name)
-                )
-            }
+            Self::Received(ref delivery) => delivery.text(setup),
             Self::Disturbed(message, kind) => disturbance(trace, message, kind),
             Self::Crash(who) => format!("{} crash{}", subject(setup, who), agree(who, "es", "")),
             Self::LostRecords(id, count) => {
@@ -323,7 +318,7 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
     }
 
     if sentences.is_empty() {
-        sentences.extend(deliveries(trace, events()));
+        sentences.extend(deliveries(trace, steps.clone()).into_iter().map(Sentence::Received));
     }
     if sentences.is_empty() {
         // The beat in which a saga's work ends describes it.
@@ -400,18 +395,4 @@ fn disturbance(trace: &Trace, message: &MessageView, kind: FaultKind) -> String 
         _ => label(setup, &message.name),
     };
     format!("{what} from {from} to {to} is {fate}")
-}
-
-fn deliveries<'a>(trace: &'a Trace, events: impl Iterator<Item = &'a Event>) -> Vec<Sentence<'a>> {
-    let mut received: Vec<(ProcessSet, &str)> = Vec::new();
-    for event in events {
-        if let Event::Received { message, process } = event {
-            let name = &*trace.messages[message.index()].name;
-            match received.iter_mut().find(|it| it.1 == name) {
-                Some((who, _)) => _ = who.insert(*process),
-                None => received.push((ProcessSet::one(*process), name)),
-            }
-        }
-    }
-    received.into_iter().map(|(who, name)| Sentence::Received(who, name)).collect()
 }
