@@ -42,7 +42,7 @@ export const cardFlaws = (page) =>
         // Play hides the short names, and Paxos Commit hides the logs.
         if (parent.closest('.node-id, .paxos') && !parent.checkVisibility()) continue;
         // A badge sits on the border of its card, and an acceptor's votes are beside it.
-        const frame = parent.closest('.node-id, .node-note, .vote-cell, .vote-promise') ? card.closest('.stage') : card;
+        const frame = parent.closest('.node-id, .node-note, .is-badge, .vote-cell, .vote-promise') ? card.closest('.stage') : card;
         if (!within(box, parent.getBoundingClientRect())) flaws.push(`“${data}” is truncated`);
         else if (!within(box, frame.getBoundingClientRect())) flaws.push(`“${data}” is outside its card`);
         for (const other of seen.filter((it) => overlap(it.box, box))) flaws.push(`“${data}” overlaps “${other.data}”`);

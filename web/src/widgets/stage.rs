@@ -14,6 +14,7 @@ mod node_model;
 mod part;
 mod pointer;
 mod switches;
+mod waiting;
 mod wires;
 mod wording;
 
@@ -62,6 +63,8 @@ struct Input<'a> {
     at: &'a AtCursor,
     layout: &'a StageLayout,
     picture: Option<&'a dyn Picture>,
+    /// Whether the timers show the time of the next step, in which one of them fires.
+    is_expiring: bool,
 }
 
 impl<'a> Input<'a> {
@@ -129,11 +132,13 @@ pub fn Stage(props: &StageProps) -> Html {
 
     let pace = TRAVEL_MS * 100 / props.speed_percent.max(1);
     let previous = use_arrival(&root, &props.at, pace, dispatch);
-    let at = previous.as_ref().unwrap_or(&props.at);
+    let at = previous.as_ref().map_or(&props.at, |interlude| &interlude.at);
+    let next = previous.as_ref().map_or(at.cursor, |interlude| interlude.until);
+    let is_expiring = previous.as_ref().is_some_and(|interlude| interlude.is_expiring);
 
-    let input = arrangement.input(at);
+    let input = Input { is_expiring, ..arrangement.input(at) };
     let Content { mut drawing, cards, switches } = Content::new(&input, rules);
-    let flights = flight_model::flights(&input, props.at.cursor, &drawing.taken);
+    let flights = flight_model::flights(&input, next, &drawing.taken);
     drawing.taken.extend(flights.labels.iter().map(|label| label.place));
     let backdrop = use_backdrop(&input, pairs, &drawing.taken, rules.allows(FaultKind::Heal));
 
@@ -254,7 +259,7 @@ impl Arrangement {
     }
 
     fn input<'a>(&'a self, at: &'a AtCursor) -> Input<'a> {
-        Input { at, layout: &self.layout, picture: self.picture.as_deref() }
+        Input { at, layout: &self.layout, picture: self.picture.as_deref(), is_expiring: false }
     }
 }
 
@@ -275,20 +280,21 @@ impl Content {
 
         drawing.taken.extend(switches.iter().flat_map(SwitchesModel::places));
         drawing.taken.extend(cards.iter().filter_map(|card| card.note_place(input.layout.font)));
+        drawing.taken.extend(cards.iter().filter_map(NodeModel::badge_place));
         Self { drawing, cards, switches }
     }
 }
 
 /// Returns the card of every process, with the content that the picture gives it.
 fn cards(input: &Input<'_>, mut picture_cards: Vec<(ProcessId, Card)>) -> Vec<NodeModel> {
-    let card = |id| {
+    let mut card = |id| {
         let model = NodeModel::new(input, id);
         match picture_cards.iter().position(|(process, _)| *process == id) {
             Some(place) => model.showing(picture_cards.swap_remove(place).1),
             None => model,
         }
     };
-    input.at.run.trace.setup.ids().map(card).collect()
+    input.at.run.trace.setup.ids().map(|id| card(id).with_tally(input)).collect()
 }
 
 /// Returns all targets in arrow key order.

@@ -13,12 +13,12 @@ use coordinator_core::{
         saga_progress::{self, SagaProgress},
         verdict::Verdict,
     },
-    event::MessageId,
-    protocol::{Convention, Level, Phase, ProcessSet},
+    event::{Event, MessageId},
+    protocol::{Convention, Level, Phase, ProcessId, ProcessSet},
     simulate::{Repair, repairs},
     snapshot::Snapshot,
     story::Beat,
-    trace::{Fate, MessageView},
+    trace::{Fate, MessageView, TallyKind},
 };
 
 use super::{markers::MarkerKind, run::Run};
@@ -78,6 +78,57 @@ impl AtCursor {
         let all = (0..).map(MessageId).zip(&self.run.trace.messages);
         let sent = all.take_while(|(_, message)| message.sent_in < self.cursor);
         sent.filter(move |(_, message)| self.shows(message, previous))
+    }
+
+    /// Returns the lost messages that are no longer [shown](Self::shown), but whose receivers still
+    /// wait for them. A later message from the same sender takes the place of a lost one.
+    pub(crate) fn missed(&self) -> impl Iterator<Item = (MessageId, &MessageView)> {
+        let previous = self.run.timeline.previous_frame(self.cursor);
+        let all = &self.run.trace.messages;
+        let sent = &all[..all.partition_point(|message| message.sent_in < self.cursor)];
+
+        (0..).map(MessageId).zip(sent).filter(move |(id, message)| {
+            let replaces =
+                |later: &MessageView| (later.from, later.to) == (message.from, message.to);
+            self.is_missed(message)
+                && !self.shows(message, previous)
+                && !sent[id.index() + 1..].iter().any(replaces)
+        })
+    }
+
+    /// Returns whether a message was lost during a wait for its sender that still goes on.
+    fn is_missed(&self, message: &MessageView) -> bool {
+        let Fate::Lost(step, _) = self.fate_of(message) else { return false };
+        let trace = &self.run.trace;
+        let leaders = trace.setup.leaders();
+
+        // An acceptor has no timer, so the first leader waits on its behalf.
+        let is_relayed = message.vote.is_some() && trace.setup.acceptors().contains(message.to);
+        let (waiter, awaited) = match leaders.into_iter().next() {
+            Some(leader) if is_relayed => (leader, message.to),
+            _ => (message.to, message.from),
+        };
+
+        let then = trace.waiting(waiter, step);
+        let now = trace.waiting(waiter, self.cursor);
+        // A participant that asks for the decision does not send the reply that it owes.
+        let is_inquiry = message.phase == Phase::Recovery
+            && leaders.contains(waiter)
+            && now.tally.is_some_and(|tally| tally.kind != TallyKind::Replies);
+
+        now.awaits.contains(awaited)
+            && (is_relayed || then.awaits.contains(awaited))
+            && then.timer.map(|timer| timer.kind) == now.timer.map(|timer| timer.kind)
+            && message.copy == 0
+            && !is_inquiry
+    }
+
+    /// Returns the kind of timer that fired at a process in the last step, if any.
+    pub(crate) fn fired_timer(&self, id: ProcessId) -> Option<u8> {
+        self.run.trace.events_of(self.cursor.checked_sub(1)?).iter().find_map(|event| match event {
+            Event::TimedOut { process, timer } if *process == id => Some(timer.kind),
+            _ => None,
+        })
     }
 
     /// Returns the fate that a sent message has met so far.

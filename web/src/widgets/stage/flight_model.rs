@@ -10,7 +10,7 @@ use coordinator_core::{event::MessageId, trace::Fate};
 
 use super::{
     Input,
-    wires::{Status, Wire, wires},
+    wires::{Status, Wire, missed, wires},
     wording::{SHORT_NAME, TOUCH, Text, Wording},
 };
 use crate::run::{
@@ -74,20 +74,11 @@ pub(super) struct Arrow {
 /// `taken`. Those in flight that arrive before the cursor `next` are landing.
 pub(super) fn flights(input: &Input<'_>, next: u32, taken: &[Rect]) -> Flights {
     let wires = wires(input);
+    let missed = missed(input, &wires);
     let mut board = Board { input, taken, labels: Vec::new() };
 
-    for (nth, wire) in wires.iter().enumerate() {
-        if wires[..nth].iter().any(|earlier| earlier.is_like(wire)) {
-            continue;
-        }
-
-        let alike: Vec<_> = wires[nth..].iter().filter(|other| other.is_like(wire)).collect();
-        let is_long = input.at.run.trace.setup.message_label(&wire.first.name).len() > SHORT_NAME;
-        let is_crowd = wires.len() > MAX_LABELS || (is_long && alike.len() > MAX_REPEATS);
-        if is_crowd || alike.len() == 1 || !board.label_each(&alike) {
-            board.label_together(alike);
-        }
-    }
+    board.label_all(&wires, Board::label_together);
+    board.label_all(&missed, Board::label_if_room);
 
     let mut flights = Flights::default();
     for label in board.labels {
@@ -121,6 +112,29 @@ struct Board<'a> {
 }
 
 impl<'a> Board<'a> {
+    /// Labels the wires. Those of one name that cannot have a label each are left to `together`.
+    fn label_all(&mut self, wires: &'a [Wire<'a>], together: fn(&mut Self, &[&'a Wire<'a>])) {
+        for (nth, wire) in wires.iter().enumerate() {
+            if wires[..nth].iter().any(|earlier| earlier.is_like(wire)) {
+                continue;
+            }
+
+            let alike: Vec<_> = wires[nth..].iter().filter(|other| other.is_like(wire)).collect();
+            let is_long =
+                self.input.at.run.trace.setup.message_label(&wire.first.name).len() > SHORT_NAME;
+            let is_crowd = wires.len() > MAX_LABELS || (is_long && alike.len() > MAX_REPEATS);
+            if is_crowd || alike.len() == 1 || !self.label_each(&alike) {
+                together(self, &alike);
+            }
+        }
+    }
+
+    /// Gives the wires one label with their whole name, unless it would displace another.
+    fn label_if_room(&mut self, wires: &[&'a Wire<'a>]) {
+        let wording = Wording::new(self.input, wires);
+        _ = wording.whole.iter().any(|text| self.add(wires, text, wires.len() / 2));
+    }
+
     /// Gives every wire a label with its whole name, or else adds none and returns `false`.
     fn label_each(&mut self, wires: &[&'a Wire<'a>]) -> bool {
         let before = self.labels.len();
@@ -136,7 +150,8 @@ impl<'a> Board<'a> {
     }
 
     /// Gives the wires one label. If not even a dot fits, they join a label that has room.
-    fn label_together(&mut self, mut wires: Vec<&'a Wire<'a>>) {
+    fn label_together(&mut self, wires: &[&'a Wire<'a>]) {
+        let mut wires = wires.to_vec();
         // The middle of a fan is the natural place for its count.
         let mut start = wires.len() / 2;
         loop {

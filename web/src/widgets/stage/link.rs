@@ -281,7 +281,12 @@ mod tests {
         let picture = run.picture.unwrap()(&run, room).unwrap();
 
         let at = AtCursor::new(&run, run.end());
-        let input = Input { at: &at, layout: picture.layout(), picture: Some(&*picture) };
+        let input = Input {
+            at: &at,
+            layout: picture.layout(),
+            picture: Some(&*picture),
+            is_expiring: false,
+        };
         let backdrop = BackdropModel::new(&input, &picture.links(&run.trace), &[], true);
         backdrop.labels.into_iter().map(|(text, _)| text).collect()
     }

@@ -1,5 +1,6 @@
 //! A process as a card.
 
+use coordinator_core::protocol::Role;
 use yew::prelude::*;
 
 use super::{
@@ -33,6 +34,7 @@ pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardPro
         "node",
         model.tone.class(),
         model.own.as_ref().map(|(class, _)| *class),
+        (model.role == Role::Coordinator && model.own.is_none()).then_some("coordinator"),
         selected.then_some("is-selected")
     );
     let is_full = *density == Density::Full;
@@ -44,6 +46,9 @@ pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardPro
             title={format!("{}, {}, in state {}", model.name, model.role_name, model.state_name)}
             data-target={target::code(Selection::Process(model.id))}
             tabindex={if *tab_stop { "0" } else { "-1" }}>
+            if let Some(ring) = &model.ring {
+                <div class="timer-ring" title={ring.words.clone()} style={format!("--time-left:{}%", ring.percent)} />
+            }
             <div class="node-head">
                 if is_full {
                     { glyph(if model.role.works() { DATABASE } else { SERVER }) }
@@ -62,6 +67,7 @@ pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardPro
                     <b>{ &stake.value }{ " " }</b>{ lock() }
                 </div>
             }
+            { model.tally.as_ref().map(part) }
             if let Some((_, body)) = &model.own {
                 { for body.iter().map(part) }
             } else if is_full {

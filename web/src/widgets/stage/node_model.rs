@@ -1,12 +1,16 @@
 //! The content of a process's card as plain data, so that an unchanged card is not rendered again.
 
 use coordinator_core::{
-    event::{Event, Planned},
+    event::Planned,
     protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily, Role},
     snapshot::Rival,
+    trace::TallyKind,
 };
 
-use super::{Input, acceptors};
+use super::{
+    Input, acceptors,
+    waiting::{self, Ring},
+};
 use crate::run::{
     diagram::{Rect, Size, nodes::Density, text_width},
     model::{
@@ -19,6 +23,10 @@ use crate::run::{
 
 /// The maximum combined length of the log records on a card. The newest is always shown.
 const RECORD_LETTERS: usize = 17;
+/// The font size of a tally, except in the rows of a full card.
+const TALLY_FONT: i32 = 10;
+/// The part of a card's top edge that a badge leaves to its own padding and the power button.
+const BADGE_MARGIN: i32 = 38;
 
 /// A process.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,6 +48,9 @@ pub(super) struct NodeModel {
     /// The process's current activity, such as a forced write.
     pub(super) note: Option<String>,
     pub(super) stake: Option<Stake>,
+    pub(super) ring: Option<Ring>,
+    /// The replies that the process has collected.
+    pub(super) tally: Option<Part>,
     pub(super) locks: bool,
     /// The number of log records that are not shown, and the others with whether each is on disk.
     pub(super) log: (usize, Vec<(String, bool)>),
@@ -91,6 +102,8 @@ impl NodeModel {
             state_name: view.status.state.to_string(),
             note: note(at, id).filter(|_| density <= Density::Compact),
             stake: at_stake,
+            ring: Ring::of(input, id),
+            tally: None,
             locks: view.status.locks
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
             log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
@@ -102,6 +115,38 @@ impl NodeModel {
     pub(super) fn showing(self, Card { class, state, body }: Card) -> Self {
         let (tone, state) = state.unwrap_or((self.tone, self.state));
         Self { tone, state, stake: None, own: Some((class, body)), ..self }
+    }
+
+    /// Returns the card with its tally, if it has one.
+    pub(super) fn with_tally(mut self, input: &Input<'_>) -> Self {
+        let Some(tally) = waiting::tally(input.at, self.id) else { return self };
+        let setup = &input.at.run.trace.setup;
+        let font = input.layout.font;
+        let width = self.card.size.width;
+
+        self.tally = Some(if self.has_badge() {
+            waiting::count(setup, tally, width - BADGE_MARGIN, TALLY_FONT).with("is-badge")
+        } else if self.density == Density::Full {
+            waiting::row(setup, tally, width - font * 3 / 2, (font * 4 / 5).max(TALLY_FONT))
+        } else {
+            waiting::row(setup, tally, width - 16, TALLY_FONT)
+        });
+
+        // A compact card has room for one row.
+        self.stake.take_if(|_| self.density != Density::Full);
+        self
+    }
+
+    /// Returns whether a tally goes on the card's top edge, because the card has no row for it.
+    fn has_badge(&self) -> bool {
+        self.own.is_some() || self.density > Density::Compact
+    }
+
+    /// Returns the part of the tally that stands above the card.
+    pub(super) fn badge_place(&self) -> Option<Rect> {
+        let badge = self.tally.as_ref().filter(|_| self.has_badge())?;
+        let size = Size { width: text_width(&badge.text, TALLY_FONT) + 16, height: TALLY_FONT };
+        Some(Rect { x: self.card.x, y: self.card.y - size.height, size })
     }
 
     /// Returns the part of the note that hangs below the card.
@@ -120,6 +165,7 @@ impl NodeModel {
         if let Some(Stake { label, value, .. }) = &self.stake {
             words.push(format!("{label} {value}").trim_start().into());
         }
+        words.extend(self.tally.as_ref().map(Part::words));
 
         if let Some((_, body)) = &self.own {
             words.extend(body.iter().map(Part::words));
@@ -131,6 +177,8 @@ impl NodeModel {
         }
 
         words.extend(self.note.clone());
+        words.extend(self.tally.as_ref().and_then(|tally| tally.hint.clone()));
+        words.extend(self.ring.as_ref().map(|ring| ring.words.clone()));
         words.extend(self.locks.then(|| "holds locks".into()));
         words.join(", ")
     }
@@ -150,9 +198,11 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
         "READY" | "W" if view.status.outcome_status == OutcomeStatus::InDoubt => "prepared".into(),
         "PRECOMMITTED" | "PRECOMMIT" | "PC" => "pre-committed".into(),
         "PA" => "pre-aborted".into(),
-        "WAIT" | "VOTING" => if roomy { "waiting for votes" } else { "waiting" }.into(),
+        "WAIT" | "VOTING" if roomy => {
+            format!("waiting for {}", last_voter(at, id).unwrap_or("votes"))
+        }
         "UNKNOWN" => if roomy { "remembers nothing" } else { "no record" }.into(),
-        "STANDBY" => "waiting".into(),
+        "WAIT" | "VOTING" | "STANDBY" => "waiting".into(),
         "END" => "finished".into(),
         "TOMBSTONE" => "cancelled".into(),
         "DEAD LETTER" => "parked".into(),
@@ -191,6 +241,14 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
     }
 }
 
+/// Returns the name of the only participant whose vote a process still lacks.
+fn last_voter(at: &AtCursor, id: ProcessId) -> Option<&str> {
+    let tally = at.run.trace.waiting(id, at.cursor).tally?;
+    let is_last = tally.kind == TallyKind::Votes && tally.missing.len() == 1;
+    let voter = tally.missing.into_iter().next().filter(|_| is_last)?;
+    Some(at.run.trace.setup.display_name(voter))
+}
+
 /// Describes what a violation has done to a process.
 fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
     if let Some(consequence) = at.consequences().iter().find(|harm| harm.process == id) {
@@ -210,10 +268,6 @@ fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
 
 fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
     let view = &at.snapshot.processes[id.index()];
-    let last_events = at.cursor.checked_sub(1).map_or(&[][..], |step| at.run.trace.events_of(step));
-    let has_timed_out = last_events
-        .iter()
-        .any(|event| matches!(event, Event::TimedOut { process, .. } if *process == id));
 
     Some(match (view.rival, view.plan.front()) {
         (Rival::Waiting, _) => "other waits".into(),
@@ -222,7 +276,7 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
         _ if at.run.timeline.is_stop(at.cursor) && !at.run.timeline.is_single_step(at.cursor) => {
             return None;
         }
-        _ if has_timed_out => "timeout".into(),
+        _ if at.fired_timer(id).is_some() => "timeout".into(),
         (_, Some(Planned::Write { forced: true, .. })) => "writing…".into(),
         _ if !view.work.is_empty() => "working…".into(),
         // A store's client has a send pending whenever it waits for its turn, and its card shows
@@ -264,7 +318,7 @@ mod tests {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
         let layout = StageLayout::new(&run.trace.setup, Size { width: 1_000, height: 500 });
         let at = AtCursor::new(&run, cursor.min(run.end()));
-        let input = Input { at: &at, layout: &layout, picture: None };
+        let input = Input { at: &at, layout: &layout, picture: None, is_expiring: false };
         run.trace
             .setup
             .ids()

@@ -96,6 +96,33 @@ pub(super) fn wires<'a>(input: &Input<'a>) -> Vec<Wire<'a>> {
     wires
 }
 
+/// Returns a wire for each lost message that is still awaited, unless one in `busy` has its place.
+pub(super) fn missed<'a>(input: &Input<'a>, busy: &[Wire<'a>]) -> Vec<Wire<'a>> {
+    let mut wires: Vec<Wire<'_>> = Vec::new();
+    for (id, first) in input.at.missed() {
+        let route = input.route(first.from, first.to);
+        let has_place = |other: &Wire<'_>| {
+            other.route == route || (other.route.from, other.route.to) == (route.to, route.from)
+        };
+        if first.local || busy.iter().chain(&wires).any(has_place) {
+            continue;
+        }
+
+        let covered = reach(first.fate);
+        let mut wire = Wire {
+            route,
+            first,
+            status: Status::Lost,
+            messages: vec![id],
+            is_answered: false,
+            covered,
+        };
+        wire.add_earlier_attempts(input);
+        wires.push(wire);
+    }
+    wires
+}
+
 impl Wire<'_> {
     /// Returns whether two wires would have labels of one name and one style.
     pub(super) fn is_like(&self, other: &Self) -> bool {

@@ -73,6 +73,8 @@ struct Rows {
     alone: Vec<Vec<ProcessId>>,
     /// The machines that several processes share.
     shared: Vec<ProcessSet>,
+    /// Whether the cards of the first row can show a tally.
+    has_tally: bool,
 }
 
 impl Rows {
@@ -96,7 +98,9 @@ impl Rows {
                 shared.push(machine);
             }
         }
-        Self { row_of, alone, shared }
+
+        let has_tally = setup.program.is_none() && !setup.with_role(Role::Coordinator).is_empty();
+        Self { row_of, alone, shared, has_tally }
     }
 
     /// Returns the number of columns that stacks take from a row. Rows below every stack have the
@@ -129,10 +133,14 @@ impl Rows {
         let gap = (spare / gaps).min(font * 11);
         let left = (room.width - pitch * columns) / 2;
         let top = above + (spare - gap * bounded::<i32>(last)) / 2;
+        // A tally takes its row from the wires, as far as their labels can spare it.
+        let tally = if self.has_tally { (gap - 64).min(font * 3 / 2).max(0) } else { 0 };
+        let upper =
+            |row| heights.0 + if row == 0 && density <= Density::Compact { tally } else { 0 };
         let card = |middle: i32, row: usize, width: i32| Rect {
             x: left + middle - width / 2,
             y: top + bounded::<i32>(row) * (heights.0 + gap),
-            size: Size { width, height: if row == last { heights.1 } else { heights.0 } },
+            size: Size { width, height: if row == last { heights.1 } else { upper(row) } },
         };
 
         let mut cards = vec![Rect::default(); self.row_of.len()];
