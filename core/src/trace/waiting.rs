@@ -51,7 +51,7 @@ pub struct Tally {
 pub enum TallyKind {
     /// The participants' votes.
     Votes,
-    /// Acknowledgements.
+    /// Confirmations of a decision, or of PRE-COMMIT or PRE-ABORT.
     Acks,
     /// The states that an elected leader has asked for, or the replies of acceptors.
     Replies,
