@@ -23,7 +23,7 @@ suite('waiting', (test) => {
     await button(page, 'Next beat').click();
     await card(page, 'C', 'Waiting for Payment, .*Timer for votes: 0 ticks left').waitFor();
     await page.clock.runFor(1000);
-    await card(page, 'C', 'aborted').waitFor();
+    await card(page, 'C', 'aborted, .*Timer for votes: 0 ticks left').waitFor();
     assert.equal(await lost.count(), 0);
 
     await seek(page, WAITING);

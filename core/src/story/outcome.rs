@@ -272,8 +272,8 @@ impl Outcome {
             leaders.len() > 1 && crashed(&trace.events).intersection(leaders).is_empty();
 
         // A standby that decides after every database has not caused the outcome.
-        let decides = trace.events.iter().filter(|event| event.new_decision().is_some());
-        let mut deciders = decides.filter_map(Event::process);
+        let events = trace.events.iter().filter(|event| event.new_decision().is_some());
+        let mut deciders = events.filter_map(Event::process);
         let has_led = deciders.any(|id| standbys.contains(id))
             && deciders.any(|id| setup.workers().contains(id));
 

@@ -265,7 +265,7 @@ fn a_twin_tells_its_events_in_order_and_whole() {
         ),
         (
             "protocol: saga-orchestrated\nat tick 20: crash s2",
-            "s2 executed step 2. s2 crashed. Step 2 has taken effect",
+            "s2 executed step 2. s2 crashed. No reply arrived",
         ),
     ] {
         let twins = Twins::of(&simulate(&Scenario::from_text(text).unwrap())).unwrap();

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::verdict::Verdict,
-    protocol::{ProcessId, ProcessSet},
+    protocol::{Decision, ProcessId, ProcessSet},
     scenario::Link,
     story::{Twin, Twins},
 };
@@ -92,12 +92,15 @@ pub(crate) fn styles(at: &AtCursor, hidden: ProcessSet) -> Html {
     let decisions = Verdict::at(&at.run.trace, at.cursor).decisions;
     let rule = |id: ProcessId| {
         let secret = decisions[id.index()].filter(|_| !at.snapshot.processes[id.index()].up);
-        let label = secret
-            .map_or_else(|| "none".into(), |decision| format!("'Decided to {}'", decision.name()));
+        let label = match secret {
+            Some(Decision::Commit) => {
+                "--secret: 'Decided to commit'; --secret-tone: var(--commit);"
+            }
+            Some(Decision::Abort) => "--secret: 'Decided to abort'; --secret-tone: var(--ink);",
+            None => "",
+        };
         let code = target::code(Selection::Process(id));
-        format!(
-            ".play .node[data-target={code}] {{ --shade: ''; --shade-chosen: none; --secret: {label}; }}"
-        )
+        format!(".play .node[data-target={code}] {{ --shade: ''; --shade-chosen: none; {label} }}")
     };
 
     html! {

@@ -12,13 +12,14 @@ use crate::{browser, files, page};
 /// The end-to-end file that visits every page. It is the only one that also runs against the quick build.
 const JOURNEYS: &str = "journeys.test.mjs";
 /// The end-to-end files of the gate.
-const GATE: [&str; 18] = [
+const GATE: [&str; 19] = [
     JOURNEYS,
     "touching.test.mjs",
     "input.test.mjs",
     "stage-layout.test.mjs",
     "still-stage.test.mjs",
     "waiting.test.mjs",
+    "twins.test.mjs",
     "history.test.mjs",
     "challenges.test.mjs",
     "safety.test.mjs",

@@ -44,7 +44,7 @@ pub struct Twins {
     /// The run that has aborted by that tick, and the one that has committed. In a saga, the step has taken effect only in
     /// the second. One of them may be the given run.
     pub runs: [Twin; 2],
-    /// The consequence for the observers, in one sentence.
+    /// The consequence for the observers.
     pub conclusion: String,
     #[serde(skip)]
     hidden: ProcessSet,
@@ -57,7 +57,7 @@ pub struct Twins {
 pub struct Twin {
     /// The guess that would be wrong in this run, such as `Commit anyway?`.
     pub guess: String,
-    /// The events that the observers have not seen, and the harm of the guess.
+    /// The reason why it would be wrong, and the events that the observers have not seen.
     pub sentence: String,
     /// A link that opens the run at the tick of the pair.
     pub link: String,

@@ -9,7 +9,7 @@ use crate::{
     simulate::SourceLines,
     story::{
         facts::{
-            events::crashed,
+            events::{crashed, inbox},
             faults::fault,
             reaction::Reaction,
             saga,
@@ -213,7 +213,7 @@ pub(crate) struct Crashed<'a> {
 enum Moment<'a> {
     Sent(&'a str, ProcessSet),
     Logged(&'a str),
-    Received(&'a str, ProcessId),
+    Received(&'a str, ProcessSet),
     BeganWork,
     FinishedWork,
     TimedOut,
@@ -241,7 +241,18 @@ impl<'a> Moment<'a> {
             Event::Wrote { name, .. } => Self::Logged(name),
             Event::Received { .. } => {
                 let message = reaction.message(trace).filter(|it| !is_receipt(trace, &it.name))?;
-                Self::Received(&message.name, message.from)
+                // Naming only the last of all votes would suggest that the others were missing.
+                let votes = inbox(trace, message.to, reaction.step + 1)
+                    .filter(|other| other.vote.is_some() && other.name == message.name);
+                let senders: Vec<_> = votes.map(|vote| vote.from).collect();
+                let all = trace.setup.workers();
+                let is_last = trace.setup.leaders().contains(message.to)
+                    && senders.len() == all.len() as usize
+                    && all.into_iter().all(|id| senders.contains(&id));
+                Self::Received(
+                    &message.name,
+                    if is_last { all } else { ProcessSet::one(message.from) },
+                )
             }
             Event::WorkBegan { .. } => Self::BeganWork,
             Event::WorkEnded { .. } => Self::FinishedWork,
@@ -272,7 +283,7 @@ impl<'a> Moment<'a> {
                 _ => format!("logged “{}”", setup.record_label(name)),
             },
             Self::Received(name, from) => {
-                format!("received {} from {}", message(trace, name), setup.display_name(from))
+                format!("received {} from {}", message(trace, name), group(setup, from))
             }
             Self::BeganWork => "began its local work".into(),
             Self::FinishedWork => "finished its local work".into(),

@@ -7,7 +7,7 @@ use coordinator_core::{
     fault::FaultKind,
     protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
     story::{Beat, BeatKind},
-    trace::{End, Trace},
+    trace::{End, TallyKind, Trace},
 };
 
 use super::{at_cursor::AtCursor, stake};
@@ -190,9 +190,18 @@ fn remark(at: &AtCursor, beat: &Beat) -> String {
         "The voters are now in doubt: they have promised to commit if told to.".into()
     } else if steps.any(|step| logs_decision(trace, step)) {
         "The outcome is on disk, so it survives a crash.".into()
+    } else if misses_last_votes(at) {
+        "A commit needs every YES, and silence may hide a NO.".into()
     } else {
         String::new()
     }
+}
+
+/// Returns whether the next step is the timeout of a leader that lacks a vote.
+fn misses_last_votes(at: &AtCursor) -> bool {
+    let trace = &at.run.trace;
+    let [Event::TimedOut { process, .. }, ..] = trace.events_of(at.cursor) else { return false };
+    trace.waiting(*process, at.cursor).tally.is_some_and(|tally| tally.kind == TallyKind::Votes)
 }
 
 /// Returns the workers that became in doubt during `steps`, and still are at the cursor.
@@ -247,6 +256,7 @@ mod tests {
 
     #[test]
     fn remarks_follow_the_events() {
+        assert!(caption("2pc-lost-vote", 22, true).1.contains("needs every YES"));
         assert!(caption("2pc-commit", 22, true).1.contains("in doubt"));
         assert!(caption("2pc-commit", 29, true).1.contains("on disk"));
         assert_eq!(caption("2pc-commit", 38, true).1, "");

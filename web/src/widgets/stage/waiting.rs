@@ -2,6 +2,7 @@
 
 use coordinator_core::{
     analysis::narrate,
+    event::Event,
     protocol::{ProcessId, Setup},
     trace::{Tally, TallyKind},
 };
@@ -27,14 +28,14 @@ impl Ring {
         let at = input.at;
         let trace = &at.run.trace;
 
-        let (kind, left, length) = match at.fired_timer(id) {
-            Some(kind) if trace.waiting(id, at.cursor - 1).timer.is_some() => (kind, 0, 1),
-            _ => {
-                let timer = trace.waiting(id, at.cursor).timer?;
-                let now = trace.at(at.cursor + u32::from(input.is_expiring));
-                let deadline = timer.deadline.0;
-                (timer.kind, deadline.saturating_sub(now.0), deadline - timer.started.0)
-            }
+        let fired = at.fired_timer(id).filter(|_| trace.waiting(id, at.cursor - 1).timer.is_some());
+        let (kind, left, length) = if let Some(kind) = fired.or_else(|| timeout_of_voting(at, id)) {
+            (kind, 0, 1)
+        } else {
+            let timer = trace.waiting(id, at.cursor).timer?;
+            let now = trace.at(at.cursor + u32::from(input.is_expiring));
+            let deadline = timer.deadline.0;
+            (timer.kind, deadline.saturating_sub(now.0), deadline - timer.started.0)
         };
 
         let awaited = narrate::awaited_in(trace, kind);
@@ -44,6 +45,22 @@ impl Ring {
             words: format!("Timer for {awaited}: {left} {unit} left"),
         })
     }
+}
+
+/// Returns the timer that ended the voting in this frame. It stays beside the votes, because the full
+/// ring of the next wait would contradict the caption.
+fn timeout_of_voting(at: &AtCursor, id: ProcessId) -> Option<u8> {
+    let trace = &at.run.trace;
+    let shown = tally(at, id).filter(|shown| shown.kind == TallyKind::Votes)?;
+    if trace.waiting(id, at.cursor).tally == Some(shown) {
+        return None;
+    }
+
+    let frame = at.run.timeline.previous_frame(at.cursor)..at.cursor;
+    frame.flat_map(|step| trace.events_of(step)).find_map(|event| match event {
+        Event::TimedOut { process, timer } if *process == id => Some(timer.kind),
+        _ => None,
+    })
 }
 
 /// Returns the tally to show. The votes stay for the frame in which the voting ends, because they

@@ -93,7 +93,7 @@ impl Doubt {
                         heard.remove(*to);
                     }
                     Event::Received { message, .. } => {
-                        _ = heard.insert(trace.messages[message.index()].from)
+                        heard.insert(trace.messages[message.index()].from);
                     }
                     Event::TimedOut { .. } => {
                         if let Some((service, SagaMessage::Command(Call::Step(call)))) = pending

@@ -7,7 +7,6 @@ use super::{
     doubt::{Doubt, Unknown, deciders, reachable},
 };
 use crate::{
-    analysis::narrate::capitalized,
     event::Event,
     protocol::{Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Fault, Link},
@@ -42,7 +41,7 @@ pub(super) fn twins(original: &Trace, doubt: Doubt, runs: [Trace; 2]) -> Twins {
             ),
             cannot_tell + &asking(original, observers),
             format!(
-                "Either guess can be wrong, so {} must wait.",
+                "A decision is final, and others may have acted on it. Either guess can be wrong, so {} must wait.",
                 agree(observers, &group(setup, observers), "they")
             ),
         ),
@@ -93,42 +92,31 @@ fn twin(original: &Trace, doubt: Doubt, run: &Trace) -> Twin {
     let cursor = doubt.cursor(run);
     let holds = doubt.answer(run) == Some(true);
 
-    let (guess, fact, harm) = match doubt.unknown {
-        Unknown::Decision => {
-            let unit = if setup.is_shop() { "order" } else { "transaction" };
-            let (guess, ended, harm) = if holds {
-                ("Abort anyway?", "committed", "undo a committed")
-            } else {
-                ("Commit anyway?", "aborted", "commit an aborted")
-            };
-            let who = definite_subject(
-                setup,
-                doubt.observers.intersection(original.blocked_at(original.len())),
-            );
-            (guess, format!("the {unit} is already {ended}"), format!("{who} would {harm} {unit}"))
+    let unit = if setup.is_shop() { "order" } else { "transaction" };
+    let call = |step| saga::call(run, step, false);
+    let (guess, fact) = match (doubt.unknown, holds) {
+        (Unknown::Decision, false) => ("Commit anyway?", format!("the {unit} is already aborted")),
+        (Unknown::Decision, true) => ("Abort anyway?", format!("the {unit} is already committed")),
+        (Unknown::Effect(step), false) => {
+            ("Assume that it worked?", format!("{} has not taken effect", call(step)))
         }
-        Unknown::Effect(step) => {
-            let (guess, has) = if holds {
-                ("Assume that it failed?", "has")
-            } else {
-                ("Assume that it worked?", "has not")
-            };
-            let effect = format!("{} {has} taken effect", saga::call(run, step, false));
-            let unheard = if holds { ", but its reply has not arrived" } else { "" };
-            (guess, effect.clone(), capitalized(&effect) + unheard)
+        (Unknown::Effect(step), true) => {
+            ("Assume that it failed?", format!("{} has taken effect", call(step)))
         }
+    };
+
+    let who = definite_subject(setup, doubt.observers);
+    let (which, caption) = if run.scenario == original.scenario {
+        ("your", format!("{who} cannot know that in your run {fact}."))
+    } else {
+        ("another possible", format!("{who} saw the same as in your run, but in this one {fact}."))
     };
 
     let mut sentences = unseen(doubt, run);
-    sentences.push(harm);
-
-    let who = definite_subject(setup, doubt.observers);
-    let caption = if run.scenario == original.scenario {
-        sentences.insert(0, "This is your run".into());
-        format!("{who} cannot know that in your run {fact}.")
-    } else {
-        format!("{who} saw the same as in your run, but in this one {fact}.")
-    };
+    sentences.insert(0, format!("That is wrong in {which} run, where {fact}"));
+    if holds && doubt.unknown != Unknown::Decision {
+        sentences.push("No reply arrived in time".into());
+    }
 
     let link =
         Link { cursor: Some(cursor), check: Some(run.digest()), ..Link::new(run.scenario.clone()) };
