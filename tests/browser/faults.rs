@@ -224,8 +224,8 @@ async fn the_receiver_gets_the_focus_of_a_message_that_goes_away() {
     bench.act("m1", "drop", Hand::Keyboard).await;
     yew::scheduler::flush().await;
     assert_eq!(active().get_attribute("data-target").as_deref(), Some("m1"), "it stays as lost");
-    // The message leaves the picture when the cursor leaves its beat, and the others have landed.
-    fire(&bench.find(".space-time .st-mark-forced"), mouse("click"));
+    // The message leaves the picture when its receiver has stopped waiting for it.
+    bench.store().dispatch(Action::End);
     for _ in 0..1_200 {
         yew::scheduler::flush().await;
         if bench.root.query_selector(".stage-landing").expect("a query").is_none() {

@@ -14,6 +14,8 @@ const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
 const UNEQUAL = '#/compare/2pc-coordinator-crash,saga-choreographed';
 const CAVEAT = /Not the same test: \w/;
 const LAPTOP = { viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' };
+/** A window in which each message of two panes has a label of its own. */
+const DESKTOP = { ...LAPTOP, viewport: { width: 1440, height: 900 } };
 
 const pane = (/** @type {Page} */ page, /** @type {number} */ nth) => page.locator('.pane').nth(nth);
 const tags = (/** @type {Page} */ page) => page.locator('.pane-outcome .tag');
@@ -81,7 +83,7 @@ suite('the faults of side by side', (test) => {
     await menu(pane(page, 1)).waitFor();
     await pane(page, 1).locator('.flight.is-flying').first().click();
     await read(chips(page), /^[^|]+ lost$/);
-  }, LAPTOP);
+  }, DESKTOP);
 
   test('playback waits while a fault is chosen', async ({ page, open }) => {
     await open(CALM);

@@ -126,6 +126,8 @@ suite('a fault button', (test) => {
   });
 
   test('of a comparison acts on the selected message', async ({ page, open }) => {
+    // In a lower window, the messages of a pane share one label.
+    await page.setViewportSize(DEVICES.desktop.viewport);
     await open('compare.html#/compare/2pc-commit,3pc');
     await button(page, 'Next beat').click();
     await page.locator('.flight.is-flying').first().click();
