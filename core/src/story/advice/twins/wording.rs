@@ -41,7 +41,7 @@ pub(super) fn twins(original: &Trace, doubt: Doubt, runs: [Trace; 2]) -> Twins {
             ),
             cannot_tell + &asking(original, observers),
             format!(
-                "A decision is final, and others may have acted on it. Either guess can be wrong, so {} must wait.",
+                "A decision is final, even if nobody has heard of it. Either guess can be wrong, so {} must wait.",
                 agree(observers, &group(setup, observers), "they")
             ),
         ),
