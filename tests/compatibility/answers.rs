@@ -2,7 +2,7 @@
 //!
 //! These tests need Python and Node.js. The gate leaves them out, because grading a task takes several searches.
 
-use std::path::Path;
+use std::{fs, path::Path};
 
 use crate::{
     cli::coordinator,
@@ -48,4 +48,11 @@ fn the_released_typed_rust_answers_solve_their_tasks() {
             assert_solves(task, folder, &[&build_rust(folder, &format!("task{task}"))]);
         });
     }
+
+    // This solution of task 1 borrows the crate of task 2. A test of its own would race for that executable.
+    with_each_kit("rust", "rust-commit", "newtype.rs", |folder| {
+        fs::copy(folder.join("newtype.rs"), folder.join("main.rs"))
+            .expect("the folder is writable");
+        assert_solves("1", folder, &[&build_rust(folder, "task2")]);
+    });
 }

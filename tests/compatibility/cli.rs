@@ -44,7 +44,8 @@ fn difference(folder: &Path, recorded: &Recorded) -> Option<String> {
         let error = String::from_utf8_lossy(&output.stderr);
         return Some(format!("{}, but was {}. {error}", output.status, recorded.status));
     }
-    let file = recorded.args.iter().skip_while(|word| *word != "--output").nth(1);
+    let names_file = |word: &str| matches!(word, "--output" | "--report");
+    let file = recorded.args.iter().skip_while(|word| !names_file(word)).nth(1);
     if file.is_some_and(|name| !folder.join(name).exists()) {
         return Some("no file was written".into());
     }

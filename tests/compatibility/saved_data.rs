@@ -17,7 +17,8 @@ use serde_json::{Value, json};
 
 use crate::{
     fixtures::{
-        Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, parse, releases_with,
+        Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, parse,
+        releases_with,
     },
     subset::missing,
 };
@@ -97,7 +98,7 @@ fn shared_links_keep_their_run_position_and_notes() {
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
     for links in
-        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8].map(|release| site(&release).links)
+        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9].map(|release| site(&release).links)
     {
         let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
         for link in [&recording, &saga] {

@@ -442,3 +442,30 @@ suite('data saved by 0.1.8', (test) => {
     await caveats(page).getByText('The API always sets it').waitFor();
   }, STILL);
 });
+
+suite('data saved by 0.1.9', (test) => {
+  const { links, local } = JSON.parse(read('../compatibility/6c311567/site.json'));
+
+  test('many runs keep their machines and their random faults', async ({ page, url }) => {
+    await page.goto(url + links.manyRuns);
+    await page.getByRole('region', { name: 'Many runs' }).getByRole('group', { name: 'Paxos Commit' }).getByText('6 machines').waitFor();
+    await becomes(() => page.getByLabel('Partitions').inputValue(), 'Partitions: 50% of runs');
+
+    // After a move, the page writes the URL from what it has read.
+    await slider(page).fill('2');
+    await becomes(() => page.url(), url + links.manyRuns.replace('?', '?at=2&'));
+  }, STILL);
+
+  test('the costs keep their count', async ({ page, url }) => {
+    await page.goto(url + links.outcomeCost);
+    await shows(page, /^Counted as Play does/);
+    await page.getByRole('slider', { name: 'Databases' }).fill('4');
+    await becomes(() => page.url(), url + links.outcomeCost.replace('n=3', 'n=4'));
+  }, STILL);
+
+  test('a task stays marked as passed', async ({ page, url }) => {
+    await restoreStorage(page, { local, session: {} });
+    await page.goto(`${url}learn/tasks/orchestration.html#implement-it`);
+    await button(page, 'Remove the mark').waitFor();
+  }, STILL);
+});

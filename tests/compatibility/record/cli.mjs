@@ -23,7 +23,7 @@ const IDENTIFIERS = new RegExp(`^(${[
 /** Fields whose numbers depend on the machine or on how a search is implemented. */
 const STATISTICS = /^(states|transitions|depth|complete_depth|bytes|bytes_per_state|seconds|searches|calls)$/;
 /** Fields that tell a run to a person. A later release may choose other steps and lines. */
-const NARRATIVES = /^(cause|beats|marks|counterexample|broken_rule|table)$/;
+const NARRATIVES = /^(cause|beats|marks|counterexample|broken_rule|warning|table|twins)$/;
 /** Model answers that use the parts of a kit that two-phase commit does not. */
 const ANSWERS = [['13', 'python', 'saga.py'], ['13', 'javascript', 'saga.mjs'], ['5', 'python', 'store.py'], ['5', 'javascript', 'store.mjs']];
 /** A task for each judge. Its answer in Rust is a crate that uses the typed interface, which the example does not. */

@@ -242,6 +242,30 @@ async function costs() {
   links.cost = relative(page.url());
 }
 
+/** Shares the costs as Play counts them. */
+async function outcomeCosts() {
+  await open('compare.html#/compare?table=cost&n=3');
+  await button(page, 'Count as Play does').click();
+  await page.waitForURL(/count=outcome/);
+  links.outcomeCost = relative(page.url());
+}
+
+/** Shares many runs of replicated Paxos Commit, with partitions, crashes by machine, and none of the listed faults. */
+async function manyRuns() {
+  await open('compare.html#/compare/2pc-coordinator-crash,paxos-commit-replicated?at=0');
+  await button(page, 'Many runs').click();
+  await page.getByLabel('Partitions').selectOption('Partitions: 50% of runs');
+  await page.waitForURL(/partition=500&per=machine&listed=no/);
+  links.manyRuns = relative(page.url());
+}
+
+/** Leaves a task marked as passed in a terminal. */
+async function markedTask() {
+  await open('learn/tasks/orchestration.html#implement-it');
+  await button(page, 'Mark as passed').click();
+  await page.waitForFunction(() => localStorage.getItem('coordinator-learn')?.includes('#passed'));
+}
+
 /** Leaves the fast track as the path that Continue follows. */
 async function fastTrack() {
   await open('learn/index.html');
@@ -353,8 +377,8 @@ function attachments() {
 
 try {
   const steps = [
-    omittedCaveats, fastTrack, stages, programs, customTask, challenges, progress, stores, details, costs, sideBySide, origins,
-    cautions, caveats, saga, acceptances, designs, typing,
+    omittedCaveats, fastTrack, stages, programs, customTask, challenges, markedTask, progress, stores, details, costs, outcomeCosts,
+    sideBySide, origins, manyRuns, cautions, caveats, saga, acceptances, designs, typing,
   ];
   for (const step of steps) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
