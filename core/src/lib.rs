@@ -93,6 +93,7 @@ pub mod export;
 pub mod goal;
 pub mod job;
 pub mod report;
+pub mod rule_sheet;
 pub mod story;
 
 mod compat;

@@ -5,6 +5,7 @@
 //! two effects. A restart is not a special case: [`Machine::boot`] always receives the stable log,
 //! which is empty on the first start.
 
+mod citation;
 mod compaction;
 mod config;
 mod cost;
@@ -30,6 +31,7 @@ pub mod workload;
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
+pub(crate) use citation::{Citation, Citations, clauses};
 pub(crate) use compaction::{compacted, recover};
 pub use config::{Configuration, Configured, Initiator, OptionValue};
 pub(crate) use config::{choices, mistakes, no_options, options};
@@ -276,14 +278,22 @@ pub enum Effect<M, R> {
 }
 
 /// The effects of one input, in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 pub struct Outbox<M: Machine> {
     effects: Vec<Effect<M::Message, M::Record>>,
+    citations: Citations,
+}
+
+/// Compares only the effects, because other crates can neither read nor add citations.
+impl<M: Machine> PartialEq for Outbox<M> {
+    fn eq(&self, other: &Self) -> bool {
+        self.effects == other.effects
+    }
 }
 
 impl<M: Machine> Default for Outbox<M> {
     fn default() -> Self {
-        Self { effects: Vec::new() }
+        Self { effects: Vec::new(), citations: Citations::new() }
     }
 }
 
@@ -344,6 +354,7 @@ impl<M: Machine> Outbox<M> {
 
     /// Removes and returns the effects, in order.
     pub fn drain(&mut self) -> impl Iterator<Item = Effect<M::Message, M::Record>> + '_ {
+        self.citations.clear();
         self.effects.drain(..)
     }
 }

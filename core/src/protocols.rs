@@ -28,8 +28,10 @@ pub use custom::InvalidProtocol;
 
 use crate::protocol::{
     BY_PROGRAM, CUSTOM, Code, Configuration, Configured, DESIGN, Erased, Options, Process,
-    ProcessSet, Protocol, ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, wire::EXTERNAL,
+    ProcessSet, Protocol, ProtocolInfo, Role, Script, Setup, Variant, WORKFLOW, WorkOutcome,
+    wire::EXTERNAL,
 };
+use crate::vocabulary::sheet::Wording;
 
 /// Runs generic code for the protocol that an id names.
 pub trait Visit {
@@ -84,6 +86,27 @@ protocols! {
     saga_choreographed::SagaChoreographed,
     kv::KeyValue,
     kv::Multiversion,
+}
+
+/// Returns the rule sheet of a run with these options and votes, or `None` if its protocol has none.
+///
+/// This is no method of the protocols, because a handle would then link its sheet into the first load.
+pub(crate) fn wording(id: ProtocolId, options: &Options, votes: &[WorkOutcome]) -> Option<Wording> {
+    Some(if id == ProtocolId::of::<two_phase::TwoPhase>() {
+        two_phase::wording(Configuration::of(options), votes)
+    } else if id == ProtocolId::of::<three_phase::ThreePhase>() {
+        three_phase::wording(Configuration::of(options))
+    } else if id == ProtocolId::of::<quorum_commit::QuorumCommit>() {
+        quorum_commit::wording(Configuration::of(options), votes.len())
+    } else if id == ProtocolId::of::<paxos_commit::PaxosCommit>() {
+        paxos_commit::wording(Configuration::of(options))
+    } else if id == ProtocolId::of::<saga_orchestrated::SagaOrchestrated>() {
+        saga_orchestrated::wording(Configuration::of(options))
+    } else if id == ProtocolId::of::<saga_choreographed::SagaChoreographed>() {
+        saga_choreographed::wording(Configuration::of(options))
+    } else {
+        return None;
+    })
 }
 
 /// A handle to a registered or [custom](Self::custom) protocol. Handles are equal if they refer to

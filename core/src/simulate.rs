@@ -15,6 +15,7 @@ mod local_work;
 mod order;
 mod outlook;
 mod random;
+mod recorder;
 mod recording;
 mod reorder;
 mod repairs;
@@ -38,6 +39,7 @@ pub(crate) use inspect::SourceLines;
 pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
 use interventions::Interventions;
 pub(crate) use random::Random;
+use recorder::Recorder;
 pub use recording::{is_recorded, recorded};
 pub use reorder::{Turn, Turns, at_level, in_order};
 pub(crate) use reorder::{on_one_shard, with_timely_repairs, without_order};
@@ -368,7 +370,8 @@ impl<'a> Simulation<'a> {
             }
             _ => None,
         };
-        if let Err(why) = self.world.apply(&self.setup, action, &mut self.trace.events) {
+        let mut recorder = Recorder { trace: &mut self.trace };
+        if let Err(why) = self.world.apply(&self.setup, action, &mut recorder) {
             self.trace.steps.pop();
             return Err(why);
         }

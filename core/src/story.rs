@@ -62,6 +62,7 @@ pub use facts::source_mark::{SourceMark, SourceMarkKind};
 pub use fault_sentences::{with_faults, with_faults_noting};
 pub use outcome::Ending;
 use outcome::{design::DesignNarrator, store::Store};
+pub(crate) use words::{agree, group, message, subject};
 #[doc(hidden)]
 pub use {facts::order::has_usual_steps, outcome::design::design_story};
 

@@ -7,7 +7,7 @@ use crate::{
     event::{Event, Loss, MessageId},
     fault::ActionError,
     num::bounded,
-    protocol::{Phase, ProcessId, ProcessSet, Setup, WorkOutcome},
+    protocol::{Citation, Phase, ProcessId, ProcessSet, Setup, WorkOutcome},
     scenario::{MessageRef, Scenario},
     snapshot::Snapshot,
 };
@@ -59,6 +59,8 @@ pub struct Trace {
     pub(crate) prolonged_at: Option<u32>,
     /// The waits of each process. Each entry applies from its cursor until the next entry.
     waits: Vec<Vec<(u32, Waiting)>>,
+    /// The clauses that a built-in protocol has applied, in order, each with the step of its input.
+    pub(crate) citations: Vec<(u32, ProcessId, Citation)>,
     design: Option<design::Hidden>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
@@ -173,6 +175,7 @@ impl Trace {
             refused: Vec::new(),
             outlook: None,
             prolonged_at: None,
+            citations: Vec::new(),
             design: None,
             keyframes: Vec::new(),
             initial,

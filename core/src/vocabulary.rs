@@ -9,6 +9,7 @@
 pub(crate) mod commit;
 pub(crate) mod paxos;
 pub(crate) mod saga;
+pub(crate) mod sheet;
 pub(crate) mod store;
 
 use alloc::{borrow::Cow, format};

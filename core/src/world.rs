@@ -47,7 +47,7 @@ impl<P: Machine> World<P> {
     /// Creates a world with every process booted from an empty log and no message in flight.
     pub fn new(setup: &Setup) -> Self {
         let boot = |me| {
-            let running = Running::boot(Context::new(setup, me), &[]);
+            let running = Running::boot(Context::new(setup, me), &[], &mut ());
             debug_assert!(running.queue.is_empty(), "with an empty log there is nothing to do");
             Node {
                 running: Some(running),
@@ -126,6 +126,7 @@ impl<P: Machine> World<P> {
 
         let mut outbox = Outbox::default();
         P::step(Context::new(setup, id), &mut running.state, input, &mut outbox);
+        out.see_citations(id, outbox.citations());
         running.queue.extend(outbox.drain());
 
         self.plan(setup, id, out);

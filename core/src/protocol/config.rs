@@ -198,6 +198,12 @@ macro_rules! mistakes {
                     scenario: $scenario,
                 }),*];
 
+            /// Returns the id of the library run in which this mistake violates a property.
+            #[allow(dead_code, reason = "the stores have no rule sheet, which is the only caller")]
+            pub(super) const fn example(self) -> &'static str {
+                Self::CATALOGUE[self as usize].scenario
+            }
+
             /// Returns the option value that enables this mistake.
             pub(super) const fn choice(self) -> u8 {
                 self as u8 + 1

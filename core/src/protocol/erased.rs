@@ -136,7 +136,7 @@ impl<M: Machine> Operations for Of<M> {
         let log = known_log::<M>(log);
         let mut own = Outbox::<M>::default();
         let node = super::recover(known_context(cx), &log, &mut own);
-        out.effects.extend(own.effects.into_iter().map(erase::<M>));
+        out.take_over(own);
         AnyNode(Box::new(node))
     }
 
@@ -201,6 +201,14 @@ fn state<M: Machine>(node: &AnyNode) -> &M::Node {
     node.downcast_ref().expect(ONE_RUN)
 }
 
+impl AnyOutbox {
+    /// Takes the effects and citations with which machine `M` has answered one input.
+    fn take_over<M: Machine>(&mut self, own: Outbox<M>) {
+        self.effects.extend(own.effects.into_iter().map(erase::<M>));
+        self.citations = own.citations;
+    }
+}
+
 fn erase<M: Machine>(effect: Effect<M::Message, M::Record>) -> Effect<AnyMessage, AnyRecord> {
     match effect {
         Effect::Send { to, message, again } => {
@@ -251,7 +259,7 @@ impl AnyNode {
         let node: &mut dyn Any = &mut *self.0;
         let mut own = Outbox::<M>::default();
         let result = change(node.downcast_mut().expect(ONE_RUN), &mut own);
-        out.effects.extend(own.effects.into_iter().map(erase::<M>));
+        out.take_over(own);
         result
     }
 }

@@ -57,6 +57,7 @@ mod leader;
 mod message;
 mod options;
 mod participant;
+mod sheet;
 mod values;
 
 use alloc::{format, vec::Vec};
@@ -66,6 +67,8 @@ pub use leader::{Leader, Leading};
 pub use message::{Message, Record};
 pub use options::Config;
 pub use participant::{Participant, RmState};
+use sheet::Clause;
+pub(super) use sheet::wording;
 pub use values::{Accepted, Answers, Values};
 
 use options::{Aborting, Machines};

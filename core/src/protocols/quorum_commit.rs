@@ -51,11 +51,14 @@ mod info;
 mod leader;
 mod options;
 mod poll;
+mod sheet;
 mod site;
 
 use alloc::{borrow::Cow, format, vec::Vec};
 
 pub use options::Config;
+use sheet::Clause;
+pub(super) use sheet::wording;
 pub use site::Site;
 
 use crate::{

@@ -38,6 +38,7 @@ mod costs;
 mod info;
 mod options;
 mod service;
+mod sheet;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
@@ -45,6 +46,8 @@ use bus::Bus;
 pub use options::Config;
 use options::{Delivery, Failure};
 use service::Service;
+use sheet::Clause;
+pub(super) use sheet::wording;
 
 use crate::protocol::{
     Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,

@@ -36,6 +36,7 @@ mod info;
 mod options;
 mod orchestrator;
 mod service;
+mod sheet;
 mod shop;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
@@ -43,6 +44,8 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 pub use options::{Business, Config};
 use orchestrator::Orchestrator;
 use service::Service;
+use sheet::Clause;
+pub(super) use sheet::wording;
 
 use crate::{
     protocol::{

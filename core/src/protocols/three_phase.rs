@@ -45,6 +45,7 @@ mod election;
 mod info;
 mod options;
 mod participant;
+mod sheet;
 mod termination;
 
 use alloc::{borrow::Cow, format, vec::Vec};
@@ -52,6 +53,8 @@ use alloc::{borrow::Cow, format, vec::Vec};
 use coordinator::Coordinator;
 pub use options::Config;
 use participant::Participant;
+use sheet::Clause;
+pub(super) use sheet::wording;
 
 use crate::{
     protocol::{

@@ -50,12 +50,15 @@ mod info;
 mod mistakes;
 mod options;
 mod participant;
+mod sheet;
 
 use alloc::{borrow::Cow, format, vec::Vec};
 
 use coordinator::Coordinator;
 pub use options::Config;
 use participant::Participant;
+use sheet::Clause;
+pub(super) use sheet::wording;
 
 use crate::protocol::{
     Context, Decision, Initiator, Machine, MessageInfo, Names, Outbox, Phase, Process, ProcessId,

@@ -30,12 +30,12 @@ pub(super) const MAX_STEPS: usize = 3;
 pub(super) const MAX_NAMES: u32 = 3;
 
 /// Names a group of processes, such as `p1 and p2` or `all three participants`.
-pub(super) fn group(setup: &Setup, set: ProcessSet) -> String {
+pub(crate) fn group(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["both", "all"]).unwrap_or_else(|| setup.display_names(set))
 }
 
 /// Names a group at the start of a sentence. A process keeps the case of its name.
-pub(super) fn subject(setup: &Setup, set: ProcessSet) -> String {
+pub(crate) fn subject(setup: &Setup, set: ProcessSet) -> String {
     counted(setup, set, ["Both", "All"]).unwrap_or_else(|| setup.display_names(set))
 }
 
@@ -98,7 +98,7 @@ fn by_role(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Vec<String> {
 }
 
 /// Returns `one` for a single process and `many` for several.
-pub(super) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &'a str {
+pub(crate) const fn agree<'a>(set: ProcessSet, one: &'a str, many: &'a str) -> &'a str {
     if set.len() == 1 { one } else { many }
 }
 
@@ -159,7 +159,7 @@ pub(super) fn by_machine(setup: &Setup, set: ProcessSet) -> ProcessSet {
 }
 
 /// Returns the noun phrase for a message.
-pub(super) fn message<'a>(trace: &Trace, name: &'a str) -> Cow<'a, str> {
+pub(crate) fn message<'a>(trace: &Trace, name: &'a str) -> Cow<'a, str> {
     let (setup, label) = (&trace.setup, trace.setup.message_label(name));
     match setup.saga_message(name) {
         // These have two words, which would merge with the sentence.

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{
     event::{Event, MessageId, WorldFault},
-    protocol::{ProcessId, Work, WorkOutcome},
+    protocol::{Citation, ProcessId, Work, WorkOutcome},
 };
 
 /// A transition of a world.
@@ -35,6 +35,9 @@ pub trait Observer {
     fn watches(&self) -> bool;
     /// Receives an event.
     fn see(&mut self, event: Event);
+    /// Receives the clauses that a built-in protocol applies to an input or a restart.
+    #[doc(hidden)]
+    fn see_citations(&mut self, _process: ProcessId, _citations: &[Citation]) {}
 }
 
 impl Observer for Vec<Event> {

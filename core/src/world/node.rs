@@ -2,7 +2,7 @@
 
 use alloc::{collections::VecDeque, vec::Vec};
 
-use super::stable_log::StableLog;
+use super::{Observer, stable_log::StableLog};
 use crate::{
     protocol::{
         AttemptHorizons, Context, Effect, Machine, Outbox, ProcessId, ProcessSet, Setup, Status,
@@ -52,9 +52,10 @@ impl<P: Machine> Node<P> {
 
 impl<P: Machine> Running<P> {
     /// Starts a process from its log.
-    pub(super) fn boot(cx: Context<'_, P>, log: &[P::Record]) -> Self {
+    pub(super) fn boot(cx: Context<'_, P>, log: &[P::Record], out: &mut dyn Observer) -> Self {
         let mut outbox = Outbox::default();
         let state = recover(cx, log, &mut outbox);
+        out.see_citations(cx.me, outbox.citations());
         Self { state, queue: outbox.drain().collect(), work: Vec::new(), timers: Vec::new() }
     }
 

@@ -19,6 +19,7 @@ mod majority;
 mod paxos_commit;
 mod readers;
 mod repairs;
+mod rule_sheets;
 mod sagas;
 mod sentences;
 mod store_story;

@@ -3,7 +3,8 @@
 use alloc::vec;
 
 use super::{
-    Accepted, Cx, LEADER, Message, Out, PaxosCommit, Record, Values, Wait, options::Mistake, owner,
+    Accepted, Clause, Cx, LEADER, Message, Out, PaxosCommit, Record, Values, Wait,
+    options::Mistake, owner,
 };
 use crate::{
     protocol::{Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, RoleMachine, Status},
@@ -47,6 +48,7 @@ impl RoleMachine<PaxosCommit> for Acceptor {
 
         match message {
             Message::BeginCommitAnd2a => {
+                out.cite(Clause::Forward);
                 out.send(LEADER, Message::BeginCommit);
                 self.vote(cx, Values::prepared(from), out);
             }
@@ -93,9 +95,15 @@ impl Acceptor {
     /// `Phase2b` for an RM's ballot 0. GL06 4.2: the acceptor answers once for all instances, as
     /// soon as it has every vote or one that determines the outcome.
     fn vote(&mut self, cx: Cx<'_>, values: Values, out: &mut Out) {
-        let late = self.mbal > 0 && !cx.config.makes(Mistake::IgnoresMbal);
+        if self.mbal > 0 {
+            out.cite(Clause::Outdated);
+            if !cx.config.makes(Mistake::IgnoresMbal) {
+                return;
+            }
+        }
+
         let known = self.accepted.values.and(self.waiting);
-        if late || known.and(values) == known {
+        if known.and(values) == known {
             return;
         }
 
@@ -103,6 +111,7 @@ impl Acceptor {
         let bundle = known.and(values);
         let complete = cx.participants().without(bundle.prepared).is_empty();
         if complete || !self.waiting.aborted.is_empty() {
+            out.cite(Clause::Store);
             self.phase_2b(cx, Accepted { ballot: 0, values: bundle }, out);
         }
     }
@@ -110,15 +119,18 @@ impl Acceptor {
     /// `Phase1b`: promises to take part in no lower ballot.
     fn phase_1b(&mut self, from: ProcessId, ballot: u8, out: &mut Out) {
         if ballot < self.mbal {
+            out.cite(Clause::Outdated);
             return out.send(from, Message::Rejected { mbal: self.mbal });
         }
 
         // The promise is already in the log, so only the reply is repeated.
         if ballot == self.mbal {
+            out.cite(Clause::ReplyAgain);
             let answer = Message::Phase1b { ballot, accepted: self.accepted };
             return out.repeat(ProcessSet::one(from), &answer);
         }
 
+        out.cite(Clause::Promise);
         if !self.waiting.is_empty() {
             // Votes that arrived before this ballot count, although their bundle is incomplete.
             self.accepted.values = self.accepted.values.and(self.waiting);
@@ -133,12 +145,19 @@ impl Acceptor {
 
     /// `Phase2b` for a leader's ballot, which has a value for every instance.
     fn accept_of_leader(&mut self, cx: Cx<'_>, proposed: Accepted, out: &mut Out) {
-        if proposed.ballot < self.mbal && !cx.config.makes(Mistake::IgnoresMbal) {
-            out.send(owner(cx.setup, proposed.ballot), Message::Rejected { mbal: self.mbal });
-        } else if self.accepted == proposed {
-            let leader = ProcessSet::one(owner(cx.setup, proposed.ballot));
-            out.repeat(leader, &Message::Phase2b(proposed));
+        let leader = owner(cx.setup, proposed.ballot);
+        if proposed.ballot < self.mbal {
+            out.cite(Clause::Outdated);
+            if !cx.config.makes(Mistake::IgnoresMbal) {
+                return out.send(leader, Message::Rejected { mbal: self.mbal });
+            }
+        }
+
+        if self.accepted == proposed {
+            out.cite(Clause::ReplyAgain);
+            out.repeat(ProcessSet::one(leader), &Message::Phase2b(proposed));
         } else {
+            out.cite(Clause::Accept);
             self.phase_2b(cx, proposed, out);
         }
     }

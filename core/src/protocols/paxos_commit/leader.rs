@@ -5,7 +5,8 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
-    Accepted, Answers, Cx, INITIATOR, LEADER, Message, Out, PaxosCommit, Record, Values, Wait,
+    Accepted, Answers, Clause, Cx, INITIATOR, LEADER, Message, Out, PaxosCommit, Record, Values,
+    Wait,
     options::{Mistake, ROUNDS},
     owner,
     values::{chosen, found},
@@ -73,11 +74,13 @@ impl RoleMachine<PaxosCommit> for Leader {
             // acceptors.
             (Leading::Initial | Leading::Voting, Input::Timeout(_)) => self.phase_1a(cx, out),
             (Leading::Phase1, Input::Timeout(timer)) => {
+                out.cite(Clause::AskAgain);
                 out.repeat(self.silent(cx), &Message::Phase1a { ballot: self.ballot });
                 out.arm(timer.again());
             }
             (Leading::Phase2(values), Input::Timeout(timer)) => {
                 let proposal = Accepted { ballot: self.ballot, values };
+                out.cite(Clause::AskAgain);
                 out.repeat(self.silent(cx), &Message::Phase2a(proposal));
                 out.arm(timer.again());
             }
@@ -121,6 +124,7 @@ impl Leader {
     fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: Message, out: &mut Out) {
         match (self.state, message) {
             (Leading::Decided(decision), Message::Inquiry) => {
+                out.cite(Clause::Answer);
                 out.send(from, Message::announcing(decision));
             }
             (Leading::Decided(_), _) => {}
@@ -135,7 +139,7 @@ impl Leader {
             {
                 self.answers.insert(from, accepted);
                 if let Some(outcome) = chosen(cx, &self.answers).outcome(cx.participants()) {
-                    self.decide(cx, outcome, ProcessSet::EMPTY, out);
+                    self.announce_chosen(cx, outcome, out);
                 }
             }
             (Leading::Phase1, Message::Phase1b { ballot, accepted }) if ballot == self.ballot => {
@@ -149,13 +153,14 @@ impl Leader {
                 if self.answers.len() >= cx.majority()
                     && let Some(outcome) = values.outcome(cx.participants())
                 {
-                    self.decide(cx, outcome, ProcessSet::EMPTY, out);
+                    self.announce_chosen(cx, outcome, out);
                 }
             }
             // Yield to a higher ballot: two leaders that keep superseding each other never decide.
             (Leading::Phase1 | Leading::Phase2(_), Message::Rejected { mbal })
                 if mbal > self.ballot =>
             {
+                out.cite(Clause::StandBack);
                 self.leave(Leading::Superseded, out);
                 self.ballot = mbal;
             }
@@ -163,10 +168,11 @@ impl Leader {
             // anything else, and no other process proposes `prepared` for it: its instance can
             // choose only `aborted`.
             (_, Message::Aborted) => {
+                out.cite(Clause::AbortAtOnce);
                 self.decide(cx, Decision::Abort, ProcessSet::one(from), out);
             }
-            (_, Message::Commit) => self.leave(Leading::Decided(Decision::Commit), out),
-            (_, Message::Abort) => self.leave(Leading::Decided(Decision::Abort), out),
+            (_, Message::Commit) => self.remember(Decision::Commit, out),
+            (_, Message::Abort) => self.remember(Decision::Abort, out),
             // `Phase1a`: a participant in doubt suspects that the leader of ballot 0 has failed.
             (Leading::Standby | Leading::Initial | Leading::Superseded, Message::Inquiry) => {
                 self.phase_1a(cx, out);
@@ -181,6 +187,7 @@ impl Leader {
     /// GL06 4.2: asks participants to prepare. In Faster Paxos Commit the acceptors then tell the
     /// participants, and the leader has no more part in it unless it gets an inquiry.
     fn ask(&mut self, cx: Cx<'_>, participants: ProcessSet, out: &mut Out) {
+        out.cite(Clause::Ask);
         self.state = Leading::Voting;
         out.broadcast(participants, &Message::Prepare);
         if cx.config.tells_participants() {
@@ -195,9 +202,10 @@ impl Leader {
     /// leading.
     fn phase_1a(&mut self, cx: Cx<'_>, out: &mut Out) {
         let Some(ballot) = self.next_ballot(cx) else {
-            return;
+            return out.cite(Clause::NoBallot);
         };
 
+        out.cite(Clause::TakeOver);
         self.leave(Leading::Phase1, out);
         self.ballot = ballot;
         out.force(Record::Ballot(ballot));
@@ -219,6 +227,7 @@ impl Leader {
             return;
         }
 
+        out.cite(Clause::Propose);
         let mut values = found(&self.answers);
         let free = cx.participants().without(values.prepared.union(values.aborted));
         if cx.config.makes(Mistake::FreeIsPrepared) {
@@ -231,6 +240,21 @@ impl Leader {
         let proposal = Accepted { ballot: self.ballot, values };
         out.broadcast(cx.acceptors(), &Message::Phase2a(proposal));
         out.arm(Wait::Majority);
+    }
+
+    /// Announces the outcome that a majority of the acceptors has stored.
+    fn announce_chosen(&mut self, cx: Cx<'_>, outcome: Decision, out: &mut Out) {
+        out.cite(match outcome {
+            Decision::Commit => Clause::Commit,
+            Decision::Abort => Clause::Abort,
+        });
+        self.decide(cx, outcome, ProcessSet::EMPTY, out);
+    }
+
+    /// Keeps the outcome that another leader has announced.
+    fn remember(&mut self, outcome: Decision, out: &mut Out) {
+        out.cite(Clause::Remember);
+        self.leave(Leading::Decided(outcome), out);
     }
 
     /// `Decide`: notifies the participants that lack the outcome and, after this leader's own

@@ -4,7 +4,8 @@
 use alloc::vec;
 
 use super::{
-    Aborting, Answers, Cx, LEADER, Message, Out, PaxosCommit, Record, Values, Wait, values::chosen,
+    Aborting, Answers, Clause, Cx, LEADER, Message, Out, PaxosCommit, Record, Values, Wait,
+    values::chosen,
 };
 use crate::protocol::{
     Decision, Input, OutcomeStatus, ProcessId, ProcessSet, Role, RoleMachine, Status, Timer, Work,
@@ -54,7 +55,7 @@ impl RoleMachine<PaxosCommit> for Participant {
 
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
-            (RmState::Unknown, Input::Start) if cx.config.initiates(cx.me) => self.prepare(out),
+            (RmState::Unknown, Input::Start) if cx.config.initiates(cx.me) => self.prepare(cx, out),
             (RmState::Unknown, Input::Start) => {
                 self.state = RmState::Working;
                 out.arm(Wait::Request);
@@ -101,25 +102,26 @@ impl RoleMachine<PaxosCommit> for Participant {
 impl Participant {
     fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: Message, out: &mut Out) {
         match (self.state, message) {
-            (RmState::Working, Message::Prepare) => self.prepare(out),
+            (RmState::Working, Message::Prepare) => self.prepare(cx, out),
             (RmState::Unknown, Message::Prepare) => self.rm_choose_to_abort(cx, out),
             (RmState::Unknown | RmState::Decided(_), _) => {}
             // `RMRcvCommitMsg`, `RMRcvAbortMsg`.
-            (_, Message::Commit) => self.decide(Decision::Commit, out),
-            (_, Message::Abort) => self.decide(Decision::Abort, out),
+            (_, Message::Commit) => self.decide(Clause::Obey, Decision::Commit, out),
+            (_, Message::Abort) => self.decide(Clause::Obey, Decision::Abort, out),
             // GL06 5, Faster Paxos Commit: the participant learns the outcome directly from the
             // acceptors.
             (_, Message::Phase2b(accepted)) if accepted.ballot == 0 => {
                 self.said.insert(from, accepted);
                 if let Some(outcome) = chosen(cx, &self.said).outcome(cx.participants()) {
-                    self.decide(outcome, out);
+                    self.decide(Clause::Learn, outcome, out);
                 }
             }
             _ => {}
         }
     }
 
-    fn prepare(&mut self, out: &mut Out) {
+    fn prepare(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(voting_clause(cx));
         out.disarm(Wait::Request);
         self.state = RmState::Preparing;
         out.perform(Work::Prepare);
@@ -128,6 +130,7 @@ impl Participant {
     /// `RMPrepare`: ballot 0 of its instance is its own, so it needs no phase 1. The record is on
     /// disk before the first 2a leaves.
     fn rm_prepare(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(voting_clause(cx));
         self.state = RmState::Prepared;
         out.force(Record::Prepared);
 
@@ -149,7 +152,7 @@ impl Participant {
     /// `RMChooseToAbort`, which is allowed until the RM has prepared. A crash may lose the record,
     /// because an empty log also means abort.
     fn rm_choose_to_abort(&mut self, cx: Cx<'_>, out: &mut Out) {
-        self.decide(Decision::Abort, out);
+        self.decide(Clause::VoteNo, Decision::Abort, out);
         if cx.config.aborting == Aborting::ShortCut {
             out.send(LEADER, Message::Aborted);
         } else {
@@ -158,7 +161,8 @@ impl Participant {
         }
     }
 
-    fn decide(&mut self, decision: Decision, out: &mut Out) {
+    fn decide(&mut self, clause: Clause, decision: Decision, out: &mut Out) {
+        out.cite(clause);
         self.state = RmState::Decided(decision);
         self.said.clear();
         out.disarm(Wait::Request);
@@ -167,8 +171,14 @@ impl Participant {
     }
 }
 
+/// Returns the clause under which a participant prepares.
+fn voting_clause(cx: Cx<'_>) -> Clause {
+    if cx.config.initiates(cx.me) { Clause::Initiate } else { Clause::VoteYes }
+}
+
 /// Asks every leader for the outcome. A leader that does not know it yet determines it.
 fn inquire(cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
+    out.cite(Clause::InDoubt);
     let leaders = cx.setup.with_role(Role::Coordinator);
     if timer.attempt == 0 {
         out.broadcast(leaders, &Message::Inquiry);

@@ -1,7 +1,7 @@
 //! The leader, which polls the other sites, moves a quorum to PC or PA, and decides.
 
 use super::{
-    Cx, Lean, Message, Out, Stand, Wait, is_quorum, others,
+    Clause, Cx, Lean, Message, Out, Stand, Wait, is_quorum, others,
     poll::{Lead, Poll},
     site::{Part, Site, State},
 };
@@ -14,6 +14,7 @@ impl Site {
         if let Stand { lean: Some(lean), attempt } = stand
             && attempt == self.election
         {
+            out.cite(Clause::RepeatAttempt);
             return self.propose(cx, lean, ProcessSet::one(cx.me), others(cx), out);
         }
 
@@ -55,6 +56,7 @@ impl Site {
                 with.insert(from);
                 let decision = lean.decision();
                 if is_quorum(cx, with.len()) {
+                    out.cite(Clause::Decide);
                     self.announce(cx, decision, out);
                 }
             }
@@ -81,6 +83,7 @@ impl Site {
             Lead::Preparing { lean, .. } => Message::Prepare(lean, self.election),
         };
 
+        out.cite(Clause::AskAgain);
         out.repeat(lead.missing(cx), &request);
         out.arm(timer.again());
     }
@@ -90,6 +93,11 @@ impl Site {
         let Some(lean) = poll.verdict(cx) else {
             return;
         };
+
+        out.cite(match lean {
+            Lean::Commit => Clause::ProposeCommit,
+            Lean::Abort => Clause::ProposeAbort,
+        });
 
         // Q3PC: sites that already lean this way count towards the quorum, and only sites in W can
         // join them.
@@ -118,6 +126,7 @@ impl Site {
         out: &mut Out,
     ) {
         if is_quorum(cx, with.len()) {
+            out.cite(Clause::Decide);
             return self.announce(cx, lean.decision(), out);
         }
 

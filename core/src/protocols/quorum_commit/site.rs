@@ -3,7 +3,7 @@
 use alloc::vec;
 
 use super::{
-    COORDINATOR, Cx, Election, Lean, Message, Out, QuorumCommit, Record, Stand, Wait,
+    COORDINATOR, Clause, Cx, Election, Lean, Message, Out, QuorumCommit, Record, Stand, Wait,
     last_election, next_election, options::ELECTIONS, others, owner, poll::Lead, recording,
     telling,
 };
@@ -76,6 +76,7 @@ impl RoleMachine<QuorumCommit> for Site {
         }
 
         if let State::Voted(_) = state {
+            out.cite(Clause::Recover);
             out.arm(Wait::Decision);
         } else {
             last_elected = 0;
@@ -87,7 +88,10 @@ impl RoleMachine<QuorumCommit> for Site {
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
-            (State::Initial, Input::Timeout(_)) => self.decide(Decision::Abort, out),
+            (State::Initial, Input::Timeout(_)) => {
+                out.cite(Clause::GiveUp);
+                self.decide(Decision::Abort, out);
+            }
             (State::Preparing, Input::Finished { outcome, .. }) => self.vote(outcome, out),
             (State::Voted(stand), Input::Timeout(timer)) => self.time_out(cx, stand, timer, out),
             (_, Input::Message { from, message }) => self.receive(cx, from, &message, out),
@@ -158,6 +162,7 @@ impl Site {
             return out.arm(Wait::Request);
         }
 
+        out.cite(Clause::Ask);
         self.state = State::Voted(W);
         self.part = Part::Collects { yes: ProcessSet::EMPTY };
         out.broadcast(others(cx), &Message::VoteRequest);
@@ -169,6 +174,7 @@ impl Site {
             Part::Leads(lead) => self.time_out_as_leader(cx, lead, timer, out),
             // No site leans to commit before the coordinator does.
             _ if cx.me == COORDINATOR && stand.lean.is_none() => {
+                out.cite(Clause::Abort);
                 self.announce(cx, Decision::Abort, out);
             }
             _ => self.elect(cx, stand, timer, out),
@@ -183,10 +189,13 @@ impl Site {
         if owner(cx, self.election) == cx.me {
             // If no election is left, this happens only after a crash made the site forget that it
             // was elected.
+            out.cite(Clause::TakeOver);
             self.lead(cx, stand, out);
         } else if next.is_some() {
+            out.cite(Clause::Silence);
             out.arm(Wait::Decision);
         } else {
+            out.cite(Clause::NoElection);
             out.repeat(others(cx), &Message::Inquiry);
             out.arm(timer.again());
         }
@@ -202,6 +211,7 @@ impl Site {
             return;
         }
 
+        out.cite(Clause::CatchUp);
         self.follow(last, out);
         if owner(cx, last) == cx.me {
             self.lead(cx, stand, out);
@@ -213,11 +223,13 @@ impl Site {
     fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         match (self.state, message) {
             (State::Initial, Message::VoteRequest) => {
+                out.cite(Clause::Vote);
                 out.disarm(Wait::Request);
                 self.state = State::Preparing;
                 out.perform(Work::Prepare);
             }
             (State::Unknown | State::Decided(Decision::Abort), Message::VoteRequest) => {
+                out.cite(Clause::Again);
                 out.send(from, Message::No);
             }
             (State::Voted(stand), Message::Yes | Message::No) => {
@@ -245,9 +257,11 @@ impl Site {
     /// Phase 1: the prepare record is on disk before YES leaves.
     fn vote(&mut self, outcome: WorkOutcome, out: &mut Out) {
         if outcome != WorkOutcome::Done {
+            out.cite(Clause::VoteNo);
             return self.refuse(out);
         }
 
+        out.cite(Clause::Vote);
         self.state = State::Voted(W);
         out.force(Record::Prepared);
         out.send(COORDINATOR, Message::Yes);
@@ -266,11 +280,13 @@ impl Site {
             return;
         };
         if !yes {
+            out.cite(Clause::Abort);
             return self.announce(cx, Decision::Abort, out);
         }
 
         votes.insert(from);
         if *votes == others(cx) {
+            out.cite(Clause::PreCommit);
             out.disarm(Wait::Votes);
             self.lean(cx, stand, Lean::Commit, out);
             self.propose(cx, Lean::Commit, ProcessSet::one(cx.me), others(cx), out);
@@ -288,9 +304,10 @@ impl Site {
         out: &mut Out,
     ) {
         if election < self.election {
-            return;
+            return out.cite(Clause::Replaced);
         }
 
+        out.cite(Clause::TakeSide);
         let would_switch = !cx.config.is_e3pc() && stand.lean.is_some_and(|other| other != lean);
         self.follow(election, out);
         if !would_switch {
@@ -337,9 +354,10 @@ impl Site {
         out: &mut Out,
     ) {
         if election < self.election {
-            return;
+            return out.cite(Clause::Replaced);
         }
 
+        out.cite(Clause::Report);
         self.follow(election, out);
         self.promise(cx, out);
         out.send(from, Message::State(stand, election));
@@ -349,9 +367,17 @@ impl Site {
     /// Answers an inquiry. A site that has not voted aborts first, and so knows the outcome.
     fn answer_inquiry(&mut self, from: ProcessId, out: &mut Out) {
         match self.state {
-            State::Initial => self.decide(Decision::Abort, out),
-            State::Preparing => self.refuse(out),
-            _ => {}
+            State::Initial => {
+                out.cite(Clause::AbortForPeer);
+                self.decide(Decision::Abort, out);
+            }
+            State::Preparing => {
+                out.cite(Clause::AbortForPeer);
+                self.refuse(out);
+            }
+            State::Unknown => out.cite(Clause::NoRecord),
+            State::Decided(_) => out.cite(Clause::Answer),
+            State::Voted(_) => {}
         }
 
         match self.state {
@@ -364,12 +390,20 @@ impl Site {
     /// Handles a received decision. A leader forwards it to its waiting followers.
     fn receive_decision(&mut self, cx: Cx<'_>, from: ProcessId, told: Decision, out: &mut Out) {
         match (self.state, self.part) {
-            (State::Voted(_), Part::Follows) => self.decide(told, out),
-            (State::Voted(_), _) => return self.announce(cx, told, out),
+            (State::Voted(_), Part::Follows) => {
+                out.cite(Clause::Obey);
+                self.decide(told, out);
+            }
+            (State::Voted(_), _) => {
+                out.cite(Clause::Adopt);
+                return self.announce(cx, told, out);
+            }
             (State::Initial | State::Preparing, _) if told == Decision::Abort => {
+                out.cite(Clause::Obey);
                 self.decide(told, out);
             }
             (State::Decided(decision), _) if decision == told && from == COORDINATOR => {
+                out.cite(Clause::Again);
                 return out.repeat(ProcessSet::one(from), &Message::Done);
             }
             _ => return,

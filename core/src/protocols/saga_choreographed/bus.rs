@@ -4,7 +4,7 @@
 use alloc::vec;
 
 use super::{
-    BUS, Cx, Event, Message, Out, Record, SagaChoreographed, Wait, What, goes_through_bus,
+    BUS, Clause, Cx, Event, Message, Out, Record, SagaChoreographed, Wait, What, goes_through_bus,
     is_fanned_out, post,
 };
 use crate::protocol::{Decision, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status};
@@ -32,15 +32,17 @@ impl RoleMachine<SagaChoreographed> for Bus {
         match input {
             Input::Message { message: Message::Event { event, again }, .. } => {
                 let to = event.subscribers(cx);
-                if goes_through_bus(cx) {
-                    let event = Message::Event { event, again };
-                    post(to.without(ProcessSet::one(BUS)), &event, again, out);
+                let services = to.without(ProcessSet::one(BUS));
+                if goes_through_bus(cx) && !services.is_empty() {
+                    out.cite(Clause::PassOn);
+                    post(services, &Message::Event { event, again }, again, out);
                 }
                 if to.contains(BUS) {
                     self.consume(cx, event, out);
                 }
             }
             Input::Message { message: Message::Receipt { event, by }, .. } => {
+                out.cite(Clause::PassOn);
                 out.send(event.source(), Message::Receipt { event, by });
             }
             _ => {}
@@ -64,6 +66,7 @@ impl RoleMachine<SagaChoreographed> for Bus {
 impl Bus {
     fn consume(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.ended.is_some() {
+            out.cite(Clause::AfterEnd);
             return receipt(event, out);
         }
 
@@ -96,6 +99,10 @@ impl Bus {
     }
 
     fn end(&mut self, decision: Decision, out: &mut Out) {
+        out.cite(match decision {
+            Decision::Commit => Clause::Completed,
+            Decision::Abort => Clause::Compensated,
+        });
         self.ended = Some(decision);
         // The record must be durable before the receipt is sent, because an acknowledged event is
         // never resent.

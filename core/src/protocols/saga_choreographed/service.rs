@@ -4,7 +4,7 @@
 use alloc::vec;
 
 use super::{
-    Cx, Event, Message, Out, Record, SagaChoreographed, Wait, What, by_way_of, confirm,
+    Clause, Cx, Event, Message, Out, Record, SagaChoreographed, Wait, What, by_way_of, confirm,
     options::Mistake, publish,
 };
 use crate::protocol::{
@@ -76,6 +76,7 @@ impl RoleMachine<SagaChoreographed> for Service {
             this.outbox = Some(event).filter(|_| !cx.config.makes(Mistake::NoOutbox));
         }
 
+        out.cite(Clause::Restart);
         if let Some(event) = this.outbox {
             this.owed = event.subscribers(cx);
             publish(cx, event, this.owed, true, out);
@@ -96,6 +97,7 @@ impl RoleMachine<SagaChoreographed> for Service {
             {
                 self.owed.remove(by);
                 if self.owed.is_empty() {
+                    out.cite(Clause::Delivered);
                     self.outbox = None;
                     self.tries = 0;
                     out.disarm(Wait::Receipt);
@@ -105,6 +107,7 @@ impl RoleMachine<SagaChoreographed> for Service {
             Input::Finished { outcome, .. } => self.finish(cx, outcome, out),
             Input::Timeout(Timer { kind: Wait::Retry, .. }) => {
                 if let Some(Job { work, .. }) = self.now {
+                    out.cite(Clause::Retry);
                     out.perform(work);
                 }
             }
@@ -139,7 +142,7 @@ impl Service {
     fn consume(&mut self, cx: Cx<'_>, event: Event, out: &mut Out) {
         if self.now.is_some() {
             // The service is busy. Without a receipt, the event will be resent.
-            return;
+            return out.cite(Clause::Busy);
         }
 
         match (event.what, self.row) {
@@ -148,6 +151,7 @@ impl Service {
                 self.begin(Work::Compensate(self.step), Some(event), out);
             }
             (What::Cancelled, Row::Empty) => {
+                out.cite(Clause::Tombstone);
                 let failed = Event::new(self.step, What::Failed);
                 out.force(Record::Tombstone(failed));
                 out.note(Note::Settled { saga: 0, step: self.step });
@@ -156,11 +160,15 @@ impl Service {
                 confirm(cx, event, out);
                 self.publish_from_outbox(cx, failed, out);
             }
-            _ => confirm(cx, event, out),
+            _ => {
+                out.cite(Clause::Repeat);
+                confirm(cx, event, out);
+            }
         }
     }
 
     fn begin(&mut self, work: Work, because: Option<Event>, out: &mut Out) {
+        out.cite(clause_of(work));
         self.now = Some(Job { work, because, failures: 0 });
         out.perform(work);
     }
@@ -177,6 +185,7 @@ impl Service {
             WorkOutcome::Refused if is_step => self.refuse(cx, job, out),
             WorkOutcome::Failed if is_step && job.failures >= retries => self.refuse(cx, job, out),
             WorkOutcome::Failed | WorkOutcome::Refused => {
+                out.cite(Clause::Retry);
                 out.arm(Timer { kind: Wait::Retry, attempt: job.failures });
                 let failures = job.failures.saturating_add(1).min(retries + 1);
                 self.now = Some(Job { failures, ..job });
@@ -186,6 +195,7 @@ impl Service {
 
     /// Ri18 3.3.7: effect, inbox and outbox are one local transaction.
     fn commit(&mut self, cx: Cx<'_>, job: Job, out: &mut Out) {
+        out.cite(clause_of(job.work));
         let step = self.step;
         let event = if matches!(job.work, Work::Compensate(_)) {
             self.row = Row::Undone;
@@ -207,6 +217,7 @@ impl Service {
     /// GS87 5, backward recovery: refuses the step, and publishes the event that triggers earlier
     /// compensations.
     fn refuse(&mut self, cx: Cx<'_>, job: Job, out: &mut Out) {
+        out.cite(Clause::Refuse);
         let event = Event::new(self.step, What::Failed);
         self.row = Row::Failed;
         out.force(Record::Refused(event));
@@ -242,12 +253,22 @@ impl Service {
         if waits && limit != 0 {
             self.tries += 1;
             if self.tries >= limit {
+                out.cite(Clause::Cancel);
                 let cancelled = Event::new(self.step + 1, What::Cancelled);
                 return self.publish_from_outbox(cx, cancelled, out);
             }
         }
 
+        out.cite(Clause::Resend);
         publish(cx, event, self.owed, true, out);
         out.arm(timer.again());
+    }
+}
+
+/// Returns the clause under which a service does some work.
+const fn clause_of(work: Work) -> Clause {
+    match work {
+        Work::Compensate(_) => Clause::Undo,
+        Work::Step(_) | Work::Prepare => Clause::Step,
     }
 }

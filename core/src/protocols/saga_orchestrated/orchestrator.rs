@@ -4,8 +4,8 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
-    Body, Call, Cx, Direction, Message, Out, Record, SagaOrchestrated, Wait, options::Mistake,
-    service_of,
+    Body, Call, Clause, Cx, Direction, Message, Out, Record, SagaOrchestrated, Wait,
+    options::Mistake, service_of,
 };
 use crate::{
     protocol::{
@@ -52,6 +52,7 @@ impl RoleMachine<SagaOrchestrated> for Orchestrator {
             _ => At::Idle,
         };
 
+        out.cite(Clause::Restart);
         let this = Self { at, tries: 0 };
         if let Some((_, timer)) = this.asked(cx)
             && !cx.config.makes(Mistake::LogNotResumed)
@@ -108,19 +109,23 @@ impl Orchestrator {
             // GS87 5, backward recovery. A refused step has no effect: only the steps before it are
             // undone.
             (At::Step(step), Body::Refused) => {
+                out.cite(Clause::RollBack);
                 out.disarm(Wait::Reply);
                 self.roll_back(cx, step, out);
             }
             (At::Undo { step, last }, Body::Done) => {
                 let next = next_to_undo(cx, step, last);
+                out.cite(if next.is_some() { Clause::NextUndo } else { Clause::Compensated });
                 self.undo(cx, next, last, out);
             }
             (At::Completed { .. }, Body::Done) => {
+                out.cite(Clause::Unlocked);
                 self.at = At::Completed { lock_released: true };
                 out.disarm(Wait::Released);
                 out.append(Record::End);
             }
             // A failed call is retried when the timer fires.
+            (_, Body::Failed | Body::Busy) => out.cite(Clause::AwaitTimer),
             _ => {}
         }
     }
@@ -135,13 +140,16 @@ impl Orchestrator {
             At::Step(step) => {
                 let for_ever = cx.config.is_retriable(step) || cx.config.is_pivot(step);
                 if for_ever {
+                    out.cite(Clause::RetryForever);
                     return self.ask_again(cx, timer.again(), out);
                 }
                 if self.tries < retries {
+                    out.cite(Clause::Retry);
                     self.tries += 1;
                     return self.ask_again(cx, timer.again(), out);
                 }
 
+                out.cite(Clause::GiveUpStep);
                 let taken_as_not_executed = cx.config.makes(Mistake::NoReplyIsNoEffect);
                 let below = if taken_as_not_executed { step } else { step + 1 };
                 self.roll_back(cx, below, out);
@@ -152,10 +160,12 @@ impl Orchestrator {
                 // the state finite.
                 let limit = if gives_up { retries + 1 } else { cx.config.dead_letter };
                 if limit == 0 || self.tries + 1 < limit {
+                    out.cite(Clause::RetryUndo);
                     self.tries += u8::from(limit != 0);
                     return self.ask_again(cx, timer.again(), out);
                 }
 
+                out.cite(Clause::GiveUpUndo);
                 if gives_up {
                     let next = next_to_undo(cx, step, last);
                     return self.undo(cx, next, last, out);
@@ -165,7 +175,10 @@ impl Orchestrator {
                 log(cx, Record::Parked(step), out);
                 out.note(Note::Parked { saga: cx.me.0 });
             }
-            At::Completed { lock_released: false } => self.ask_again(cx, timer.again(), out),
+            At::Completed { lock_released: false } => {
+                out.cite(Clause::RetryUnlock);
+                self.ask_again(cx, timer.again(), out);
+            }
             _ => {}
         }
     }
@@ -173,11 +186,13 @@ impl Orchestrator {
     /// Asks for a step, or completes if there is none left.
     fn go_to(&mut self, cx: Cx<'_>, step: u8, out: &mut Out) {
         if step == cx.setup.participants {
+            out.cite(Clause::Complete);
             out.disarm(Wait::Reply);
             self.at = At::Completed { lock_released: !cx.config.has_lock() };
             log(cx, Record::Completed, out);
             out.note(Note::Ended { transaction: cx.me.0, decision: Decision::Commit });
         } else {
+            out.cite(Clause::NextStep);
             self.at = At::Step(step);
             log(cx, Record::Step(step), out);
         }

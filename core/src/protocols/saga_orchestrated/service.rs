@@ -3,7 +3,7 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
-    Body, Call, Cx, Direction, Message, Out, Record, SagaOrchestrated, Wait,
+    Body, Call, Clause, Cx, Direction, Message, Out, Record, SagaOrchestrated, Wait,
     options::{Business, Mistake},
     orchestrator_of,
     shop::{Answer, Shop},
@@ -63,9 +63,18 @@ impl RoleMachine<SagaOrchestrated> for Service {
             Input::Message { message: Message { call, body: Body::Command }, .. }
                 if self.overtakes(cx, call) =>
             {
+                out.cite(Clause::UndoDuringStep);
                 self.empty_rollback(cx, call, out);
             }
             Input::Message { message: Message { call, body: Body::Command }, .. } => {
+                match self.now {
+                    Some(now) if call.direction == Direction::Backward && now == call.forward() => {
+                        out.cite(Clause::UndoDuringStep);
+                    }
+                    Some(_) => out.cite(Clause::Queue),
+                    None => {}
+                }
+
                 let known = self.now == Some(call) && !cx.config.makes(Mistake::NoKeys);
                 if !known && !self.waiting.contains(&call) {
                     self.waiting.push(call);
@@ -122,28 +131,50 @@ impl Service {
         let without_keys = cx.config.makes(Mistake::NoKeys);
         match (call.direction, self.row(call)) {
             (Direction::Forward, Row::Empty) => self.begin(cx, call, out),
-            (Direction::Forward, _) if without_keys => self.begin(cx, call, out),
-            (Direction::Forward, Row::Undone | Row::Tombstone)
-                if cx.config.makes(Mistake::UndoneSaysDone) =>
-            {
-                reply_again(call, Body::Done, out);
+            (Direction::Forward, Row::Undone | Row::Tombstone) => {
+                out.cite(Clause::StepAfterUndo);
+                if without_keys {
+                    self.begin(cx, call, out);
+                } else if cx.config.makes(Mistake::UndoneSaysDone) {
+                    reply_again(call, Body::Done, out);
+                } else {
+                    reply_again(call, Body::Refused, out);
+                }
             }
-            (Direction::Forward, Row::Refused | Row::Undone | Row::Tombstone) => {
+            (Direction::Forward, _) if without_keys => {
+                out.cite(Clause::Repeat);
+                self.begin(cx, call, out);
+            }
+            (Direction::Backward, Row::Undone) if without_keys => {
+                out.cite(Clause::Repeat);
+                self.work(call, out);
+            }
+            (Direction::Forward, Row::Refused) => {
+                out.cite(Clause::Repeat);
                 reply_again(call, Body::Refused, out);
+            }
+            (Direction::Forward, Row::Executed) | (Direction::Backward, Row::Undone) => {
+                out.cite(Clause::Repeat);
+                reply_again(call, Body::Done, out);
             }
             // Without a direction in the idempotency key, the compensation is mistaken for a retry
             // of the step.
             (Direction::Backward, Row::Executed) if cx.config.makes(Mistake::NoDirectionInKey) => {
+                out.cite(Clause::Undo);
                 out.note(Note::Settled { saga: call.saga, step: call.step });
                 reply_again(call, Body::Done, out);
             }
             (Direction::Backward, Row::Executed) => self.work(call, out),
-            (Direction::Backward, Row::Undone) if without_keys => self.work(call, out),
             (Direction::Backward, Row::Empty) => self.empty_rollback(cx, call, out),
+            (Direction::Backward, Row::Refused | Row::Tombstone) => {
+                out.cite(Clause::NothingToUndo);
+                reply_again(call, Body::Done, out);
+            }
             (Direction::Release, _) if self.shop.is_locked_by(call.saga) => {
                 self.commit(cx, call, out);
             }
-            (Direction::Forward | Direction::Backward | Direction::Release, _) => {
+            (Direction::Release, _) => {
+                out.cite(Clause::Unlock);
                 reply_again(call, Body::Done, out);
             }
         }
@@ -153,6 +184,7 @@ impl Service {
     fn begin(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
         let answer = self.shop.asked(cx, call);
         if let Answer::Busy = answer {
+            out.cite(Clause::Busy);
             return reply(call, Body::Busy, out);
         }
 
@@ -167,6 +199,7 @@ impl Service {
     }
 
     fn work(&mut self, call: Call, out: &mut Out) {
+        out.cite(clause_of(call));
         self.now = Some(call);
         out.perform(match call.direction {
             Direction::Backward => Work::Compensate(call.step),
@@ -183,12 +216,16 @@ impl Service {
         match outcome {
             WorkOutcome::Done | WorkOutcome::ReadOnly => self.commit(cx, call, out),
             WorkOutcome::Refused if may_refuse => self.refuse(call, out),
-            WorkOutcome::Refused | WorkOutcome::Failed => reply(call, Body::Failed, out),
+            WorkOutcome::Refused | WorkOutcome::Failed => {
+                out.cite(Clause::Fail);
+                reply(call, Body::Failed, out);
+            }
         }
     }
 
     /// Writes the effect and its key in one local transaction (Ri18 3.3.6).
     fn commit(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
+        out.cite(clause_of(call));
         let key_apart = cx.config.makes(Mistake::KeyAfterEffect);
         out.force(if key_apart { Record::Effect(call) } else { Record::Did(call) });
 
@@ -215,6 +252,7 @@ impl Service {
     }
 
     fn refuse(&mut self, call: Call, out: &mut Out) {
+        out.cite(Clause::Refuse);
         out.force(Record::Refused(call));
         out.note(Note::Refused { saga: call.saga, step: call.step });
         self.set_row(call, Row::Refused);
@@ -224,6 +262,7 @@ impl Service {
     /// Empty rollback (Seata): with nothing to undo, writes a tombstone so that a late step has no
     /// effect.
     fn empty_rollback(&mut self, cx: Cx<'_>, call: Call, out: &mut Out) {
+        out.cite(Clause::UndoBeforeStep);
         if !cx.config.makes(Mistake::NoTombstone) {
             out.force(Record::Tombstone(call.forward()));
             self.set_row(call, Row::Tombstone);
@@ -260,6 +299,15 @@ impl Row {
             Self::Undone => "COMPENSATED",
             Self::Tombstone => "TOMBSTONE",
         }
+    }
+}
+
+/// Returns the clause under which a service carries out a command.
+const fn clause_of(call: Call) -> Clause {
+    match call.direction {
+        Direction::Forward => Clause::Step,
+        Direction::Backward => Clause::Undo,
+        Direction::Release => Clause::Unlock,
     }
 }
 

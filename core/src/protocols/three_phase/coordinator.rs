@@ -3,7 +3,7 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
-    Cx, INITIATOR, Message, Out, Record, ThreePhase, Wait, decision_of,
+    Clause, Cx, INITIATOR, Message, Out, Record, ThreePhase, Wait, decision_of,
     options::{Mistake, Rule},
     recording, telling,
 };
@@ -52,6 +52,7 @@ impl RoleMachine<ThreePhase> for Coordinator {
             Record::Abort => Some(Decision::Abort),
             _ => None,
         });
+        out.cite(Clause::Restart);
         match (log.last(), outcome) {
             (None, _) => {}
             (Some(Record::End), Some(decision)) => this.state = State::End(decision),
@@ -81,14 +82,17 @@ impl RoleMachine<ThreePhase> for Coordinator {
             // because a silent participant has failed and will ask for the decision when it
             // restarts.
             (State::Initial | State::Wait, Input::Timeout(_)) => {
+                out.cite(Clause::Abort);
                 self.decide(cx, Decision::Abort, out);
             }
-            (State::PreCommit, Input::Timeout(_))
-                if cx.config.makes(Mistake::AbortsWithoutAcks) =>
-            {
-                self.decide(cx, Decision::Abort, out);
+            (State::PreCommit, Input::Timeout(_)) => {
+                out.cite(Clause::AckLate);
+                if cx.config.makes(Mistake::AbortsWithoutAcks) {
+                    self.decide(cx, Decision::Abort, out);
+                } else {
+                    self.decide(cx, Decision::Commit, out);
+                }
             }
-            (State::PreCommit, Input::Timeout(_)) => self.decide(cx, Decision::Commit, out),
             (_, Input::Message { from, message }) => self.receive(cx, from, &message, out),
             _ => {}
         }
@@ -137,6 +141,7 @@ impl Coordinator {
                 self.ask(cx, out);
             }
             (State::Initial | State::Wait, Message::No) => {
+                out.cite(Clause::Abort);
                 self.no.insert(from);
                 self.decide(cx, Decision::Abort, out);
             }
@@ -153,6 +158,7 @@ impl Coordinator {
                 // As the leader, the coordinator must broadcast even a decision that it learned
                 // from another process.
                 if let Some(decision) = decision_of(told) {
+                    out.cite(Clause::PassOn);
                     self.decide(cx, decision, out);
                 }
             }
@@ -170,7 +176,10 @@ impl Coordinator {
 
         match self.state {
             State::Decided(decision) => self.end(decision, out),
-            _ => self.decide(cx, Decision::Commit, out),
+            _ => {
+                out.cite(Clause::Commit);
+                self.decide(cx, Decision::Commit, out);
+            }
         }
     }
 
@@ -182,6 +191,7 @@ impl Coordinator {
             return self.pre_commit(cx, out);
         }
 
+        out.cite(Clause::Ask);
         out.broadcast(missing, &Message::VoteRequest);
         out.arm(Wait::Votes);
     }
@@ -193,6 +203,7 @@ impl Coordinator {
 
     /// BHG 7.5, phase 2: every vote is YES. No participant commits before all know that.
     fn pre_commit(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(Clause::PreCommit);
         out.disarm(Wait::Votes);
         if cx.config.on_timeout().is_the_courses() {
             out.force(Record::PreCommitted);
@@ -230,6 +241,7 @@ impl Coordinator {
     }
 
     fn end(&mut self, decision: Decision, out: &mut Out) {
+        out.cite(Clause::End);
         out.append(Record::End);
         self.state = State::End(decision);
     }
@@ -238,11 +250,18 @@ impl Coordinator {
     /// record of PRE-COMMIT has sent none, so no participant has committed.
     fn answer_inquiry(cx: Cx<'_>, state: State, from: ProcessId, out: &mut Out) {
         match state {
-            State::Decided(decision) | State::End(decision) => out.send(from, telling(decision)),
+            State::Decided(decision) | State::End(decision) => {
+                out.cite(Clause::Answer);
+                out.send(from, telling(decision));
+            }
             State::Unknown if cx.config.on_timeout().is_the_courses() => {
+                out.cite(Clause::Presume);
                 out.send(from, Message::Abort);
             }
-            State::Unknown => out.send(from, Message::Undecided(false)),
+            State::Unknown => {
+                out.cite(Clause::Answer);
+                out.send(from, Message::Undecided(false));
+            }
             State::Initial | State::Wait | State::PreCommit => {}
         }
     }

@@ -4,7 +4,7 @@
 use alloc::vec;
 
 use super::{
-    COORDINATOR, Cx, INITIATOR, Message, Out, Record, ThreePhase, View, Wait, decision_of,
+    COORDINATOR, Clause, Cx, INITIATOR, Message, Out, Record, ThreePhase, View, Wait, decision_of,
     election::{Lead, Roll, next_view, owner},
     inquire,
     options::Rule,
@@ -65,9 +65,14 @@ impl RoleMachine<ThreePhase> for Participant {
 
         let in_doubt = matches!(state, State::Ready | State::PreCommitted);
         let mut this = Self { state, part: Part::Follows(0) };
-        if in_doubt && cx.config.lets_recovered_vote() {
+        if !in_doubt {
+            return this;
+        }
+
+        out.cite(Clause::Recover);
+        if cx.config.lets_recovered_vote() {
             out.arm(Wait::Decision);
-        } else if in_doubt {
+        } else {
             this.part = Part::Asks(Roll::default());
             inquire(cx, Wait::Decision.into(), out);
         }
@@ -80,7 +85,10 @@ impl RoleMachine<ThreePhase> for Participant {
             (State::Unknown, Input::Start) => self.start(cx, out),
             // BHG 7.5, timeout actions: abort before voting; after voting, run the termination
             // protocol.
-            (State::Initial, Input::Timeout(_)) => self.decide(Decision::Abort, out),
+            (State::Initial, Input::Timeout(_)) => {
+                out.cite(Clause::GiveUp);
+                self.decide(Decision::Abort, out);
+            }
             (State::Preparing, Input::Finished { outcome, .. }) => self.vote(outcome, out),
             (State::Ready | State::PreCommitted, Input::Timeout(timer)) => {
                 self.time_out(cx, timer, out);
@@ -131,6 +139,7 @@ impl RoleMachine<ThreePhase> for Participant {
 impl Participant {
     fn start(&mut self, cx: Cx<'_>, out: &mut Out) {
         if cx.config.initiator == Initiator::Participant && cx.me == INITIATOR {
+            out.cite(Clause::Initiate);
             self.state = State::Preparing;
             out.perform(Work::Prepare);
         } else {
@@ -142,15 +151,28 @@ impl Participant {
     /// Applies the configured rule, BHG's or another, to a timeout after voting YES.
     fn time_out(&mut self, cx: Cx<'_>, timer: Timer<Wait>, out: &mut Out) {
         match (self.part, cx.config.on_timeout(), self.state) {
-            (Part::Asks(_), ..) => inquire(cx, timer, out),
+            (Part::Asks(_), ..) => {
+                out.cite(Clause::Recover);
+                inquire(cx, timer, out);
+            }
             (Part::Leads(_), ..) => self.conclude(cx, out),
             (Part::Follows(view), Rule::Elected, _) => self.elect(cx, view, timer, out),
-            (_, Rule::Naive, State::PreCommitted) => self.decide(Decision::Commit, out),
-            (_, Rule::Naive, _) => self.decide(Decision::Abort, out),
+            (_, Rule::Naive, State::PreCommitted) => {
+                out.cite(Clause::EndSilence);
+                self.decide(Decision::Commit, out);
+            }
+            (_, Rule::Naive, _) => {
+                out.cite(Clause::EndSilence);
+                self.decide(Decision::Abort, out);
+            }
             (_, Rule::Course | Rule::CourseAbort, State::PreCommitted) => {
+                out.cite(Clause::EndSilence);
                 self.announce(cx, Decision::Commit, out);
             }
-            (_, Rule::Course | Rule::CourseAbort, _) => inquire(cx, timer, out),
+            (_, Rule::Course | Rule::CourseAbort, _) => {
+                out.cite(Clause::Silence);
+                inquire(cx, timer, out);
+            }
         }
     }
 
@@ -159,21 +181,27 @@ impl Participant {
         match next_view(cx, view) {
             Some(next) if owner(cx, next) == cx.me => self.lead(cx, next, out),
             Some(next) => {
+                out.cite(Clause::Silence);
                 self.part = Part::Follows(next);
                 out.arm(Wait::Decision);
             }
-            None => inquire(cx, timer, out),
+            None => {
+                out.cite(Clause::NoElection);
+                inquire(cx, timer, out);
+            }
         }
     }
 
     fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         match (self.state, message) {
             (State::Initial, Message::VoteRequest) => {
+                out.cite(Clause::Vote);
                 out.disarm(Wait::Request);
                 self.state = State::Preparing;
                 out.perform(Work::Prepare);
             }
             (State::Unknown | State::Decided(Decision::Abort), Message::VoteRequest) => {
+                out.cite(Clause::Again);
                 out.send(from, Message::No);
             }
             (State::Ready | State::PreCommitted, Message::PreCommit(view)) => {
@@ -183,7 +211,7 @@ impl Participant {
                 self.count_undecided(cx, from, *committable, out);
             }
             (_, Message::StateRequest(view)) => self.report_state(cx, from, *view, out),
-            (_, Message::Inquiry) => self.answer_inquiry(from, out),
+            (_, Message::Inquiry) => self.answer_inquiry(Clause::AnswerPeer, from, out),
             (_, Message::Commit | Message::Abort) => self.receive_decision(cx, from, message, out),
             _ => self.receive_as_leader(cx, from, message, out),
         }
@@ -192,9 +220,11 @@ impl Participant {
     /// BHG 7.5, phase 1: the prepare record is on disk before YES leaves.
     fn vote(&mut self, outcome: WorkOutcome, out: &mut Out) {
         if outcome != WorkOutcome::Done {
+            out.cite(Clause::VoteNo);
             return self.refuse(out);
         }
 
+        out.cite(Clause::Vote);
         self.state = State::Ready;
         out.force(Record::Prepared);
         out.send(COORDINATOR, Message::Yes);
@@ -209,11 +239,17 @@ impl Participant {
     /// BHG 7.5, phase 2: pre-commits and acknowledges, except for an earlier coordinator (view
     /// rule) or after a crash (passive recovery).
     fn pre_commit(&mut self, cx: Cx<'_>, from: ProcessId, view: View, out: &mut Out) {
-        let outdated = cx.config.keeps_to_views() && self.view().is_some_and(|newer| view < newer);
-        if outdated || matches!(self.part, Part::Asks(_)) {
+        let Some(known) = self.view() else {
             return;
+        };
+        if view < known {
+            out.cite(Clause::Replaced);
+            if cx.config.keeps_to_views() {
+                return;
+            }
         }
 
+        out.cite(Clause::AckPreCommit);
         if self.state == State::Ready {
             self.enter_pre_committed(cx, out);
         }
@@ -248,7 +284,7 @@ impl Participant {
         let report = match self.state {
             State::Ready => Message::Uncertain(view),
             State::PreCommitted => Message::PreCommitted(view),
-            _ => return self.answer_inquiry(from, out),
+            _ => return self.answer_inquiry(Clause::Report, from, out),
         };
         let Some(known) = self.view() else {
             return;
@@ -258,19 +294,30 @@ impl Participant {
             out.disarm(Wait::Answers);
             self.part = Part::Follows(view);
             out.arm(Wait::Decision);
-        } else if cx.config.keeps_to_views() {
-            return;
+        } else {
+            out.cite(Clause::Replaced);
+            if cx.config.keeps_to_views() {
+                return;
+            }
         }
 
+        out.cite(Clause::Report);
         out.send(from, report);
     }
 
     /// Answers an inquiry. A participant that has not voted aborts first, and so knows the outcome.
-    fn answer_inquiry(&mut self, from: ProcessId, out: &mut Out) {
+    fn answer_inquiry(&mut self, clause: Clause, from: ProcessId, out: &mut Out) {
         match self.state {
-            State::Initial => self.decide(Decision::Abort, out),
-            State::Preparing => self.refuse(out),
-            _ => {}
+            State::Initial => {
+                out.cite(Clause::AbortForPeer);
+                self.decide(Decision::Abort, out);
+            }
+            State::Preparing => {
+                out.cite(Clause::AbortForPeer);
+                self.refuse(out);
+            }
+            State::Unknown => out.cite(Clause::NoRecord),
+            _ => out.cite(clause),
         }
 
         match (self.state, self.part) {
@@ -290,14 +337,22 @@ impl Participant {
         };
 
         match self.state {
-            State::Unknown if told == Decision::Abort => {}
-            State::Initial | State::Preparing if told == Decision::Abort => self.decide(told, out),
+            State::Unknown if told == Decision::Abort => out.cite(Clause::Again),
+            State::Initial | State::Preparing if told == Decision::Abort => {
+                out.cite(Clause::Obey);
+                self.decide(told, out);
+            }
             State::Ready | State::PreCommitted if matches!(self.part, Part::Leads(_)) => {
+                out.cite(Clause::Adopt);
                 self.announce(cx, told, out);
             }
-            State::Ready | State::PreCommitted => self.decide(told, out),
+            State::Ready | State::PreCommitted => {
+                out.cite(Clause::Obey);
+                self.decide(told, out);
+            }
             State::Decided(decision) if decision == told => {
                 if from == COORDINATOR {
+                    out.cite(Clause::Again);
                     out.repeat(ProcessSet::one(from), &Message::Done);
                 }
                 return;
@@ -318,6 +373,7 @@ impl Participant {
 
         roll.committable |= self.state == State::PreCommitted;
         if let Some(decision) = roll.record(cx, from, committable) {
+            out.cite(Clause::AllRestarted);
             self.decide(decision, out);
         }
     }

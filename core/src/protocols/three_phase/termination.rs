@@ -2,7 +2,7 @@
 //! TR1 to TR4.
 
 use super::{
-    Cx, Message, Out, View, Wait,
+    Clause, Cx, Message, Out, View, Wait,
     election::{Lead, Stage, other_participants},
     participant::{Part, Participant, State},
 };
@@ -11,6 +11,7 @@ use crate::protocol::{Decision, ProcessId, ProcessSet};
 impl Participant {
     /// Takes over: asks every other participant for its state.
     pub(super) fn lead(&mut self, cx: Cx<'_>, view: View, out: &mut Out) {
+        out.cite(Clause::EndSilence);
         let nobody = ProcessSet::EMPTY;
         let lead = Lead { view, stage: Stage::Asking { uncertain: nobody, committable: nobody } };
         self.part = Part::Leads(lead);
@@ -66,15 +67,18 @@ impl Participant {
 
         // TR4, second half: every uncertain participant has become committable or has failed.
         let Stage::Asking { uncertain, committable } = lead.stage else {
+            out.cite(Clause::LeaderCommits);
             return self.announce(cx, Decision::Commit, out);
         };
 
         // TR3: all who answered are uncertain.
         if committable.is_empty() && self.state == State::Ready {
+            out.cite(Clause::LeaderAborts);
             return self.announce(cx, Decision::Abort, out);
         }
 
         // TR4: a participant is in PRECOMMITTED.
+        out.cite(Clause::LeaderPreCommits);
         let view = lead.view;
         lead.stage = Stage::Preparing { silent: uncertain };
         if self.state == State::Ready {
@@ -82,6 +86,7 @@ impl Participant {
         }
 
         if uncertain.is_empty() {
+            out.cite(Clause::LeaderCommits);
             return self.announce(cx, Decision::Commit, out);
         }
         out.broadcast(uncertain, &Message::PreCommit(view));

@@ -4,7 +4,7 @@
 use alloc::vec;
 
 use super::{
-    Cx, INITIATOR,
+    Clause, Cx, INITIATOR,
     Message::{self, Ack, Begin, Inquiry, No, Read, VoteRequest, Yes},
     Out, Record, TwoPhase, Wait,
     options::Presumption,
@@ -51,22 +51,22 @@ impl Coordinator {
             // request.
             (State::Initial, Input::Message { message: Begin, .. }) => self.ask(cx, out),
             (State::Initial, Input::Message { from, message: vote @ (Yes | Read) }) => {
-                self.count(from, &vote);
+                self.count(from, &vote, out);
                 self.ask(cx, out);
             }
             (State::Initial, Input::Message { from, message: No }) => {
-                self.count(from, &No);
-                self.abort(cx, out);
+                self.count(from, &No, out);
+                self.abort(Clause::Abort, cx, out);
             }
             // R* 2.1, phase 1: the last vote decides.
             (State::Wait, Input::Message { from, message: vote @ (Yes | No | Read) }) => {
-                self.count(from, &vote);
+                self.count(from, &vote, out);
                 if self.missing().is_empty() {
                     self.decide(cx, out);
                 }
             }
             // BHG 7.4, timeout actions: a vote that is missing counts as NO.
-            (State::Initial, Input::Timeout(_)) => self.abort(cx, out),
+            (State::Initial, Input::Timeout(_)) => self.abort(Clause::Abort, cx, out),
             (State::Wait, Input::Timeout(_)) => self.decide(cx, out),
             // R* 2.1, phase 2: the last acknowledgement ends the transaction.
             (State::Decided(decision), Input::Message { from, message: Ack }) => {
@@ -74,21 +74,29 @@ impl Coordinator {
             }
             // R* 2.2: resend the decision to the participants that have not acknowledged it.
             (State::Decided(decision), Input::Timeout(timer)) => {
+                out.cite(Clause::Resend);
                 out.repeat(self.silent, &Message::telling(decision));
                 out.arm(timer.again());
+            }
+            // XA: an error is not an acknowledgement.
+            (State::Decided(_), Input::Message { message: Message::Unknown, .. }) => {
+                out.cite(Clause::ErrorReply);
             }
             // R* 2.2, inquiries: reply with the decision, or with the presumption if the
             // transaction is forgotten. There is no reply while votes are missing.
             (State::Decided(decision), Input::Message { from, message: Inquiry }) => {
+                out.cite(Clause::Answer);
                 out.send(from, Message::telling(decision));
             }
             (State::Unknown | State::End(_), Input::Message { from, message: Inquiry }) => {
+                out.cite(Clause::Presume);
                 out.send(from, Message::telling(cx.config.presumption.answer()));
             }
+            (State::Wait, Input::Message { message: Inquiry, .. }) => out.cite(Clause::AskedEarly),
             // The initiator is in doubt and its YES was lost, so no other participant was asked.
             (State::Initial, Input::Message { from, message: Inquiry }) => {
                 self.asked.insert(from);
-                self.abort(cx, out);
+                self.abort(Clause::FirstVoteLost, cx, out);
             }
             _ => {}
         }
@@ -111,15 +119,16 @@ impl Coordinator {
             _ => None,
         });
         match (log.last(), outcome) {
-            (None, _) => {}
+            (None, _) => out.cite(Clause::Restart),
             (Some(Record::End), outcome) => {
+                out.cite(Clause::Restart);
                 this.state = State::End(outcome.map(|(decision, _)| decision));
             }
             (Some(_), Some((decision, to))) => this.resume(cx, decision, to, out),
             // The coordinator requested votes but did not decide, so no participant has committed.
             (Some(_), None) => {
                 this.asked = cx.setup.with_role(Role::Participant);
-                this.abort(cx, out);
+                this.abort(Clause::RestartUndecided, cx, out);
             }
         }
 
@@ -141,6 +150,7 @@ impl Coordinator {
     /// forces the participant list, because otherwise an inquiry after a crash would be answered
     /// with "commit".
     fn ask(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(Clause::Ask);
         if cx.config.presumption == Presumption::Commit {
             out.force(Record::Collecting);
         } else if cx.config.start_record {
@@ -159,11 +169,14 @@ impl Coordinator {
     }
 
     /// `TMRcvPrepared` of GL06's module, and its equivalent for other votes.
-    fn count(&mut self, from: ProcessId, vote: &Message) {
+    fn count(&mut self, from: ProcessId, vote: &Message, out: &mut Out) {
         match vote {
             Yes => self.yes.insert(from),
             No => self.no.insert(from),
-            _ => self.read.insert(from),
+            _ => {
+                out.cite(Clause::CountRead);
+                self.read.insert(from)
+            }
         };
     }
 
@@ -193,7 +206,7 @@ impl Coordinator {
         if self.asked.without(self.yes.union(self.read)).is_empty() {
             self.commit(cx, out);
         } else {
-            self.abort(cx, out);
+            self.abort(Clause::Abort, cx, out);
         }
     }
 
@@ -206,12 +219,14 @@ impl Coordinator {
             return self.end_read_only(cx, out);
         }
 
+        out.cite(Clause::Commit);
         out.force(Record::Commit(to));
         self.announce(cx, Decision::Commit, to, out);
     }
 
     /// R* 3: every participant only read, so there is no second phase, and nothing to remember.
     fn end_read_only(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(Clause::AllRead);
         if cx.config.presumption == Presumption::Commit {
             out.append(Record::End);
         }
@@ -221,7 +236,8 @@ impl Coordinator {
     /// `TMAbort` of GL06's module. R* 2.1, phase 2: the abort record is on disk before ABORT
     /// leaves. R* 3 and 4: under a presumption it is not needed, since an empty log, or one with a
     /// list and no commit, means abort.
-    fn abort(&mut self, cx: Cx<'_>, out: &mut Out) {
+    fn abort(&mut self, clause: Clause, cx: Cx<'_>, out: &mut Out) {
+        out.cite(clause);
         out.disarm(Wait::Votes);
         let to = self.told();
         if cx.config.presumption == Presumption::Nothing {
@@ -244,6 +260,7 @@ impl Coordinator {
     /// R* 2.2, restart: the log holds a decision and no end record, so a participant may not know
     /// the decision.
     fn resume(&mut self, cx: Cx<'_>, decision: Decision, to: ProcessSet, out: &mut Out) {
+        out.cite(Clause::Restart);
         if cx.config.presumption.acknowledges(decision) {
             out.repeat(to, &Message::telling(decision));
             self.await_acks(cx, decision, to, out);
@@ -272,6 +289,7 @@ impl Coordinator {
 
     /// R* 2.1, phase 2: every participant has the decision in its log, so none will inquire.
     fn end(&mut self, cx: Cx<'_>, decision: Decision, out: &mut Out) {
+        out.cite(Clause::End);
         out.append(Record::End);
         self.forget(cx, decision, out);
     }

@@ -1,7 +1,7 @@
 //! The known implementation mistakes of two-phase commit, and the rules that each overrides.
 
 use super::{
-    Cx,
+    Clause, Cx,
     Message::{self, Ack, Commit, Inquiry, Read, Unknown, Yes},
     Out, Record, Wait,
     coordinator::{self, Coordinator},
@@ -118,12 +118,15 @@ impl Coordinator {
                 State::Wait,
                 Input::Message { from, message: Inquiry },
             ) => {
+                out.cite(Clause::AskedEarly);
                 return out.send(from, Message::telling(cx.config.presumption.answer()));
             }
             (Mistake::ErrorAsAck, _, Input::Message { from, message: Unknown }) => {
+                out.cite(Clause::ErrorReply);
                 Input::Message { from, message: Ack }
             }
             (Mistake::IgnoresRead, _, Input::Message { from, message: Read }) => {
+                out.cite(Clause::CountRead);
                 Input::Message { from, message: Yes }
             }
             (_, _, input) => input,
@@ -154,7 +157,7 @@ impl Coordinator {
                         || entered(State::End(Some(Decision::Abort))))
                     && self.yes.len() * 2 > u32::from(cx.setup.participants) =>
             {
-                effects.clear();
+                *out = Out::default();
                 self.silent = ProcessSet::EMPTY;
                 self.commit(cx, out);
             }
@@ -181,13 +184,15 @@ impl Participant {
         use participant::State;
         match (mistake, self.state, &input) {
             (Mistake::AbortsInDoubt, State::Ready, Input::Timeout(_)) => {
+                out.cite(Clause::InDoubt);
                 return self.abort(cx, out);
             }
-            (
-                Mistake::AcksUnknown,
-                State::Unknown | State::Restarting,
-                Input::Message { from, message: Commit },
-            ) => {
+            (Mistake::AcksUnknown, State::Unknown, Input::Message { from, message: Commit }) => {
+                out.cite(Clause::UnknownCommit);
+                return self.acknowledge(cx, *from, Decision::Commit, out);
+            }
+            (Mistake::AcksUnknown, State::Restarting, Input::Message { from, message: Commit }) => {
+                out.cite(Clause::StillRecovering);
                 return self.acknowledge(cx, *from, Decision::Commit, out);
             }
             _ => {}

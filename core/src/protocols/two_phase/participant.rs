@@ -3,7 +3,7 @@
 use alloc::vec;
 
 use super::{
-    COORDINATOR, Cx,
+    COORDINATOR, Clause, Cx,
     Message::{self, Abort, Ack, Begin, Commit, Inquiry, No, Read, Unknown, VoteRequest, Yes},
     Out, Record, TwoPhase, Wait,
     options::{Presumption, Recovery, Termination},
@@ -55,6 +55,7 @@ impl Participant {
             (_, Input::Message { message: VoteRequest, .. }) => self.vote_again(out),
             // R* 2.1, phase 2: records the decision, then acknowledges it.
             (State::Ready, Input::Message { from, message: Commit }) => {
+                out.cite(Clause::Obey);
                 self.commit(cx, out);
                 self.acknowledge(cx, from, Decision::Commit, out);
             }
@@ -62,32 +63,49 @@ impl Participant {
                 State::Initial | State::Preparing | State::Ready,
                 Input::Message { from, message: Abort },
             ) => {
+                out.cite(Clause::Obey);
                 self.abort(cx, out);
                 self.acknowledge(cx, from, Decision::Abort, out);
             }
             // R* 2.2: the decision was resent because the ACK was lost. After a crash, an abort may
             // have left no record.
             (State::Decided(Decision::Commit), Input::Message { from, message: Commit }) => {
+                out.cite(Clause::AckAgain);
                 self.acknowledge(cx, from, Decision::Commit, out);
             }
             (
                 State::Unknown | State::Decided(Decision::Abort) | State::Done,
                 Input::Message { from, message: Abort },
-            ) => self.acknowledge(cx, from, Decision::Abort, out),
+            ) => {
+                out.cite(Clause::AckAgain);
+                self.acknowledge(cx, from, Decision::Abort, out);
+            }
+            // An ACK would claim that the commit is in the log.
+            (State::Unknown, Input::Message { message: Commit, .. }) => {
+                out.cite(Clause::UnknownCommit);
+            }
             // BHG 7.4, timeout actions: abort before voting. After voting YES, ask for the
             // decision; `Termination` determines whom to ask.
-            (State::Initial, Input::Timeout(_)) => self.abort(cx, out),
-            (State::Ready, Input::Timeout(timer)) => Self::inquire(cx, timer, out),
+            (State::Initial, Input::Timeout(_)) => {
+                out.cite(Clause::GiveUp);
+                self.abort(cx, out);
+            }
+            (State::Ready, Input::Timeout(timer)) => {
+                out.cite(Clause::InDoubt);
+                Self::inquire(cx, timer, out);
+            }
             // BHG 7.4, cooperative termination.
             (_, Input::Message { from, message: Inquiry }) => self.answer_inquiry(cx, from, out),
             // R* 2.2, restart: the participant has read its log and found that it is in doubt.
             (State::Restarting, Input::Timeout(_)) => {
+                out.cite(Clause::Recover);
                 self.state = State::Ready;
                 Self::inquire(cx, Wait::Decision.into(), out);
             }
             // XA: a decision for a transaction that has not been recovered yet gets an error, which
             // is not an ACK.
             (State::Restarting, Input::Message { from: COORDINATOR, message: Commit | Abort }) => {
+                out.cite(Clause::StillRecovering);
                 out.send(COORDINATOR, Unknown);
             }
             _ => {}
@@ -104,6 +122,7 @@ impl Participant {
         };
         let mut this = Self { state, locks, voted: state == State::Ready, acknowledged: false };
 
+        out.cite(Clause::Recover);
         match (state, cx.config.recovery) {
             (State::Ready, Recovery::First) => Self::inquire(cx, Wait::Decision.into(), out),
             (State::Ready, Recovery::Serving) => {
@@ -124,15 +143,18 @@ impl Participant {
             out.arm(Wait::Request);
         } else if cx.config.presumption == Presumption::Commit {
             // The initiator must not vote until the coordinator's list of participants is durable.
+            out.cite(Clause::Initiate);
             out.send(COORDINATOR, Begin);
             out.arm(Wait::Request);
         } else {
+            out.cite(Clause::Initiate);
             self.state = State::Preparing;
             out.perform(Work::Prepare);
         }
     }
 
     fn prepare(&mut self, out: &mut Out) {
+        out.cite(Clause::VoteYes);
         out.disarm(Wait::Request);
         self.state = State::Preparing;
         out.perform(Work::Prepare);
@@ -142,7 +164,10 @@ impl Participant {
     fn vote(&mut self, cx: Cx<'_>, outcome: WorkOutcome, out: &mut Out) {
         match outcome {
             WorkOutcome::Done => self.vote_yes(cx, out),
-            WorkOutcome::Refused | WorkOutcome::Failed => self.vote_no(cx, out),
+            WorkOutcome::Refused | WorkOutcome::Failed => {
+                out.cite(Clause::VoteNo);
+                self.vote_no(cx, out);
+            }
             WorkOutcome::ReadOnly => self.vote_read(out),
         }
     }
@@ -150,6 +175,7 @@ impl Participant {
     /// `RMPrepare` of GL06's module. R* 2.1, phase 1: the prepare record is on disk before YES
     /// leaves.
     fn vote_yes(&mut self, cx: Cx<'_>, out: &mut Out) {
+        out.cite(Clause::VoteYes);
         self.voted = true;
         self.state = State::Ready;
         out.force(Record::Prepared);
@@ -175,6 +201,7 @@ impl Participant {
 
     /// R* 3: a participant that has only read logs nothing and leaves the transaction.
     fn vote_read(&mut self, out: &mut Out) {
+        out.cite(Clause::VoteRead);
         self.voted = true;
         self.state = State::Done;
         self.locks = false;
@@ -193,6 +220,7 @@ impl Participant {
             | State::Restarting => return,
         };
 
+        out.cite(Clause::VoteAgain);
         if self.voted {
             out.repeat(ProcessSet::one(COORDINATOR), &vote);
         } else {
@@ -279,9 +307,16 @@ impl Participant {
     /// it may have voted READ, which is not logged, and the others may have committed.
     fn answer_inquiry(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         match self.state {
-            State::Initial => self.abort(cx, out),
-            State::Preparing => self.vote_no(cx, out),
+            State::Initial => {
+                out.cite(Clause::AbortForPeer);
+                self.abort(cx, out);
+            }
+            State::Preparing => {
+                out.cite(Clause::AbortForPeer);
+                self.vote_no(cx, out);
+            }
             State::Unknown | State::Ready | State::Decided(_) | State::Done | State::Restarting => {
+                out.cite(Clause::AnswerPeer);
             }
         }
 

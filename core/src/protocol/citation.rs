@@ -1,0 +1,58 @@
+//! The clauses of its rule sheet that a built-in protocol names while it handles an input.
+//!
+//! Citations are neither effects nor state, so no digest or search depends on them.
+
+use arrayvec::ArrayVec;
+
+use super::{Effect, Machine, Outbox};
+use crate::num::bounded;
+
+/// The maximum number of citations for one input. A saga's service needs the most, when it finishes
+/// one request and then serves its queue.
+const MAX_CITATIONS: usize = 16;
+
+/// A clause that applies to an input. It accounts for the effects up to those of the next citation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Citation {
+    /// The value of a variant of the protocol's `Clause`.
+    pub(crate) clause: u8,
+    /// The number of earlier sends, writes and starts of work for the same input.
+    pub(crate) first_effect: u16,
+}
+
+pub(crate) type Citations = ArrayVec<Citation, MAX_CITATIONS>;
+
+impl<M: Machine> Outbox<M> {
+    /// Names the clause that the following effects carry out. A clause may have no effects.
+    pub(crate) fn cite(&mut self, clause: impl Into<u8>) {
+        let takes_time = |effect: &&Effect<_, _>| {
+            !matches!(effect, Effect::Arm(_) | Effect::Disarm(_) | Effect::Note(_))
+        };
+        let first_effect = bounded(self.effects.iter().filter(takes_time).count());
+
+        let added = self.citations.try_push(Citation { clause: clause.into(), first_effect });
+        debug_assert!(added.is_ok(), "one input has more than {MAX_CITATIONS} citations");
+    }
+
+    /// Returns the citations so far, in order.
+    pub(crate) fn citations(&self) -> &[Citation] {
+        &self.citations
+    }
+}
+
+/// Defines the `Clause` enum of a protocol, which has a variant for each case that its sheet tells apart.
+macro_rules! clauses {
+    ($($clause:ident),* $(,)?) => {
+        /// A case of the protocol's rules. The sheet in this module words each one.
+        #[derive(Clone, Copy)]
+        pub(super) enum Clause { $($clause),* }
+
+        impl From<Clause> for u8 {
+            fn from(clause: Clause) -> Self {
+                clause as Self
+            }
+        }
+    };
+}
+
+pub(crate) use clauses;

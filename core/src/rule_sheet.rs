@@ -1,0 +1,166 @@
+//! The rules of a built-in commit protocol or saga in plain words, and their part in a run.
+//!
+//! Each protocol words its sheet in its own `sheet.rs`, and its match arms cite the lines. Stores,
+//! users' programs, workflows and designs have no sheet. A sheet uses the shop's words, such as
+//! Checkout, and its text may change in any release.
+//!
+//! ```
+//! use coordinator_core::{rule_sheet::RuleSheet, scenario::entry};
+//!
+//! let run = entry("m2-commit-before-force").expect("it is in the library").scenario();
+//! let sheet = RuleSheet::of(&run).expect("two-phase commit has a sheet");
+//! let wrong = sheet.lines().find(|line| line.is_mistake).expect("the run has a mistake");
+//! assert_eq!(wrong.text.then, "Send COMMIT, then log “commit”");
+//! ```
+
+mod change;
+mod firings;
+mod marks;
+mod menu;
+mod violation;
+
+use alloc::{string::String, vec::Vec};
+use core::fmt;
+
+use serde::Serialize;
+
+pub use change::RuleChange;
+pub use firings::{RuleFiring, RuleFirings};
+pub use marks::{RuleMark, RuleMarkKind};
+pub use menu::RuleChoice;
+
+use crate::{
+    protocol::Options,
+    protocols,
+    scenario::{Draft, Scenario},
+    simulate::simulate_prefix,
+    vocabulary::sheet::{Line, Wording},
+};
+
+/// The rules of a run's protocol, under the run's own options and mistakes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleSheet {
+    /// The lines of each role.
+    pub roles: Vec<RuleGroup>,
+}
+
+/// The rules of one role.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleGroup {
+    /// The processes that follow the rules, such as `Each database`.
+    pub heading: String,
+    /// The rules, in reading order.
+    pub lines: Vec<RuleLine>,
+}
+
+/// One rule.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleLine {
+    /// The identity of the line under all options of its protocol.
+    #[serde(skip)]
+    pub id: RuleId,
+    /// The condition and the action.
+    #[serde(flatten)]
+    pub text: RuleText,
+    /// Whether a first reading can skip the line.
+    #[serde(rename = "rare")]
+    pub is_rare: bool,
+    /// Whether the run makes one of the mistakes in the line's menu.
+    #[serde(rename = "mistake")]
+    pub is_mistake: bool,
+    /// The text without any mistake, if that differs. A mistake can also reword other lines than its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub correct: Option<RuleText>,
+    /// The line's menu, with the correct choices first. It is empty if no option or mistake changes the line.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub choices: Vec<RuleChoice>,
+}
+
+/// The identity of a line. It may differ between releases.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct RuleId(u8);
+
+/// The two halves of a rule, each without a final full stop.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleText {
+    /// The condition, such as `All vote YES`.
+    pub when: String,
+    /// The action, such as `Log “commit”, then send COMMIT`.
+    pub then: String,
+}
+
+impl RuleSheet {
+    /// The meaning of the words that every sheet uses.
+    pub const LEGEND: &str = "“Log” waits for the disk. A crash can lose what is logged lazily. “Late” means that a timer has fired.";
+
+    /// Returns the sheet of a run, or `None` if its protocol has none.
+    pub fn of(run: &Scenario) -> Option<Self> {
+        let wording = wording_of(run, &run.options)?;
+        let corrected = wording_of(run, &wording.corrected)?;
+
+        let rule_line = |line: &Line| RuleLine {
+            id: RuleId(line.clause),
+            text: RuleText::of(line),
+            is_rare: line.is_rare,
+            is_mistake: line.made_mistake().is_some(),
+            correct: corrected
+                .line(line.clause)
+                .filter(|correct| !correct.reads_like(line))
+                .map(RuleText::of),
+            choices: menu::choices(run, &wording, line),
+        };
+        let group = |(heading, lines): &(String, Vec<Line>)| RuleGroup {
+            heading: heading.clone(),
+            lines: lines.iter().map(rule_line).collect(),
+        };
+        Some(Self { roles: wording.roles.iter().map(group).collect() })
+    }
+
+    /// Returns the options of a run without its mistakes, including those that a setting makes
+    /// without naming them. Returns `None` if its protocol has no sheet.
+    ///
+    /// # Panics
+    ///
+    /// If an option is out of its range, which [`Draft::build`] checks.
+    pub fn corrected(run: &Draft) -> Option<Options> {
+        Some(wording_of(run, &run.options)?.corrected)
+    }
+
+    /// Returns the lines of all roles, in reading order.
+    pub fn lines(&self) -> impl Iterator<Item = &RuleLine> {
+        self.roles.iter().flat_map(|role| &role.lines)
+    }
+
+    /// Returns the line with an id, unless it does not apply under the run's options.
+    pub fn line(&self, id: RuleId) -> Option<&RuleLine> {
+        self.lines().find(|line| line.id == id)
+    }
+}
+
+/// Formats the identity as a number, for use as a key.
+impl fmt::Display for RuleId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl RuleText {
+    fn of(line: &Line) -> Self {
+        Self { when: line.when.clone(), then: line.then.clone() }
+    }
+}
+
+/// Returns whether a run is valid and ends within a number of steps. A saga can retry without end,
+/// and analysing all its steps would freeze the page.
+fn ends_within(run: Draft, steps: u32) -> bool {
+    run.build().is_ok_and(|run| simulate_prefix(&run, steps).len() < steps)
+}
+
+/// Words the sheet that a run would have under other options.
+fn wording_of(run: &Draft, options: &Options) -> Option<Wording> {
+    protocols::wording(run.protocol, options, &run.votes)
+}

@@ -1,0 +1,176 @@
+//! Marks the lines that matter in one frame of a run, and gives the reason for its decision.
+
+use alloc::{collections::BTreeMap, format, string::String, vec::Vec};
+use core::ops::Range;
+
+use super::{RuleFiring, RuleFirings, RuleId};
+use crate::{
+    event::{Event, Planned},
+    protocol::{ProcessId, ProcessSet},
+    snapshot::Snapshot,
+    story::{agree, group, message, subject},
+    trace::Trace,
+};
+
+/// The part that one line has for some processes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RuleMark {
+    /// The line in the run's sheet.
+    pub line: RuleId,
+    /// The part that the line has.
+    pub kind: RuleMarkKind,
+    /// The mark in words, such as `Payment waits here`.
+    pub label: String,
+}
+
+/// The part that a line has in a frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum RuleMarkKind {
+    /// The line's effects are on screen.
+    Acts,
+    /// A process that is down crashed before it had carried out the line.
+    CutShort,
+    /// A process is blocked at the line, or waits there for one that it cannot hear from.
+    Waits,
+}
+
+impl RuleFirings {
+    /// Returns the marks of a frame, in the order of their kinds. The frame shows some steps of
+    /// `trace`, counted from 0, and the messages that are in flight after them.
+    pub fn marks(&self, trace: &Trace, steps: Range<u32>) -> Vec<RuleMark> {
+        let cursor = steps.end;
+        let snapshot = trace.snapshot(cursor);
+        let mut acting = BTreeMap::<RuleId, ProcessSet>::new();
+        for firing in self.shown(trace, &snapshot, steps) {
+            acting.entry(firing.line).or_default().insert(firing.process);
+        }
+
+        let mut cut_short = Vec::new();
+        let mut waiting = BTreeMap::<RuleId, ProcessSet>::new();
+        for process in trace.setup.ids() {
+            if !snapshot.processes[process.index()].up {
+                cut_short.extend(self.cut_short(trace, process, cursor));
+            } else if let Some(line) = self.waiting_line(trace, &snapshot, process, cursor) {
+                waiting.entry(line).or_default().insert(process);
+            }
+        }
+
+        let acts = acting.into_iter().map(|(line, who)| RuleMark {
+            line,
+            kind: RuleMarkKind::Acts,
+            label: format!("Now: {}", group(&trace.setup, who)),
+        });
+        let waits = waiting.into_iter().map(|(line, who)| RuleMark {
+            line,
+            kind: RuleMarkKind::Waits,
+            label: format!("{} {} here", subject(&trace.setup, who), agree(who, "waits", "wait")),
+        });
+        acts.chain(cut_short).chain(waits).collect()
+    }
+
+    /// Returns the reason for the last decision, presumption or takeover whose effects are among
+    /// some steps of `trace`, counted from 0. The sentence states only what the process knew.
+    pub fn reason(&self, trace: &Trace, steps: Range<u32>) -> Option<String> {
+        let shown: Vec<&RuleFiring> = steps.filter_map(|step| self.behind(step)).collect();
+        let (clause, reason) = shown.iter().rev().find_map(|firing| {
+            self.line(firing).reason.as_ref().filter(|(clause, _)| *clause == firing.clause)
+        })?;
+
+        let alike = shown.iter().filter(|firing| firing.clause == *clause);
+        let who: ProcessSet = alike.map(|firing| firing.process).collect();
+        Some(format!("{} {reason}.", subject(&trace.setup, who)))
+    }
+
+    /// Returns the firings that a frame shows. A rule is shown by its effects, which often come a
+    /// frame after its input, and by its input only if it has none.
+    fn shown(&self, trace: &Trace, snapshot: &Snapshot, steps: Range<u32>) -> Vec<&RuleFiring> {
+        let earlier = self.until(steps.start).len();
+        let inputs = self.until(steps.end).iter().skip(earlier);
+        let silent = inputs.filter(|firing| firing.plan.is_empty());
+
+        let in_flight =
+            snapshot.flights.iter().map(|flight| trace.messages[flight.id.index()].sent_in);
+        let effects = steps.chain(in_flight).filter_map(|step| self.behind(step));
+
+        // The result of finished work selects a line of its own, which may be another one.
+        let is_overtaken = |firing: &RuleFiring| match firing.plan[..] {
+            [Planned::Work(work)] => {
+                !snapshot.processes[firing.process.index()].work.contains(&work)
+            }
+            _ => false,
+        };
+        effects.filter(|firing| !is_overtaken(firing)).chain(silent).collect()
+    }
+
+    /// Returns the mark for the rule that a process, which is down, crashed in.
+    fn cut_short(&self, trace: &Trace, process: ProcessId, cursor: u32) -> Option<RuleMark> {
+        let firing = self
+            .of_this_life(trace, process, cursor)
+            .filter(|firing| firing.cut_short.is_some())
+            .last()?;
+
+        let setup = &trace.setup;
+        let missed = match firing.plan.get(firing.done)? {
+            Planned::Write { name, .. } => format!("logging “{}”", setup.record_label(name)),
+            Planned::Send { to, name } => {
+                format!("sending {} to {}", message(trace, name), setup.display_name(*to))
+            }
+            Planned::Work(_) => "starting the work".into(),
+        };
+        let label = format!("{} crashed before {missed}", setup.display_name(process));
+        Some(RuleMark { line: firing.line, kind: RuleMarkKind::CutShort, label })
+    }
+
+    /// Returns the line at which a running process is held up. Nearly every process has a timer at
+    /// all times, so a timer alone does not count.
+    fn waiting_line(
+        &self,
+        trace: &Trace,
+        snapshot: &Snapshot,
+        process: ProcessId,
+        cursor: u32,
+    ) -> Option<RuleId> {
+        let waiting = trace.waiting(process, cursor);
+        let is_silent = |other: ProcessId| {
+            !snapshot.processes[other.index()].up || !snapshot.connected(other, process)
+        };
+        let has_mail = snapshot.flights.iter().any(|flight| flight.to == process);
+        let is_stranded =
+            !has_mail && !waiting.awaits.is_empty() && waiting.awaits.into_iter().all(is_silent);
+        if !is_stranded && !trace.blocked_at(cursor).contains(process) {
+            return None;
+        }
+
+        let Some(timer) = waiting.timer else {
+            return self
+                .wording
+                .lines()
+                .find(|line| line.holds_doubt)
+                .map(|line| RuleId(line.clause));
+        };
+
+        // Of the lines that share a timer, the one that fired last has armed it.
+        let mut fired = self.of_this_life(trace, process, cursor).map(|firing| self.line(firing));
+        let line = fired.find(|line| line.timer == Some(timer.kind));
+        let line =
+            line.or_else(|| self.wording.lines().find(|line| line.timer == Some(timer.kind)))?;
+        Some(RuleId(line.clause))
+    }
+
+    /// Returns the firings of a process between its last restart and a cursor, the latest first.
+    fn of_this_life(
+        &self,
+        trace: &Trace,
+        process: ProcessId,
+        cursor: u32,
+    ) -> impl Iterator<Item = &RuleFiring> {
+        let restart = (0..cursor)
+            .rfind(|step| trace.events_of(*step).contains(&Event::Recovered { process }));
+        let firings = self.until(cursor).iter().rev();
+        firings
+            .take_while(move |firing| Some(firing.step) >= restart)
+            .filter(move |firing| firing.process == process)
+    }
+}

@@ -1,0 +1,175 @@
+//! The choices in a line's menu, and the runs that they lead to.
+
+use alloc::{
+    collections::BTreeMap,
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
+
+use serde::Serialize;
+
+use super::{RuleText, wording_of};
+use crate::{
+    num::bounded,
+    protocol::{OptionKind, Options, WorkOutcome},
+    scenario::{Draft, Scenario},
+    simulate::{Edited, edited},
+    vocabulary::sheet::{Line, Wording, Wrong},
+};
+
+/// Another text that a line can have, or its current one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleChoice {
+    /// The text of the line after this choice.
+    #[serde(flatten)]
+    pub text: RuleText,
+    /// Whether the choice is a known mistake.
+    #[serde(rename = "mistake")]
+    pub is_mistake: bool,
+    /// Whether the line has this text now.
+    #[serde(rename = "current")]
+    pub is_current: bool,
+    /// The options that the choice changes, with their values as a scenario file spells them.
+    #[serde(rename = "options")]
+    pub changes: BTreeMap<&'static str, String>,
+    /// A sentence about another setting that the mistake needs, and that the choice therefore changes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub side_effect: Option<&'static str>,
+    /// A sentence about the mistake on another line that the choice removes.
+    #[serde(skip)]
+    pub notice: Option<String>,
+    #[serde(skip)]
+    options: Options,
+    #[serde(skip)]
+    needs_reader: bool,
+}
+
+impl RuleChoice {
+    /// Makes the choice in the run whose sheet offers it, and keeps that run's faults.
+    #[must_use]
+    pub fn applied_to(&self, run: &Scenario) -> Edited {
+        edited(run, |draft| {
+            draft.options = self.options;
+            if self.needs_reader
+                && let Some(vote) = draft.votes.last_mut()
+            {
+                *vote = WorkOutcome::ReadOnly;
+            }
+        })
+    }
+}
+
+/// Returns the menu of a line, which is empty unless there is something to choose.
+pub(super) fn choices(run: &Draft, wording: &Wording, line: &Line) -> Vec<RuleChoice> {
+    if line.offers.is_empty() && line.mistakes.is_empty() {
+        return Vec::new();
+    }
+
+    let menu = Menu { run, wording, line };
+    let offers = if line.offers.is_empty() { vec![run.options] } else { line.offers.clone() };
+    let correct = offers.into_iter().filter_map(|options| menu.correct(options));
+    let wrong = line.mistakes.iter().filter_map(|mistake| menu.wrong(mistake));
+
+    let mut choices: Vec<RuleChoice> = Vec::new();
+    for choice in correct.chain(wrong) {
+        if choices.iter().all(|earlier| earlier.text != choice.text) {
+            choices.push(choice);
+        }
+    }
+    if choices.len() < 2 { Vec::new() } else { choices }
+}
+
+struct Menu<'a> {
+    run: &'a Draft,
+    wording: &'a Wording,
+    line: &'a Line,
+}
+
+impl Menu<'_> {
+    /// Returns a correct choice. It keeps a mistake on another line if the protocol allows both.
+    fn correct(&self, options: Options) -> Option<RuleChoice> {
+        if self.line.made_mistake().is_none() && self.is_valid(&options) {
+            return self.choice(options);
+        }
+        self.choice(wording_of(self.run, &options)?.corrected)
+    }
+
+    fn wrong(&self, mistake: &Wrong) -> Option<RuleChoice> {
+        if mistake.is_made {
+            return Some(RuleChoice { is_mistake: true, ..self.choice(self.run.options)? });
+        }
+
+        Some(RuleChoice {
+            is_mistake: true,
+            side_effect: mistake.side_effect,
+            needs_reader: mistake.needs_reader,
+            ..self.choice(mistake.options)?
+        })
+    }
+
+    /// Describes a change to other options, unless the protocol refuses them.
+    fn choice(&self, mut options: Options) -> Option<RuleChoice> {
+        if !self.is_valid(&options) {
+            return None;
+        }
+
+        let after = wording_of(self.run, &options)?;
+        let line = after.line(self.line.clause)?;
+        let is_current = line.reads_like(self.line);
+        // Several sets of options can give a line the same text, and choosing it again must change nothing.
+        if is_current {
+            options = self.run.options;
+        }
+
+        Some(RuleChoice {
+            text: RuleText::of(line),
+            is_mistake: false,
+            is_current,
+            changes: self.changes(&options),
+            side_effect: None,
+            notice: if is_current { None } else { self.notice(&after) },
+            options,
+            needs_reader: false,
+        })
+    }
+
+    fn is_valid(&self, options: &Options) -> bool {
+        (self.run.info().check)(options, bounded(self.run.votes.len())).is_ok()
+    }
+
+    fn changes(&self, options: &Options) -> BTreeMap<&'static str, String> {
+        let mut changes = BTreeMap::new();
+        for (place, option) in self.run.info().options.iter().enumerate() {
+            let value = options.get(place);
+            if value == self.run.options.get(place) {
+                continue;
+            }
+
+            let spelling = match option.kind {
+                OptionKind::Choice(choices) => choices[usize::from(value)].id.into(),
+                OptionKind::Number { .. } => value.to_string(),
+            };
+            changes.insert(option.id, spelling);
+        }
+        changes
+    }
+
+    fn notice(&self, after: &Wording) -> Option<String> {
+        let is_wrong = |line: &Line| line.made_mistake().is_some();
+        let cured = self.wording.lines().find(|line| {
+            line.clause != self.line.clause
+                && is_wrong(line)
+                && !after.line(line.clause).is_some_and(is_wrong)
+        })?;
+
+        let why = if after.lines().any(is_wrong) {
+            "One mistake at a time"
+        } else {
+            "That choice rules out the mistake"
+        };
+        Some(format!("{why}: “{}” is no longer wrong.", cured.when))
+    }
+}

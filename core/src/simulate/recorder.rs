@@ -1,0 +1,28 @@
+//! Adds the events and citations of a step to the trace.
+
+use crate::{
+    event::Event,
+    protocol::{Citation, ProcessId},
+    trace::Trace,
+    world::Observer,
+};
+
+/// An observer that writes to the open step of a trace.
+pub(super) struct Recorder<'a> {
+    pub(super) trace: &'a mut Trace,
+}
+
+impl Observer for Recorder<'_> {
+    fn watches(&self) -> bool {
+        true
+    }
+
+    fn see(&mut self, event: Event) {
+        self.trace.events.push(event);
+    }
+
+    fn see_citations(&mut self, process: ProcessId, citations: &[Citation]) {
+        let step = self.trace.len() - 1;
+        self.trace.citations.extend(citations.iter().map(|citation| (step, process, *citation)));
+    }
+}

@@ -1,0 +1,204 @@
+//! The form in which a built-in protocol words its rule sheet for one set of options.
+//!
+//! The text uses the words of the picture. "Log" is a forced write, "lazily log" is any other
+//! write, "then" states an order that matters, and "late" means that a timer has fired.
+
+use alloc::{format, string::String, vec::Vec};
+
+use crate::protocol::{Configuration, Options, TimerKind};
+
+/// The rules of a protocol under one set of options.
+#[derive(Clone, Debug)]
+pub(crate) struct Wording {
+    /// The heading of each role, and its lines.
+    pub(crate) roles: Vec<(String, Vec<Line>)>,
+    /// The same options without any mistake.
+    pub(crate) corrected: Options,
+}
+
+impl Wording {
+    pub(crate) fn new(corrected: &impl Configuration) -> Self {
+        Self { roles: Vec::new(), corrected: corrected.options() }
+    }
+
+    /// Adds a role, unless none of its lines applies.
+    pub(crate) fn role(
+        mut self,
+        heading: impl Into<String>,
+        lines: impl IntoIterator<Item = Line>,
+    ) -> Self {
+        let lines: Vec<Line> = lines.into_iter().filter(|line| line.applies).collect();
+        if !lines.is_empty() {
+            self.roles.push((heading.into(), lines));
+        }
+        self
+    }
+
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &Line> {
+        self.roles.iter().flat_map(|(_, lines)| lines)
+    }
+
+    /// Returns the line that words a clause.
+    pub(crate) fn line(&self, clause: u8) -> Option<&Line> {
+        self.lines().find(|line| line.clause == clause || line.decisive() == Some(clause))
+    }
+}
+
+/// One rule: a condition, and the action that follows.
+#[derive(Clone, Debug)]
+pub(crate) struct Line {
+    /// The clause that identifies the line under all options.
+    pub(crate) clause: u8,
+    pub(crate) when: String,
+    pub(crate) then: String,
+    pub(crate) is_rare: bool,
+    /// The clause in which a process decides, presumes or takes over, and what it knows then.
+    pub(crate) reason: Option<(u8, String)>,
+    /// The timer that is armed while a process waits at this line.
+    pub(crate) timer: Option<u8>,
+    /// Whether a blocked process waits at this line if it has no timer.
+    pub(crate) holds_doubt: bool,
+    /// The correct options that the line's menu offers.
+    pub(crate) offers: Vec<Options>,
+    /// The mistakes that the line's menu offers.
+    pub(crate) mistakes: Vec<Wrong>,
+    applies: bool,
+}
+
+/// Creates a line that applies under all options.
+pub(crate) fn line(
+    clause: impl Into<u8>,
+    when: impl Into<String>,
+    then: impl Into<String>,
+) -> Line {
+    Line {
+        clause: clause.into(),
+        when: when.into(),
+        then: then.into(),
+        is_rare: false,
+        reason: None,
+        timer: None,
+        holds_doubt: false,
+        offers: Vec::new(),
+        mistakes: Vec::new(),
+        applies: true,
+    }
+}
+
+impl Line {
+    /// Marks a line that a first reading can skip.
+    pub(crate) fn rare(self) -> Self {
+        Self { is_rare: true, ..self }
+    }
+
+    /// Leaves the line out unless a condition holds, without which it can never fire.
+    pub(crate) fn only_if(self, applies: bool) -> Self {
+        Self { applies, ..self }
+    }
+
+    /// Gives the reason for the line's decision, as the rest of a sentence whose subject is one or
+    /// more processes. It must state only what they knew, because a mistake or a lost log can make
+    /// any conclusion false.
+    pub(crate) fn because(self, reason: impl Into<String>) -> Self {
+        let clause = self.clause;
+        self.deciding(clause, reason)
+    }
+
+    /// Like [`Self::because`], for a line that decides only under some options.
+    pub(crate) fn because_if(self, decides: bool, reason: &str) -> Self {
+        if decides { self.because(reason) } else { self }
+    }
+
+    /// Like [`Self::because`], for a line with a second clause, which is the only one that decides.
+    pub(crate) fn deciding(self, clause: impl Into<u8>, reason: impl Into<String>) -> Self {
+        Self { reason: Some((clause.into(), reason.into())), ..self }
+    }
+
+    /// Marks the line as one at which a process waits while a timer is armed.
+    pub(crate) fn waits_for(self, timer: impl TimerKind) -> Self {
+        Self { timer: Some(timer.place()), ..self }
+    }
+
+    /// Marks the line as the one at which a blocked process without a timer waits.
+    pub(crate) fn holding_doubt(self) -> Self {
+        Self { holds_doubt: true, ..self }
+    }
+
+    /// Adds correct choices to the menu. Choices that read alike count as one.
+    pub(crate) fn offers(mut self, configs: impl IntoIterator<Item: Configuration>) -> Self {
+        self.offers.extend(configs.into_iter().map(|config| config.options()));
+        self
+    }
+
+    /// Adds a mistake to the menu. If the run makes it, `then` becomes the action.
+    pub(crate) fn or_wrongly(mut self, mistake: Wrong, then: impl Into<String>) -> Self {
+        if mistake.is_made {
+            self.then = then.into();
+        }
+        self.offers_mistake(mistake)
+    }
+
+    /// Adds a mistake to the menu of a line whose text already reflects it.
+    pub(crate) fn offers_mistake(mut self, mistake: Wrong) -> Self {
+        self.mistakes.push(mistake);
+        self
+    }
+
+    /// Returns the line's mistake, if the run makes one.
+    pub(crate) fn made_mistake(&self) -> Option<&Wrong> {
+        self.mistakes.iter().find(|mistake| mistake.is_made)
+    }
+
+    /// Returns the clause that has a reason.
+    pub(crate) fn decisive(&self) -> Option<u8> {
+        self.reason.as_ref().map(|(clause, _)| *clause)
+    }
+
+    pub(crate) fn reads_like(&self, other: &Self) -> bool {
+        self.when == other.when && self.then == other.then
+    }
+}
+
+/// A mistake in a menu.
+#[derive(Clone, Debug)]
+pub(crate) struct Wrong {
+    /// Whether the run makes the mistake.
+    pub(crate) is_made: bool,
+    /// The run's options with this mistake, and without any other.
+    pub(crate) options: Options,
+    /// The id of the library run in which the mistake violates a property.
+    pub(crate) example: &'static str,
+    /// A sentence about the other setting that the choice changes, if it has to.
+    pub(crate) side_effect: Option<&'static str>,
+    /// Whether the mistake does nothing unless a participant votes READ.
+    pub(crate) needs_reader: bool,
+}
+
+impl Wrong {
+    pub(crate) fn new(is_made: bool, config: &impl Configuration, example: &'static str) -> Self {
+        Self { is_made, options: config.options(), example, side_effect: None, needs_reader: false }
+    }
+
+    /// Replaces the options with some under which the mistake is valid and can do harm.
+    pub(crate) fn needing(self, config: &impl Configuration, side_effect: &'static str) -> Self {
+        let options = config.options();
+        if options == self.options {
+            return self;
+        }
+        Self { options, side_effect: Some(side_effect), ..self }
+    }
+}
+
+/// Returns the numbers of retries that a menu offers: a few small ones, and the run's own.
+pub(crate) fn retries(own: u8) -> impl Iterator<Item = u8> {
+    (0..=3).chain([own])
+}
+
+/// Words a positive number of attempts, such as `twice`.
+pub(crate) fn times(count: u8) -> String {
+    match count {
+        1 => "once".into(),
+        2 => "twice".into(),
+        count => format!("{count} times"),
+    }
+}

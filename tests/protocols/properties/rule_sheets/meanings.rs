@@ -1,0 +1,142 @@
+//! Reads `meanings.txt`, and compares a firing with the meaning of its line.
+
+use coordinator_core::{
+    event::{Event, Planned},
+    rule_sheet::{RuleFiring, RuleText},
+    trace::Trace,
+};
+
+/// The names in a checkout, and the kind of call that each stands for.
+const CHECKOUT: [(&str, &str); 7] = [
+    ("ReserveInventory", "T"),
+    ("ChargePayment", "T"),
+    ("CreateShipment", "T"),
+    ("ReleaseReservation", "C"),
+    ("RefundPayment", "C"),
+    ("CancelShipment", "C"),
+    ("ReleaseLock", "Unlock"),
+];
+
+pub(super) struct Meanings(Vec<Meaning>);
+
+struct Meaning {
+    protocols: &'static str,
+    /// `when` or `then`, followed by the text.
+    sentence: &'static str,
+    allowed: &'static str,
+}
+
+impl Meanings {
+    pub(super) fn read() -> Self {
+        let mut protocols = "";
+        let mut all = Vec::new();
+        for line in include_str!("meanings.txt").lines() {
+            if let Some(heading) = line.strip_prefix('[') {
+                protocols = heading.trim_end_matches(']');
+            } else if !line.is_empty() && !line.starts_with('#') {
+                let (sentence, allowed) = line.split_once(" => ").unwrap();
+                all.push(Meaning { protocols, sentence, allowed });
+            }
+        }
+        Self(all)
+    }
+
+    pub(super) fn check(
+        &self,
+        trace: &Trace,
+        text: &RuleText,
+        firing: &RuleFiring,
+    ) -> Result<(), String> {
+        let input = input(trace, firing);
+        if !self
+            .of(trace, &format!("when {}", text.when))?
+            .split(' ')
+            .any(|allowed| allowed == input)
+        {
+            return Err(format!("“{}” fires on {input}", text.when));
+        }
+
+        let mut plan: Vec<String> = firing.plan.iter().map(effect).collect();
+        plan.dedup();
+        if !self
+            .of(trace, &format!("then {}", text.then))?
+            .split(" | ")
+            .any(|allowed| follows(&plan, allowed))
+        {
+            return Err(format!("“{}” does {plan:?}", text.then));
+        }
+        Ok(())
+    }
+
+    /// Returns the first meaning that fits a sentence.
+    fn of(&self, trace: &Trace, sentence: &str) -> Result<&'static str, String> {
+        let protocol = trace.scenario.info().id;
+        let meaning = self.0.iter().find(|meaning| {
+            meaning.protocols.split(' ').any(|id| id == protocol)
+                && fits(sentence, meaning.sentence)
+        });
+        meaning
+            .map(|meaning| meaning.allowed)
+            .ok_or_else(|| format!("meanings.txt lacks “{sentence}”"))
+    }
+}
+
+fn fits(text: &str, pattern: &str) -> bool {
+    let Some((head, tail)) = pattern.split_once('…') else { return text == pattern };
+    let Some(rest) = text.strip_prefix(head) else { return false };
+    (0..=rest.len()).filter_map(|skipped| rest.get(skipped..)).any(|rest| fits(rest, tail))
+}
+
+fn follows(mut plan: &[String], allowed: &str) -> bool {
+    for word in allowed.split(' ').filter(|word| *word != "-") {
+        let mut alternatives = word.trim_end_matches('?').split('/');
+        match plan {
+            [first, rest @ ..] if alternatives.any(|effect| effect == first) => plan = rest,
+            _ if word.ends_with('?') => {}
+            _ => return false,
+        }
+    }
+    plan.is_empty()
+}
+
+fn input(trace: &Trace, firing: &RuleFiring) -> String {
+    let input = trace.events_of(firing.step).iter().find_map(|event| match event {
+        Event::Began => Some("start".into()),
+        Event::Received { message, .. } => {
+            Some(message_kind(&trace.messages[message.index()].name))
+        }
+        Event::TimedOut { .. } => Some("timeout".into()),
+        Event::WorkEnded { .. } => Some("work".into()),
+        Event::Recovered { .. } => Some("restart".into()),
+        _ => None,
+    });
+    input.expect("a firing has an input")
+}
+
+fn effect(planned: &Planned) -> String {
+    match planned {
+        Planned::Send { name, .. } => message_kind(name),
+        Planned::Write { name, forced } => {
+            format!(
+                "{}{}",
+                if *forced { '!' } else { '~' },
+                first_word(name.trim_start_matches("the "))
+            )
+        }
+        Planned::Work(_) => "work".into(),
+    }
+}
+
+/// Reduces a name such as `2a(0, prepared)` or `T2 done` to `2a` or `T-done`.
+fn message_kind(name: &str) -> String {
+    match (first_word(name), name.split_once(' ')) {
+        (call @ ("T" | "C" | "Unlock"), Some((_, answer))) => format!("{call}-{answer}"),
+        (word, _) => word.into(),
+    }
+}
+
+fn first_word(name: &str) -> &str {
+    let word = name.split([' ', '(']).next().unwrap();
+    let call = CHECKOUT.iter().find(|(known, _)| *known == word);
+    call.map_or_else(|| word.trim_end_matches(|it: char| it.is_ascii_digit()), |(_, call)| call)
+}
