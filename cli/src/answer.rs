@@ -77,6 +77,20 @@ pub(crate) fn interventions(all: &[String], ordering: &[String]) -> Vec<String> 
     lines
 }
 
+/// Breaks a paragraph at its spaces, into lines of at most `width` columns.
+pub(crate) fn wrapped(paragraph: &str, width: usize) -> String {
+    let mut lines: Vec<String> = Vec::new();
+    for word in paragraph.split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + word.chars().count() < width => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.into()),
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
 /// Formats a value as JSON with a trailing newline.
 pub(crate) fn json(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value);

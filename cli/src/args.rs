@@ -74,6 +74,9 @@ pub(crate) enum Command {
     /// Simulates a run and prints its steps, verdict and costs.
     #[command(topic(text!("run"), "cli#find-and-play-runs"))]
     Run(Run),
+    /// Prints the rules of a protocol, and those that fire in a run.
+    #[command(topic(text!("rules"), "cli#read-the-rules"))]
+    Rules(explain::Rules),
     /// Lists the library runs and protocols, or searches the library.
     #[command(topic(text!("list"), "cli#find-and-play-runs"))]
     List(List),

@@ -24,6 +24,7 @@ mod output;
 mod presentation;
 mod program;
 mod progress;
+mod rules;
 mod run;
 mod saga;
 mod search;
@@ -80,6 +81,7 @@ fn execute(args: &Args, given: &Given, base: &BaseUrl) -> Result<Answer, Problem
         Command::List(args) => Ok(list::list(args)),
         Command::Run(args) => run::run(args, base),
         Command::Explain(args) => explain::explain(args, base),
+        Command::Rules(args) => rules::rules(args),
         Command::CrashMap(args) => explain::crash_map(args),
         Command::Compare(args) => compare::compare(args, base),
         Command::Batch(args) => batch::batch(args, base),

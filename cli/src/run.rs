@@ -12,6 +12,7 @@ use coordinator_core::{
     report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
     story::OneShard,
+    trace::Trace,
 };
 
 use serde::Serialize;
@@ -113,6 +114,49 @@ struct Report<'a> {
     assertions: Option<&'a [Assertion]>,
 }
 
+/// Returns the protocol of a run, its votes and its non-default settings.
+pub(crate) fn settings(trace: &Trace) -> Vec<String> {
+    let scenario = &trace.scenario;
+    let info = scenario.info();
+    let mut lines = Vec::new();
+
+    let variant = info.variant_of(&scenario.options);
+    if let Some(program) = scenario.user_program() {
+        lines.push(format!("Program: {}", program.checked().name()));
+    }
+
+    let participants = trace.setup.workers();
+    let votes: Vec<String> = participants
+        .into_iter()
+        .zip(&scenario.votes)
+        .map(|(id, vote)| format!("{} {}", trace.setup.name(id), info.outcome(*vote)))
+        .collect();
+    lines.push(format!("Protocol: {} ({}); {}", variant.name, variant.id, votes.join(", ")));
+
+    if let Some(workflow) = scenario.program.as_ref().and_then(Program::workflow) {
+        let services = (1..).zip(workflow.services());
+        let services: Vec<String> = services.map(|(id, name)| format!("s{id} is {name}")).collect();
+        lines.push(format!("Services: {}", services.join(", ")));
+    }
+    lines.extend(prescribed(scenario));
+
+    for (place, option) in info.options.iter().enumerate() {
+        let value = scenario.options.get(place);
+        if value == option.default {
+            continue;
+        }
+        lines.push(match option.kind {
+            OptionKind::Choice(choices) => {
+                let choice = choices.get(usize::from(value)).map_or("", |choice| choice.name);
+                format!("{}: {choice}", option.name)
+            }
+            OptionKind::Number { .. } => format!("{}: {value}", option.name),
+        });
+    }
+
+    lines
+}
+
 /// The text format of a run.
 struct Words<'a>(&'a Played, &'a [Assertion]);
 
@@ -148,48 +192,13 @@ impl Words<'_> {
             return vec![format!("Service design: {}", design.title())];
         }
 
-        let info = scenario.info();
         let mut lines = Vec::new();
         if let Some(entry) = entry_of(scenario) {
             lines.push(format!("{}: {}", entry.id, entry.title));
             lines.push(format!("Watch for: {}", entry.watch_for));
         }
 
-        let variant = info.variant_of(&scenario.options);
-        if let Some(program) = scenario.user_program() {
-            lines.push(format!("Program: {}", program.checked().name()));
-        }
-
-        let participants = self.0.trace.setup.workers();
-        let votes: Vec<String> = participants
-            .into_iter()
-            .zip(&scenario.votes)
-            .map(|(id, vote)| format!("{} {}", self.0.trace.setup.name(id), info.outcome(*vote)))
-            .collect();
-        lines.push(format!("Protocol: {} ({}); {}", variant.name, variant.id, votes.join(", ")));
-
-        if let Some(workflow) = scenario.program.as_ref().and_then(Program::workflow) {
-            let services = (1..).zip(workflow.services());
-            let services: Vec<String> =
-                services.map(|(id, name)| format!("s{id} is {name}")).collect();
-            lines.push(format!("Services: {}", services.join(", ")));
-        }
-        lines.extend(prescribed(scenario));
-
-        for (place, option) in info.options.iter().enumerate() {
-            let value = scenario.options.get(place);
-            if value == option.default {
-                continue;
-            }
-            lines.push(match option.kind {
-                OptionKind::Choice(choices) => {
-                    let choice = choices.get(usize::from(value)).map_or("", |choice| choice.name);
-                    format!("{}: {choice}", option.name)
-                }
-                OptionKind::Number { .. } => format!("{}: {value}", option.name),
-            });
-        }
-
+        lines.extend(settings(&self.0.trace));
         lines
     }
 

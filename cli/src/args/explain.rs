@@ -27,6 +27,20 @@ pub(crate) struct Explain {
 }
 
 #[derive(Debug, Arguments)]
+pub(crate) struct Rules {
+    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, 3pc,
+    /// paxos-commit, saga-orchestrated, saga-choreographed.
+    pub(crate) scenario: String,
+    #[command(flatten)]
+    pub(crate) participants: Participants,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
+    /// Prints JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Arguments)]
 pub(crate) struct CrashMap {
     #[command(flatten)]
     pub(crate) run: Run,

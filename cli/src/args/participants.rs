@@ -1,5 +1,5 @@
-//! `--participants` and `--votes`, which `run`, `check`, `explain`, `crash-map` and the Lab
-//! commands share.
+//! `--participants` and `--votes`, which `run`, `check`, `explain`, `rules`, `crash-map` and the
+//! Lab commands share.
 
 use clap::Args as Arguments;
 use coordinator_core::{

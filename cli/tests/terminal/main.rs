@@ -27,6 +27,7 @@ mod pasted;
 mod program;
 mod reduction;
 mod repeated_settings;
+mod rules;
 mod run;
 mod run_kinds;
 mod saga;

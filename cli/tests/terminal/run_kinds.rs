@@ -12,14 +12,18 @@ const WORKS: Cell = None;
 const ALL: [Cell; 7] = [WORKS; 7];
 const DESIGN: Cell = Some("coordinator design check");
 const RECORDING: Cell = Some("run the model checker on the program itself");
+const STORE: Cell = Some("store has no rule sheet");
+const PROGRAM: Cell = Some("your own protocol has no rule sheet");
+const SAGA: Cell = Some("your own saga has no rule sheet");
 const SQL: Cell = Some("SQL");
 const TLA: Cell = Some("TLA+");
 
 /// The columns are: built-in, store, Lab, recording, workflow, saga code and design.
-const TABLE: [(&str, [Cell; 7]); 17] = [
+const TABLE: [(&str, [Cell; 7]); 18] = [
     ("run RUN", ALL),
     ("explain RUN", ALL),
     ("crash-map RUN --process PROCESS", ALL),
+    ("rules RUN", [WORKS, STORE, PROGRAM, PROGRAM, SAGA, SAGA, Some("design has no rule sheet")]),
     ("shrink RUN", ALL),
     ("check RUN --states 200", [WORKS, WORKS, WORKS, RECORDING, WORKS, WORKS, WORKS]),
     ("compare RUN RUN", [WORKS, WORKS, WORKS, WORKS, WORKS, WORKS, DESIGN]),

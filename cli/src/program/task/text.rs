@@ -10,7 +10,7 @@ use coordinator_core::{
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Hint, Task};
 
 use super::{Graded, failed_check};
-use crate::{explain, lab::story::Story, verdict::CheckVerdict};
+use crate::{answer::wrapped, explain, lab::story::Story, verdict::CheckVerdict};
 
 /// The number of columns of the rule and the excerpt.
 const WIDTH: usize = 80;
@@ -58,7 +58,7 @@ impl Text<'_> {
             let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
             let advice =
                 format!("{}: {}", heading(hint, broken), advice.collect::<Vec<_>>().join(" "));
-            let _ = write!(text, "\n{}", wrapped(&advice));
+            let _ = write!(text, "\n{}", wrapped(&advice, WIDTH));
         }
 
         let is_unmet = |check: &&CheckOutcome| {
@@ -120,12 +120,13 @@ impl Text<'_> {
     fn rule(&self, heading: &str, rule: &BrokenRule) -> String {
         let is_own = rule.task == self.task.number;
         let origin = if is_own { String::new() } else { format!(" of task {}", rule.task) };
-        let mut text = format!("\n{}", wrapped(&format!("{heading}{origin}: “{}”", rule.sentence)));
+        let quotation = format!("{heading}{origin}: “{}”", rule.sentence);
+        let mut text = format!("\n{}", wrapped(&quotation, WIDTH));
         if let Some(place) = place(rule) {
             let _ = writeln!(text, "\nLine {place}:");
         }
         text.extend(self.source.zip(rule.line).map(|(source, line)| excerpt(source, line)));
-        text.extend(["\n", &wrapped(&rule.what)]);
+        text.extend(["\n", &wrapped(&rule.what, WIDTH)]);
 
         if !rule.variables.is_empty() {
             text += "\nVariables before this reaction:\n";
@@ -231,18 +232,4 @@ pub(super) fn excerpt(source: &str, marked: u32) -> String {
         }
     }
     text
-}
-
-/// Breaks a paragraph into lines at its spaces.
-fn wrapped(paragraph: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for word in paragraph.split(' ') {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + word.chars().count() < WIDTH => {
-                line.extend([" ", word]);
-            }
-            _ => lines.push(word.into()),
-        }
-    }
-    lines.join("\n") + "\n"
 }

@@ -26,6 +26,7 @@ const SAMPLES: &[(&str, &str)] = &[
     ("explain", "2pc-commit"),
     ("explain", "m6"),
     ("explain", "kv-lost-update"),
+    ("rules", "m2-commit-before-force"),
     ("crash-map", "2pc-commit --process C"),
     ("compare", "2pc-coordinator-crash 3pc"),
     ("batch", "2pc kv-lost-update --seeds 0..3 --crash 500"),
@@ -54,7 +55,7 @@ const SAMPLES: &[(&str, &str)] = &[
 const ENUMERATED: [&str; 7] =
     ["check_status", "result", "ruling", "verdict", "ending", "need", "limit"];
 /// The fields whose keys are data, or whose content the help does not describe.
-const OPAQUE: [&str; 3] = ["decisions", "hints", "run"];
+const OPAQUE: [&str; 5] = ["decisions", "hints", "options", "run", "short_names"];
 
 fn run(folder: &Path, line: &str) -> Heard {
     program().current_dir(folder).args(line.split_whitespace()).output().expect("it starts").into()

@@ -1,0 +1,216 @@
+//! `coordinator rules`: prints the rule sheet of a protocol, and the lines that fire in a run.
+
+use std::collections::BTreeMap;
+
+use coordinator_core::{
+    event::Planned,
+    protocol::{ProcessId, Setup},
+    report::Played,
+    rule_sheet::{RuleFiring, RuleFirings, RuleLine, RuleSheet},
+    scenario::{Link, Scenario},
+    trace::Trace,
+};
+use serde::Serialize;
+
+use crate::{
+    answer::{Answer, Problem, json, wrapped},
+    args::explain::Rules,
+    help::MAX_WIDTH,
+    input::{self, Origin},
+    run,
+};
+
+/// The column at which the actions begin.
+const ACTIONS: usize = 38;
+
+/// Runs the `rules` command.
+pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
+    let input = input::run_or_protocol(&args.scenario)?;
+    let mut scenario = args.participants.for_argument(&args.scenario, &input.link.scenario)?;
+    if !args.faults.with.is_empty() {
+        scenario = input::faults::apply(&scenario, &args.faults.with)?;
+    }
+    let sheet = RuleSheet::of(&scenario).ok_or_else(|| no_sheet(&scenario))?;
+    let is_run = input.origin != Origin::Protocol || !scenario.interventions.is_empty();
+
+    // A link's step and check value are valid only for the unmodified run.
+    let link = if scenario == input.link.scenario { input.link } else { Link::new(scenario) };
+    let trace = Played::whole(link)?.effective()?.trace.with_shop_names();
+    let firings = if is_run { RuleFirings::of(&trace) } else { None };
+
+    let line = |rule| Line {
+        rule,
+        fired: firings.as_ref().map(|firings| Fired::of(rule, firings.all(), &trace)),
+    };
+    let roles = sheet.roles.iter();
+    let report = Report {
+        protocol: trace.scenario.info().variant_of(&trace.scenario.options).id,
+        short_names: checkouts(&trace.setup),
+        roles: roles
+            .map(|role| Role {
+                heading: &role.heading,
+                lines: role.lines.iter().map(line).collect(),
+            })
+            .collect(),
+        legend: RuleSheet::LEGEND,
+    };
+
+    Ok(Answer::fine(if args.json { json(&report) } else { report.text(run::settings(&trace)) }))
+}
+
+fn no_sheet(scenario: &Scenario) -> Problem {
+    let subject = if scenario.design().is_some() {
+        "a service design"
+    } else if scenario.program.as_ref().is_some_and(|program| program.workflow().is_some()) {
+        "your own saga"
+    } else if scenario.capabilities().has_source() {
+        "your own protocol"
+    } else {
+        "the key-value store"
+    };
+    Problem::new(format_args!(
+        "{subject} has no rule sheet: give a built-in commit protocol or saga, such as `2pc` or \
+         `saga-orchestrated`, or use `coordinator explain` to describe this run"
+    ))
+}
+
+/// Returns the short name of each Checkout, which is the only process that a sheet names.
+fn checkouts(setup: &Setup) -> BTreeMap<&str, &str> {
+    let names = setup.leaders().into_iter().map(|id| (setup.display_name(id), setup.name(id)));
+    names.filter(|(display_name, _)| display_name.starts_with("Checkout")).collect()
+}
+
+#[derive(Serialize)]
+struct Report<'a> {
+    protocol: &'a str,
+    short_names: BTreeMap<&'a str, &'a str>,
+    roles: Vec<Role<'a>>,
+    legend: &'a str,
+}
+
+#[derive(Serialize)]
+struct Role<'a> {
+    heading: &'a str,
+    lines: Vec<Line<'a>>,
+}
+
+#[derive(Serialize)]
+struct Line<'a> {
+    #[serde(flatten)]
+    rule: &'a RuleLine,
+    /// The processes that applied the rule, or `None` if the input is not a run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fired: Option<Vec<Fired<'a>>>,
+}
+
+/// The applications of one rule by one process.
+#[derive(Serialize)]
+struct Fired<'a> {
+    process: &'a str,
+    times: u32,
+    /// The steps, counted from 1, of the crashes that prevented some of the rule's effects.
+    cut_short: Vec<u32>,
+}
+
+impl<'a> Fired<'a> {
+    fn of(rule: &RuleLine, firings: &[RuleFiring], trace: &'a Trace) -> Vec<Self> {
+        let mut by_process = BTreeMap::<ProcessId, Self>::new();
+        for firing in firings {
+            if firing.line != rule.id || !is_counted(firing, firings, trace) {
+                continue;
+            }
+
+            let process = trace.setup.name(firing.process);
+            let never = Self { process, times: 0, cut_short: Vec::new() };
+            let fired = by_process.entry(firing.process).or_insert(never);
+            fired.times += 1;
+            fired.cut_short.extend(firing.cut_short.map(|step| step + 1));
+        }
+        by_process.into_values().collect()
+    }
+}
+
+/// Returns whether a firing is an application of its rule. One that only begins local work is not,
+/// because the result of that work fires the same line again, or the line of a refusal.
+fn is_counted(firing: &RuleFiring, firings: &[RuleFiring], trace: &Trace) -> bool {
+    if !matches!(firing.plan[..], [Planned::Work(_)]) {
+        return true;
+    }
+
+    // The database at which an order arrives can have a line that does nothing but begin the work.
+    let is_saga = trace.scenario.info().family.info().has_steps;
+    let is_continued = || firings.iter().any(|later| later.step > 0 && later.line == firing.line);
+    firing.step == 0 && !is_saga && !is_continued()
+}
+
+impl Report<'_> {
+    fn text(&self, mut rows: Vec<String>) -> String {
+        for (display_name, short_name) in &self.short_names {
+            rows.push(format!("{display_name} has the short name {short_name}."));
+        }
+
+        for role in &self.roles {
+            let (rare, common): (Vec<_>, Vec<_>) =
+                role.lines.iter().partition(|line| line.rule.is_rare);
+            rows.push(format!("\n{}", role.heading));
+            rows.extend(common.into_iter().flat_map(Line::rows));
+            if !rare.is_empty() {
+                rows.push("\n  Rarer cases:".into());
+                rows.extend(rare.into_iter().flat_map(Line::rows));
+            }
+        }
+
+        format!("{}\n\n{}", rows.join("\n"), wrapped(self.legend, MAX_WIDTH))
+    }
+}
+
+impl Line<'_> {
+    /// Lays the rule out in two columns, with its notes below the action.
+    fn rows(&self) -> Vec<String> {
+        let mark = if self.rule.is_mistake { '✗' } else { ' ' };
+        let mut left = format!("{mark} {} ", self.rule.text.when);
+        let mut rows = Vec::new();
+        if left.chars().count() > ACTIONS {
+            rows.push(std::mem::take(&mut left).trim_end().into());
+        }
+
+        let action = ("→ ", self.rule.text.then.clone());
+        let notes = self.correction().into_iter().chain(self.firings()).map(|note| ("  ", note));
+        for (mut lead, paragraph) in [action].into_iter().chain(notes) {
+            for part in wrapped(&paragraph, MAX_WIDTH - ACTIONS - 2).lines() {
+                rows.push(format!("{left:ACTIONS$}{lead}{part}"));
+                left.clear();
+                lead = "  ";
+            }
+        }
+        rows
+    }
+
+    fn correction(&self) -> Option<String> {
+        let correct = self.rule.correct.as_ref()?;
+        let label = if self.rule.is_mistake { "MISTAKE. Correct" } else { "Without the mistake" };
+        if correct.when == self.rule.text.when {
+            return Some(format!("[{label}: {}]", correct.then));
+        }
+        Some(format!("[{label}: {} → {}]", correct.when, correct.then))
+    }
+
+    /// Says who applied the rule how often, and which crashes interrupted it.
+    fn firings(&self) -> Vec<String> {
+        let mut by_times = BTreeMap::<u32, Vec<&str>>::new();
+        let mut crashes = Vec::new();
+        for Fired { process, times, cut_short } in self.fired.iter().flatten() {
+            by_times.entry(*times).or_default().push(process);
+            let crash = |step| format!("[Cut short: {process} crashed at step {step}]");
+            crashes.extend(cut_short.iter().map(crash));
+        }
+
+        let count = |(times, processes): (u32, Vec<&str>)| match (times, &processes[..]) {
+            (1, [process]) => format!("[Fired once in {process}]"),
+            (1, _) => format!("[Fired once in each of {}]", processes.join(", ")),
+            (_, [process]) => format!("[Fired {times} times in {process}]"),
+            _ => format!("[Fired {times} times in each of {}]", processes.join(", ")),
+        };
+        by_times.into_iter().map(count).chain(crashes).collect()
+    }
+}

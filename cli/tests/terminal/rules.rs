@@ -1,0 +1,121 @@
+//! `coordinator rules`.
+
+use coordinator_core::{rule_sheet::RuleSheet, scenario::LIBRARY};
+use serde_json::{Value, json};
+
+use crate::heard::{command, say, say_with};
+
+/// Returns the output of a successful command, with one space between its words.
+fn words(line: &str) -> String {
+    command(line).exits(0).out.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the first line of a JSON sheet that has this condition.
+fn line<'a>(sheet: &'a Value, when: &str) -> &'a Value {
+    let roles = sheet["roles"].as_array().expect("it has roles");
+    let mut lines = roles.iter().flat_map(|role| role["lines"].as_array().expect("it has lines"));
+    lines.find(|line| line["when"] == when).expect(when)
+}
+
+#[test]
+fn a_protocol_has_its_roles_with_the_rare_lines_last() {
+    let text = words("rules 2pc");
+    let parts = [
+        "Checkout has the short name C.",
+        "Checkout, the coordinator",
+        "All vote YES → Log “commit”, then send COMMIT",
+        "Rarer cases: INQUIRY while it counts votes → Say nothing",
+        "Each database",
+        RuleSheet::LEGEND,
+    ];
+    assert!(parts.map(|part| text.find(part).expect(part)).is_sorted(), "{text}");
+    assert!(!text.contains("Fired") && !text.contains("MISTAKE"), "{text}");
+}
+
+#[test]
+fn the_sheet_follows_the_variant_the_votes_and_the_settings() {
+    assert!(words("rules 2pc-pc").contains("Answer COMMIT (presumed commit)"));
+    assert!(words("rules 2pc --votes yes,read").contains("It has only read"));
+
+    let sheet = say(&["rules", "2pc", "--with", "mistake: m4", "--json"]).exits(0).json();
+    let in_doubt = line(&sheet, "No decision after YES");
+    assert_eq!((&in_doubt["then"], &in_doubt["mistake"]), (&json!("Abort alone"), &json!(true)));
+    assert_eq!(in_doubt.get("fired"), None);
+}
+
+#[test]
+fn every_checkout_is_named_once() {
+    for input in ["3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated"] {
+        assert_eq!(words(&format!("rules {input}")).matches("short name").count(), 1, "{input}");
+    }
+    let names = &command("rules checkout-last-item --json").json()["short_names"];
+    assert_eq!(*names, json!({ "Checkout 1": "O1", "Checkout 2": "O2" }));
+}
+
+#[test]
+fn a_mistake_is_marked_and_corrected() {
+    let pair = "✗ All vote YES → Send COMMIT, then log “commit” \
+                [MISTAKE. Correct: Log “commit”, then send COMMIT]";
+    assert!(words("rules m2-commit-before-force").contains(pair));
+
+    let text = words("rules m5-majority");
+    assert!(text.contains("[MISTAKE. Correct: All vote YES → Log"), "{text}");
+    assert!(text.contains("[Without the mistake: Voting ends with a NO"), "{text}");
+    assert_eq!(text.matches('✗').count(), 1);
+}
+
+#[test]
+fn a_run_says_who_applied_each_rule_and_which_crash_interrupted_it() {
+    let text = words("rules 2pc-coordinator-crash");
+    assert!(text.contains("COMMIT [Fired once in C] [Cut short: C crashed at step 23]"), "{text}");
+    assert!(text.contains("locked [Fired once in each of p1, p2, p3]"), "{text}");
+
+    let fault = "crash C before it logs commit";
+    let sheet = say(&["rules", "2pc", "--with", fault, "--json"]).exits(0).json();
+    let fired = json!([{ "process": "C", "times": 1, "cut_short": [23] }]);
+    assert_eq!(line(&sheet, "All vote YES")["fired"], fired);
+    assert_eq!(line(&sheet, "All ACKs are in")["fired"], json!([]));
+    assert!(line(&sheet, "No decision after YES")["fired"][0]["times"].as_u64() > Some(1));
+}
+
+#[test]
+fn a_rule_with_local_work_counts_once_and_by_its_result() {
+    let text = words("rules 2pc-abort");
+    assert!(text.contains("locked [Fired once in each of p1, p2] It cannot commit"), "{text}");
+    assert!(text.contains("vote NO [Fired once in p3]"), "{text}");
+    assert!(words("rules paxos-commit-happy").contains("with a YES [Fired once in p1]"));
+    assert!(!words("rules saga-events-bus").contains("2 times in s1"));
+
+    let args = ["rules", "2pc-commit", "--with", "initiator: participant", "--json"];
+    let sheet = say(&args).exits(0).json();
+    assert_eq!(line(&sheet, "The order arrives at the first database")["fired"][0]["times"], 1);
+}
+
+#[test]
+fn a_file_and_a_link_give_the_same_sheet_as_the_name() {
+    let expected = command("rules 2pc-coordinator-crash").out;
+    let file = command("export 2pc-coordinator-crash --format json").out;
+    assert_eq!(say_with(&["rules", "-"], &file).exits(0).out, expected);
+    assert_eq!(command("rules #/play/2pc-coordinator-crash@5").exits(0).out, expected);
+}
+
+#[test]
+fn the_rules_of_every_mistake_fit_a_terminal() {
+    for entry in LIBRARY {
+        let Some(sheet) = RuleSheet::of(&entry.scenario()) else { continue };
+        if sheet.lines().any(|line| line.is_mistake) {
+            let out = say(&["rules", entry.id]).exits(0).out;
+            let (_, rules) = out.split_once("\n\n").expect("the settings come first");
+            assert!(rules.lines().all(|row| row.chars().count() <= 100), "{out}");
+            assert!(rules.contains("[MISTAKE."), "{out}");
+        }
+    }
+}
+
+#[test]
+fn a_store_and_a_program_are_refused() {
+    command("rules kv-lost-update --json")
+        .is_refused_with(&["the key-value store has no rule sheet", "`2pc`"]);
+    say_with(&["rules", "-"], &command("lab new 2pc").out)
+        .is_refused_with(&["your own protocol has no rule sheet"]);
+}
