@@ -1,6 +1,7 @@
 //! Builds the search index from the pages, their lists, the library of runs and the manual.
 
 pub(crate) mod phrases;
+mod sheets;
 mod symptoms;
 
 use coordinator_core::{
@@ -34,9 +35,13 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
         in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();
 
     let catalogue = pages.iter().map(|(page, _)| page).filter(|page| catalogue::is(page));
+    let sheets = sheets::entries(pages.iter().map(|(page, _)| page));
     // The manual is last, so that the course wins a tie.
-    let sections: Vec<_> =
-        catalogue.flat_map(symptoms::entries).chain(manual::search::entries(manual)).collect();
+    let sections: Vec<_> = catalogue
+        .flat_map(symptoms::entries)
+        .chain(sheets)
+        .chain(manual::search::entries(manual))
+        .collect();
     let sections = sections.iter().map(|(entry, parts)| {
         (entry.clone(), parts.iter().map(|(part, text)| (*part, text.as_str())).collect())
     });

@@ -24,6 +24,7 @@ mod programs;
 mod proof;
 mod quotations;
 mod references;
+mod rules;
 mod runs;
 mod stages;
 mod statements;
@@ -122,6 +123,7 @@ impl Site {
             complaints.extend(found);
             complaints.extend(blocks_of(page, &body, &references));
             tasks.extend(implement::insert(page, &mut body, &references, &mut complaints));
+            rules::insert_correction(page, &mut body, &references);
             read.push((page.clone(), body));
         }
 
@@ -201,6 +203,7 @@ const STYLE: &str = concat!(
     include_str!("learn.css"),
     include_str!("course.css"),
     include_str!("lesson.css"),
+    include_str!("rules.css"),
     include_str!("catalogue.css"),
     include_str!("manual.css")
 );

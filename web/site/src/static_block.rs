@@ -8,11 +8,13 @@ use crate::{
     order::Order,
     page::Page,
     references::References,
+    rules::Rules,
 };
 
 const ORDER: &str = "order";
+const RULES: &str = "rules";
 /// The fence names.
-pub(crate) const NAMES: [&str; 2] = ["crash-map", ORDER];
+pub(crate) const NAMES: [&str; 3] = ["crash-map", ORDER, RULES];
 
 /// Renders the block `name`, whose fence is on `line`. An invalid block renders as nothing.
 pub(crate) fn html(
@@ -30,6 +32,8 @@ pub(crate) fn html(
     };
     let html = if name == ORDER {
         toml::from_str::<Order>(text).map(|it| it.html(&caption(&it.caption), references))
+    } else if name == RULES {
+        toml::from_str::<Rules>(text).map(|rules| rules.html(references))
     } else {
         toml::from_str::<CrashMaps>(text).map(|it| it.html(&caption(&it.caption), references.runs))
     };

@@ -10,6 +10,7 @@ mod implement;
 mod lessons;
 mod manual;
 mod paths;
+mod rules;
 mod scope;
 mod search;
 mod twins;

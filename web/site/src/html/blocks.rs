@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use coordinator_core::simulate::simulate;
+use coordinator_core::{rule_sheet::RuleSheet, simulate::simulate};
 use coordinator_learn::{
     blocks::{
         Block, Break, Compare, Figure, Fix, Hunt, Predict, Prove, Write as WriteBlock, listed,
@@ -17,7 +17,7 @@ use crate::{
     page::Page,
     programs,
     references::{References, TO_ROOT},
-    statements,
+    rules, statements,
 };
 
 pub(super) struct Writer<'a, 'b> {
@@ -294,9 +294,17 @@ impl Writer<'_, '_> {
     fn hunt(&mut self, hunt: &Hunt) -> String {
         let ask = self.paragraph("ask", &hunt.ask);
 
+        let mut sheets = String::new();
         let mut answers = String::new();
         for (suspect, letter) in hunt.suspects.iter().zip('A'..) {
             let Ok(scenario) = hunt.of(suspect) else { continue };
+            if let Some(sheet) = RuleSheet::of(&scenario).as_ref().map(rules::sheet) {
+                let _ = write!(
+                    sheets,
+                    r#"<details class="suspect-rules"><summary>The rules of implementation {letter}</summary>{sheet}</details>"#
+                );
+            }
+
             let digest = simulate(&scenario).digest();
             let address = escaped(&format!("{TO_ROOT}{}", run::address(&scenario, digest)));
 
@@ -321,7 +329,9 @@ impl Writer<'_, '_> {
         let after =
             hunt.after.as_deref().map_or_else(String::new, |after| self.paragraph("after", after));
         let answers = Self::details("Show the answer", &format!("<ul>{answers}</ul>{after}"));
-        format!(r#"{ask}<p class="may">Running the implementations needs JavaScript.</p>{answers}"#)
+        format!(
+            r#"{ask}{sheets}<p class="may">Running the implementations needs JavaScript.</p>{answers}"#
+        )
     }
 
     /// Renders a `write` block: its checks, starter program and answers.

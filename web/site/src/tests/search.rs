@@ -83,3 +83,25 @@ fn most_queries_have_a_useful_first_result() {
     }
     assert!(misses.len() * 8 <= queries.len(), "{misses:#?}");
 }
+
+#[test]
+fn a_query_for_an_algorithm_finds_its_rule_sheet() {
+    for (lesson, queries) in [
+        ("two-phase-commit", "2PC algorithm; 2pc algorithm; pseudocode; rules; algorithm"),
+        ("two-phase-commit", "two-phase commit rules; pseudo-code for two phase commit"),
+        ("two-phase-commit", "what are the rules of 2PC?; two-phase commit protocol algorithm"),
+        ("three-phase-commit", "3PC algorithm; three-phase commit pseudocode"),
+        ("partition", "quorum 3PC rules; Q3PC algorithm; quorum-based three-phase commit rules"),
+        ("paxos-commit", "Paxos Commit algorithm; paxos pseudocode"),
+        ("saga", "saga algorithm; saga rules; orchestration pseudocode; saga pattern algorithm"),
+        ("choreography", "choreography rules; choreographed saga algorithm"),
+    ] {
+        for query in queries.split("; ") {
+            let sheet = format!("learn/tasks/{lesson}.html#the-rules");
+            assert!(first(query).starts_with(&sheet), "{query}: {}", first(query));
+        }
+    }
+
+    let found = DIRECTORY.find("rules").entries;
+    assert_eq!(found.iter().filter(|entry| entry.kind == "Rules").count(), 6);
+}

@@ -1,0 +1,135 @@
+//! Renders the core's rule sheets: in a lesson, on the page of a mistake, and in a hunt.
+
+use std::fmt::Write as _;
+
+use coordinator_core::{
+    rule_sheet::{RuleLine, RuleSheet, RuleText},
+    scenario::{Link, View, entry_of},
+    trace::Trace,
+};
+use serde::Deserialize;
+
+use crate::{
+    body::{Body, Piece, escaped},
+    page::{Kind, Page},
+    references::{References, TO_ROOT},
+};
+
+/// The number of Play's Rules tab in a link.
+const RULES_PANEL: u8 = 10;
+/// The heading below which the page of a mistake shows the wrong and the right rule.
+const FIX_HEADING: &str = "<h2 id=\"the-fix\">The fix</h2>\n";
+/// The most pairs on the page of a mistake. If it rewords more lines, only its own is shown.
+const MAX_PAIRS: usize = 3;
+
+/// The `rules` block: the sheet of a run's protocol.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Rules {
+    run: String,
+    /// The protocol's name, as it appears after "The rules of".
+    pub(crate) name: String,
+    /// Other names of the protocol, for the search.
+    #[serde(default)]
+    pub(crate) aliases: Vec<String>,
+}
+
+impl Rules {
+    /// Renders the sheet, with a link to the same rules in Play.
+    pub(crate) fn html(&self, references: &References<'_>) -> Result<String, String> {
+        let trace = references.runs.get(&self.run).map_err(|why| why.to_string())?;
+        let rules = RuleSheet::of(&trace.scenario)
+            .ok_or("this run has no rule sheet: use a built-in commit protocol or saga")?;
+
+        let (sheet, link) = (sheet(&rules), link(&trace, "Watch and change these rules in Play"));
+        Ok(format!(
+            r#"<figure class="lesson-rules">{sheet}<figcaption>{link}</figcaption></figure>"#
+        ))
+    }
+}
+
+/// Renders a sheet with its rare lines folded. It reads only the text of the lines, so that a hunt
+/// can show it without revealing a mistake.
+pub(crate) fn sheet(sheet: &RuleSheet) -> String {
+    let (common, rare) = (roles(sheet, false), roles(sheet, true));
+    let legend = escaped(RuleSheet::LEGEND);
+    format!(
+        r#"<div class="sheet-text">{common}<details><summary>Rarer cases</summary>{rare}</details><p class="may">{legend}</p></div>"#
+    )
+}
+
+/// Renders either the rare lines of each role, or the others.
+fn roles(sheet: &RuleSheet, are_rare: bool) -> String {
+    let mut html = String::new();
+    for role in &sheet.roles {
+        let lines = role.lines.iter().filter(|line| line.is_rare == are_rare);
+        let rows: String = lines.map(|line| row(&line.text)).collect();
+        if !rows.is_empty() {
+            let heading = escaped(&role.heading);
+            let _ = write!(html, "<div><p><b>{heading}</b></p><dl>{rows}</dl></div>");
+        }
+    }
+    format!(r#"<div class="sheet-roles">{html}</div>"#)
+}
+
+fn row(text: &RuleText) -> String {
+    format!("<div><dt>{}</dt><dd>{}</dd></div>", escaped(&text.when), escaped(&text.then))
+}
+
+/// Links to a run with its Rules tab open.
+fn link(trace: &Trace, label: &str) -> String {
+    let view = View { panel: RULES_PANEL, ..View::default() };
+    let link = Link { view, check: Some(trace.digest()), ..Link::new(trace.scenario.clone()) };
+    let address = escaped(&link.address_as(entry_of(&trace.scenario)));
+    format!(r#"<a class="to-run" href="{TO_ROOT}{address}">{label}</a>"#)
+}
+
+/// Inserts the wrong and the right rule into the page of a mistake, if its run has a sheet.
+pub(crate) fn insert_correction(page: &Page, body: &mut Body, references: &References<'_>) {
+    if page.kind != Kind::Mistake {
+        return;
+    }
+    // An invalid run is reported with the front matter.
+    let trace = page.front.run.as_ref().and_then(|run| references.runs.get(run).ok());
+    let Some(figure) = trace.and_then(|trace| correction(&trace)) else { return };
+
+    for piece in &mut body.pieces {
+        if let Piece::Html(html) = piece {
+            *html = html.replace(FIX_HEADING, &format!("{FIX_HEADING}{figure}\n"));
+        }
+    }
+}
+
+/// Renders the lines that a run's mistake changes, each beside its correct text. The mistake's
+/// own line comes first.
+fn correction(trace: &Trace) -> Option<String> {
+    let sheet = RuleSheet::of(&trace.scenario)?;
+    let mut changed = Vec::new();
+    for role in &sheet.roles {
+        let pairs = role.lines.iter().filter_map(|line| Some((line.is_mistake, role, pair(line)?)));
+        changed.extend(pairs);
+    }
+    if changed.len() > MAX_PAIRS {
+        changed.retain(|(is_mistake, ..)| *is_mistake);
+    }
+    changed.sort_by_key(|(is_mistake, ..)| !is_mistake);
+
+    let mut html = String::new();
+    let mut previous = None;
+    for (_, role, pair) in changed {
+        if previous.replace(role) != Some(role) {
+            let _ = write!(html, "<p><b>{}</b></p>", escaped(&role.heading));
+        }
+        html += &pair;
+    }
+
+    let link = link(trace, "See all the rules of this run in Play");
+    Some(format!(r#"<figure class="rule-fix">{html}<figcaption>{link}</figcaption></figure>"#))
+}
+
+fn pair(line: &RuleLine) -> Option<String> {
+    let (wrong, right) = (row(&line.text), row(line.correct.as_ref()?));
+    Some(format!(
+        r#"<div class="rule-pair"><div><b>Wrong</b><dl>{wrong}</dl></div><div><b>Right</b><dl>{right}</dl></div></div>"#
+    ))
+}

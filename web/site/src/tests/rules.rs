@@ -1,0 +1,90 @@
+//! The rule sheets in lessons, on the pages of mistakes, and in hunts.
+
+use std::collections::BTreeSet;
+
+use coordinator_core::rule_sheet::RuleSheet;
+
+use super::*;
+use crate::{body::escaped, rules::sheet};
+
+/// Returns the text of a page without its interactive blocks.
+fn text(body: &Body) -> String {
+    let texts = body.pieces.iter().filter_map(|piece| match piece {
+        Piece::Html(html) => Some(html.as_str()),
+        Piece::Block(..) => None,
+    });
+    texts.collect()
+}
+
+fn pages(kind: Kind) -> impl Iterator<Item = &'static (Page, Body)> {
+    SITE.0.pages.iter().filter(move |(page, _)| page.kind == kind)
+}
+
+fn text_of(kind: Kind, slug: &str) -> String {
+    text(&pages(kind).find(|(page, _)| page.slug == slug).expect(slug).1)
+}
+
+#[test]
+fn a_lesson_folds_the_rare_lines_and_links_to_the_rules_tab() {
+    let html = text_of(Kind::Task, "two-phase-commit");
+    let parts = [
+        "<dt>All vote YES</dt><dd>Log “commit”, then send COMMIT</dd>",
+        "<details><summary>Rarer cases</summary>",
+        "<dt>INQUIRY while it counts votes</dt>",
+        r#"href="../../#/play/2pc-commit/10""#,
+    ];
+    assert!(parts.map(|part| html.find(part).expect(part)).is_sorted());
+}
+
+#[test]
+fn a_run_without_a_sheet_is_an_error() {
+    let errors = complaints("```rules\nrun = \"kv-lost-update\"\nname = \"a store\"\n```\n");
+    assert_eq!(errors, ["6: this run has no rule sheet: use a built-in commit protocol or saga"]);
+}
+
+#[test]
+fn the_page_of_a_mistake_has_its_wrong_and_right_line_if_there_is_a_sheet() {
+    for (page, body) in pages(Kind::Mistake) {
+        let run = coordinator_learn::run::read(page.front.run.as_ref().expect("it has a run"));
+        let (html, rules) = (text(body), RuleSheet::of(&run.expect("it is valid")));
+        let figures = html.matches(r#"class="rule-fix""#).count();
+        assert_eq!(figures, usize::from(rules.is_some()), "{}", page.slug);
+        assert!(html.matches(r#"class="rule-pair""#).count() <= 3, "{}", page.slug);
+
+        let Some(rules) = rules else { continue };
+        let line = rules.lines().find(|line| line.is_mistake).expect(&page.slug);
+        let correct = line.correct.as_ref().expect(&page.slug);
+        for (label, rule) in [("Wrong", &line.text), ("Right", correct)] {
+            let (when, then) = (escaped(&rule.when), escaped(&rule.then));
+            let half = format!("<b>{label}</b><dl><div><dt>{when}</dt><dd>{then}</dd>");
+            assert!(html.contains(&half), "{} lacks {half}", page.slug);
+        }
+    }
+}
+
+#[test]
+fn the_sheets_of_a_hunt_differ_in_their_words_but_not_in_their_markup() {
+    let hunts = pages(Kind::Challenge).flat_map(|(_, body)| &body.pieces);
+    let hunts = hunts.filter_map(|piece| match piece {
+        Piece::Block(block, _) if let Block::Hunt(hunt) = &**block => Some(hunt),
+        _ => None,
+    });
+    let tags = |html: &str| -> BTreeSet<String> {
+        html.split('<').filter_map(|part| Some(part.split_once('>')?.0.into())).collect()
+    };
+
+    for hunt in hunts {
+        let sheet_of = |suspect| {
+            let run = hunt.of(suspect).expect("it is valid");
+            sheet(&RuleSheet::of(&run).expect("it has a sheet"))
+        };
+        let sheets: BTreeSet<String> = hunt.suspects.iter().map(sheet_of).collect();
+        assert_eq!(sheets.len(), hunt.suspects.len(), "{}", hunt.run);
+
+        let markups: BTreeSet<_> = sheets.iter().map(|html| tags(html)).collect();
+        assert_eq!(markups.len(), 1, "{markups:?}");
+        for word in ["mistake", "wrong", "correct", " open"] {
+            assert!(sheets.iter().all(|html| !html.to_lowercase().contains(word)), "{word}");
+        }
+    }
+}
