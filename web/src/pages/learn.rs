@@ -189,6 +189,9 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
         Some(Title { is_in_section: heading.local_name() == "h3", text: heading.text_content()? })
     });
 
+    let sheets = element.query_selector_all(".suspect-rules > .sheet-text");
+    let sheets = sheets.as_ref().map(focus::elements).unwrap_or_default();
+
     Some(BlockViewProps {
         block: block.into(),
         id: element.id().into(),
@@ -196,6 +199,7 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
         is_opening: element.has_attribute("data-opening"),
         is_player: element.has_attribute("data-player"),
         reasons: reasons.unwrap_or_default(),
+        sheets: sheets.iter().map(|sheet| sheet.outer_html().into()).collect(),
         is_stated: element.has_attribute("data-stated"),
         folds: element.has_attribute("data-folds"),
         as_it_came: element.inner_html().into(),

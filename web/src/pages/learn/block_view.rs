@@ -35,6 +35,8 @@ pub(crate) struct BlockViewProps {
     pub(crate) is_player: bool,
     /// For a prediction, the HTML that says why each choice fails.
     pub(crate) reasons: Vec<String>,
+    /// For a hunt, the HTML of each suspect's rule sheet.
+    pub(crate) sheets: Vec<AttrValue>,
     /// For a proof, whether its claim is shown instead of a question.
     pub(crate) is_stated: bool,
     /// Whether the exercise folds when it is done.
@@ -53,6 +55,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
         is_opening,
         is_player,
         reasons,
+        sheets,
         is_stated,
         folds,
         as_it_came,
@@ -72,7 +75,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
         Block::Break(task) => html! { <BreakIt task={task.clone()} {id} /> },
         Block::Fix(fix) => html! { <FixIt fix={fix.clone()} {id} /> },
         Block::Prove(prove) => html! { <ProveIt prove={prove.clone()} {id} {is_stated} /> },
-        Block::Hunt(hunt) => html! { <HuntDown hunt={hunt.clone()} {id} /> },
+        Block::Hunt(hunt) => html! { <HuntDown hunt={hunt.clone()} {sheets} {id} /> },
         Block::Compare(compare) => html! { <CompareRows compare={compare.clone()} /> },
         // The learner writes the program in the Lab, so this page keeps the static description of
         // its checks.

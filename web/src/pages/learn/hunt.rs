@@ -20,13 +20,15 @@ use crate::{platform::progress, run::exercise, widgets::rich_text::rich};
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct HuntDownProps {
     pub(super) hunt: Hunt,
+    /// The HTML of each suspect's rule sheet, which the site's build produced.
+    pub(super) sheets: Vec<AttrValue>,
     pub(super) id: AttrValue,
 }
 
 /// Renders a `hunt` exercise, in which each faulty implementation is exposed by a schedule.
 #[component]
 pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
-    let HuntDownProps { hunt, id } = props;
+    let HuntDownProps { hunt, sheets, id } = props;
     let chosen = use_state_eq(|| 0_usize);
     let place = use_state_eq(|| None::<Place>);
     let unmasked = use_state_eq(|| restore(props));
@@ -76,6 +78,7 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
         }
     };
 
+    let is_known = unmasked.contains(&chosen);
     // The reason for a miss could name the bug.
     let exposed = judged.as_ref().zip(here).filter(|_| is_unmasked);
     let result = exposed.and_then(|(judged, at)| result(&hunt.goal, at, judged));
@@ -85,10 +88,12 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
             <div role="radiogroup" aria-labelledby={format!("{id}-ask")} class="suspects-live">
                 { for (0..hunt.suspects.len()).zip('A'..).map(suspect) }
             </div>
+            { rules(sheets, *chosen) }
             if let Some(judged) = &judged {
                 { goal_card(judged) }
             }
-            <Player key={*chosen} {scenario} at={Some(0)} explains={unmasked.contains(&chosen)} extra={Extra::Faults(watched)} {result} {on_place} />
+            <Player key={*chosen} {scenario} at={Some(0)} explains={is_known} hides_future={!is_known}
+                extra={Extra::Faults(watched)} {result} {on_place} />
             <p role="status">{ format!("Bugs found: {} of {all}.", unmasked.len()) }</p>
             if done {
                 <div class="solved">
@@ -102,8 +107,22 @@ pub(super) fn HuntDown(props: &HuntDownProps) -> Html {
     }
 }
 
+/// Renders the sheet of the chosen suspect. The others are only hidden, so that rare lines stay
+/// unfolded while the learner compares them.
+fn rules(sheets: &[AttrValue], chosen: usize) -> Html {
+    let Some((_, letter)) = sheets.iter().zip('A'..).nth(chosen) else { return html! {} };
+    html! {
+        <details class="suspect-rules" open=true>
+            <summary>{ format!("The rules of implementation {letter}") }</summary>
+            for (nth, sheet) in sheets.iter().enumerate() {
+                <div hidden={nth != chosen}>{ Html::from_html_unchecked(sheet.clone()) }</div>
+            }
+        </details>
+    }
+}
+
 /// Returns the indices of the implementations that the learner has already exposed.
-fn restore(HuntDownProps { hunt, id }: &HuntDownProps) -> BTreeSet<usize> {
+fn restore(HuntDownProps { hunt, id, .. }: &HuntDownProps) -> BTreeSet<usize> {
     let is_faulty =
         |index: &usize| hunt.suspects.get(*index).is_some_and(|it| it.solution.is_some());
     let saved = progress::submitted(id).unwrap_or_default();

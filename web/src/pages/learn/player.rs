@@ -25,7 +25,8 @@ use crate::{
             icon::{Icon, IconButton},
             levels::Levels,
             live_line::live_line,
-            transport::{beat_controls, stepper},
+            scrubber::Scrubber,
+            transport::{self, stepper},
         },
         counters::Counters,
         menu::ActionMenu,
@@ -71,6 +72,10 @@ pub(super) struct PlayerProps {
     /// the author's notes, the conclusion and the link to Play would all give away its answer.
     #[prop_or(true)]
     pub(super) explains: bool,
+    /// Whether the bar and the diagram leave out what has not been played, which in a hunt would
+    /// reveal a violation.
+    #[prop_or_default]
+    pub(super) hides_future: bool,
     /// The actions that the conclusion offers. `None` hides it.
     #[prop_or(Some(Offer::Nothing))]
     pub(super) conclusion: Option<Offer>,
@@ -181,8 +186,13 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
     let (setter, focused) = (focus_home.setter(), root.clone());
     let onfocusin = move |_| setter.set(focused.clone());
 
+    let class = classes!(
+        "player",
+        (!props.explains).then_some("is-question"),
+        props.hides_future.then_some("hides-future")
+    );
     html! {
-        <div ref={root} class={classes!("player", (!props.explains).then_some("is-question"))} role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
+        <div ref={root} {class} role="group" aria-label="Player" tabindex="-1" data-own-keys="" {onkeydown} {onfocusin}>
             // Another isolation level is a fix, so it is offered only where it cannot give away the
             // answer to an exercise.
             if props.conclusion == Some(Offer::Fix) {
@@ -195,7 +205,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
                 <div class="player-result" role="status">{ props.result.clone() }</div>
                 { fault_row(&state, &dispatch) }
             }
-            { controls(&state, &first, props.explains, &dispatch) }
+            { controls(&state, &first, props, &dispatch) }
             if let Some(offer) = props.conclusion.clone().filter(|_| props.explains && state.shows_outcome()) {
                 <Conclusion run={run.clone()} folded=true {offer} dispatch={dispatch.clone()} />
             }
@@ -212,7 +222,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
 }
 
 /// Renders the playback controls and the link to Play.
-fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -> Html {
+fn controls(state: &State, first: &Scenario, props: &PlayerProps, dispatch: &Dispatch) -> Html {
     let State { run, cursor, .. } = state;
     let act = |action: Action| {
         let dispatch = dispatch.clone();
@@ -220,7 +230,7 @@ fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -
     };
 
     let is_open = state.details().diagram;
-    let toggle = Action::ShowPanel(Details { panel: None, diagram: !is_open }.number());
+    let toggle = Action::ShowPanel(Details { diagram: !is_open, ..Details::default() }.number());
     let changed = run.scenario() != first;
     let again = {
         let (dispatch, first) = (dispatch.clone(), first.clone());
@@ -232,7 +242,11 @@ fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -
 
     html! {
         <div class="player-controls">
-            { beat_controls(state, (0, run.end()), dispatch) }
+            <div class="transport-row">
+                { transport::buttons(state.is_playing(), (*cursor == 0, *cursor == run.end()), dispatch) }
+                <Scrubber run={run.clone()} cursor={*cursor} range={(0, run.end())}
+                    hides_future={props.hides_future} dispatch={dispatch.clone()} />
+            </div>
             <div class="player-row">
                 { stepper(format!("step {cursor} of {}", run.end()), (*cursor == 0, *cursor == run.end()), dispatch) }
                 <button type="button" disabled={*cursor == run.end()} onclick={act(Action::Seek(run.end()))}>{ "Skip to end" }</button>
@@ -242,7 +256,7 @@ fn controls(state: &State, first: &Scenario, opens: bool, dispatch: &Dispatch) -
                     <button type="button" onclick={again}>{ "Start again" }</button>
                 }
                 <button type="button" aria-pressed={is_open.to_string()} onclick={act(toggle)}>{ "Sequence diagram" }</button>
-                if opens {
+                if props.explains {
                     <a class="to-run" href={format!("{}{}", page::root(), state.address())}>{ "Open in Play" }</a>
                 }
             </div>

@@ -41,17 +41,21 @@ pub(crate) fn position_of(event: &MouseEvent, node: &NodeRef) -> Option<u32> {
 }
 
 #[derive(PartialEq, Properties)]
-struct ScrubberProps {
-    run: Rc<Run>,
-    cursor: u32,
-    range: (u32, u32),
-    dispatch: Dispatch,
+pub(crate) struct ScrubberProps {
+    pub(crate) run: Rc<Run>,
+    pub(crate) cursor: u32,
+    pub(crate) range: (u32, u32),
+    /// Whether the beats after the current one are left out.
+    #[prop_or_default]
+    pub(crate) hides_future: bool,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// A press goes to the stop of a beat, and a drag moves by step. Beats are not to scale, so the
 /// native slider is invisible and serves only the keyboard and screen readers.
 #[component]
-fn Scrubber(ScrubberProps { run, cursor, range, dispatch }: &ScrubberProps) -> Html {
+pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
+    let ScrubberProps { run, cursor, range, hides_future, dispatch } = props;
     let node = use_node_ref();
     let pressed_at = use_mut_ref(|| None::<i32>);
     let track = use_memo((run.clone(), *range), |(run, range)| Track::new(&run.beats, *range));
@@ -104,7 +108,8 @@ fn Scrubber(ScrubberProps { run, cursor, range, dispatch }: &ScrubberProps) -> H
             <input type="range" min={range.0.to_string()} max={range.1.to_string()} step="1" value={cursor.to_string()}
                 aria-label="Position in the run" aria-valuetext={spoken} {oninput} />
             <div class="beats-done" style={format!("width:{}", percent(track.position(*cursor)))} />
-            <Beats run={run.clone()} track={track.clone()} current={beat.map(|beat| beat.first_step)} {pixels} />
+            <Beats run={run.clone()} track={track.clone()} current={beat.map(|beat| beat.first_step)} {pixels}
+                hides_future={*hides_future} />
         </div>
     }
 }
@@ -117,14 +122,18 @@ struct BeatsProps {
     current: Option<u32>,
     /// The width of the bar.
     pixels: u32,
+    hides_future: bool,
 }
 
 /// Renders the beats and the places of the author's notes.
 #[component]
 fn Beats(props: &BeatsProps) -> Html {
-    let BeatsProps { run, track, current, pixels } = props;
-    let drawn: &[Beat] = if run.beats.len() <= MAX_BEATS { &run.beats } else { &[] };
+    let BeatsProps { run, track, current, pixels, hides_future } = props;
+    let mut drawn: &[Beat] = if run.beats.len() <= MAX_BEATS { &run.beats } else { &[] };
     let titles = if drawn.is_empty() { Titles::Outline } else { track.titles(drawn, *pixels) };
+    if *hides_future {
+        drawn = &drawn[..drawn.partition_point(|beat| Some(beat.first_step) <= *current)];
+    }
 
     let segment = |beat: &Beat| {
         let class = classes!(
@@ -155,7 +164,7 @@ fn Beats(props: &BeatsProps) -> Html {
 }
 
 /// Renders the current title, and the titles of the `drawn` beats that have room beside it.
-fn outline(BeatsProps { run, track, current, pixels }: &BeatsProps, drawn: &[Beat]) -> Html {
+fn outline(BeatsProps { run, track, current, pixels, .. }: &BeatsProps, drawn: &[Beat]) -> Html {
     let now = current.and_then(|step| run.beat_at(step)).map(|beat| {
         let at = percent(track.position(beat.first_step - 1));
         let width = text_width(&beat.title, OUTLINE_FONT);
