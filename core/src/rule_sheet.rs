@@ -95,7 +95,7 @@ pub struct RuleText {
 
 impl RuleSheet {
     /// The meaning of the words that every sheet uses.
-    pub const LEGEND: &str = "“Log” waits for the disk. A crash can lose what is logged lazily. “Late” means that a timer has fired.";
+    pub const LEGEND: &str = "“Log” waits for the disk, unless it says “lazily”. “Overdue” means that a timer has fired.";
 
     /// Returns the sheet of a run, or `None` if its protocol has none.
     pub fn of(run: &Scenario) -> Option<Self> {

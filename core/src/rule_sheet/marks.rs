@@ -57,6 +57,12 @@ impl RuleFirings {
             }
         }
 
+        // Retries are how a process waits, so they need no mark of their own.
+        for (line, who) in &mut acting {
+            *who = who.without(waiting.get(line).copied().unwrap_or_default());
+        }
+        acting.retain(|_, who| !who.is_empty());
+
         let acts = acting.into_iter().map(|(line, who)| RuleMark {
             line,
             kind: RuleMarkKind::Acts,
@@ -73,7 +79,9 @@ impl RuleFirings {
     /// Returns the reason for the last decision, presumption or takeover whose effects are among
     /// some steps of `trace`, counted from 0. The sentence states only what the process knew.
     pub fn reason(&self, trace: &Trace, steps: Range<u32>) -> Option<String> {
-        let shown: Vec<&RuleFiring> = steps.filter_map(|step| self.behind(step)).collect();
+        let shown: Vec<&RuleFiring> = steps
+            .filter_map(|step| self.behind(step).or_else(|| self.silent_decision(trace, step)))
+            .collect();
         let (clause, reason) = shown.iter().rev().find_map(|firing| {
             self.line(firing).reason.as_ref().filter(|(clause, _)| *clause == firing.clause)
         })?;
@@ -81,6 +89,17 @@ impl RuleFirings {
         let alike = shown.iter().filter(|firing| firing.clause == *clause);
         let who: ProcessSet = alike.map(|firing| firing.process).collect();
         Some(format!("{} {reason}.", subject(&trace.setup, who)))
+    }
+
+    /// Returns the firing by which a process decides in a step, if it has nothing to log and nobody to tell.
+    fn silent_decision(&self, trace: &Trace, step: u32) -> Option<&RuleFiring> {
+        let events = trace.events_of(step);
+        // A restarted process only reads an earlier decision back.
+        let is_restart = events.iter().any(|event| matches!(event, Event::Recovered { .. }));
+        if is_restart || events.iter().all(|event| event.new_decision().is_none()) {
+            return None;
+        }
+        self.until(step + 1).last().filter(|firing| firing.step == step && firing.plan.is_empty())
     }
 
     /// Returns the firings that a frame shows. A rule is shown by its effects, which often come a
@@ -137,8 +156,11 @@ impl RuleFirings {
             !snapshot.processes[other.index()].up || !snapshot.connected(other, process)
         };
         let has_mail = snapshot.flights.iter().any(|flight| flight.to == process);
-        let is_stranded =
-            !has_mail && !waiting.awaits.is_empty() && waiting.awaits.into_iter().all(is_silent);
+        let is_busy = !snapshot.processes[process.index()].plan.is_empty();
+        let is_stranded = !has_mail
+            && !is_busy
+            && !waiting.awaits.is_empty()
+            && waiting.awaits.into_iter().all(is_silent);
         if !is_stranded && !trace.blocked_at(cursor).contains(process) {
             return None;
         }
@@ -151,12 +173,19 @@ impl RuleFirings {
                 .map(|line| RuleId(line.clause));
         };
 
-        // Of the lines that share a timer, the one that fired last has armed it.
-        let mut fired = self.of_this_life(trace, process, cursor).map(|firing| self.line(firing));
-        let line = fired.find(|line| line.timer == Some(timer.kind));
-        let line =
-            line.or_else(|| self.wording.lines().find(|line| line.timer == Some(timer.kind)))?;
-        Some(RuleId(line.clause))
+        // Several lines can share a timer. The one that its timeout fires is right, and if the run has
+        // no such timeout, the one that fired last is the best guess.
+        let mut later = self.all()[self.until(cursor).len()..]
+            .iter()
+            .filter(|firing| firing.process == process);
+        let timeout = later
+            .find(|firing| matches!(trace.events_of(firing.step), [Event::TimedOut { .. }, ..]));
+        let timeout =
+            timeout.filter(|firing| trace.waiting(process, firing.step).timer == Some(timer));
+
+        let fired = timeout.into_iter().chain(self.of_this_life(trace, process, cursor));
+        let mut lines = fired.map(|firing| self.line(firing)).chain(self.wording.lines());
+        lines.find(|line| line.timer == Some(timer.kind)).map(|line| RuleId(line.clause))
     }
 
     /// Returns the firings of a process between its last restart and a cursor, the latest first.

@@ -1,11 +1,14 @@
 //! The form in which a built-in protocol words its rule sheet for one set of options.
 //!
 //! The text uses the words of the picture. "Log" is a forced write, "lazily log" is any other
-//! write, "then" states an order that matters, and "late" means that a timer has fired.
+//! write, "then" states an order that matters, and "overdue" means that a timer has fired.
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::protocol::{Configuration, Options, TimerKind};
+use crate::protocol::{Configuration, Initiator, Options, TimerKind};
+
+/// The choices of the process that initiates a commit.
+pub(crate) const INITIATORS: [Initiator; 2] = [Initiator::Coordinator, Initiator::Participant];
 
 /// The rules of a protocol under one set of options.
 #[derive(Clone, Debug)]

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     protocol::{Initiator, clauses},
-    vocabulary::sheet::{Line, Wording, Wrong, line},
+    vocabulary::sheet::{INITIATORS, Line, Wording, Wrong, line},
 };
 
 clauses! {
@@ -24,7 +24,7 @@ pub(crate) fn wording(config: Config) -> Wording {
             "Each leader: Checkout first, then a standby",
             [leading(config), competing()].concat(),
         )
-        .role("Each database", voting(config))
+        .role("Each database, with its row locked", voting(config))
         .role("Each acceptor", accepting(config))
 }
 
@@ -35,16 +35,16 @@ fn leading(config: Config) -> Vec<Line> {
         Initiator::Participant => ("BEGIN-COMMIT", "Checkout sends PREPARE to the others"),
     };
     let suspicion = match (config.learners, config.initiator) {
-        (Learners::Leader, _) => "Votes are late, or INQUIRY while idle",
+        (Learners::Leader, _) => "Votes are overdue, or INQUIRY while idle",
         (Learners::Participants, Initiator::Coordinator) => "INQUIRY, and it leads no ballot",
         (Learners::Participants, Initiator::Participant) => {
-            "INQUIRY, and it leads no ballot, or BEGIN-COMMIT is late"
+            "INQUIRY, and it leads no ballot, or BEGIN-COMMIT is overdue"
         }
     };
     let filler = if config.makes(Mistake::FreeIsPrepared) { "YES" } else { "Abort" };
 
     vec![
-        line(Clause::Ask, start, ask),
+        line(Clause::Ask, start, ask).offers(INITIATORS.map(|initiator| Config { initiator, ..config })),
         line(Clause::Commit, format!("Every YES is stored at {majority}"), "Send COMMIT")
             .because("heard from a majority of the acceptors that every YES was stored"),
         line(Clause::Abort, format!("A NO or Abort is stored at {majority}"), "Send ABORT")
@@ -63,7 +63,7 @@ fn leading(config: Config) -> Vec<Line> {
             format!("Propose the newest stored votes, and {filler} for any missing"),
         )
         .because(format!(
-            "kept the votes that a majority reported, and proposed {filler} for any other"
+            "had promises from a majority, kept each vote that any of them had, and filled gaps with {filler}"
         ))
         .offers_mistake(wrong(config, Mistake::FreeIsPrepared)),
         line(Clause::Answer, "INQUIRY, and it knows", "Answer with the outcome"),
@@ -72,7 +72,7 @@ fn leading(config: Config) -> Vec<Line> {
 
 fn competing() -> Vec<Line> {
     let lines = [
-        line(Clause::AskAgain, "Acceptors are late in its ballot", "Ask them again")
+        line(Clause::AskAgain, "Acceptors are overdue in its ballot", "Ask them again")
             .waits_for(Wait::Majority),
         line(
             Clause::StandBack,
@@ -111,13 +111,13 @@ fn voting(config: Config) -> Vec<Line> {
         ),
         line(
             Clause::VoteNo,
-            "It cannot, or PREPARE is late",
+            "It cannot, or PREPARE is overdue",
             format!("Lazily log “abort”, then {tell}"),
         )
         .because("had no YES in the log, and so could still abort")
         .offers(abortings.map(|aborting| Config { aborting, ..config }))
         .waits_for(Wait::Request),
-        line(Clause::Obey, outcome, "Lazily log it, and unlock").deciding(
+        line(Clause::Obey, outcome, "Lazily log it, apply it, and unlock").deciding(
             Clause::Learn,
             "heard from a majority of the acceptors which votes were stored",
         ),

@@ -29,8 +29,8 @@ fn coordinating() -> Vec<Line> {
     vec![
         line(Clause::Ask, "An order arrives", "Send VOTE-REQ to every database"),
         line(Clause::PreCommit, "All vote YES", "Log “pre-commit”, then send PRE-COMMIT"),
-        line(Clause::Abort, "A NO, or a late vote", "Log “abort”, then send ABORT")
-            .because("lacked a YES from some database, and had sent no PRE-COMMIT")
+        line(Clause::Abort, "A NO, or a timeout before PRE-COMMIT", "Log “abort”, then send ABORT")
+            .because("had a NO or a timeout, and had not pre-committed")
             .waits_for(Wait::Votes),
     ]
 }
@@ -56,7 +56,7 @@ fn following(config: Config) -> Vec<Line> {
             "Log “prepare”, then vote YES; or log “abort”, then vote NO",
         )
         .deciding(Clause::VoteNo, "could not commit, and had promised nothing yet"),
-        line(Clause::GiveUp, "VOTE-REQ is late", "Log “abort”, and unlock")
+        line(Clause::GiveUp, "VOTE-REQ is overdue", "Log “abort”, and unlock")
             .because("timed out before voting, and had promised nothing yet")
             .waits_for(Wait::Request),
         line(Clause::TakeSide, "PRE-COMMIT or PRE-ABORT", take_side)
@@ -64,7 +64,7 @@ fn following(config: Config) -> Vec<Line> {
         line(
             Clause::Obey,
             "The decision",
-            "Log it and unlock, then send DONE if it came from Checkout",
+            "Log and apply it, unlock, then send DONE if it came from Checkout",
         ),
         line(Clause::Silence, "The leader is silent", silence)
             .deciding(Clause::TakeOver, "heard no decision in time, and came next in line to lead")
@@ -88,7 +88,7 @@ fn answering() -> Vec<Line> {
             "Log “abort”, then vote NO if a vote is due, and answer ABORT",
         )
         .because("had not voted yet, and so could still abort"),
-        line(Clause::NoRecord, "It is asked, and its log is empty", "Answer ABORT")
+        line(Clause::NoRecord, "It is asked, and its log is empty", "Answer ABORT, or vote NO")
             .because("found nothing in the log, which counts as an abort"),
         line(
             Clause::Again,

@@ -86,7 +86,7 @@ fn publishing(config: Config) -> Vec<Line> {
 
     vec![
         line(Clause::Delivered, "All receipts are in", "Lazily log that the event was delivered"),
-        line(Clause::Resend, "A receipt is late", resend)
+        line(Clause::Resend, "A receipt is overdue", resend)
             .deciding(Clause::Cancel, "ran out of tries without a receipt from the next service")
             .offers(limits.into_iter().map(|stuck| Config { stuck, ..config }))
             .waits_for(Wait::Receipt),

@@ -36,7 +36,8 @@ enum Row {
 }
 
 impl RoleMachine<SagaOrchestrated> for Service {
-    fn boot(cx: Cx<'_>, log: &[Record], _out: &mut Out) -> Self {
+    fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
+        out.cite(Clause::Recover);
         let sagas = usize::from(cx.config.sagas);
         let mut this =
             Self { rows: vec![Row::Empty; sagas], now: None, waiting: vec![], shop: Shop::of(cx) };

@@ -12,7 +12,7 @@ clauses! {
     NextStep, Complete, RollBack, Retry, RetryForever, GiveUpStep, NextUndo, Compensated, RetryUndo,
     GiveUpUndo, Restart, AwaitTimer, RetryUnlock, Unlocked,
     Step, Refuse, Repeat, Undo, UndoBeforeStep, StepAfterUndo, Busy, UndoDuringStep, NothingToUndo,
-    Fail, Queue, Unlock,
+    Fail, Queue, Unlock, Recover,
 }
 
 /// The limit on the attempts of a compensation that the menu offers.
@@ -59,10 +59,10 @@ fn advancing(config: Config) -> Vec<Line> {
             .waits_for(Wait::Reply),
         line(
             Clause::GiveUpStep,
-            "No retry is left",
+            "It gives up on a step",
             "Undo that step, in case it happened, and the earlier ones",
         )
-        .because("never heard “done”, which does not prove that the step never ran")
+        .because("had no “done” after its last try, which does not prove that the step never ran")
         .or_wrongly(wrong(config, Mistake::NoReplyIsNoEffect), "Undo only the earlier steps"),
         line(
             Clause::RetryForever,
@@ -86,15 +86,20 @@ fn undoing(config: Config) -> Vec<Line> {
     };
     let mut limits = vec![0, ATTEMPTS, config.dead_letter];
     limits.sort_unstable();
+    let setback = if config.has_lock() {
+        "The reply is “failed” or “busy”"
+    } else {
+        "The reply is “failed”"
+    };
 
     vec![
         line(
             Clause::NextUndo,
             "An undo is done",
-            format!("Log the next undo{kept}, then request it; or log “compensated”"),
+            format!("Log the next undo{kept}, then request it. If none is left, log “compensated”"),
         )
         .deciding(Clause::Compensated, "had no undo left to request"),
-        line(Clause::RetryUndo, "An undo is late", late)
+        line(Clause::RetryUndo, "An undo’s reply is overdue", late)
             .deciding(Clause::GiveUpUndo, "ran out of tries without hearing that the undo was done")
             .offers(limits.into_iter().map(|dead_letter| Config { dead_letter, ..config }))
             .or_wrongly(
@@ -105,8 +110,8 @@ fn undoing(config: Config) -> Vec<Line> {
         line(Clause::Restart, "It restarts", "Repeat the unfinished request in its log")
             .because("found this request in the log, and could not tell whether it had run")
             .or_wrongly(wrong(config, Mistake::LogNotResumed), "Do nothing"),
-        line(Clause::AwaitTimer, "The reply is “failed” or “busy”", "Wait for the timer").rare(),
-        line(Clause::RetryUnlock, "Unlock is late", "Request it again, forever")
+        line(Clause::AwaitTimer, setback, "Wait for the timer").rare(),
+        line(Clause::RetryUnlock, "Unlock’s reply is overdue", "Request it again, forever")
             .waits_for(Wait::Released)
             .only_if(config.has_lock())
             .rare(),
@@ -118,37 +123,35 @@ fn undoing(config: Config) -> Vec<Line> {
 
 fn serving(config: Config) -> Vec<Line> {
     let (step_key, undo_key) = match config.mistake {
-        Some(Mistake::NoKeys) => ("", ""),
-        Some(Mistake::KeyAfterEffect) => (", then its key", ", then its own key"),
-        _ => (" with its key", " with its own key"),
+        Some(Mistake::NoKeys) => (" and log no key", " and log no key"),
+        Some(Mistake::KeyAfterEffect) => {
+            (", then log its key apart", ", then log the undo’s key apart")
+        }
+        _ => (" and log its key in one transaction", " and log the undo’s key in one transaction"),
     };
     let late_step =
         if config.makes(Mistake::NoKeys) { "Do it anyway" } else { "Reply “refused”" };
     let repeat = if config.makes(Mistake::NoKeys) {
         "A repeat, unrecognised"
     } else {
-        "A repeat: the key is in its log"
+        "A repeat (same key), unless undone since"
     };
 
     vec![
-        line(Clause::Step, "A new step", format!("Do it and log it{step_key}, then reply “done”"))
+        line(Clause::Step, "A new step", format!("Do it{step_key}, then reply “done”"))
             .offers_mistake(wrong(config, Mistake::KeyAfterEffect)),
         line(Clause::Refuse, "It must refuse", "Log that, then reply “refused”"),
         line(Clause::Repeat, repeat, "Change nothing, and repeat the reply")
             .or_wrongly(wrong(config, Mistake::NoKeys), "Do it again"),
-        line(
-            Clause::Undo,
-            "An undo",
-            format!("Undo the step and log that{undo_key}, then reply “done”"),
-        )
-        .or_wrongly(
-            wrong(config, Mistake::NoDirectionInKey),
-            "Take it for a repeat of the step, and reply “done”",
-        ),
+        line(Clause::Undo, "An undo", format!("Undo the step{undo_key}, then reply “done”"))
+            .or_wrongly(
+                wrong(config, Mistake::NoDirectionInKey),
+                "Take it for a repeat of the step, and reply “done”",
+            ),
         line(
             Clause::UndoBeforeStep,
             "An undo before its step",
-            "Log a tombstone, then reply “done”",
+            "Log a tombstone to block that step, then reply “done”",
         )
         .or_wrongly(wrong(config, Mistake::NoTombstone), "Reply “done”, and log nothing"),
         line(Clause::StepAfterUndo, "A step after its undo or tombstone", late_step)
@@ -167,7 +170,7 @@ fn rarely_serving(config: Config) -> Vec<Line> {
     let queue = if config.makes(Mistake::NoKeys) {
         "Queue it, unless it is queued already"
     } else {
-        "Queue it, unless it is a repeat"
+        "Queue it, but ignore a repeat"
     };
 
     let lines = [
@@ -176,6 +179,7 @@ fn rarely_serving(config: Config) -> Vec<Line> {
                 wrong(config, Mistake::UndoOvertakesWork),
                 "Treat it as an undo before its step",
             ),
+        line(Clause::Recover, "It restarts", "Keep what it has logged, and wait for requests"),
         line(Clause::Queue, "Another request while it works", queue),
         line(Clause::NothingToUndo, "An undo after a refusal or tombstone", "Reply “done”"),
         line(Clause::Fail, "The work fails for now", "Log nothing, and reply “failed”"),
@@ -192,8 +196,8 @@ fn kept(config: Config) -> &'static str {
 
 fn retry(count: u8) -> String {
     match count {
-        0 => "Do not retry".into(),
-        count => format!("Request it again, at most {}", times(count)),
+        0 => "Give up at once".into(),
+        count => format!("Request it again, at most {}, then give up", times(count)),
     }
 }
 

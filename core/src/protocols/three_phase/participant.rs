@@ -200,7 +200,11 @@ impl Participant {
                 self.state = State::Preparing;
                 out.perform(Work::Prepare);
             }
-            (State::Unknown | State::Decided(Decision::Abort), Message::VoteRequest) => {
+            (State::Unknown, Message::VoteRequest) => {
+                out.cite(Clause::NoRecord);
+                out.send(from, Message::No);
+            }
+            (State::Decided(Decision::Abort), Message::VoteRequest) => {
                 out.cite(Clause::Again);
                 out.send(from, Message::No);
             }

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     protocol::{Initiator, clauses},
-    vocabulary::sheet::{Line, Wording, Wrong, line},
+    vocabulary::sheet::{INITIATORS, Line, Wording, Wrong, line},
 };
 
 clauses! {
@@ -25,8 +25,8 @@ pub(crate) fn wording(config: Config) -> Wording {
     let participant = [voting(config), waiting(config), answering(config)];
     Wording::new(&corrected(config))
         .role("Checkout, the coordinator", [deciding(config), restarting(config)].concat())
-        .role("Each database", participant.concat())
-        .role("A new leader, once all have answered or are late", leading(config))
+        .role("Each database, with its row locked", participant.concat())
+        .role("A new leader, once all have answered or are overdue", leading(config))
 }
 
 fn deciding(config: Config) -> Vec<Line> {
@@ -41,14 +41,15 @@ fn deciding(config: Config) -> Vec<Line> {
     };
 
     vec![
-        line(Clause::Ask, start, ask),
+        line(Clause::Ask, start, ask)
+            .offers(INITIATORS.map(|initiator| Config { initiator, ..config })),
         line(Clause::PreCommit, "All vote YES", pre_commit),
-        line(Clause::Abort, "A NO, or a late vote", "Log “abort”, then send ABORT")
+        line(Clause::Abort, "A NO, or an overdue vote", "Log “abort”, then send ABORT")
             .because("lacked a YES from some database, so a commit was not safe")
             .waits_for(Wait::Votes),
         line(Clause::Commit, "All ACKs are in", "Log “commit”, then send COMMIT")
             .because("had an ACK of PRE-COMMIT from every database"),
-        line(Clause::AckLate, "An ACK is late", "Log “commit” anyway, then send COMMIT")
+        line(Clause::AckLate, "An ACK is overdue", "Log “commit” anyway, then send COMMIT")
             .because("had every YES and had sent PRE-COMMIT, but an ACK was missing")
             .or_wrongly(wrong(config, Mistake::AbortsWithoutAcks), "Log “abort”, then send ABORT")
             .waits_for(Wait::Acks),
@@ -104,7 +105,7 @@ fn voting(config: Config) -> Vec<Line> {
             "Log “prepare”, then vote YES; or log “abort”, then vote NO",
         )
         .deciding(Clause::VoteNo, "could not commit, and had promised nothing yet"),
-        line(Clause::GiveUp, "VOTE-REQ is late", "Log “abort”, and unlock")
+        line(Clause::GiveUp, "VOTE-REQ is overdue", "Log “abort”, and unlock")
             .because("timed out before voting, and had promised nothing yet")
             .waits_for(Wait::Request),
         line(Clause::AckPreCommit, "PRE-COMMIT", pre_commit).offers(
@@ -113,7 +114,7 @@ fn voting(config: Config) -> Vec<Line> {
         line(
             Clause::Obey,
             "The decision",
-            "Log it and unlock, then send DONE if it came from Checkout",
+            "Log and apply it, unlock, then send DONE if it came from Checkout",
         ),
     ]
 }
@@ -171,7 +172,7 @@ fn answering(config: Config) -> Vec<Line> {
             "Log “abort”, then vote NO if a vote is due, and answer ABORT",
         )
         .because("had not voted yet, and so could still abort"),
-        line(Clause::NoRecord, "It is asked, and its log is empty", "Answer ABORT")
+        line(Clause::NoRecord, "It is asked, and its log is empty", "Answer ABORT, or vote NO")
             .because("found no YES in the log, which counts as an abort"),
         line(
             Clause::AllRestarted,

@@ -220,7 +220,7 @@ impl Participant {
             | State::Restarting => return,
         };
 
-        out.cite(Clause::VoteAgain);
+        out.cite(if self.state == State::Unknown { Clause::NoRecord } else { Clause::VoteAgain });
         if self.voted {
             out.repeat(ProcessSet::one(COORDINATOR), &vote);
         } else {

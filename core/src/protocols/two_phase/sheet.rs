@@ -9,14 +9,14 @@ use super::{
 };
 use crate::{
     protocol::{Initiator, WorkOutcome, clauses},
-    vocabulary::sheet::{Line, Wording, Wrong, line},
+    vocabulary::sheet::{INITIATORS, Line, Wording, Wrong, line},
 };
 
 clauses! {
     Ask, Commit, Abort, Resend, End, Answer, Presume, RestartUndecided, Restart, AskedEarly,
     FirstVoteLost, CountRead, AllRead, ErrorReply,
     Initiate, VoteYes, VoteNo, Obey, GiveUp, InDoubt, AnswerPeer, AbortForPeer, Recover, VoteRead,
-    UnknownCommit, StillRecovering, VoteAgain, AckAgain,
+    UnknownCommit, StillRecovering, VoteAgain, NoRecord, AckAgain,
 }
 
 pub(crate) fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
@@ -26,7 +26,7 @@ pub(crate) fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
 
     Wording::new(&Config { mistake: None, ..config })
         .role("Checkout, the coordinator", coordinator.concat())
-        .role("Each database", participant.concat())
+        .role("Each database, with its row locked", participant.concat())
 }
 
 #[derive(Clone, Copy)]
@@ -45,7 +45,11 @@ impl Sheet {
             let enough = format!("Voting ends, and {most} voted YES");
             (enough, "most databases", "Voting ends any other way")
         } else {
-            (format!("All vote {yes}"), "every database", "Voting ends with a NO or a timeout")
+            (
+                format!("All vote {yes}"),
+                "every database",
+                "All voted and one said NO, or a vote is overdue",
+            )
         };
 
         let forgets = "Log “commit”, then send COMMIT, and forget the order";
@@ -91,11 +95,8 @@ impl Sheet {
             "Send VOTE-REQ without logging the list of databases",
         );
 
-        // The list takes the place of the start record.
-        if keeps_list {
-            return ask;
-        }
         ask.offers([false, true].map(|start_record| Config { start_record, ..config }))
+            .offers(INITIATORS.map(|initiator| Config { initiator, ..config }))
     }
 
     fn informing(self) -> Vec<Line> {
@@ -110,12 +111,14 @@ impl Sheet {
         let presumptions = [Presumption::Nothing, Presumption::Abort, Presumption::Commit];
 
         vec![
-            line(Clause::Resend, "An ACK is late", format!("Send {resent} again"))
+            line(Clause::Resend, "An ACK is overdue", format!("Send {resent} again"))
                 .waits_for(Wait::Acks),
-            line(Clause::End, "All ACKs are in", "Lazily log “end”, and forget the order"),
+            line(Clause::End, "All awaited ACKs are in", "Lazily log “end”, and forget the order"),
             line(Clause::Answer, "INQUIRY, after deciding", "Answer with the decision"),
             line(Clause::Presume, "INQUIRY about an unknown order", answer)
-                .because(format!("no longer knew this order, and presumed that it {presumed}"))
+                .because(format!(
+                    "no longer knew this order, and presumed that an unknown order has {presumed}"
+                ))
                 .offers(presumptions.map(|presumption| Config { presumption, ..config })),
         ]
     }
@@ -170,10 +173,16 @@ impl Sheet {
                     "Count it as YES, and wait for its ACK",
                 )
                 .rare(),
-            line(Clause::AllRead, "All vote READ", all_read).only_if(self.has_reader).rare(),
-            line(Clause::ErrorReply, "The reply is UNKNOWN", "Keep waiting for an ACK")
-                .or_wrongly(self.wrong(Mistake::ErrorAsAck), "Count it as an ACK")
+            line(Clause::AllRead, "All vote READ", all_read)
+                .only_if(self.has_reader && !config.makes(Mistake::IgnoresRead))
                 .rare(),
+            line(
+                Clause::ErrorReply,
+                "A recovering database replies UNKNOWN",
+                "Keep waiting for an ACK",
+            )
+            .or_wrongly(self.wrong(Mistake::ErrorAsAck), "Count it as an ACK")
+            .rare(),
         ]
     }
 
@@ -195,9 +204,13 @@ impl Sheet {
             Presumption::Commit => "Send BEGIN",
         };
         let obey = match config.presumption {
-            Presumption::Nothing => "Log it and unlock, then send ACK",
-            Presumption::Abort => "Unlock. Lazily log ABORT; or log COMMIT, then send ACK",
-            Presumption::Commit => "Unlock. Lazily log COMMIT; or log ABORT, then send ACK",
+            Presumption::Nothing => "Log and apply it, unlock, then send ACK",
+            Presumption::Abort => {
+                "Apply it and unlock. Lazily log ABORT; or log COMMIT, then send ACK"
+            }
+            Presumption::Commit => {
+                "Apply it and unlock. Lazily log COMMIT; or log ABORT, then send ACK"
+            }
         };
         let sender = match config.termination {
             Termination::Cooperative => " if it came from Checkout",
@@ -221,11 +234,9 @@ impl Sheet {
                 format!("{log} “abort” and unlock, then vote NO"),
             )
             .because("could not commit, and had promised nothing yet"),
-            line(Clause::VoteRead, "It has only read", "Unlock, and vote READ")
-                .only_if(self.has_reader)
-                .rare(),
+            line(Clause::VoteRead, "It has only read", "Unlock, and vote READ").rare(),
             line(Clause::Obey, "The decision", format!("{obey}{sender}")),
-            line(Clause::GiveUp, "VOTE-REQ is late", format!("{log} “abort”, and unlock"))
+            line(Clause::GiveUp, "VOTE-REQ is overdue", format!("{log} “abort”, and unlock"))
                 .because("timed out before voting, and had promised nothing yet")
                 .waits_for(Wait::Request),
         ]
@@ -248,8 +259,10 @@ impl Sheet {
             Recovery::First => "",
             Recovery::Serving => " Take messages while recovering.",
         };
+        // A READ vote is not logged, and the others may have committed.
+        let empty = if self.has_reader { "" } else { ", and an empty log means abort" };
         let restart = |action: &str| {
-            format!("If “prepare” is last, {action}.{serve} An empty log means abort")
+            format!("If “prepare” is last, {action}.{serve} A logged decision stands{empty}")
         };
         let recoveries = [Recovery::First, Recovery::Serving];
 
@@ -285,13 +298,20 @@ impl Sheet {
             line(
                 Clause::AnswerPeer,
                 "Another database asks",
-                "Answer with the decision, if known. Before voting, abort first",
+                "Answer with a logged decision. Before voting, abort first. Otherwise say nothing",
             )
             .deciding(Clause::AbortForPeer, "had not voted yet, and so could still abort")
             .only_if(config.termination == Termination::Cooperative),
-            line(Clause::UnknownCommit, "COMMIT for an unknown order", "Send no ACK")
-                .or_wrongly(self.wrong(Mistake::AcksUnknown), "Send ACK anyway")
+            line(Clause::NoRecord, "VOTE-REQ after a restart, with an empty log", "Vote NO")
+                .because("had lost the order in a crash, and found no YES in the log")
                 .rare(),
+            line(
+                Clause::UnknownCommit,
+                "COMMIT for an unknown order",
+                "Send no ACK, because it cannot commit",
+            )
+            .or_wrongly(self.wrong(Mistake::AcksUnknown), "Send ACK anyway")
+            .rare(),
             line(Clause::StillRecovering, "A decision while it recovers", recovering)
                 .only_if(config.recovery == Recovery::Serving)
                 .rare(),
@@ -301,8 +321,12 @@ impl Sheet {
                 "Repeat the vote, or vote NO if it has aborted",
             )
             .rare(),
-            line(Clause::AckAgain, "A decision that changes nothing", "Send ACK, if one is due")
-                .rare(),
+            line(
+                Clause::AckAgain,
+                "A decision that it has, or does not need",
+                "Acknowledge it like a new one",
+            )
+            .rare(),
         ]
     }
 
