@@ -72,6 +72,7 @@ const SCENES = [
   },
   { ...WHOLE_PLAY, name: 'play', route: '#/play/2pc-lost-vote@22', prepare: (page) => faultChips(page).waitFor() },
   { ...WHOLE_PLAY, name: 'twins', route: '#/play/2pc-coordinator-crash', prepare: inOrder(skipToConclusion, showTwins) },
+  { ...WHOLE_PLAY, name: 'rules', route: '#/play/2pc-coordinator-crash@50/10', prepare: abortAlone },
   {
     name: 'check',
     document: GUIDE,
@@ -111,6 +112,13 @@ function inOrder(...steps) {
 /** @param {Page} page */
 async function showTwins(page) {
   await button(page, "Why can't they just decide?").click();
+}
+
+/** @param {Page} page */
+async function abortAlone(page) {
+  await page.getByRole('button', { name: /^Keep sending INQUIRY/ }).click();
+  await page.getByRole('button', { name: /^Abort alone/ }).click();
+  await page.getByText('Now: all three databases').waitFor();
 }
 
 /** @param {Page} page */

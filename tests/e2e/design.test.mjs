@@ -114,7 +114,7 @@ suite('a design', (test) => {
       await page.locator('.design-value.is-wrong', { hasText: markup }).waitFor();
       await assertOwnWords();
     }
-    for (const name of ['List', 'Setup', 'Processes', 'Verdict']) {
+    for (const name of ['Events', 'Setup', 'Processes', 'Verdict']) {
       await showPanel(page, name);
       await assertOwnWords();
     }

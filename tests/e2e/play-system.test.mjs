@@ -232,8 +232,8 @@ suite('the side column', (test) => {
   test('opens the content that each released number names', async ({ page, open }) => {
     const diagram = page.getByRole('region', { name: 'Sequence diagram' });
     const contents = [
-      [9, 'Events', page.locator('.event-list')],
-      [1, 'Events', page.locator('.cards')],
+      [9, 'Diagram', page.locator('.event-list')],
+      [1, 'Diagram', page.locator('.cards')],
       [2, 'Is it safe?', page.locator('.safety')],
       [5, 'Diagram', diagram],
       [4, null, settings(page).getByLabel('Timeout', { exact: true })],

@@ -50,7 +50,7 @@ suite('the tab "Is it safe?"', (test) => {
     await button(question(page, BLOCK), 'Watch it happen').click();
     await page.keyboard.press('End');
     await eventually(async () => assert.doesNotMatch(await fragment(page), /2pc-commit/));
-    await tab(page, 'Events').click();
+    await tab(page, 'Diagram').click();
     await tab(page, SAFE).click();
     await answers(page, SAFE, 'Yes');
     await page.getByText('What was searched').click();

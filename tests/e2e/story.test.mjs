@@ -277,13 +277,13 @@ suite('the details', (test) => {
     assert.equal(await details.count(), 0);
 
     await tab(page, 'Story').focus();
-    for (const [name, suffix] of [['Diagram', /\/5$/], ['Events', /\/9$/]]) {
+    for (const [name, suffix] of [['Rules', /\/10$/], ['Diagram', /\/5$/]]) {
       await page.keyboard.press('ArrowRight');
       await tab(page, name).and(page.locator(':focus')).waitFor();
       await urlEnds(suffix);
     }
     await visit();
-    await isSelected(page, 'Events');
+    await isSelected(page, 'Diagram');
     await eventually(async () => assert.equal(await details.count(), 3));
 
     await tab(page, 'Story').click();

@@ -40,7 +40,7 @@ export async function cardsShow(scope, state, names = ['p1', 'p2', 'p3']) {
 export const endsAs = (scope, tag) => outcome(scope).getByText(tag, { exact: true }).waitFor();
 
 /** The tab of each panel. The settings have none. */
-const TAB_OF = { List: 'Events', Saga: 'Events', Processes: 'Events', Cost: 'Events', 'Cost by N': 'Events', Verdict: 'Is it safe?' };
+const TAB_OF = { Events: 'Diagram', Saga: 'Diagram', Processes: 'Diagram', Cost: 'Diagram', 'Cost by N': 'Diagram', Verdict: 'Is it safe?' };
 
 /** The button that selects a panel within its tab. */
 export const panelButton = (page, name) => button(page.getByRole('group', { name: 'View', exact: true }), name);
@@ -57,7 +57,7 @@ export async function showPanel(page, name) {
   const parent = TAB_OF[name] ?? name;
   await tab(page, parent).click();
   await page.getByRole('tabpanel', { name: parent }).waitFor();
-  if (TAB_OF[name] === 'Events') await panelButton(page, name).click();
+  if (TAB_OF[name] === 'Diagram') await panelButton(page, name).click();
   if (name === 'Verdict') await page.locator('.safety .verdict').evaluate((verdict) => verdict.closest('details')?.setAttribute('open', ''));
 }
 

@@ -26,6 +26,12 @@ pub fn use_popover_open(id: &'static str) -> bool {
 #[hook]
 pub(crate) fn use_held_while_open(id: &'static str, cursor: u32, dispatch: &Dispatch) {
     let is_open = use_popover_open(id);
+    use_hold(is_open, cursor, dispatch);
+}
+
+/// Holds a run at `cursor` while a popover is open.
+#[hook]
+pub(crate) fn use_hold(is_open: bool, cursor: u32, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     use_effect_with(is_open, move |&is_open| {
         if is_open {

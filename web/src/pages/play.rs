@@ -186,7 +186,7 @@ fn side_column(
     html! {
         <div class="side-column">
             if column != Column::Settings {
-                <Tabs chosen={column} dispatch={dispatch.clone()} />
+                <Tabs chosen={column} has_rules={state.run.has_rule_sheet()} dispatch={dispatch.clone()} />
             }
             <Headline run={state.run.clone()} />
             if column == Column::Settings {

@@ -16,6 +16,7 @@ mod notice;
 mod playback;
 mod reduce;
 mod removal;
+mod rule_change;
 mod rules;
 mod stale;
 mod state;

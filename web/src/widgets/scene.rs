@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
@@ -11,9 +12,10 @@ use super::{
     stage::{Stage, quorum},
 };
 use crate::{
+    platform::{focus, pending_effects},
     run::{
-        model::{at_cursor::AtCursor, caption::Caption},
-        store::{Dispatch, Playback, State},
+        model::{at_cursor::AtCursor, caption::Caption, panel::Column},
+        store::{Action, Dispatch, Playback, State},
     },
     widgets::lazy::{Lazy, lazy},
 };
@@ -37,14 +39,51 @@ pub enum Place {
 
 /// Renders the network view with its caption and overlays.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
-    scene_with(state, at, dispatch, place, summary(at), overlays(state, dispatch))
+    let caption = twin_caption(state).unwrap_or_else(|| caption(at, state.playback));
+    scene_with(
+        state,
+        at,
+        dispatch,
+        place,
+        summary(at),
+        html! { <>{ caption }{ overlays(state, dispatch) }</> },
+    )
 }
 
 /// Like [`scene`], for Play. It shows notices elsewhere, and its first run needs no summary, which
-/// therefore loads later.
+/// therefore loads later. The reason for a decision links to the Rules tab.
 pub(crate) fn lean_scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     let summary = html! { <div class="summary-slot">{ lazy(Lazy::Summary(at.clone())) }</div> };
-    scene_with(state, at, dispatch, Place::Page, summary, problem(state, dispatch))
+    let caption = twin_caption(state).unwrap_or_else(|| {
+        narration(
+            Caption::of(at, state.playback),
+            at.run.note_at(at.cursor),
+            Some(show_rules(dispatch)),
+        )
+    });
+    scene_with(
+        state,
+        at,
+        dispatch,
+        Place::Page,
+        summary,
+        html! { <>{ caption }{ problem(state, dispatch) }</> },
+    )
+}
+
+/// Returns the click handler that opens the Rules tab.
+pub(crate) fn show_rules(dispatch: &Dispatch) -> Callback<MouseEvent> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |_| {
+        dispatch.dispatch(Action::ShowPanel(Column::Rules.details().number()));
+
+        // On a phone, the sheet is below the edge of the screen.
+        spawn_local(async {
+            pending_effects::flush();
+            focus::show_first(".tabs");
+            focus::show_first(".rule.acts");
+        });
+    })
 }
 
 fn scene_with(
@@ -53,7 +92,7 @@ fn scene_with(
     dispatch: &Dispatch,
     place: Place,
     summary: Html,
-    overlays: Html,
+    below: Html,
 ) -> Html {
     html! {
         <section class="scene" aria-label="Network view" role={(place == Place::Text).then_some("group")}
@@ -70,8 +109,7 @@ fn scene_with(
                     dispatch={dispatch.clone()}
                 />
             </div>
-            { twin_caption(state).unwrap_or_else(|| caption(at, state.playback)) }
-            { overlays }
+            { below }
         </section>
     }
 }
@@ -113,17 +151,22 @@ fn summary_lines(at: &AtCursor) -> u8 {
 
 /// Renders the caption. The author's note for the step takes the place of the remark.
 pub(crate) fn caption(at: &AtCursor, playback: Playback) -> Html {
-    narration(Caption::of(at, playback), at.run.note_at(at.cursor))
+    narration(Caption::of(at, playback), at.run.note_at(at.cursor), None)
 }
 
 /// Renders the caption of a twin, if the cursor is at the moment of its pair.
 fn twin_caption(state: &State) -> Option<Html> {
     let (twin, _) = state.twin().filter(|(twin, _)| twin.cursor() == state.cursor)?;
-    let remark = "The striped parts are hidden from those who wait.".into();
-    Some(narration(Caption { text: twin.caption().into(), remark }, String::new()))
+    let remark = "The striped parts are hidden from those who wait.";
+    Some(narration(Caption::new(twin.caption(), remark), String::new(), None))
 }
 
-fn narration(Caption { text, remark }: Caption, authors_note: String) -> Html {
+fn narration(
+    caption: Caption,
+    authors_note: String,
+    on_rules: Option<Callback<MouseEvent>>,
+) -> Html {
+    let Caption { text, remark, cites_rule } = caption;
     let is_full = authors_note.is_empty() && text.len() + remark.len() > FULL_CAPTION;
     let class = classes!(
         "narration",
@@ -137,7 +180,12 @@ fn narration(Caption { text, remark }: Caption, authors_note: String) -> Html {
             if !authors_note.is_empty() {
                 <p class="caption">{ authors_note }</p>
             } else if !remark.is_empty() {
-                <p class="narration-remark">{ remark }</p>
+                <p class="narration-remark">
+                    { remark }
+                    if cites_rule && on_rules.is_some() {
+                        { " " }<button type="button" class="plain" onclick={on_rules}>{ "Rules" }</button>
+                    }
+                </p>
             }
         </div>
     }

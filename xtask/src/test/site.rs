@@ -12,7 +12,7 @@ use crate::{browser, files, page};
 /// The end-to-end file that visits every page. It is the only one that also runs against the quick build.
 const JOURNEYS: &str = "journeys.test.mjs";
 /// The end-to-end files of the gate.
-const GATE: [&str; 19] = [
+const GATE: [&str; 20] = [
     JOURNEYS,
     "touching.test.mjs",
     "input.test.mjs",
@@ -20,6 +20,7 @@ const GATE: [&str; 19] = [
     "still-stage.test.mjs",
     "waiting.test.mjs",
     "twins.test.mjs",
+    "rules.test.mjs",
     "history.test.mjs",
     "challenges.test.mjs",
     "safety.test.mjs",

@@ -14,13 +14,18 @@ use crate::{
 #[derive(PartialEq, Properties)]
 pub(super) struct TabsProps {
     pub(super) chosen: Column,
+    /// Whether the run has a rule sheet.
+    pub(super) has_rules: bool,
     pub(super) dispatch: Dispatch,
 }
 
 /// Renders the tabs.
 #[component]
-pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
+pub(super) fn Tabs(TabsProps { chosen, has_rules, dispatch }: &TabsProps) -> Html {
     let chosen = *chosen;
+    let mut columns = Column::TABS.to_vec();
+    columns.retain(|column| *has_rules || *column != Column::Rules);
+
     let dispatch = dispatch.clone();
     let show = Callback::from(move |column: Column| {
         dispatch.dispatch(Action::ShowPanel(column.details().number()));
@@ -36,8 +41,9 @@ pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
     });
 
     let on_key = show.clone();
+    let order = columns.clone();
     let onkeydown = move |event: KeyboardEvent| {
-        if let Some(column) = neighbour(chosen, &event.key()) {
+        if let Some(column) = neighbour(&order, chosen, &event.key()) {
             event.prevent_default();
             focus::give_first(&format!("#{}", column.id()));
             on_key.emit(column);
@@ -49,7 +55,7 @@ pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
 
     html! {
         <div class="tabs" role="tablist" aria-label="Panels" {onkeydown} {onmousedown}>
-            for column in Column::TABS {
+            for column in columns {
                 <button type="button" id={column.id()} class="tab" role="tab" aria-controls="panel"
                     aria-selected={(column == chosen).to_string()} tabindex={if column == chosen { "0" } else { "-1" }}
                     onclick={show.reform(move |_| column)}>
@@ -61,9 +67,9 @@ pub(super) fn Tabs(TabsProps { chosen, dispatch }: &TabsProps) -> Html {
 }
 
 /// Returns the tab that a key selects.
-fn neighbour(chosen: Column, key: &str) -> Option<Column> {
-    let count = Column::TABS.len();
-    let here = Column::TABS.iter().position(|column| *column == chosen)?;
+fn neighbour(columns: &[Column], chosen: Column, key: &str) -> Option<Column> {
+    let count = columns.len();
+    let here = columns.iter().position(|column| *column == chosen)?;
 
     let there = match key {
         "ArrowLeft" => (here + count - 1) % count,
@@ -72,5 +78,5 @@ fn neighbour(chosen: Column, key: &str) -> Option<Column> {
         "End" => count - 1,
         _ => return None,
     };
-    Some(Column::TABS[there])
+    Some(columns[there])
 }

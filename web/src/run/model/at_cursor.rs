@@ -2,6 +2,7 @@
 
 use std::{
     cell::{OnceCell, RefCell},
+    ops::Range,
     rc::Rc,
 };
 
@@ -70,6 +71,17 @@ impl AtCursor {
     /// Returns the current beat.
     pub(crate) fn beat(&self) -> Option<&Beat> {
         self.run.beat_at(self.cursor)
+    }
+
+    /// Returns the steps that the picture shows, counted from 0: those since the previous stop, or
+    /// only the last one if the cursor is between two stops.
+    pub(crate) fn frame(&self) -> Range<u32> {
+        let timeline = &self.run.timeline;
+        if timeline.is_stop(self.cursor) {
+            timeline.previous_frame(self.cursor)..self.cursor
+        } else {
+            self.cursor.saturating_sub(1)..self.cursor
+        }
     }
 
     /// Returns the messages in flight and those that have just ended, oldest first.

@@ -7,7 +7,7 @@ use coordinator_core::{
     fault::FaultKind,
     protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
     story::{Beat, BeatKind},
-    trace::{End, TallyKind, Trace},
+    trace::{End, Trace},
 };
 
 use super::{at_cursor::AtCursor, stake};
@@ -18,48 +18,63 @@ use crate::run::store::Playback;
 pub(crate) struct Caption {
     pub(crate) text: String,
     pub(crate) remark: String,
+    /// Whether the remark is the reason that a line of the rule sheet gives for a decision.
+    pub(crate) cites_rule: bool,
 }
 
 impl Caption {
+    pub(crate) fn new(text: impl Into<String>, remark: impl Into<String>) -> Self {
+        Self { text: text.into(), remark: remark.into(), cites_rule: false }
+    }
+
     /// Describes the current beat up to the cursor, or the current step if playback is paused
     /// between two stops or the stop is a single step. After a rewind, it names the moment instead.
     pub(crate) fn of(at: &AtCursor, playback: Playback) -> Self {
         if let Playback::Rewound(rewind) = playback {
-            let remark = "Your change takes effect from here.".into();
-            return Self { text: rewind.moment.caption(&at.run), remark };
+            return Self::new(
+                rewind.moment.caption(&at.run),
+                "Your change takes effect from here.",
+            );
         }
 
         let Some(beat) = at.beat() else {
             let is_shop = stake::is_shop(&at.run);
             let text = if is_shop { "A customer places an order." } else { at.sentence() };
-            return Self { text: text.into(), remark: String::new() };
+            return Self::new(text, "");
         };
 
         let timeline = &at.run.timeline;
         if timeline.is_single_step(at.cursor) {
-            return Self { text: at.sentence().into(), remark: String::new() };
+            return Self::new(at.sentence(), "");
         }
         if !playback.is_playing() && !timeline.is_stop(at.cursor) {
-            let remark = format!("Step {} of {}", at.cursor, at.run.end());
-            return Self { text: at.sentence().into(), remark };
+            return Self::new(at.sentence(), format!("Step {} of {}", at.cursor, at.run.end()));
         }
+
+        let caption = Self::of_beat(at, beat);
+        match at.run.firings().and_then(|firings| firings.reason(&at.run.trace, at.frame())) {
+            Some(remark) => Self { remark, cites_rule: true, ..caption },
+            None => caption,
+        }
+    }
+
+    fn of_beat(at: &AtCursor, beat: &Beat) -> Self {
         if beat.last_step == at.cursor {
             return Self::at_end_of(at, beat);
         }
 
         match beat.description_until(&at.run.trace, at.cursor) {
-            text if text.is_empty() => Self { text: at.sentence().into(), remark: String::new() },
-            text => Self { text, remark: remark(at, beat) },
+            text if text.is_empty() => Self::new(at.sentence(), ""),
+            text => Self::new(text, remark(at, beat)),
         }
     }
 
     fn at_end_of(at: &AtCursor, beat: &Beat) -> Self {
         match beat.consequence() {
-            Some(consequence) => Self { text: consequence.into(), remark: last_remark(at, beat) },
-            None => Self {
-                text: beat.caption.clone(),
-                remark: beat.remark().map_or_else(|| remark(at, beat), Into::into),
-            },
+            Some(consequence) => Self::new(consequence, last_remark(at, beat)),
+            None => {
+                Self::new(&beat.caption, beat.remark().map_or_else(|| remark(at, beat), Into::into))
+            }
         }
     }
 }
@@ -71,7 +86,6 @@ enum Term {
     Tombstone,
     Outbox,
     Acceptor,
-    Ballot,
 }
 
 impl Term {
@@ -101,9 +115,7 @@ impl Term {
             Event::Recovered { process } if has_bus && role(process) == Role::Service => {
                 Some(Self::Outbox)
             }
-            Event::Sent { to, phase, .. } if setup.acceptors().contains(to) => {
-                Some(if phase == Phase::Recovery { Self::Ballot } else { Self::Acceptor })
-            }
+            Event::Sent { to, .. } if setup.acceptors().contains(to) => Some(Self::Acceptor),
             _ => None,
         }
     }
@@ -138,9 +150,6 @@ impl Term {
             Self::Acceptor => {
                 "Acceptors store the votes. A vote is chosen once a majority of them has it."
             }
-            Self::Ballot => {
-                "A ballot is a leader's numbered attempt. An acceptor that joins one must refuse older ones."
-            }
         }
     }
 }
@@ -174,12 +183,12 @@ fn simultaneous_fault<'a>(at: &'a AtCursor, beat: &Beat) -> Option<&'a Beat> {
 /// Returns the most important consequence of a beat's steps before the cursor, or an empty string.
 fn remark(at: &AtCursor, beat: &Beat) -> String {
     let trace = &at.run.trace;
-    let mut steps = beat.first_step - 1..at.cursor;
+    let steps = beat.first_step - 1..at.cursor;
     let promised = newly_in_doubt(at, steps.clone());
 
     if beat.kind() == BeatKind::Fault(FaultKind::Crash) {
         "Everything in memory is lost. Only what is on disk survives.".into()
-    } else if let Some(term) = Term::first_in(trace, steps.clone()).pop() {
+    } else if let Some(term) = Term::first_in(trace, steps).pop() {
         term.definition().into()
     } else if let Some(fault) = simultaneous_fault(at, beat) {
         fault.caption.clone()
@@ -188,20 +197,22 @@ fn remark(at: &AtCursor, beat: &Beat) -> String {
         format!("{name} is now in doubt: it has promised to commit if told to.")
     } else if !promised.is_empty() {
         "The voters are now in doubt: they have promised to commit if told to.".into()
-    } else if steps.any(|step| logs_decision(trace, step)) {
+    } else if !at.run.has_rule_sheet() && at.frame().any(|step| logs_decision(trace, step)) {
         "The outcome is on disk, so it survives a crash.".into()
-    } else if misses_last_votes(at) {
-        "A commit needs every YES, and silence may hide a NO.".into()
     } else {
         String::new()
     }
 }
 
-/// Returns whether the next step is the timeout of a leader that lacks a vote.
-fn misses_last_votes(at: &AtCursor) -> bool {
-    let trace = &at.run.trace;
-    let [Event::TimedOut { process, .. }, ..] = trace.events_of(at.cursor) else { return false };
-    trace.waiting(*process, at.cursor).tally.is_some_and(|tally| tally.kind == TallyKind::Votes)
+/// Returns whether a step has both a forced write and a leader's decision.
+fn logs_decision(trace: &Trace, step: u32) -> bool {
+    let events = trace.events_of(step);
+    events.iter().any(|event| matches!(event, Event::Wrote { forced: true, .. }))
+        && events.iter().any(|event| {
+            matches!(event, Event::Changed { process, status, was }
+                if matches!(status.outcome_status, OutcomeStatus::Decided(_))
+                    && was.is_open() && trace.setup.leaders().contains(*process))
+        })
 }
 
 /// Returns the workers that became in doubt during `steps`, and still are at the cursor.
@@ -219,17 +230,6 @@ fn newly_in_doubt(at: &AtCursor, steps: Range<u32>) -> ProcessSet {
     in_doubt.collect::<ProcessSet>().intersection(trace.setup.workers())
 }
 
-/// Returns whether a step has both a forced write and a leader's decision.
-fn logs_decision(trace: &Trace, step: u32) -> bool {
-    let events = trace.events_of(step);
-    events.iter().any(|event| matches!(event, Event::Wrote { forced: true, .. }))
-        && events.iter().any(|event| {
-            matches!(event, Event::Changed { process, status, was }
-                if matches!(status.outcome_status, OutcomeStatus::Decided(_))
-                    && was.is_open() && trace.setup.leaders().contains(*process))
-        })
-}
-
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;
@@ -241,7 +241,7 @@ mod tests {
 
     fn caption(id: &str, cursor: u32, playing: bool) -> (String, String) {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-        let Caption { text, remark } =
+        let Caption { text, remark, .. } =
             Caption::of(&AtCursor::new(&run, cursor), Playback::starting(playing));
         (text, remark)
     }
@@ -256,10 +256,27 @@ mod tests {
 
     #[test]
     fn remarks_follow_the_events() {
-        assert!(caption("2pc-lost-vote", 22, true).1.contains("needs every YES"));
         assert!(caption("2pc-commit", 22, true).1.contains("in doubt"));
-        assert!(caption("2pc-commit", 29, true).1.contains("on disk"));
         assert_eq!(caption("2pc-commit", 38, true).1, "");
+    }
+
+    #[test]
+    fn a_decision_a_presumption_and_a_takeover_come_with_their_reason() {
+        for (id, reason) in [
+            ("2pc-commit", "Checkout had a YES from every database."),
+            ("2pc-lost-vote", "Checkout lacked a YES from some database"),
+            ("m5-majority", "Checkout had a YES from most databases."),
+            ("m3-forgets-commit", "Checkout no longer knew this order"),
+            ("3pc-coordinator-crash", "Inventory heard no decision in time, and came next"),
+            ("paxos-commit-leader-crash", "Standby did not know the outcome, and began a ballot"),
+            ("saga-refused", "Checkout heard that a step was refused"),
+        ] {
+            let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
+            let caption = |stop| Caption::of(&AtCursor::new(&run, stop), Playback::PLAYING);
+            let reasons: Vec<_> =
+                run.timeline.stops().map(caption).filter(|it| it.cites_rule).collect();
+            assert!(reasons.iter().any(|it| it.remark.starts_with(reason)), "{id}: {reasons:?}");
+        }
     }
 
     #[test]
@@ -270,7 +287,10 @@ mod tests {
             "{text} {remark}"
         );
         let (text, remark) = caption("m16-key-after-effect", 37, false);
-        assert!(text.contains("charged twice") && remark.contains("key"), "{text} {remark}");
+        assert!(
+            text.contains("charged twice") && remark.contains("heard “done”"),
+            "{text} {remark}"
+        );
     }
 
     #[test]
@@ -280,7 +300,6 @@ mod tests {
             ("saga-late-step", Term::Tombstone),
             ("m21-no-outbox", Term::Outbox),
             ("paxos-commit-two-leaders", Term::Acceptor),
-            ("paxos-commit-two-leaders", Term::Ballot),
         ] {
             let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
             let remark = |it: &Beat| {

@@ -75,6 +75,11 @@ impl History {
         !self.past.is_empty()
     }
 
+    /// Returns the run that [`Self::undo`] restores.
+    pub(crate) fn last(&self) -> Option<&Scenario> {
+        self.past.last().map(|entry| &entry.scenario)
+    }
+
     /// Returns whether there is something to redo.
     pub fn can_redo(&self) -> bool {
         !self.future.is_empty()

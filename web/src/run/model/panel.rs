@@ -28,8 +28,8 @@ pub enum Panel {
 impl Panel {
     /// Every panel, in the order of the tabs.
     pub const ALL: [Self; 9] = [
-        Self::Events,
         Self::Diagram,
+        Self::Events,
         Self::Saga,
         Self::Processes,
         Self::Verdict,
@@ -45,7 +45,7 @@ impl Panel {
         Self::ALL.into_iter().filter(fits)
     }
 
-    /// Returns the panel with `number`, or the first panel if it is unknown or unavailable for the
+    /// Returns the panel with `number`, or the event list if it is unknown or unavailable for the
     /// family.
     pub fn numbered(number: u8, family: ProtocolFamily) -> Self {
         let found = Self::of(family).find(|panel| panel.number() == number);
@@ -74,10 +74,12 @@ impl Panel {
     /// Returns the job of the side column that contains this panel.
     pub(crate) const fn column(self) -> Column {
         match self {
-            Self::Diagram => Column::Diagram,
-            Self::Events | Self::Saga | Self::Processes | Self::Costs | Self::CostChart => {
-                Column::Events
-            }
+            Self::Diagram
+            | Self::Events
+            | Self::Saga
+            | Self::Processes
+            | Self::Costs
+            | Self::CostChart => Column::Diagram,
             Self::Verdict => Column::Safety,
             Self::Setup | Self::Notes => Column::Settings,
         }
@@ -96,12 +98,12 @@ impl Panel {
     /// Returns the panel's label within its tab.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Events => "List",
+            Self::Events => "Events",
             Self::Processes => "Processes",
             Self::Verdict => "Verdict",
             Self::Costs => "Cost",
             Self::Setup => "Options",
-            Self::Diagram => "Diagram",
+            Self::Diagram => "Sequence",
             Self::CostChart => "Cost by N",
             Self::Saga => "Saga",
             Self::Notes => "Notes",
@@ -132,19 +134,26 @@ pub(crate) struct Details {
     /// Whether the sequence diagram is open. Only released links and stored choices have it beside
     /// a panel.
     pub(crate) diagram: bool,
+    /// Whether the rule sheet is open, in which case nothing else is.
+    pub(crate) rules: bool,
 }
 
 impl Details {
     /// The number of an open event list. Its own number, 0, is that of a link that names no panel.
     const EVENTS: u8 = 9;
+    /// The number of the rule sheet. Earlier releases open the event list for it.
+    const RULES: u8 = 10;
     /// Added to the number of a panel if the sequence diagram is open too.
     const WITH_DIAGRAM: u8 = 16;
 
     pub(crate) fn numbered(number: u8, family: ProtocolFamily) -> Self {
         match (number, Panel::numbered(number % Self::WITH_DIAGRAM, family)) {
             (0, _) => Self::default(),
-            (_, Panel::Diagram) => Self { panel: None, diagram: true },
-            (_, panel) => Self { panel: Some(panel), diagram: number >= Self::WITH_DIAGRAM },
+            (Self::RULES, _) => Column::Rules.details(),
+            (_, Panel::Diagram) => Column::Diagram.details(),
+            (_, panel) => {
+                Self { panel: Some(panel), diagram: number >= Self::WITH_DIAGRAM, rules: false }
+            }
         }
     }
 
@@ -157,6 +166,7 @@ impl Details {
         match self.panel {
             Some(panel) => panel.column(),
             None if self.diagram => Column::Diagram,
+            None if self.rules => Column::Rules,
             None => Column::Story,
         }
     }
@@ -165,6 +175,7 @@ impl Details {
         let more = if self.diagram { Self::WITH_DIAGRAM } else { 0 };
         match self.panel {
             None if self.diagram => Panel::Diagram.number(),
+            None if self.rules => Self::RULES,
             None => 0,
             Some(Panel::Events) => Self::EVENTS + more,
             Some(panel) => panel.number() + more,
@@ -176,33 +187,36 @@ impl Details {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Column {
     Story,
+    Rules,
+    /// The sequence diagram, the events, the state of the processes and the costs in detail.
     Diagram,
-    /// The events, the state of the processes and the costs in detail.
-    Events,
     Safety,
     /// The settings, which take the place of the tabs.
     Settings,
 }
 
 impl Column {
-    pub(crate) const TABS: [Self; 4] = [Self::Story, Self::Diagram, Self::Events, Self::Safety];
+    pub(crate) const TABS: [Self; 4] = [Self::Story, Self::Rules, Self::Diagram, Self::Safety];
 
     /// Returns the details that the column opens with.
     pub(crate) const fn details(self) -> Details {
         let panel = match self {
-            Self::Story | Self::Diagram => None,
-            Self::Events => Some(Panel::Events),
+            Self::Story | Self::Rules | Self::Diagram => None,
             Self::Safety => Some(Panel::Verdict),
             Self::Settings => Some(Panel::Setup),
         };
-        Details { panel, diagram: matches!(self, Self::Diagram) }
+        Details {
+            panel,
+            diagram: matches!(self, Self::Diagram),
+            rules: matches!(self, Self::Rules),
+        }
     }
 
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Story => "Story",
+            Self::Rules => "Rules",
             Self::Diagram => "Diagram",
-            Self::Events => "Events",
             Self::Safety => "Is it safe?",
             Self::Settings => "More settings",
         }
@@ -212,8 +226,8 @@ impl Column {
     pub(crate) const fn id(self) -> &'static str {
         match self {
             Self::Story => "tab-story",
+            Self::Rules => "tab-rules",
             Self::Diagram => "tab-diagram",
-            Self::Events => "tab-events",
             Self::Safety => "tab-safety",
             Self::Settings => "settings-title",
         }
@@ -224,7 +238,8 @@ impl Column {
         match self {
             Self::Story => "has-story",
             Self::Diagram => "has-diagram",
-            Self::Events | Self::Safety => "has-panel",
+            Self::Rules => "has-rules",
+            Self::Safety => "has-panel",
             Self::Settings => "has-settings",
         }
     }
@@ -281,8 +296,8 @@ mod tests {
     fn the_numbers_in_links_are_frozen() {
         let numbers = Panel::ALL.map(|panel| (panel.number(), panel.id()));
         let frozen = [
-            (0, "events"),
             (5, "diagram"),
+            (0, "events"),
             (7, "saga"),
             (1, "processes"),
             (2, "verdict"),
@@ -299,12 +314,14 @@ mod tests {
         let family = ProtocolFamily::Saga;
         let panels = Panel::ALL.into_iter().filter(|it| *it != Panel::Diagram);
         for panel in panels.map(Some).chain([None]) {
-            for details in [false, true].map(|diagram| Details { panel, diagram }) {
+            for details in [false, true].map(|diagram| Details { panel, diagram, rules: false }) {
                 assert_eq!(Details::numbered(details.number(), family), details);
             }
         }
         assert_eq!(Details::numbered(2, family).panel, Some(Panel::Verdict));
         assert!(Details::numbered(5, family).diagram);
+        assert_eq!(Details::numbered(9, family).panel, Some(Panel::Events));
+        assert_eq!(Details::numbered(9, family).column(), Column::Diagram);
     }
 
     #[test]

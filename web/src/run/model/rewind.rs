@@ -18,6 +18,8 @@ pub(crate) enum Moment {
     BeforeAnswer(ProcessId),
     /// The message is in flight.
     InFlight(MessageId),
+    /// A rule that the user has changed is about to make a difference.
+    BeforeNewRule,
     /// Nothing marks the moment.
     Earlier,
 }
@@ -66,6 +68,7 @@ impl Moment {
             Self::BeforeDecision(process) => Some(before(process, "decided")),
             Self::BeforeAnswer(process) => Some(before(process, "answered")),
             Self::InFlight(id) => run.trace.messages.get(id.index()).map(in_flight),
+            Self::BeforeNewRule => Some("Back to just before the new rule matters.".into()),
             Self::Earlier => None,
         };
         caption.unwrap_or_else(|| "Back to an earlier moment.".into())

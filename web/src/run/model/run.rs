@@ -12,6 +12,7 @@ use coordinator_core::{
     fault::Nature,
     num::bounded,
     protocol::ProcessId,
+    rule_sheet::RuleFirings,
     scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of},
     simulate::{continued, simulate, simulate_first_run},
     story::{Beat, Explanation},
@@ -22,6 +23,7 @@ use super::{
     labels,
     markers::{Marker, MarkerKind, markers, with_violation},
     subject::Subject,
+    system::Family,
     timeline::Timeline,
     vote,
 };
@@ -54,6 +56,8 @@ pub struct Run {
     /// Only the first run has none, because it violates nothing.
     pub(super) judge: Option<Judge>,
     explanation: OnceCell<Explanation>,
+    /// Unset for the first run until the code of the rule sheets has loaded.
+    firings: OnceCell<Option<RuleFirings>>,
 }
 
 /// The functions that evaluate a run's properties. They are pointers so that the first load need
@@ -94,6 +98,7 @@ impl Run {
         let judge = Some(Judge { verdict: Verdict::at, consequences: consequences::at });
         let picture = picture::arranger(&trace);
         let run = Self { picture, judge, ..Self::plain(trace, entry, beats, markers) };
+        run.find_firings();
 
         Self { subject: Subject::of(&run), ..run }
     }
@@ -121,6 +126,7 @@ impl Run {
             judge: None,
             subject: None,
             explanation: OnceCell::new(),
+            firings: OnceCell::new(),
             markers,
             digest: trace.digest(),
             notes: trace.notes().into_iter().map(|(cursor, text)| (cursor, text.into())).collect(),
@@ -156,6 +162,22 @@ impl Run {
     /// Returns the outcome and its cause, which are computed on first use.
     pub(crate) fn explanation(&self) -> &Explanation {
         self.explanation.get_or_init(|| Explanation::of(&self.trace))
+    }
+
+    /// Returns whether the run's protocol has a rule sheet, without linking the sheets.
+    pub(crate) fn has_rule_sheet(&self) -> bool {
+        Family::of(self.scenario()).is_some_and(|family| family != Family::Isolation)
+    }
+
+    /// Finds the rule behind each effect. The first load must not call this, because it links
+    /// every rule sheet.
+    pub(crate) fn find_firings(&self) {
+        self.firings.get_or_init(|| RuleFirings::of(&self.trace));
+    }
+
+    /// Returns the rule behind each effect, if the run has a sheet and that has loaded.
+    pub(crate) fn firings(&self) -> Option<&RuleFirings> {
+        self.firings.get()?.as_ref()
     }
 
     /// Returns the beat that contains the last step before `cursor`.
@@ -261,8 +283,12 @@ impl Run {
 
     /// Returns whether the run violates a property or leaves a process blocked.
     pub fn goes_wrong(&self) -> bool {
+        self.is_violated() || !self.trace.blocked_at(self.end()).is_empty()
+    }
+
+    /// Returns whether the run violates a property.
+    pub(crate) fn is_violated(&self) -> bool {
         self.markers.iter().any(|marker| marker.kind == MarkerKind::Violated)
-            || !self.trace.blocked_at(self.end()).is_empty()
     }
 
     /// Returns the last cursor.

@@ -4,6 +4,7 @@
 use coordinator_core::{
     protocol::{Level, Variant, WorkOutcome},
     protocols::ProtocolId,
+    rule_sheet::RuleSheet,
     scenario::{Draft, Fault, Scenario, entry},
     simulate::{Edited, at_level, edited},
     story::Retry,
@@ -69,9 +70,10 @@ impl Family {
         }
     }
 
+    /// Returns the variants that Play offers. Mistakes are chosen in the rule sheet instead.
     fn variants(self) -> impl Iterator<Item = &'static Variant> {
         let own = ProtocolId::all().filter(move |id| self.protocols().contains(&id.info().id));
-        own.flat_map(|id| offered(id.info()))
+        own.flat_map(|id| offered(id.info()).filter(move |variant| is_correct(id, variant)))
     }
 
     /// Returns the name of a variant without that of the family, which is shown beside it.
@@ -82,6 +84,12 @@ impl Family {
             None => variant.into(),
         }
     }
+}
+
+fn is_correct(protocol: ProtocolId, variant: &Variant) -> bool {
+    let options = protocol.info().options_of(variant);
+    let run = Draft { options, ..Draft::new(protocol, 1) };
+    RuleSheet::corrected(&run).is_none_or(|correct| correct == options)
 }
 
 /// A change to the system of a run.
@@ -110,7 +118,8 @@ impl Variants {
         }
 
         let scenario = run.scenario();
-        let own = scenario.info().variant_of(&scenario.options);
+        let correct = RuleSheet::corrected(scenario).unwrap_or(scenario.options);
+        let own = scenario.info().variant_of(&correct);
         let entry =
             |variant: &Variant| (family.label(variant.name), Some(Change::Variant(variant.id)));
         let mut entries: Vec<_> = family.variants().map(entry).collect();
@@ -119,7 +128,7 @@ impl Variants {
         let exact = family.variants().position(|variant| is_exact && variant.id == own.id);
         let chosen = exact.unwrap_or(entries.len());
         if exact.is_none() {
-            let difference = match (has_mistake(scenario), is_exact) {
+            let difference = match (correct != scenario.options, is_exact) {
                 (true, _) => "with a mistake",
                 // Only the variants of Paxos Commit with two leaders are not offered.
                 (false, true) => "separate standby",
@@ -301,6 +310,12 @@ mod tests {
             variants.entries[variants.chosen],
             ("Orchestrated, with a mistake".into(), None)
         );
+
+        // This run's mistake is a setting, and has a variant of its own.
+        let variants = Variants::of(&library("3pc-naive-crash"), Family::ThreePhase);
+        let (own, offered) = variants.entries.split_last().expect("there are variants");
+        assert_eq!(own.0, "Elected termination, with a mistake");
+        assert!(offered.iter().all(|(label, _)| !label.contains("mistake")), "{offered:?}");
     }
 
     #[test]

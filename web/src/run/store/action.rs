@@ -59,6 +59,15 @@ pub enum Action {
     Edit(Box<Scenario>, Rc<[LeftOut]>),
     /// Like [`Self::Edit`], but opens the scenario as a new run, at its start.
     Replace(Box<Scenario>, Rc<[LeftOut]>),
+    /// Like [`Self::Edit`], for a choice in the rule sheet. It rewinds to the first difference.
+    ChangeRule {
+        /// The run under the new rules.
+        scenario: Box<Scenario>,
+        /// The interventions that no longer apply.
+        left_out: Rc<[LeftOut]>,
+        /// A sentence about a mistake that the choice has removed.
+        notice: Option<Rc<str>>,
+    },
     /// Lengthens a run whose simulation stopped early.
     Continue {
         /// Whether playback starts at the old end.

@@ -31,6 +31,8 @@ pub struct Acts {
     pub(crate) variants: fn(&Run, Family) -> Variants,
     /// See [`change`].
     pub(crate) change: fn(&Run, Change) -> Option<Action>,
+    /// See [`Run::find_firings`].
+    pub(super) find_firings: fn(&Run),
     /// See [`without_faults`].
     pub(crate) without_faults: fn(&Scenario) -> Option<Trace>,
 }
@@ -43,6 +45,7 @@ impl Acts {
         code,
         variants: Variants::of,
         change,
+        find_firings: Run::find_firings,
         without_faults,
     };
     /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing

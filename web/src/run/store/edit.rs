@@ -32,6 +32,10 @@ impl State {
             Action::Return => self.end_detour(),
             Action::Edit(scenario, left_out) => self.edit(&scenario, &left_out),
             Action::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
+            Action::ChangeRule { scenario, left_out, notice } => self.choose(false, |state| {
+                state.change_rule(&scenario, &left_out, notice);
+                Ok(())
+            }),
             Action::Continue { play } => self.lengthen(play),
             Action::Intervene(fault) => self.choose(false, |state| state.inject_now(fault)),
             Action::InjectAt { cursor, fault, play } => {

@@ -66,7 +66,7 @@ impl State {
     }
 
     /// Shows an earlier cursor, before the current one with the change that was made there.
-    fn rewind(&mut self, earlier: u32, moment: Moment) {
+    pub(super) fn rewind(&mut self, earlier: u32, moment: Moment) {
         let change = self.cursor;
         if earlier < change {
             self.cursor = earlier;

@@ -72,6 +72,7 @@ impl Action {
         match *self {
             Self::Edit(..)
             | Self::Replace(..)
+            | Self::ChangeRule { .. }
             | Self::OpenOwn { .. }
             | Self::Continue { .. }
             | Self::Intervene(_)

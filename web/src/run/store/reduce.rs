@@ -38,7 +38,10 @@ impl State {
     fn change_view(&mut self, action: Action) {
         match action {
             Action::Go(screen) => self.switch_screen(screen),
-            Action::Enable(acts) => self.acts = Some(acts),
+            Action::Enable(acts) => {
+                self.acts = Some(acts);
+                (acts.find_firings)(&self.run);
+            }
             Action::Ask(settings) => self.settings = settings,
             Action::SetOptions(options) => self.options = options,
             Action::CannotOpen(problem) => self.problem = Some(problem),

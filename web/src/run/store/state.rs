@@ -85,7 +85,8 @@ impl State {
 
     /// Returns the details that are open.
     pub(crate) fn details(&self) -> Details {
-        Details::numbered(self.view.panel, self.run.scenario().info().family)
+        let details = Details::numbered(self.view.panel, self.run.scenario().info().family);
+        Details { rules: details.rules && self.run.has_rule_sheet(), ..details }
     }
 
     /// Returns the job of the side column. A causal past is drawn in the diagram.
@@ -124,7 +125,9 @@ impl State {
 
     /// Creates the state at the start of the first run.
     pub fn first_run() -> Self {
-        Self { acts: Some(Acts::ALL), ..Self::at(Run::first(), 0) }
+        let run = Run::first();
+        run.find_firings();
+        Self { acts: Some(Acts::ALL), ..Self::at(run, 0) }
     }
 
     /// Creates the state for a read-only run.

@@ -25,6 +25,7 @@ mod detours;
 mod faults;
 mod free_play;
 mod rewinding;
+mod rule_changes;
 mod stale;
 
 fn open(name: &str) -> Rc<State> {

@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 use super::{
     cost_chart::CostChart, cost_table::CostTable, event_list::EventList, event_terms::event_terms,
-    node_cards::node_cards, notes::NotesPanel, safety::safety_panel, saga::saga_panel,
-    selection::selection_strip, setup::SetupPanel,
+    node_cards::node_cards, notes::NotesPanel, rules::rules_panel, safety::safety_panel,
+    saga::saga_panel, selection::selection_strip, setup::SetupPanel,
 };
 use crate::{
     platform::{focus, worker::WorkerHandle},
@@ -51,20 +51,30 @@ pub fn inspector(
     worker: &WorkerHandle,
 ) -> Html {
     let column = state.column();
-    let chosen = chosen(state).filter(|_| column != Column::Diagram);
-    let has_diagram = column == Column::Diagram || state.details().diagram;
+    if column == Column::Rules {
+        return rules_panel(state, at, dispatch);
+    }
+
+    // A causal past is drawn in the diagram, which then takes the place of any panel.
+    let chosen = if state.past_of.is_some() { None } else { chosen(state) };
+    let has_diagram = state.past_of.is_some() || state.details().diagram;
 
     html! {
         <>
             <style>{ STYLE }</style>
+            if column == Column::Diagram {
+                <div class="panel-bar">{ switch(state, chosen.unwrap_or(Panel::Diagram), dispatch) }</div>
+            }
             if has_diagram {
                 <section class="diagram-zone" aria-label="Sequence diagram">{ diagram(state, dispatch) }</section>
             }
             if let Some(chosen) = chosen {
                 <section class="inspector" aria-label={if column == Column::Settings { column.name() } else { "Inspector" }}>
                     <div class="panel-bar">
-                        if column == Column::Settings { <SettingsTitle {chosen} dispatch={dispatch.clone()} /> }
-                        { switch(state, chosen, dispatch) }
+                        if column == Column::Settings {
+                            <SettingsTitle {chosen} dispatch={dispatch.clone()} />
+                            { switch(state, chosen, dispatch) }
+                        }
                     </div>
                     if state.selection != Selection::None && column != Column::Settings {
                         { selection_strip(at, state.selection, dispatch) }
@@ -72,7 +82,7 @@ pub fn inspector(
                     <div class="tab-panel">{ panel(state, at, dispatch, worker) }</div>
                 </section>
             }
-            if has_diagram || column == Column::Events || chosen == Some(Panel::Notes) {
+            if has_diagram || column == Column::Diagram || chosen == Some(Panel::Notes) {
                 { step_controls(state, (0, state.run.end()), true, dispatch) }
             }
         </>
@@ -117,13 +127,13 @@ fn switch(state: &State, chosen: Panel, dispatch: &Dispatch) -> Html {
     let is_offered =
         |panel: &Panel| panel.column() == chosen.column() && (has_costs || !panel.is_about_costs());
     let panels: Vec<_> = Panel::of(state.run.scenario().info().family).filter(is_offered).collect();
-    if panels.len() < 2 {
-        return html! {};
-    }
 
-    let diagram = state.details().diagram;
     let show = |panel| {
-        dispatch.on_click(Action::ShowPanel(Details { panel: Some(panel), diagram }.number()))
+        let details = match panel {
+            Panel::Diagram => Column::Diagram.details(),
+            _ => Details { panel: Some(panel), ..Details::default() },
+        };
+        dispatch.on_click(Action::ShowPanel(details.number()))
     };
     // A click must not move the focus, so that the arrow keys still step through the run.
     let onmousedown = |event: MouseEvent| event.prevent_default();

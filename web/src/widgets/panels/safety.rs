@@ -119,7 +119,7 @@ fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
             <div ref={home} class="safety-answers" tabindex="-1">
                 if let Some(detour) = detour.as_ref().filter(|detour| detour.origin != *run) {
                     <p class="safety-origin">
-                        <span>{ if detour.twins.is_some() { "This is another possible run." } else { "This is the checker’s example." } }</span>
+                        <span>{ if detour.twins.is_some() { "This is another possible run." } else { "This is a counterexample." } }</span>
                         <button type="button" class="plain" onclick={back}>{ "Back to your run" }</button>
                     </p>
                 }

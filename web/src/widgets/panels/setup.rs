@@ -30,6 +30,7 @@ use crate::{
             term::term,
         },
         design_link::DesignLink,
+        scene::show_rules,
     },
 };
 use faults::faults;
@@ -59,7 +60,7 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
         <div class="panel setup">
             if run.capabilities().has_settings() {
                 { script_editor(run, dispatch) }
-                { protocol_choices(&choices) }
+                { protocol_choices(&choices, dispatch) }
                 { participants_and_votes(&choices) }
                 { times(&choices) }
             } else {
@@ -71,15 +72,20 @@ pub fn SetupPanel(props: &SetupPanelProps) -> Html {
 }
 
 /// Renders the options of the protocol, except for the level of a store, which is chosen above the
-/// picture.
-fn protocol_choices(props: &Choices) -> Html {
+/// picture, and for a mistake that the rule sheet offers.
+fn protocol_choices(props: &Choices, dispatch: &Dispatch) -> Html {
     let info = props.run.scenario().info();
-    let options = info.options.iter().enumerate().filter(|(_, option)| option.id != "isolation");
+    let has_sheet = props.run.has_rule_sheet();
+    let elsewhere = if has_sheet { "mistake" } else { "isolation" };
+    let options = info.options.iter().enumerate().filter(|(_, option)| option.id != elsewhere);
     html! {
         <section>
             <h2>{ "Protocol" }</h2>
             <p class="about">{ info.about }</p>
             <>{ for options.map(|(place, info)| option(props, place, info)) }</>
+            if has_sheet && !info.mistakes.is_empty() {
+                <p><button type="button" class="plain" onclick={show_rules(dispatch)}>{ "Make a mistake in the rules" }</button></p>
+            }
             <details>
                 <summary>{ "What it assumes, and how it fails" }</summary>
                 { specification(info) }

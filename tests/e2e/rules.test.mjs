@@ -1,0 +1,100 @@
+// The Rules tab: its marks, its menus, and the reason under the caption.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './harness/axe.mjs';
+import { SIZES } from './harness/layout.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, cardsShow, chooseFamily, faultChips, fragment, settings, showPanel, stage, tab } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const sheet = (page) => page.getByRole('region', { name: 'Rule sheet' });
+const line = (page, when) => sheet(page).locator('.rule').filter({ has: page.getByRole('term').getByText(when, { exact: true }) });
+
+async function chooseRule(page, when, then) {
+  await line(page, when).getByRole('button').first().click();
+  await page.getByRole('list', { name: when }).getByRole('button', { name: then }).click();
+}
+
+const isInSheet = (element) => {
+  const [own, room] = [element, element.closest('.rule-sheet')].map((part) => part.getBoundingClientRect());
+  return own.top >= room.top - 1 && own.bottom <= room.bottom + 1;
+};
+
+suite('the rules', (test) => {
+  for (const size of ['laptop', 'phone']) {
+    test(`show that a mistake only looks like a cure, on a ${size}`, async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@50/10');
+      await line(page, 'All vote YES').getByText('Checkout crashed before logging “commit”').waitFor();
+      await line(page, 'No decision after YES').getByText('All three databases wait here').waitFor();
+
+      await chooseRule(page, 'No decision after YES', /^Abort alone/);
+      await sheet(page).getByText('This run aborts. With the correct rule, it blocks.').waitFor();
+      await line(page, 'No decision after YES').getByText('Now: all three databases').waitFor();
+      await cardsShow(page, 'Aborted');
+      assert.equal(await faultChips(page).count(), 1);
+      await assertAccessible(page);
+
+      await button(page, 'Watch it break').click();
+      await sheet(page).getByText('This run breaks agreement').waitFor();
+      await button(page, 'Back to your run').click();
+      await cardsShow(page, 'Aborted');
+
+      await button(sheet(page), 'Undo').click();
+      await cardsShow(page, 'Blocked');
+      await eventually(async () => assert.match(await fragment(page), /2pc-coordinator-crash/));
+    }, SIZES[size]);
+  }
+
+  test('give the reason for a decision in the first run, which leads to its line', async ({ page, open }) => {
+    await open();
+    await button(page, 'Crash map').waitFor();
+    for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
+    await stage(page).getByText('Checkout had a YES from every database.').waitFor();
+
+    await button(stage(page), 'Rules').click();
+    await line(page, 'All vote YES').getByText('Now: Checkout').waitFor();
+  });
+
+  test('can be changed by keyboard, which keeps its place', async ({ page, open }) => {
+    await open('#/play/2pc-commit/10');
+    const opener = line(page, 'INQUIRY about an unknown order').getByRole('button').first();
+    await opener.press('Enter');
+    for (const key of ['Tab', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+
+    await opener.getByText('Answer COMMIT').waitFor();
+    await opener.and(page.locator(':focus')).waitFor();
+    await line(page, 'An order arrives').getByText('Changed').waitFor();
+  });
+
+  test('fold a rare line until it fires, and keep the lit line in view', async ({ page, open }) => {
+    await open('#/play/paxos-commit-two-leaders/10');
+    await line(page, 'A leader’s proposal').waitFor();
+    const rare = line(page, 'An acceptor rejects its ballot');
+    assert.equal(await rare.count(), 0);
+
+    let hasFired = false;
+    for (let stop = 0; stop < 20; stop += 1) {
+      await page.keyboard.press('ArrowRight');
+      const lit = sheet(page).locator('.rule.acts').first();
+      await eventually(async () => assert.ok((await lit.count()) === 0 || (await lit.evaluate(isInSheet))));
+      hasFired ||= (await sheet(page).locator('.rule.is-rare').count()) > 0;
+    }
+    assert.ok(hasFired);
+
+    await button(page, 'Rarer cases').click();
+    await rare.waitFor();
+  }, SIZES.laptop);
+
+  test('replace the setting for mistakes, except in a store, which has no sheet', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await showPanel(page, 'Setup');
+    assert.equal(await settings(page).getByLabel('Mistake').count(), 0);
+    await button(page, 'Make a mistake in the rules').click();
+    await sheet(page).waitFor();
+
+    await chooseFamily(page, 'Isolation');
+    await tab(page, 'Rules').waitFor({ state: 'detached' });
+    assert.equal(await tab(page, 'Story').getAttribute('aria-selected'), 'true');
+    await showPanel(page, 'Setup');
+    await settings(page).getByLabel('Mistake').waitFor();
+  });
+});

@@ -1,0 +1,164 @@
+//! The Rules tab: the protocol's rule sheet, with the lines of the current frame lit.
+
+mod menu;
+mod report;
+
+use std::rc::Rc;
+
+use coordinator_core::rule_sheet::{RuleGroup, RuleLine, RuleMark, RuleMarkKind, RuleSheet};
+use yew::prelude::*;
+
+use crate::{
+    platform::focus,
+    run::{
+        model::{at_cursor::AtCursor, run::Run},
+        store::{Dispatch, State},
+    },
+    widgets::window::is_wide,
+};
+use menu::RuleMenu;
+use report::{Report, Subject};
+
+/// The styles, bundled with this code to keep them out of the first load.
+const STYLE: &str = include_str!("rules.css");
+
+/// Renders the tab.
+pub(super) fn rules_panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
+    let is_detour = state.detour.is_some();
+    html! { <Rules at={at.clone()} previous={state.before_rule_change().cloned()} {is_detour} dispatch={dispatch.clone()} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct RulesProps {
+    at: Rc<AtCursor>,
+    /// The run before the user's last change, if that changed the rules.
+    previous: Option<Rc<Run>>,
+    /// Whether the user has left their own run to see this one.
+    is_detour: bool,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Rules(props: &RulesProps) -> Html {
+    let RulesProps { at, previous, is_detour, dispatch } = props;
+    let sheet = use_memo(at.run.clone(), |run| RuleSheet::of(run.scenario()));
+    let old_sheet =
+        use_memo(previous.clone(), |previous| RuleSheet::of(previous.as_ref()?.scenario()));
+    let shows_rare = use_state_eq(|| false);
+
+    let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, at.frame()));
+    let marks = marks.unwrap_or_default();
+    use_effect_with((marks.clone(), at.run.clone()), |_| keep_in_view());
+
+    let Some(sheet) = &*sheet else { return html! {} };
+    let lines =
+        Lines { props, marks: &marks, old_sheet: (*old_sheet).as_ref(), shows_rare: *shows_rare };
+    let subject = Subject::of(sheet, (*old_sheet).as_ref());
+    let toggle_rare = {
+        let shows_rare = shows_rare.clone();
+        move |_| shows_rare.set(!*shows_rare)
+    };
+
+    html! {
+        <section class="rules" aria-label="Rule sheet">
+            <style>{ STYLE }</style>
+            <Report run={at.run.clone()} previous={previous.clone()} {subject} is_detour={*is_detour} dispatch={dispatch.clone()} />
+            <div class="rule-sheet">
+                { for sheet.roles.iter().map(|role| lines.role(role)) }
+                <button type="button" class="plain" aria-expanded={shows_rare.to_string()} onclick={toggle_rare}>
+                    { "Rarer cases" }
+                </button>
+                <p class="about">{ RuleSheet::LEGEND }</p>
+            </div>
+        </section>
+    }
+}
+
+/// Scrolls the sheet to its marked lines. If they do not all fit, the lit one wins.
+fn keep_in_view() {
+    // On a phone the sheet is below the picture, which must not scroll away.
+    if is_wide() {
+        for selector in [".rule.is-mistake", ".rule.waits", ".rule.is-cut-short", ".rule.acts"] {
+            focus::show_first(selector);
+        }
+    }
+}
+
+/// Renders the lines of a sheet for one frame.
+struct Lines<'a> {
+    props: &'a RulesProps,
+    marks: &'a [RuleMark],
+    /// The sheet before the user's last change.
+    old_sheet: Option<&'a RuleSheet>,
+    shows_rare: bool,
+}
+
+impl Lines<'_> {
+    fn role(&self, role: &RuleGroup) -> Html {
+        let is_shown = |line: &&RuleLine| {
+            !line.is_rare
+                || self.shows_rare
+                || self.is_reworded(line)
+                || self.marks_of(line).next().is_some()
+        };
+
+        html! {
+            <div>
+                <h3>{ &role.heading }</h3>
+                <dl>{ for role.lines.iter().filter(is_shown).map(|line| self.line(line)) }</dl>
+            </div>
+        }
+    }
+
+    fn line(&self, line: &RuleLine) -> Html {
+        let RulesProps { at, dispatch, .. } = self.props;
+        let is_changed = self
+            .old_sheet
+            .is_some_and(|old| old.line(line.id).is_none_or(|old| old.text != line.text));
+        let class = classes!(
+            "rule",
+            self.marks_of(line).next().map(class_of),
+            line.is_rare.then_some("is-rare"),
+            line.is_mistake.then_some("is-mistake"),
+        );
+
+        html! {
+            <div key={line.id.to_string()} {class}>
+                <dt>{ &line.text.when }</dt>
+                <dd>
+                    if line.choices.is_empty() {
+                        { &line.text.then }
+                    } else {
+                        <RuleMenu line={line.clone()} run={at.run.clone()} cursor={at.cursor} dispatch={dispatch.clone()} />
+                    }
+                    if line.is_mistake {
+                        <small class="is-mistake">{ "Mistake" }</small>
+                    } else if is_changed || line.correct.is_some() {
+                        <small class="is-changed">{ "Changed" }</small>
+                    }
+                    for mark in self.marks_of(line) {
+                        <b class={class_of(mark)}>{ &mark.label }</b>
+                    }
+                </dd>
+            </div>
+        }
+    }
+
+    fn marks_of(&self, line: &RuleLine) -> impl Iterator<Item = &RuleMark> {
+        self.marks.iter().filter(|mark| mark.line == line.id)
+    }
+
+    /// Returns whether a mistake, or the user's last change, has given a line another text.
+    fn is_reworded(&self, line: &RuleLine) -> bool {
+        let old = self.old_sheet.and_then(|old| old.line(line.id));
+        line.correct.is_some() || old.is_some_and(|old| old.text != line.text)
+    }
+}
+
+const fn class_of(mark: &RuleMark) -> &'static str {
+    match mark.kind {
+        RuleMarkKind::CutShort => "is-cut-short",
+        RuleMarkKind::Waits => "waits",
+        _ => "acts",
+    }
+}
