@@ -59,7 +59,7 @@ fn usage() {
         assert!(heard.err.starts_with("coordinator: "), "{args:?}: {}", heard.err);
         assert_eq!(heard.err.lines().count(), 1, "{args:?}: {}", heard.err);
     }
-    say(&[]).is_refused_with(&["missing command", "check, explain, run, list"]);
+    say(&[]).is_refused_with(&["missing command", "check, explain, run, rules, list"]);
     for group in ["lab", "program", "saga", "design"] {
         say(&[group]).is_refused_with(&["subcommand", "check", "new"]);
     }
