@@ -38,7 +38,7 @@ pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
     let trace = Played::whole(link)?.effective()?.trace.with_shop_names();
     let firings = if is_run { RuleFirings::of(&trace) } else { None };
 
-    let line = |rule| Line {
+    let with_firings = |rule| Line {
         rule,
         fired: firings.as_ref().map(|firings| Fired::of(rule, firings.all(), &trace)),
     };
@@ -49,7 +49,7 @@ pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
         roles: roles
             .map(|role| Role {
                 heading: &role.heading,
-                lines: role.lines.iter().map(line).collect(),
+                lines: role.lines.iter().map(with_firings).collect(),
             })
             .collect(),
         legend: RuleSheet::LEGEND,

@@ -9,7 +9,7 @@ use coordinator_core::{
     protocol::{OptionKind, WorkOutcome},
     protocols::ProtocolId,
     rule_sheet::{RuleChange, RuleFirings, RuleId, RuleSheet},
-    scenario::{Draft, Fault, LIBRARY, Link, Scenario},
+    scenario::{Draft, Entry, Fault, LIBRARY, Link, Scenario},
     simulate::simulate,
     story::Ending,
     trace::Trace,
@@ -70,7 +70,8 @@ const DIRECTED: &[&str] = &[
 ];
 
 fn with_sheets() -> impl Iterator<Item = ProtocolId> {
-    ProtocolId::all().filter(|id| RuleSheet::of(&Draft::new(*id, 3).build().unwrap()).is_some())
+    ProtocolId::all()
+        .filter(|id| RuleSheet::of(&Draft::new(*id, 3).build().expect("it is valid")).is_some())
 }
 
 /// Any valid options of a protocol, including its mistakes, with any votes that let a run end.
@@ -78,7 +79,8 @@ fn systems(protocol: ProtocolId) -> impl Strategy<Value = Draft> {
     let info = protocol.info();
     let option = |kind, default: u8| match kind {
         OptionKind::Choice(choices) => {
-            prop_oneof![Just(default), 0..u8::try_from(choices.len()).unwrap()].boxed()
+            prop_oneof![Just(default), 0..u8::try_from(choices.len()).expect("there are few")]
+                .boxed()
         }
         OptionKind::Number { least, greatest } => {
             prop_oneof![Just(default), least..=greatest.min(3)].boxed()
@@ -100,11 +102,12 @@ fn systems(protocol: ProtocolId) -> impl Strategy<Value = Draft> {
 
 fn runs(protocol: ProtocolId) -> impl Strategy<Value = Scenario> {
     let classes = FaultClass::ALL.into_iter().chain([FaultClass::AnythingAndLostLogs]);
-    Union::new(classes.map(|class| faulted(systems(protocol), class).boxed())).prop_map(ending)
+    Union::new(classes.map(|class| faulted(systems(protocol), class).boxed()))
+        .prop_map(|run| ending(&run))
 }
 
 /// Removes the reasons for which a saga would retry until the limit on steps.
-fn ending(run: Scenario) -> Scenario {
+fn ending(run: &Scenario) -> Scenario {
     let mut draft = run.draft();
     draft.interventions.retain(|it| !matches!(it.fault, Fault::Fail { times: 0, .. }));
 
@@ -112,7 +115,7 @@ fn ending(run: Scenario) -> Scenario {
     if let Some(first @ 1..) = retriable {
         draft.votes[usize::from(first) - 1..].fill(WorkOutcome::Done);
     }
-    draft.build().unwrap()
+    draft.build().expect("it stays valid")
 }
 
 fn any_run() -> impl Strategy<Value = Scenario> {
@@ -121,15 +124,15 @@ fn any_run() -> impl Strategy<Value = Scenario> {
 
 /// Checks every reaction of a run against the text of its lines, and returns the lines that fired.
 fn check_reactions(trace: &Trace, meanings: &Meanings) -> BTreeSet<RuleId> {
-    let link = Link::new(trace.scenario.clone());
-    let sheet = RuleSheet::of(&trace.scenario).unwrap();
-    let firings = RuleFirings::of(trace).unwrap();
+    let address = Link::new(trace.scenario.clone());
+    let sheet = RuleSheet::of(&trace.scenario).expect("it has a sheet");
+    let firings = RuleFirings::of(trace).expect("it has a sheet");
 
     let mut cited = BTreeMap::<_, Vec<_>>::new();
     for firing in firings.all() {
         let line = sheet.line(firing.line).expect("the run's sheet has the line");
         if let Err(why) = meanings.check(trace, &line.text, firing) {
-            panic!("step {}: {why}\n{}\n{link}", firing.step + 1, trace.scenario.to_text());
+            panic!("step {}: {why}\n{}\n{address}", firing.step + 1, trace.scenario.to_text());
         }
         cited.entry((firing.step, firing.process)).or_default().extend(&firing.plan);
     }
@@ -140,7 +143,7 @@ fn check_reactions(trace: &Trace, meanings: &Meanings) -> BTreeSet<RuleId> {
                 let cited = cited.remove(&(step, *process)).unwrap_or_default();
                 assert!(
                     cited.into_iter().eq(plan),
-                    "step {}: no line has {plan:?}\n{link}",
+                    "step {}: no line has {plan:?}\n{address}",
                     step + 1
                 );
             }
@@ -188,7 +191,7 @@ proptest! {
 #[cfg_attr(playground, ignore)]
 fn every_line_fires_in_some_run() {
     let meanings = Meanings::read();
-    let library = LIBRARY.iter().map(|entry| entry.scenario());
+    let library = LIBRARY.iter().map(Entry::scenario);
     let known: Vec<_> =
         library.chain(DIRECTED.iter().map(|text| Scenario::from_text(text).unwrap())).collect();
 
@@ -214,9 +217,9 @@ fn every_line_fires_in_some_run() {
 
 /// Returns the runs that the mistakes in a run's menus lead to.
 fn mistakes_of(run: &Scenario) -> Vec<Scenario> {
-    let sheet = RuleSheet::of(run).unwrap();
+    let sheet = RuleSheet::of(run).expect("it has a sheet");
     let wrong = sheet.lines().flat_map(|line| &line.choices).filter(|choice| choice.is_mistake);
-    wrong.map(|choice| choice.applied_to(run).draft.build().unwrap()).collect()
+    wrong.map(|choice| choice.applied_to(run).draft.build().expect("it is valid")).collect()
 }
 
 #[test]

@@ -174,13 +174,11 @@ impl Coordinator {
             return;
         }
 
-        match self.state {
-            State::Decided(decision) => self.end(decision, out),
-            _ => {
-                out.cite(Clause::Commit);
-                self.decide(cx, Decision::Commit, out);
-            }
+        if let State::Decided(decision) = self.state {
+            return self.end(decision, out);
         }
+        out.cite(Clause::Commit);
+        self.decide(cx, Decision::Commit, out);
     }
 
     /// BHG 7.5, phase 1: asks every participant that has not voted.

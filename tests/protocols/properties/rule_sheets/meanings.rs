@@ -34,7 +34,7 @@ impl Meanings {
             if let Some(heading) = line.strip_prefix('[') {
                 protocols = heading.trim_end_matches(']');
             } else if !line.is_empty() && !line.starts_with('#') {
-                let (sentence, allowed) = line.split_once(" => ").unwrap();
+                let (sentence, allowed) = line.split_once(" => ").expect("a line has an arrow");
                 all.push(Meaning { protocols, sentence, allowed });
             }
         }
@@ -136,7 +136,7 @@ fn message_kind(name: &str) -> String {
 }
 
 fn first_word(name: &str) -> &str {
-    let word = name.split([' ', '(']).next().unwrap();
+    let word = name.split([' ', '(']).next().unwrap_or(name);
     let call = CHECKOUT.iter().find(|(known, _)| *known == word);
     call.map_or_else(|| word.trim_end_matches(|it: char| it.is_ascii_digit()), |(_, call)| call)
 }
