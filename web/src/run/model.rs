@@ -25,6 +25,8 @@ pub mod recent_runs;
 pub(crate) mod rewind;
 pub mod run;
 pub(crate) mod safety;
+#[cfg(test)]
+pub(crate) mod samples;
 pub mod search_state;
 pub(crate) mod stake;
 mod subject;

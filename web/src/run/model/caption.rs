@@ -27,8 +27,9 @@ impl Caption {
         Self { text: text.into(), remark: remark.into(), cites_rule: false }
     }
 
-    /// Describes the current beat up to the cursor, or the current step if playback is paused
-    /// between two stops or the stop is a single step. After a rewind, it names the moment instead.
+    /// Describes what the current beat has done since the previous stop, or the current step if
+    /// playback is paused between two stops or the stop is a single step. After a rewind, it names
+    /// the moment instead.
     pub(crate) fn of(at: &AtCursor, playback: Playback) -> Self {
         if let Playback::Rewound(rewind) = playback {
             return Self::new(
@@ -51,7 +52,10 @@ impl Caption {
             return Self::new(at.sentence(), format!("Step {} of {}", at.cursor, at.run.end()));
         }
 
-        let caption = Self::of_beat(at, beat);
+        let mut caption = Self::of_beat(at, beat);
+        if timeline.is_stop(at.cursor) {
+            caption.text = news(at, &caption.text);
+        }
         match at.run.firings().and_then(|firings| firings.reason(&at.run.trace, at.frame())) {
             Some(remark) => Self { remark, cites_rule: true, ..caption },
             None => caption,
@@ -71,12 +75,28 @@ impl Caption {
 
     fn at_end_of(at: &AtCursor, beat: &Beat) -> Self {
         match beat.consequence() {
-            Some(consequence) => Self::new(consequence, last_remark(at, beat)),
+            Some(consequence) => Self::new(consequence, last_remark(&at.run.trace, beat)),
             None => {
                 Self::new(&beat.caption, beat.remark().map_or_else(|| remark(at, beat), Into::into))
             }
         }
     }
+}
+
+/// Returns the sentences of a stop's caption that the previous stop has not said, or else the
+/// description of the last step.
+fn news(at: &AtCursor, text: &str) -> String {
+    let previous = at.frame().start;
+    let said = at.run.beat_at(previous).map(|beat| beat.description_until(&at.run.trace, previous));
+    let said = said.unwrap_or_default();
+
+    let is_new = |sentence: &&str| sentences(&said).all(|old| old != *sentence);
+    let new: Vec<_> = sentences(text).filter(is_new).collect();
+    if new.is_empty() { at.sentence().into() } else { new.join(" ") }
+}
+
+fn sentences(text: &str) -> impl Iterator<Item = &str> {
+    text.split_inclusive(". ").map(str::trim_end)
 }
 
 /// A word that a newcomer may not know.
@@ -154,17 +174,12 @@ impl Term {
     }
 }
 
-/// Returns the remark below the consequence: how the run ends, or else the term that it turned on.
-fn last_remark(at: &AtCursor, beat: &Beat) -> String {
-    if let Some(own) = beat.remark() {
-        return own.into();
-    }
-
-    let term = Term::first_in(&at.run.trace, 0..at.cursor).pop();
-    match (beat.kind(), at.run.trace.end, term) {
-        (BeatKind::Round, End::Quiet, Some(term)) => term.definition().into(),
+/// Returns the remark below the consequence, which says how the run ends.
+fn last_remark(trace: &Trace, beat: &Beat) -> String {
+    match (beat.remark(), beat.kind(), trace.end) {
+        (Some(own), ..) => own.into(),
         // The picture shows what becomes of the retries.
-        (BeatKind::Round, End::Patience, _) if !beat.description().is_empty() => {
+        (_, BeatKind::Round, End::Patience) if !beat.description().is_empty() => {
             format!("{}.", beat.heading())
         }
         _ => beat.description().into(),
@@ -237,7 +252,7 @@ mod tests {
     use coordinator_core::scenario::entry;
 
     use super::*;
-    use crate::run::model::run::Run;
+    use crate::run::model::{run::Run, samples};
 
     fn caption(id: &str, cursor: u32, playing: bool) -> (String, String) {
         let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
@@ -291,6 +306,34 @@ mod tests {
             text.contains("charged twice") && remark.contains("heard “done”"),
             "{text} {remark}"
         );
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn every_stop_says_something_new() {
+        for (name, run) in samples::runs() {
+            let mut before = String::new();
+            for stop in run.timeline.stops() {
+                let text = Caption::of(&AtCursor::new(&run, stop), Playback::PLAYING).text;
+                let is_said = |sentence| sentences(&before).any(|old| old == sentence);
+                let is_futile = |sentence: &str| sentence.starts_with("Messages to ");
+
+                assert!(!sentences(&text).any(is_said), "{name} at {stop}: {text}");
+                assert!(!sentences(&text).all(is_futile), "{name} at {stop}: {text}");
+                before = text;
+            }
+        }
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn the_last_remark_is_no_definition() {
+        let definitions =
+            [Term::Key, Term::Tombstone, Term::Outbox, Term::Acceptor].map(Term::definition);
+        for (name, run) in samples::runs() {
+            let remark = Caption::of(&AtCursor::new(&run, run.end()), Playback::PLAYING).remark;
+            assert!(!definitions.contains(&&*remark), "{name}: {remark}");
+        }
     }
 
     #[test]

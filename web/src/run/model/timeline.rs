@@ -2,10 +2,11 @@
 //!
 //! Playback stops before a message between machines is delivered, so that the user can still break
 //! it. The next frame begins with its arrival. It also stops at the end of a beat, unless only
-//! arrivals lead there. An exercise can add stops around the log writes and sends of some processes.
+//! arrivals lead there. A message to a crashed machine gets no stop, because it is lost in any
+//! case. An exercise can add stops around the log writes and sends of some processes.
 
 use coordinator_core::{
-    event::Event,
+    event::{Event, Loss},
     num::bounded,
     protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
     story::{Beat, BeatKind},
@@ -18,7 +19,7 @@ const START_MS: u32 = 1_200;
 const TRAVEL_MS: u32 = 1_100;
 /// The time to read one word of a caption.
 const WORD_MS: u32 = 220;
-/// The time for a frame that is not the last of its beat.
+/// The least time for a frame that is not the last of its beat.
 const EARLY_MS: u32 = 1_600;
 /// The maximum number of stops for messages in a beat. A crowd of unevenly timed messages would
 /// otherwise get one each.
@@ -44,11 +45,19 @@ impl Timeline {
         for beat in beats {
             let previous = frames.last().map_or(0, |(cursor, _)| *cursor);
             let mut stops = stops_in_flight(trace, beat, previous);
+            if stops.is_empty() && is_futile_beat(trace, beat) {
+                continue;
+            }
             let last = stops.pop_if(|stop| only_arrivals_follow(trace, beat, *stop));
 
-            let reading = WORD_MS * bounded::<u32>(beat.caption.split_whitespace().count());
-            let unread = reading.saturating_sub(EARLY_MS * bounded::<u32>(stops.len()));
-            frames.extend(stops.into_iter().map(|cursor| (cursor, EARLY_MS)));
+            // Each frame needs the time to read what it adds to the description.
+            let mut read = 0;
+            for cursor in stops {
+                let reading = reading_ms(&beat.description_until(trace, cursor));
+                frames.push((cursor, reading.saturating_sub(read).max(EARLY_MS)));
+                read = read.max(reading);
+            }
+            let unread = reading_ms(&beat.caption).saturating_sub(read);
             frames.push((last.unwrap_or(beat.last_step), TRAVEL_MS + unread.max(TRAVEL_MS)));
         }
         Self { frames, single_steps: Vec::new() }
@@ -95,9 +104,9 @@ impl Timeline {
         self.step_ms(cursor, 100) > 0
     }
 
-    /// Returns the last stop of a beat, at which its caption is complete.
+    /// Returns the last stop of a beat, or the next stop if the beat has none.
     pub(crate) fn stop_of(&self, beat: &Beat) -> u32 {
-        self.previous_frame(beat.last_step + 1)
+        self.previous_frame(beat.last_step + 1).max(self.next_frame(beat.first_step - 1))
     }
 
     /// Returns the last stop at which a message is in flight, or else the last such cursor.
@@ -125,6 +134,10 @@ impl Timeline {
     }
 }
 
+fn reading_ms(text: &str) -> u32 {
+    WORD_MS * bounded::<u32>(text.split_whitespace().count())
+}
+
 /// Returns the cursors within a beat at which a message that no frame has shown in flight is about
 /// to end. `previous` is the last frame before the beat.
 fn stops_in_flight(trace: &Trace, beat: &Beat, previous: u32) -> Vec<u32> {
@@ -138,7 +151,7 @@ fn stops_in_flight(trace: &Trace, beat: &Beat, previous: u32) -> Vec<u32> {
         let key = (message.from, message.to, &message.name);
         let is_exempt =
             message.local || seen.contains(&key) || (is_store && message.phase != Phase::Recovery);
-        if is_exempt || stops.len() == MAX_STOPS {
+        if is_exempt || is_futile(trace, step) || stops.len() == MAX_STOPS {
             continue;
         }
 
@@ -171,6 +184,18 @@ fn ended_in(trace: &Trace, step: u32) -> Option<&MessageView> {
     })
 }
 
+/// Returns whether a step loses a message because its receiver is down.
+fn is_futile(trace: &Trace, step: u32) -> bool {
+    matches!(trace.events_of(step), [Event::Lost { why: Loss::ReceiverDown, .. }])
+}
+
+/// Returns whether a beat has nothing to tell but that messages reach a crashed machine.
+fn is_futile_beat(trace: &Trace, beat: &Beat) -> bool {
+    let start = beat.first_step - 1;
+    only_arrivals_follow(trace, beat, start)
+        && (start..beat.last_step).any(|step| is_futile(trace, step))
+}
+
 /// Returns whether the rest of a beat only delivers messages, so that it can begin the next frame.
 fn only_arrivals_follow(trace: &Trace, beat: &Beat, cursor: u32) -> bool {
     let is_arrival = |step| {
@@ -178,11 +203,18 @@ fn only_arrivals_follow(trace: &Trace, beat: &Beat, cursor: u32) -> bool {
         events.iter().any(|event| matches!(event, Event::Received { .. }))
             && !events.iter().any(is_decision)
     };
+    // A lazy write would otherwise give a loss beside it a stop.
+    let has_loss = (cursor..beat.last_step).any(|step| is_futile(trace, step));
+    let is_minor = |step| {
+        is_futile(trace, step)
+            || matches!(trace.events_of(step), [Event::Wrote { forced: false, .. }, rest @ ..]
+                if !rest.iter().any(is_decision))
+    };
 
     beat.kind() == BeatKind::Round
         && beat.last_step < trace.len()
         && trace.setup.design().is_none()
-        && (cursor..beat.last_step).all(is_arrival)
+        && (cursor..beat.last_step).all(|step| is_arrival(step) || (has_loss && is_minor(step)))
 }
 
 fn is_decision(event: &Event) -> bool {
@@ -194,7 +226,8 @@ fn is_decision(event: &Event) -> bool {
 mod tests {
     use coordinator_core::scenario::{LIBRARY, entry};
 
-    use crate::run::model::run::Run;
+    use super::*;
+    use crate::run::model::{run::Run, samples};
 
     fn frames(id: &str) -> Vec<u32> {
         let run = Run::of(&entry(id).expect("it is in the library").scenario());
@@ -213,11 +246,22 @@ mod tests {
 
     #[test]
     #[cfg_attr(playground, ignore)]
+    fn a_message_to_a_crashed_machine_has_no_stop_of_its_own() {
+        for (name, run) in samples::runs() {
+            for stop in run.timeline.stops().filter(|stop| (1..run.end()).contains(stop)) {
+                let mut frame = run.timeline.previous_frame(stop)..stop;
+                assert!(!frame.all(|step| is_futile(&run.trace, step)), "{name} at {stop}");
+            }
+        }
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
     fn every_caption_stays_long_enough_to_be_read() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());
             assert!(run.timeline.frames.is_sorted_by(|a, b| a.0 < b.0), "{}", entry.id);
-            for beat in &run.beats {
+            for beat in run.beats.iter().filter(|beat| !is_futile_beat(&run.trace, beat)) {
                 let steps = beat.first_step..=beat.last_step;
                 let shown: u32 = steps.map(|cursor| run.timeline.step_ms(cursor, 100)).sum();
                 // 300 words a minute.
