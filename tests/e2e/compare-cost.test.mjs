@@ -71,7 +71,7 @@ suite('the costs in Compare', (test) => {
       await open('compare.html#/compare/2pc-commit,3pc,paxos-commit-replicated');
       await resize();
       await button(page, 'All measures').click();
-      for (const [nth, name] of ['Messages', 'Message delays until the outcome', 'Forced writes'].entries()) {
+      for (const [nth, name] of ['Messages', 'Hops in a row', 'Forced writes'].entries()) {
         await leads(page.locator(`.measures td[data-of="${name}"]`), rows.map((figures) => figures[nth]));
       }
     });

@@ -205,13 +205,13 @@ suite('the panels', (test) => {
     await page.getByRole('heading', { name: /\(AC4\) .*not applicable/ }).waitFor();
   });
 
-  test('no decision yet: there are no delays to count', async ({ page, open }) => {
+  test('the table of costs counts the hops as the counters do', async ({ page, open }) => {
     await open('#/play/2pc-commit@3');
     await showPanel(page, 'Cost');
-    const delays = page.locator('.costs tr').filter({ has: page.getByText('delays', { exact: true }) }).first();
-    await eventually(async () => assert.match(await delays.getByRole('cell').first().textContent(), /no decision yet/));
+    const hops = page.locator('.costs tr').filter({ has: page.getByText('hops in a row', { exact: true }) }).first();
+    await eventually(async () => assert.match(await hops.getByRole('cell').first().textContent(), /^1$/));
     await seek(page, 39);
-    await eventually(async () => assert.match(await delays.getByRole('cell').first().textContent(), /^3\s\+\s1$/));
+    await eventually(async () => assert.match(await hops.getByRole('cell').first().textContent(), /^3\s\+\s1$/));
   });
 
   test('a phone has room for a panel, and its menu has what the bar has not', async ({ page, open }) => {

@@ -154,7 +154,7 @@ suite('the stage', (test) => {
 
     await open('#/play/2pc-coordinator-crash@999');
     await endsAs(page, 'Blocked');
-    assert.deepEqual([await numbers(page), await faultFree(page)], [['9', '–', '3'], expected]);
+    assert.deepEqual([await numbers(page), await faultFree(page)], [['9', '2', '3'], expected]);
     await button(page, 'About costs').click();
     assert.match(await link(page, 'Compare costs').getAttribute('href'), /^compare\.html#.*cost/);
   });
@@ -164,7 +164,7 @@ suite('the stage', (test) => {
       await open('#/play/2pc-commit');
       await press(button(page, 'About costs'));
       const definition = page.locator('.definition:popover-open');
-      await definition.getByText('Message delays.').waitFor();
+      await definition.getByText('Hops in a row.').waitFor();
       await definition.getByText('Final acknowledgements.').waitFor();
 
       const box = await definition.boundingBox();

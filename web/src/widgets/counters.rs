@@ -1,4 +1,4 @@
-//! Live counters for messages, message delays and forced writes.
+//! Live counters for messages, hops and forced writes.
 
 pub(crate) mod about;
 pub(crate) mod definition;
@@ -14,10 +14,10 @@ use yew::prelude::*;
 
 use super::lazy::{Lazy, lazy};
 use crate::run::{
-    model::{at_cursor::AtCursor, initiator, labels, run::Run},
+    model::{at_cursor::AtCursor, initiator, labels},
     store::Acts,
 };
-use definition::{Defined, Measure, definition};
+use definition::{Defined, HOPS, Measure, definition};
 use tally::{SoFar, Total, Totals};
 
 /// The properties of [`Counters`].
@@ -27,7 +27,7 @@ pub struct CountersProps {
     pub at: Rc<AtCursor>,
     /// The counting convention.
     pub convention: Convention,
-    /// Whether to omit the delays and the forced writes.
+    /// Whether to omit the hops and the forced writes.
     #[prop_or_default]
     pub only_messages: bool,
     /// Whether to show the final acknowledgements and the participants' records of the outcome
@@ -40,19 +40,21 @@ pub struct CountersProps {
 #[component]
 pub fn Counters(props: &CountersProps) -> Html {
     let CountersProps { at, convention, only_messages, is_split } = props;
-    let totals = use_totals(&at.run, *convention);
-    let now = SoFar::of(at, *convention, &totals);
+    let totals = use_memo((at.run.clone(), *convention), |(run, convention)| {
+        Totals::of(&run.trace, *convention)
+    });
+    let now = SoFar::of(at, *convention);
 
     let shown = |count: Split| if *is_split { count.leading } else { count.sum() };
-    let counter = |measure, label, now: Option<Split>, total: &Total| {
+    let counter = |measure, label, now: Split, total: &Total| {
         let formula = if *is_split { total.leading_formula } else { total.formula };
         let end = shown(total.value);
-        let rest = now.filter(|now| shown(*now) != end).map(|_| format!(" of {end}"));
+        let rest = (shown(now) != end).then(|| format!(" of {end}"));
         let closing = closing_part(measure, now);
         html! {
             <div>
                 <dt>{ definition(measure, label) }{ " " }<small>{ formula }</small></dt>
-                <dd><b>{ number(now.map(shown)) }</b>{ rest }</dd>
+                <dd><b>{ shown(now) }</b>{ rest }</dd>
                 if *is_split {
                     <dd class="addend">{ closing.map(|words| format!("+ {words}")) }</dd>
                 }
@@ -62,13 +64,13 @@ pub fn Counters(props: &CountersProps) -> Html {
 
     html! {
         <dl class="live-counters">
-            { counter(Measure::Messages, "Messages", Some(now.messages), &totals.messages) }
+            { counter(Measure::Messages, "Messages", now.messages, &totals.messages) }
             if totals.retries > 0 {
-                { counter(Measure::Retries, "Retries", Some(Split::whole(now.retries)), &Total::plain(totals.retries)) }
+                { counter(Measure::Retries, "Retries", Split::whole(now.retries), &Total::plain(totals.retries)) }
             }
             if !only_messages {
-                { counter(Measure::Hops, "Hops in a row", now.hops, &totals.hops) }
-                { counter(Measure::Writes, "Forced writes", Some(now.writes), &totals.writes) }
+                { counter(Measure::Hops, HOPS, now.hops, &totals.hops) }
+                { counter(Measure::Writes, "Forced writes", now.writes, &totals.writes) }
             }
         </dl>
     }
@@ -88,8 +90,7 @@ pub(crate) struct StageCountersProps {
 pub(crate) fn StageCounters(
     StageCountersProps { at, convention, acts }: &StageCountersProps,
 ) -> Html {
-    let totals = use_totals(&at.run, *convention);
-    let now = SoFar::of(at, *convention, &totals);
+    let now = SoFar::of(at, *convention);
     let fault_free = use_memo((at.run.clone(), *convention), |(run, convention)| {
         if run.scenario().is_undisturbed() {
             return Some(Totals::of(&run.trace, *convention));
@@ -104,14 +105,13 @@ pub(crate) fn StageCounters(
 
     let counter = |measure,
                    [one, many]: [&'static str; 2],
-                   now: Option<Split>,
+                   now: Split,
                    total: fn(&Totals) -> &Total| {
-        let leading = now.map(|now| now.leading);
         let usual = fault_free.map(total);
         html! {
             <li>
-                <b>{ number(leading) }</b>{ " " }
-                { if leading == Some(1) { one } else { many } }
+                <b>{ now.leading }</b>{ " " }
+                { if now.leading == 1 { one } else { many } }
                 if let Some(words) = closing_part(measure, now) {
                     { addend(&words) }
                 }
@@ -131,9 +131,9 @@ pub(crate) fn StageCounters(
     html! {
         <>
             <ul class="stage-counters" aria-label="Counters">
-                { counter(Measure::Messages, ["message", "messages"], Some(now.messages), |all| &all.messages) }
+                { counter(Measure::Messages, ["message", "messages"], now.messages, |all| &all.messages) }
                 { counter(Measure::Hops, ["hop in a row", "hops in a row"], now.hops, |all| &all.hops) }
-                { counter(Measure::Writes, ["forced write", "forced writes"], Some(now.writes), |all| &all.writes) }
+                { counter(Measure::Writes, ["forced write", "forced writes"], now.writes, |all| &all.writes) }
             </ul>
             <Defined label="About costs">{ lazy(Lazy::Definitions(at.run.clone(), *convention)) }</Defined>
         </>
@@ -144,8 +144,7 @@ pub(crate) fn StageCounters(
 /// read the counters.
 #[component]
 pub(crate) fn MessageCount(CountersProps { at, convention, .. }: &CountersProps) -> Html {
-    let totals = use_totals(&at.run, *convention);
-    let count @ Split { leading, closing, .. } = SoFar::of(at, *convention, &totals).messages;
+    let count @ Split { leading, closing, .. } = SoFar::of(at, *convention).messages;
 
     html! {
         <p class="message-count" aria-hidden="true">
@@ -155,18 +154,9 @@ pub(crate) fn MessageCount(CountersProps { at, convention, .. }: &CountersProps)
     }
 }
 
-#[hook]
-fn use_totals(run: &Rc<Run>, convention: Convention) -> Rc<Totals> {
-    use_memo((run.clone(), convention), |(run, convention)| Totals::of(&run.trace, *convention))
-}
-
-fn number(value: Option<u32>) -> String {
-    value.map_or_else(|| "–".into(), |value| value.to_string())
-}
-
 /// Returns the label of a counter's closing part, once there is one.
-pub(crate) fn closing_part(measure: Measure, count: Option<Split>) -> Option<String> {
-    let closing = Some(count?.closing).filter(|closing| *closing > 0)?;
+pub(crate) fn closing_part(measure: Measure, count: Split) -> Option<String> {
+    let closing = Some(count.closing).filter(|closing| *closing > 0)?;
     match measure {
         Measure::Messages => Some(closing_messages(closing)),
         Measure::Hops => Some(closing_hops(closing)),

@@ -1,14 +1,31 @@
 //! The rows of the table of final results, with the costs split as in the counters.
 
 use coordinator_core::{
+    analysis::costs::{Split, closing_hops},
     compare::{self, Measure, Value},
     trace::Trace,
 };
 use coordinator_worker::messages::CONVENTION;
 
+use crate::widgets::counters::{definition::HOPS, tally};
+
 /// Returns the outcomes and costs of complete runs.
 pub(super) fn measures(traces: &[&Trace]) -> Vec<Measure> {
-    compare::annotated_measures(traces, CONVENTION)
+    let hops = |trace: &&Trace| match tally::hops(trace, trace.len(), CONVENTION) {
+        Split { leading, closing: 0, .. } => Value::Count(leading),
+        Split { leading, closing, .. } => {
+            Value::Words(format!("{leading} + {}", closing_hops(closing)))
+        }
+    };
+
+    let mut rows = compare::annotated_measures(traces, CONVENTION);
+    if let Some(row) = rows.iter_mut().find(|row| row.id == "delays") {
+        row.name = HOPS;
+        row.values = traces.iter().map(hops).collect();
+        row.differs = row.values.iter().any(|value| *value != row.values[0]);
+    }
+    rows.sort_by_key(|row| !row.differs);
+    rows
 }
 
 /// Returns whether a value is a number or a sum of two.

@@ -50,7 +50,7 @@ impl Quantity {
     pub const fn name(self) -> &'static str {
         match self {
             Self::Messages => "messages",
-            Self::Delays => "delays",
+            Self::Delays => "hops in a row",
             Self::ForcedWrites => "forced writes",
         }
     }

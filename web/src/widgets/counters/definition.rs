@@ -6,6 +6,9 @@ use yew::prelude::*;
 
 use crate::{platform::page, routes};
 
+/// The name of [`Measure::Hops`] in every view.
+pub(crate) const HOPS: &str = "Hops in a row";
+
 /// A cost of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Measure {
@@ -18,11 +21,11 @@ pub(crate) enum Measure {
 }
 
 impl Measure {
-    /// Returns the term that papers use, and its meaning.
+    /// Returns the name and its meaning.
     pub(super) const fn meaning(self) -> (&'static str, &'static str) {
         match self {
             Self::Messages => (
-                "Message complexity",
+                "Messages",
                 "The number of messages between machines. Retries are counted separately.",
             ),
             Self::FinalAcks => (
@@ -32,9 +35,9 @@ impl Measure {
             ),
             Self::Retries => ("Retries", "Messages that are sent again because no answer came."),
             Self::Hops => (
-                "Message delays",
-                "The network hops in a row: the longest chain of messages that leads to the outcome, each sent \
-                 after the one before has arrived. It sets the latency, and has nothing to do with the Delay fault.",
+                HOPS,
+                "The longest chain of messages so far, each sent after the one before has arrived. It sets the \
+                 latency. Papers call these hops message delays.",
             ),
             Self::Writes => (
                 "Forced writes",

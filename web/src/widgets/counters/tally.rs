@@ -7,11 +7,11 @@ use coordinator_core::{
     },
     event::Event,
     num::bounded,
-    protocol::{Convention, Formula},
+    protocol::{Convention, Formula, Phase, ProtocolFamily},
     trace::{MessageView, Trace},
 };
 
-use crate::run::model::{at_cursor::AtCursor, cost_split::leading_formula, markers::MarkerKind};
+use crate::run::model::{at_cursor::AtCursor, cost_split::leading_formula};
 
 /// The variables of formulas whose values appear nowhere near the counters.
 const UNSEEN_VARIABLES: [char; 2] = ['k', 'r'];
@@ -68,7 +68,8 @@ impl Totals {
             [total.messages, total.delays, total.forced_writes]
         };
         let measured = measure(chosen);
-        let SplitCosts { messages, hops, writes, .. } = SplitCosts::of_run(trace, chosen);
+        let SplitCosts { messages, writes, .. } = SplitCosts::of_run(trace, chosen);
+        let hops = hops(trace, trace.len(), chosen);
 
         // Some formulas exist for one convention only. They still apply if both count this run the
         // same way.
@@ -90,37 +91,22 @@ impl Totals {
     }
 }
 
-/// The costs up to a cursor.
-pub(super) struct SoFar {
-    pub(super) messages: Split,
-    pub(super) retries: u32,
-    /// `None` if the run decides nothing or stays blocked, so that no chain leads to an outcome.
-    pub(super) hops: Option<Split>,
-    pub(super) writes: Split,
+/// The costs up to a cursor. They do not depend on anything that happens later.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct SoFar {
+    pub(crate) messages: Split,
+    pub(crate) retries: u32,
+    pub(crate) hops: Split,
+    pub(crate) writes: Split,
 }
 
 impl SoFar {
-    pub(super) fn of(at: &AtCursor, convention: Convention, totals: &Totals) -> Self {
-        let trace = &at.run.trace;
-        let costs = at.costs(convention);
-        let SplitCosts { messages, mut hops, writes, .. } =
-            SplitCosts::at(trace, at.cursor, &costs);
-
-        // The measured chain grows only at decisions, so the counter follows the messages until it
-        // gets there.
-        let end = totals.hops.value;
-        let chain = longest_chain(trace, at.cursor, convention);
-        hops.leading = chain.min(end.leading).max(hops.leading);
-        hops.closing = match messages.closing {
-            0 => 0,
-            _ => chain.max(costs.total.delays).saturating_sub(end.leading).min(end.closing),
-        };
-
-        let mut kinds = at.run.markers.iter().map(|marker| &marker.kind);
-        let decides = (end.sum() > 0 || kinds.any(|kind| matches!(kind, MarkerKind::Decided(..))))
-            && trace.blocked_at(trace.len()).is_empty();
-
-        Self { messages, retries: retries(trace, at.cursor), hops: decides.then_some(hops), writes }
+    pub(crate) fn of(at: &AtCursor, convention: Convention) -> Self {
+        let (trace, cursor) = (&at.run.trace, at.cursor);
+        let SplitCosts { messages, writes, .. } =
+            SplitCosts::at(trace, cursor, &at.costs(convention));
+        let hops = hops(trace, cursor, convention);
+        Self { messages, retries: retries(trace, cursor), hops, writes }
     }
 }
 
@@ -130,6 +116,20 @@ pub(crate) fn retries(trace: &Trace, cursor: u32) -> u32 {
         message.again && !message.local && message.copy == 0 && message.sent_in < cursor
     };
     bounded(trace.messages.iter().filter(is_retry).count())
+}
+
+/// Returns the hops in a row before `cursor`.
+///
+/// The core counts only a chain that has led to a decision, so its figure would stand still while
+/// messages travel. Both agree at the end of a run in which nothing goes wrong.
+pub(crate) fn hops(trace: &Trace, cursor: u32, convention: Convention) -> Split {
+    let mut hops = Split::whole(longest_chain(trace, cursor, convention));
+    if trace.scenario.capabilities().family() == Some(ProtocolFamily::AtomicCommit) {
+        // Bernstein et al. leave out the acknowledgements.
+        hops.closing = hops.leading - longest_chain(trace, cursor, Convention::Bernstein);
+        hops.leading -= hops.closing;
+    }
+    hops
 }
 
 /// Returns the length of the longest causal chain of counted messages, including those in flight.
@@ -151,7 +151,12 @@ fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
             _ => {}
         }
     }
-    of_message.into_iter().max().unwrap_or(0)
+
+    // A saga releases its semantic locks after its outcome, so no chain ends with those messages.
+    let is_saga = trace.scenario.capabilities().family() == Some(ProtocolFamily::Saga);
+    let chains = trace.messages.iter().zip(of_message);
+    let awaited = chains.filter(|(message, _)| !is_saga || message.phase != Phase::Decision);
+    awaited.map(|(_, chain)| chain).max().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -161,38 +166,67 @@ mod tests {
     use coordinator_core::scenario::entry;
 
     use super::*;
-    use crate::run::model::run::Run;
+    use crate::run::model::{run::Run, samples};
 
     fn library(id: &str) -> Rc<Run> {
         Run::of(&entry(id).expect("it is in the library").scenario()).into()
     }
 
     /// Returns the values that the counter of hops takes, in order.
-    fn hops(id: &str) -> Vec<Option<(u32, u32)>> {
+    fn values(id: &str) -> Vec<(u32, u32)> {
         let run = library(id);
-        let totals = Totals::of(&run.trace, Convention::RStar);
-        let at = |cursor| SoFar::of(&AtCursor::new(&run, cursor), Convention::RStar, &totals).hops;
-
-        let mut values: Vec<_> = (0..=run.end())
-            .map(|cursor| at(cursor).map(|hops| (hops.leading, hops.closing)))
-            .collect();
+        let all = (0..=run.end()).map(|cursor| hops(&run.trace, cursor, Convention::RStar));
+        let mut values: Vec<_> = all.map(|hops| (hops.leading, hops.closing)).collect();
         values.dedup();
         values
     }
 
     #[test]
-    fn hops_count_up_to_their_total_unless_nothing_is_decided() {
-        assert_eq!(hops("2pc-commit"), [(0, 0), (1, 0), (2, 0), (3, 0), (3, 1)].map(Some));
-        assert_eq!(hops("2pc-coordinator-crash"), [None]);
+    fn hops_follow_the_messages_whether_or_not_the_run_decides() {
+        assert_eq!(values("2pc-commit"), [(0, 0), (1, 0), (2, 0), (3, 0), (3, 1)]);
+        assert_eq!(values("2pc-coordinator-crash"), [(0, 0), (1, 0), (2, 0)]);
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn the_hops_of_a_run_without_faults_are_those_of_the_lessons() {
+        for (name, run) in samples::runs() {
+            if run.scenario().is_undisturbed() && !run.goes_wrong() {
+                for convention in Convention::ALL {
+                    let measured = SplitCosts::of_run(&run.trace, convention).hops;
+                    assert_eq!(hops(&run.trace, run.end(), convention), measured, "{name}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn a_later_fault_changes_no_counter() {
+        let counters =
+            |run: &Rc<Run>, cursor| SoFar::of(&AtCursor::new(run, cursor), Convention::RStar);
+
+        for (name, run) in samples::runs() {
+            let mut draft = run.scenario().draft();
+            draft.interventions.pop();
+            let other = Rc::new(Run::of(&draft.build().expect("it is valid")));
+
+            let shares_past = |stop: &u32| {
+                *stop <= other.end()
+                    && run.trace.events_until(*stop) == other.trace.events_until(*stop)
+            };
+            for stop in run.timeline.stops().take_while(shares_past) {
+                assert_eq!(counters(&run, stop), counters(&other, stop), "{name} at {stop}");
+            }
+        }
     }
 
     #[test]
     fn a_receipt_is_no_hop() {
         let run = library("saga-events-bus");
-        let totals = Totals::of(&run.trace, Convention::RStar);
         for cursor in 0..=run.end() {
-            let now = SoFar::of(&AtCursor::new(&run, cursor), Convention::RStar, &totals);
-            assert_eq!(now.hops, Some(now.messages), "step {cursor}");
+            let now = SoFar::of(&AtCursor::new(&run, cursor), Convention::RStar);
+            assert_eq!(now.hops, now.messages, "step {cursor}");
         }
     }
 

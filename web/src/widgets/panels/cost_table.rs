@@ -7,8 +7,7 @@ use coordinator_core::{
         costs::{Counts, MeasuredCosts, Split, SplitCosts},
         formulas,
     },
-    event::Event,
-    protocol::{Convention, Formula, OutcomeStatus, ProtocolFamily},
+    protocol::{Convention, Formula, ProtocolFamily},
 };
 use yew::prelude::*;
 
@@ -17,10 +16,13 @@ use crate::{
         model::{at_cursor::AtCursor, labels, run::Run},
         store::{Action, Dispatch},
     },
-    widgets::controls::{
-        field::segments,
-        icon::{Icon, icon},
-        term::term,
+    widgets::{
+        controls::{
+            field::segments,
+            icon::{Icon, icon},
+            term::term,
+        },
+        counters::tally,
     },
 };
 
@@ -54,6 +56,7 @@ pub fn CostTable(props: &CostTableProps) -> Html {
     let now = SplitCosts::at(&run.trace, at.cursor, &so_far);
     let end =
         use_memo((run.clone(), *convention), |_| SplitCosts::at(&run.trace, run.end(), &whole));
+    let hops = [at.cursor, run.end()].map(|cursor| tally::hops(&run.trace, cursor, *convention));
     let write_delays =
         [&so_far.total, &whole.total].map(|counts| Split::whole(counts.write_delays));
 
@@ -83,7 +86,7 @@ pub fn CostTable(props: &CostTableProps) -> Html {
                 </thead>
                 <tbody>
                     { row((term("message-complexity", "messages"), MESSAGES), [now.messages, end.messages], expected.messages.as_ref()) }
-                    { delays(run, at.cursor, [now.hops, end.hops], expected.delays.as_ref()) }
+                    { row((term("delay", "hops in a row"), HOPS), hops, expected.delays.as_ref()) }
                     { row((term("forced-write", "forced writes"), FORCED_WRITES), [now.writes, end.writes], expected.forced_writes.as_ref()) }
                     { row((term("write-delay", "write delays"), WRITE_DELAYS), write_delays, expected.write_delays.as_ref()) }
                 </tbody>
@@ -102,36 +105,7 @@ pub fn CostTable(props: &CostTableProps) -> Html {
 const MESSAGES: &str = "Messages between machines, excluding retries";
 const FORCED_WRITES: &str = "Log writes that must reach the disk before the process continues";
 const WRITE_DELAYS: &str = "The longest chain of forced writes that leads to the outcome";
-const DELAYS: &str = "The longest chain of messages that leads to the outcome";
-
-/// Renders the message delays to the outcome, which are undefined until the outcome is known.
-fn delays(run: &Run, cursor: u32, [now, end]: [Split; 2], formula: Option<&Formula>) -> Html {
-    let cell = |cursor: u32, delays: Split| {
-        let decides = |event: &Event| {
-            matches!(event, Event::Changed { status, .. }
-                if matches!(status.outcome_status, OutcomeStatus::Decided(_)))
-        };
-        let is_known = delays.sum() > 0 || run.trace.events_until(cursor).iter().any(decides);
-        if is_known && run.trace.blocked_at(cursor).is_empty() {
-            return html! { <td>{ parts(delays) }</td> };
-        }
-        html! {
-            <td title="No decision yet">
-                <span aria-hidden="true">{ "–" }</span>
-                <span class="visually-hidden">{ "no decision yet" }</span>
-            </td>
-        }
-    };
-
-    html! {
-        <tr>
-            <th scope="row" title={DELAYS}>{ term("delay", "delays") }</th>
-            { cell(cursor, now) }
-            { cell(run.end(), end) }
-            <td class="formula">{ formula_cell(formula, end.sum()) }</td>
-        </tr>
-    }
-}
+const HOPS: &str = "The longest chain of messages, which papers call message delays";
 
 /// Formats a count as `9 + 3`, or as one number if it has no closing part.
 fn parts(Split { leading, closing, .. }: Split) -> String {

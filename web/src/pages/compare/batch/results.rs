@@ -85,7 +85,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
 
     Some(html! {
         <tr key={quantity.id.to_string()}>
-            <th scope="row">{ quantity.name.to_string() }</th>
+            <th scope="row">{ if quantity.id == "delays" { "Hops in a row until the outcome" } else { &quantity.name } }</th>
             { for cells }
         </tr>
     })

@@ -9,12 +9,11 @@ use crate::{
     run::model::commit_cost::{Cost, Growth, Row},
     widgets::counters::{
         closing_part,
-        definition::{Measure, definition},
+        definition::{HOPS, Measure, definition},
     },
 };
 
 const MESSAGES: &str = "Messages";
-const HOPS: &str = "Hops in a row";
 const WRITES: &str = "Forced writes";
 const CRASH: &str = "If the coordinator crashes";
 
@@ -67,7 +66,7 @@ fn count(measure: Measure, parts: Split, formula: Option<Html>) -> Html {
     html! {
         <td>
             <b>{ parts.leading }</b>{ formula }
-            if let Some(words) = closing_part(measure, Some(parts)) {
+            if let Some(words) = closing_part(measure, parts) {
                 { " " }<small>{ "+ " }{ words }</small>
             }
         </td>
