@@ -104,6 +104,7 @@ suite('the faults of side by side', (test) => {
     await page.keyboard.press('End');
     await read(pane(page, 0).locator('dd'), /^9 \+ 6 retries\|3\|Still locked\|Not visible$/);
     await read(pane(page, 1).locator('dd'), /\|Locked for \d+ ticks\|Still visible$/);
+    assert.equal(await pane(page, 1).locator('dt > button').last().textContent(), 'Longest lock');
 
     const [left, right] = await page.locator('.pane-rows').evaluateAll((all) => all.map((rows) => rows.getBoundingClientRect().y));
     assert.equal(left, right);

@@ -2,9 +2,8 @@
 
 use coordinator_core::{
     analysis::costs::{SplitCosts, closing_messages, closing_writes},
-    event::Event,
     num::bounded,
-    protocol::{Note, ProcessId},
+    protocol::ProcessId,
     trace::Trace,
 };
 use coordinator_worker::messages::CONVENTION;
@@ -46,7 +45,7 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
             </div>
             if let Some(LockTimes { database, locked, half_done, timeout }) = LockTimes::of_row(trace, at.cursor, nth) {
                 <div>
-                    <dt><Defined label={lock_name(trace, database)}>{ about_lock(trace, timeout) }</Defined></dt>
+                    <dt><Defined label="Longest lock">{ about_lock(trace, database, timeout) }</Defined></dt>
                     <dd>{ duration(locked, "locked") }</dd>
                 </div>
                 <div title="The time for which others can see one part of the order without the rest">
@@ -60,19 +59,13 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
     }
 }
 
-fn lock_name(trace: &Trace, database: ProcessId) -> String {
-    let mut own = trace.events.iter().filter(|event| event.process() == Some(database));
-    if own.any(|event| matches!(event, Event::Noted { note: Note::Marked { .. }, .. })) {
-        "Semantic lock".into()
-    } else {
-        format!("{}’s row", trace.setup.display_name(database))
-    }
-}
-
-fn about_lock(trace: &Trace, timeout: Option<(ProcessId, u32)>) -> Html {
+fn about_lock(trace: &Trace, database: ProcessId, timeout: Option<(ProcessId, u32)>) -> Html {
     html! {
         <>
-            <p>{ "The time for which other buyers wait for the row that this run locks longest, behind a database lock or a semantic lock." }</p>
+            <p>
+                { "The time for which other buyers wait for the row that this run locks longest, behind a database lock or a semantic lock." }
+                { format!(" That row is in {}.", trace.setup.display_name(database)) }
+            </p>
             if let Some((process, ticks)) = timeout {
                 <p>
                     { format!("Part of it is a timeout: {} waited {} before it acted. ", trace.setup.display_name(process), labels::count(bounded(ticks), "tick", "ticks")) }
