@@ -26,8 +26,7 @@ suite('the Play screen', (test) => {
     await faultChips(page).waitFor();
     await seek(page, await lastStep(page));
     await cardsShow(page, 'Blocked');
-    // Hops are not defined without a decision.
-    assert.deepEqual(await numbers(page), ['9', '–', '3']);
+    assert.deepEqual(await numbers(page), ['9', '2', '3']);
     await counters(page).getByText('6 retries').waitFor();
   }, STILL);
 
@@ -46,7 +45,7 @@ suite('the Play screen', (test) => {
 
   for (const [device, options] of Object.entries({ laptop: STILL, phone: PHONE })) {
     test(`on a ${device}, a fault button applies to the message that is chosen in the picture`, async ({ page, open }) => {
-      for (const [name, subtitle] of [['Drop', '1 fault'], ['Duplicate', '1 fault'], ['Delay', '1 delay']]) {
+      for (const [name, fate] of [['Drop', 'lost'], ['Duplicate', 'duplicated'], ['Delay', 'delayed']]) {
         await page.goto('about:blank');
         await open('#/play/2pc-commit@22');
         await (await revealFault(page, name)).click();
@@ -55,8 +54,7 @@ suite('the Play screen', (test) => {
         await card(page, 'p1', 'in doubt').click();
         await message(page, 'YES', 'p2', 'C')[options.hasTouch ? 'tap' : 'click']();
         await menu(page).waitFor({ state: 'detached' });
-        await page.getByRole('heading', { name: /YES from Payment/ }).waitFor();
-        await page.getByText(`2PC · 3 databases, ${subtitle}`).waitFor();
+        await page.getByRole('heading', { name: `YES from Payment to Checkout is ${fate}` }).waitFor();
       }
     }, options);
   }

@@ -79,7 +79,7 @@ suite('a journey', (test) => {
 
     await startOverAt(page, 22);
     await inject(page, 'Delay', 'YES from Payment to Checkout');
-    await page.getByText('2PC · 3 databases, 1 delay').waitFor();
+    await page.getByRole('heading', { name: 'YES from Payment to Checkout is delayed' }).waitFor();
 
     await startOverAt(page, 22);
     await inject(page, 'Partition', 'Isolate Checkout');
@@ -91,7 +91,7 @@ suite('a journey', (test) => {
     await runsTo(page, 'Blocked');
     await cardsShow(page, 'Crashed', ['C']);
     await cardsShow(page, 'Blocked');
-    await countersShow(page, ['9', '–', '3']);
+    await countersShow(page, ['9', '2', '3']);
     await counters(page).getByText('6 retries').waitFor();
 
     const shown = async () => [await step(page), await lastStep(page), await onStage(page)];

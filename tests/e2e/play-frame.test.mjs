@@ -17,10 +17,10 @@ const RUNS = process.env.SWEEP ? ALL : SAMPLE;
 /** A user's own protocol shows its name instead of the controls. */
 const SYSTEM = ['.families', '#variant', '.size'].map((control) => `${control}, .own-system`);
 const ON_DESKTOP = [...SYSTEM, '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
-const ON_PHONE = ['.protocol-button, .own-system', '.size, .own-system', '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
+const ON_PHONE = ['.play-problem, .own-system', '.protocol-button, .own-system', '.size, .own-system', '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
 const PARTS = `.own-system, .families, #variant, .protocol-button, .size, .run-tools > button, .picker, .dashboard > h2, .fault-buttons, .fault-hint, .fault-chips,
   .stage-slot, .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > button, .tabs,
-  .message-count, .play-title, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice`;
+  .message-count, .play-title, .play-problem, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice`;
 
 /** Runs in the page. Describes each part that is out of view, overlaps another, or hides some of its text. */
 function flaws({ inView, parts, whole }) {

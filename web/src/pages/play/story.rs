@@ -30,10 +30,10 @@ pub(super) struct HeadlineProps {
     pub(super) run: Rc<Run>,
 }
 
-/// Renders the run's title and description.
+/// Renders the run's title, the problem that its family solves, and its description.
 #[component]
 pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
-    let headline::Headline { title, about } = headline::Headline::of(run);
+    let headline::Headline { title, problem, about } = headline::Headline::of(run);
     let class = classes!(
         "play-title",
         is_home_run(run).then_some("is-first"),
@@ -43,7 +43,12 @@ pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
     html! {
         <>
             <h2 {class}>{ title }</h2>
-            <p class="play-about">{ about }</p>
+            if let Some(problem) = problem {
+                <p class="play-problem">{ problem }</p>
+            }
+            if !about.is_empty() {
+                <p class="play-about">{ about }</p>
+            }
         </>
     }
 }

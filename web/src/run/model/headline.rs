@@ -7,33 +7,42 @@ use coordinator_core::{
     story::Beat,
 };
 
-use super::{initiator, labels, run::Run, subject::Subject};
+use super::{initiator, labels, run::Run, subject::Subject, system::Family};
+
+/// The library runs whose description only introduces their family, as [`Family::problem`] does.
+const INTRODUCTIONS: [&str; 3] = ["course-9-3", "paxos-commit-replicated-happy", "saga-completed"];
 
 /// The text above a run.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Headline {
     pub(crate) title: String,
-    /// The description of a library run or of a variation of one, or else the protocol, size and
-    /// faults.
+    /// The problem that the run's family solves. A user's own protocol has none.
+    pub(crate) problem: Option<&'static str>,
+    /// The description of a library run or of a variation of one, or the size and faults of a user's
+    /// own protocol. Any other run has none.
     pub(crate) about: String,
 }
 
 impl Headline {
     pub(crate) fn of(run: &Run) -> Self {
+        let problem = Family::of(run.scenario()).map(Family::problem);
         let (title, about) = match (run.entry, &run.subject) {
             (Some(entry), _) if entry.id == FIRST.id => (
                 "One order, three databases. All or nothing?".into(),
-                "Watch two-phase commit keep them consistent. Then break it.".into(),
+                "Watch it work. Then break it.".into(),
             ),
+            (Some(entry), _) if INTRODUCTIONS.contains(&entry.id) => (run.title(), String::new()),
             (Some(entry), _) => (run.title(), in_display_words(run, entry.watch_for)),
-            (None, Some(Subject { title, about, .. })) => (title.clone(), about.clone()),
-            _ if run.is_design() => {
-                (run.title(), format!("{}, {}", run.protocol(), narrate::faults(&run.trace)))
+            (None, Some(Subject { title, about: Some(about), .. })) => {
+                (title.clone(), about.clone())
             }
-            (None, None) => (run.title(), setting(run)),
+            _ if problem.is_some() => (run.heading(), String::new()),
+            (None, None) if !run.is_design() => (run.title(), setting(run)),
+            _ => (run.heading(), format!("{}, {}", setting(run), narrate::faults(&run.trace))),
         };
 
-        Self { title, about }
+        let about = about.strip_prefix(problem.unwrap_or_default()).unwrap_or(&about).trim().into();
+        Self { title, problem, about }
     }
 }
 
@@ -104,13 +113,24 @@ mod tests {
     };
 
     use super::*;
+    use crate::run::model::samples;
 
     #[test]
     fn a_library_run_keeps_its_description_in_the_words_of_the_picture() {
         let run = Run::of(&entry("m18").expect("it is in the library").scenario());
-        let Headline { title, about } = Headline::of(&run);
+        let Headline { title, about, .. } = Headline::of(&run);
         assert_eq!(title, "A step that times out is assumed to have failed");
         assert!(about.contains("Charge takes effect") && !about.contains("T2"), "{about}");
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn a_family_states_its_problem_once_whatever_the_faults() {
+        for (name, run) in samples::runs() {
+            let Headline { problem, about, .. } = Headline::of(&run);
+            assert_eq!(problem, Family::of(run.scenario()).map(Family::problem), "{name}");
+            assert!(problem.is_none_or(|problem| !about.contains(problem)), "{name}");
+        }
     }
 
     #[test]
@@ -150,9 +170,9 @@ mod tests {
             "protocol: 2pc\nparticipants: 3\nonce {message} is in flight: delay {message} by 100 ticks\n"
         );
         let run = Run::of(&Scenario::from_text(&text).expect("it is valid"));
-        let Headline { title, about } = Headline::of(&run);
+        let Headline { title, about, .. } = Headline::of(&run);
         assert!(title.contains("YES from Payment"), "{title}");
-        assert_eq!(about, "2PC · 3 databases, 1 delay");
+        assert_eq!(about, "");
         assert_eq!(one_line(&run), format!("{title} · 2PC, 1 delay"));
     }
 }

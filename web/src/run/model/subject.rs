@@ -10,7 +10,6 @@ mod titles;
 use std::mem::discriminant;
 
 use coordinator_core::{
-    analysis::narrate,
     event::Event,
     fault::Nature,
     protocol::{
@@ -24,7 +23,7 @@ use coordinator_core::{
 
 use super::{
     fault_label::fault_clause,
-    headline::{first_fault, in_display_words, participants, setting},
+    headline::{first_fault, in_display_words, participants},
     labels,
     run::Run,
     words::listed,
@@ -37,7 +36,7 @@ const MAX_KEYS: usize = 3;
 #[derive(Clone, Debug)]
 pub(super) struct Subject {
     pub(super) title: String,
-    pub(super) about: String,
+    pub(super) about: Option<String>,
     /// Whether the title also names the run in lists, which otherwise count its participants and
     /// faults.
     pub(super) is_name: bool,
@@ -65,7 +64,7 @@ impl Subject {
         let title =
             format!("{}, with {}", first.title(), if added == 1 { "a retry" } else { "retries" });
         let about = "A retry runs the same statements again, in a new transaction.".into();
-        Some(Self { title, about, is_name: true })
+        Some(Self { title, about: Some(about), is_name: true })
     }
 
     /// Describes a run by its script, its first fault or its system.
@@ -76,11 +75,10 @@ impl Subject {
             .or_else(fault)
             .or_else(|| transactions(run))
             .or_else(|| system(run))?;
-        let about = format!("{}, {}", setting(run), narrate::faults(&run.trace));
 
         // A store's participants are its shards, but a reader would count its clients.
         let is_name = run.scenario().info().family == ProtocolFamily::Transactions;
-        Some(Self { title, about, is_name })
+        Some(Self { title, about: None, is_name })
     }
 
     /// Returns the words of the library run that differs from a store's run only in its level,
@@ -92,7 +90,7 @@ impl Subject {
             about.push_str(" Reads FOR UPDATE lock their rows.");
         }
 
-        Some(Self { title: origin.title.into(), about, is_name: true })
+        Some(Self { title: origin.title.into(), about: Some(about), is_name: true })
     }
 
     /// Returns the words for the fix of a library run's mistake.
@@ -109,7 +107,7 @@ impl Subject {
         fixes.iter().find_map(|(id, title)| {
             let origin = entry(id).filter(|origin| is_fixed(origin))?;
             let about = format!("This is the run “{}”, with its mistake fixed.", origin.title);
-            Some(Self { title: (*title).into(), about, is_name: true })
+            Some(Self { title: (*title).into(), about: Some(about), is_name: true })
         })
     }
 }

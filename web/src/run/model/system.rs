@@ -49,6 +49,28 @@ impl Family {
         }
     }
 
+    /// Returns the problem that the family solves. It is true of every variant and size, and fits
+    /// two lines on a phone.
+    pub(crate) const fn problem(self) -> &'static str {
+        match self {
+            Self::TwoPhase => {
+                "An order must commit in every database or in none. Two-phase commit has them vote first."
+            }
+            Self::ThreePhase => {
+                "2PC blocks if its coordinator fails. 3PC adds a PRE-COMMIT round, so that the others can finish."
+            }
+            Self::PaxosCommit => {
+                "2PC blocks if its coordinator fails. Here acceptors store the votes, and any majority can finish."
+            }
+            Self::Saga => {
+                "2PC locks rows until all agree. A saga commits each step at once, and undoes it if a later one fails."
+            }
+            Self::Isolation => {
+                "Isolation keeps concurrent transactions from spoiling each other's work."
+            }
+        }
+    }
+
     /// Returns the word for a participant.
     pub(crate) const fn participant(self) -> &'static str {
         match self {

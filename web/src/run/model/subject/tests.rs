@@ -31,7 +31,7 @@ fn fixed(id: &str) -> Run {
 #[test]
 fn locking_the_reads_keeps_the_title_and_the_checked_total() {
     let run = reloaded(&alternatives(&library("kv-write-skew"))[0]);
-    let Headline { title, about } = Headline::of(&run);
+    let Headline { title, about, .. } = Headline::of(&run);
 
     assert_eq!(title, "Two withdrawals at once");
     assert!(about.contains("FOR UPDATE"), "{about}");
@@ -45,10 +45,10 @@ fn locking_the_reads_keeps_the_title_and_the_checked_total() {
 
 #[test]
 fn the_same_crash_in_another_protocol_keeps_its_moment_but_not_its_outcome() {
-    let Headline { title, about } = Headline::of(&fixed("2pc-coordinator-crash"));
+    let Headline { title, problem, .. } = Headline::of(&fixed("2pc-coordinator-crash"));
 
     assert_eq!(title, "Checkout crashes before it decides");
-    assert!(about.starts_with("Paxos Commit"), "{about}");
+    assert!(problem.is_some_and(|problem| problem.contains("acceptors")));
 }
 
 #[test]
@@ -112,7 +112,6 @@ fn a_store_is_never_named_by_its_participants() {
     let run = Run::of(&Scenario::from_text(text).expect("it is valid"));
 
     assert_eq!(run.title(), "2 transactions on x and y");
-    assert_eq!(Headline::of(&run).about, "Isolation level: Serialisable · 1 shard, no fault");
 }
 
 #[test]
