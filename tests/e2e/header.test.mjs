@@ -8,13 +8,13 @@ import { button, link, showPanel } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
-const NAMES = ['Learn', 'Play', 'Compare', 'Lab', 'Check my saga'];
+const NAMES = ['Learn', 'Play', 'Compare', 'Lab'];
 
 suite('the header', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`has the same five entries on every page of a ${device}`, async ({ page, open }) => {
+    test(`has the same four entries on every page of a ${device}`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
-      for (const name of ['Learn', 'Compare', 'Lab', 'Check my saga']) {
+      for (const name of ['Learn', 'Compare', 'Lab']) {
         await goTo(page, name);
         await page.locator('.screens [aria-current="page"]', { hasText: name }).waitFor({ state: 'attached' });
         await button(page, 'Help').waitFor();

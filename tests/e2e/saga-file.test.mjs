@@ -153,7 +153,8 @@ suite('saga definitions in the Lab', (test) => {
     await verdict(page, DEFECTS);
     await link(page, 'Play').click();
     await page.waitForURL(/#\/play\//);
-    await goTo(page, 'Check my saga');
+    await goTo(page, 'Lab');
+    await link(page, 'Check my saga').click();
     await showsSource(page, source);
     await verdict(page, DEFECTS);
     const url = await sharedLink(page, /but not your file/);

@@ -1,16 +1,29 @@
 // The links that lead to the saga checker.
-import { firstRunPlayed, library } from './harness/play.mjs';
+import assert from 'node:assert/strict';
+import { endsAs, firstRunPlayed, library, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 async function follow(page, scope = page) {
-  await scope.getByRole('link', { name: 'Check your own saga' }).last().click();
+  await scope.getByRole('link', { name: /^Check (my|your own) saga$/ }).last().click();
   await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
 }
 
 suite('the saga checker', (test) => {
-  test('is linked from the home page', async ({ page, open }) => {
+  test('is linked from the Lab, and from the end of a saga but not of 2PC', async ({ page, open }) => {
     await firstRunPlayed(page, open);
+    await page.getByRole('button', { name: 'Now crash Checkout' }).waitFor();
+    assert.equal(await link(page, /saga/).count(), 0);
+
+    await open('#/play/saga-completed@999');
+    await endsAs(page, 'Completed');
     await follow(page);
+    await page.locator('.screens [aria-current="page"]', { hasText: 'Lab' }).waitFor();
+
+    await open('lab.html');
+    await follow(page);
+  });
+
+  test('is linked from the examples', async ({ page, open }) => {
     await open('');
     await library(page).click();
     await follow(page, page.locator('.library-foot'));

@@ -10,7 +10,7 @@ export const entries = (page) => page.getByRole('navigation', { name: 'Screens' 
 /**
  * Follows an entry of the header. On a phone, opens the list of entries first.
  * @param {Page} page
- * @param {'Learn' | 'Play' | 'Compare' | 'Lab' | 'Check my saga'} name
+ * @param {'Learn' | 'Play' | 'Compare' | 'Lab'} name
  */
 export async function goTo(page, name) {
   const opener = page.getByRole('button', { name: /^Screen: / });

@@ -84,7 +84,6 @@ impl Frame<'_> {
 <a href="{to_root}index.html#/resume">Play</a>
 <a href="{to_root}compare.html">Compare</a>
 <a href="{to_root}lab.html">Lab</a>
-<a href="{to_root}lab.html#/saga">Check my saga</a>
 </nav>
 <div class="site-tools" data-live="tools"><a class="icon-button" href="{to_learn}search.html" aria-label="Search">{SEARCH_ICON}</a></div>
 </header>

@@ -17,7 +17,7 @@ use crate::{
     widgets::controls::{
         export_formats::ExportFormats,
         header::header,
-        screens::{MENU, SAGA, entries},
+        screens::{MENU, entries},
         share::{ShareDialog, SharedLink, share_button},
     },
 };
@@ -45,11 +45,10 @@ pub(super) fn top_bar(
     let tools = html! {
         <Share {run} link={view.link.clone()} worker={worker.clone()} send={view.send.clone()} />
     };
-    let here = if view.view == SAGA_VIEW { SAGA } else { "Lab" };
 
     html! {
         <>
-            { header(entries(here, play), tools, theme, on_theme) }
+            { header(entries("Lab", play), tools, theme, on_theme) }
             { play_dialog(&view.send) }
         </>
     }

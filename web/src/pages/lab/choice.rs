@@ -56,7 +56,7 @@ pub(crate) fn Choice() -> Html {
                 <section>
                     <h3>{ "A saga from your own system" }</h3>
                     <p>{ "Paste a saga file, or a Step Functions or Seata definition, and see each way that it can end half done." }</p>
-                    <ul><li><a href={routes::saga::home()}>{ "Open the saga checker" }</a></li></ul>
+                    <ul><li><a href={routes::saga::home()}>{ "Check my saga" }</a></li></ul>
                 </section>
             </div>
         </Frame>

@@ -86,8 +86,8 @@ pub(crate) fn dialog(guide: Html) -> Html {
             <h2 id="help-title">{ "How to use Coordinator" }</h2>
             <p>
                 { "This site simulates distributed transactions one message at a time. Take the course in \
-                 Learn, experiment in Play, see protocols side by side in Compare, write your own in the \
-                 Lab, or find the bugs in a workflow with Check my saga. To inject a fault in Play, press a \
+                 Learn, experiment in Play, see protocols side by side in Compare, and write your own or \
+                 check a saga in the Lab. To inject a fault in Play, press a \
                  power button, tap a message or drag across the wires. For more choices, click a process or a link. The manual has more on " }
                 { manual_link("playground", "using the site") }{ " and on the " }
                 { manual_link("cli", "command line") }{ "." }

@@ -3,12 +3,10 @@
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
-use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, compare, run_url, saga};
+use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, compare, run_url};
 
 /// The id of the links.
 pub const MENU: &str = "screens";
-/// The name of the entry that opens the saga checker.
-pub(crate) const SAGA: &str = "Check my saga";
 
 /// Renders the header's links. On narrow screens they collapse into a menu labelled with the
 /// current screen.
@@ -23,7 +21,7 @@ pub fn in_bar(here: &'static str, links: Html) -> Html {
     }
 }
 
-/// Renders the five entries of the header, of which `here` is the current one. `play` is the link
+/// Renders the four entries of the header, of which `here` is the current one. `play` is the link
 /// to Play, which each page builds from its own run.
 pub(crate) fn entries(here: &'static str, play: Html) -> Html {
     let link = |name: &'static str, href: String| {
@@ -35,7 +33,6 @@ pub(crate) fn entries(here: &'static str, play: Html) -> Html {
             { play }
             { link("Compare", compare::overview()) }
             { link("Lab", LAB_PAGE.into()) }
-            { link(SAGA, saga::home()) }
         </>
     };
     in_bar(here, links)
