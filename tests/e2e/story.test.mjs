@@ -328,8 +328,7 @@ suite('the picture', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
     test(`on a ${device} shows the acceptors' votes, and a vote opens the menu of its acceptor`, async ({ page, open }) => {
       await open('#/play/paxos-commit-two-leaders@999');
-      const chosen = stage(page).locator('.vote-chosen .vote-chip');
-      await eventually(async () => assert.deepEqual((await chosen.allInnerTexts()).map((it) => it.trim()), ['YES', 'Abort', 'YES']));
+      await process(page, 'a2').filter({ hasText: 'Abort' }).waitFor();
       assert.deepEqual(await cardFlaws(page), []);
       await seek(page, 0);
       const cell = process(page, 'a2').locator('.vote-chip').first();

@@ -2,11 +2,28 @@
 import assert from 'node:assert/strict';
 import { MOTION } from './harness/clock.mjs';
 import { SIZES, cardFlaws } from './harness/layout.mjs';
-import { button, card, message, process, seek, stage } from './harness/play.mjs';
+import { settled } from './harness/patience.mjs';
+import { button, card, cardsShow, message, process, seek, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** The step after which Checkout has the two votes that were not lost. */
 const WAITING = 22;
+/** Runs of 2PC in which Checkout crashes before and after it has logged its decision. */
+const CRASHES = { before: '1X2S-eQMKBwADBAALMg6_8tv6DA', after: '12Us37gMKAwABBAALMw6z6PetBw' };
+const TIMEOUTS = {
+  '2PC, when Checkout crashes and restarts': '1ZA1QfAQKBwADBAAKADIFAAtLDp3U9pYD',
+  '2PC, when COMMIT is lost': '1aBIPIQMQBQADAQABAAMBAAEGQ09NTUlUAQZDT01NSVQLMQ6NoKO7Dg',
+  '2PC, when Checkout is cut off': '1w31i1wMQBQMAAQAHAQ4BAQNZRVMAC08O1Lmprwg',
+  '3PC, when Checkout crashes': '1RtglrAQAAzNwYxAGAQABAAQAAQNBQ0sACzoOgM3_wwU',
+};
+
+/** Returns the accessible names of the cards whose processes time out according to the caption. */
+async function timedOut(page) {
+  const caption = await stage(page).locator('.now-words').filter({ visible: true }).allInnerTexts();
+  const who = caption.join(' ').match(/(All three databases|\w+(?: and \w+)?) times? out/)?.[1] ?? '';
+  const labels = await stage(page).locator('.node').evaluateAll((cards) => cards.map((it) => it.ariaLabel));
+  return labels.filter((label) => (who.startsWith('All') ? label.startsWith('Process p') : who.includes(label.split(', ')[1])));
+}
 
 suite('waiting', (test) => {
   test('a lost vote leaves an empty slot until the timer runs out', async ({ page, open }) => {
@@ -31,4 +48,32 @@ suite('waiting', (test) => {
     await card(page, 'C', 'crashed').waitFor();
     assert.equal(await checkout.locator('.tally, .timer-ring').count(), 0);
   }, { ...SIZES.laptop, ...MOTION });
+
+  for (const [name, link] of Object.entries(TIMEOUTS)) {
+    test(`a process that times out has no time left in ${name}`, async ({ page, open }) => {
+      await open(`#/play/${link}`);
+      await cardsShow(page, '.*');
+      await seek(page, 0);
+
+      const labels = [];
+      while (await button(page, 'Next beat').isEnabled()) {
+        await button(page, 'Next beat').click();
+        await settled(page);
+        labels.push(...(await timedOut(page)));
+      }
+      assert.notDeepEqual(labels, []);
+      assert.deepEqual(labels.filter((label) => / [1-9]\d* ticks? left/.test(label)), []);
+    }, SIZES.laptop);
+  }
+
+  for (const [size, options] of Object.entries(SIZES)) {
+    test(`on a ${size}, Checkout's log tells a crash before its decision from one after it`, async ({ page, open }) => {
+      for (const [link, log] of [[CRASHES.before, /^Log empty\s*$/], [CRASHES.after, /^Log commit\s*$/]]) {
+        await open(`#/play/${link}`);
+        await process(page, 'C').locator('.node-log').filter({ hasText: log }).waitFor();
+        await cardsShow(page, 'Blocked');
+        assert.deepEqual(await cardFlaws(page), []);
+      }
+    }, options);
+  }
 });

@@ -6,12 +6,12 @@
 mod design;
 mod part;
 mod paxos;
+mod peers;
 mod saga;
 mod store;
-mod three_phase;
 
 use coordinator_core::{
-    analysis::{pre_commits, stored_votes::StoredVotes},
+    analysis::stored_votes::StoredVotes,
     protocol::{ProcessId, ProcessSet, ProtocolFamily},
     trace::Trace,
 };
@@ -43,12 +43,10 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
     match trace.scenario.capabilities().family() {
-        Some(ProtocolFamily::AtomicCommit) if pre_commits::applies(trace) => {
-            Some(three_phase::arrange)
-        }
         Some(ProtocolFamily::AtomicCommit) if StoredVotes::applies(&trace.setup) => {
             Some(paxos::arrange)
         }
+        Some(ProtocolFamily::AtomicCommit) if peers::applies(trace) => Some(peers::arrange),
         Some(ProtocolFamily::AtomicCommit) => None,
         Some(ProtocolFamily::Transactions) => Some(store::arrange),
         Some(ProtocolFamily::Saga) => saga::arranger(trace),

@@ -9,6 +9,7 @@ mod flight;
 mod flight_model;
 mod keys;
 mod link;
+mod log;
 mod node;
 mod node_model;
 mod part;
@@ -113,6 +114,12 @@ pub struct StageProps {
     /// The changes that the controls in the view offer.
     #[prop_or_default]
     pub rules: Rules,
+    /// The processes that the observers of a twin cannot see.
+    #[prop_or(ProcessSet::EMPTY)]
+    pub hidden: ProcessSet,
+    /// The run of which this one is a twin. The view draws the losses in which they differ.
+    #[prop_or_default]
+    pub twin_of: Option<Rc<Run>>,
 }
 
 /// Renders the network view.
@@ -137,8 +144,11 @@ pub fn Stage(props: &StageProps) -> Html {
     let is_expiring = previous.as_ref().is_some_and(|interlude| interlude.is_expiring);
 
     let input = Input { is_expiring, ..arrangement.input(at) };
-    let Content { mut drawing, cards, switches } = Content::new(&input, rules);
-    let flights = flight_model::flights(&input, next, &drawing.taken);
+    let Content { mut drawing, mut cards, switches } = Content::new(&input, rules);
+    for id in props.hidden {
+        cards[id.index()].hide(at);
+    }
+    let flights = flight_model::flights(&input, next, &drawing.taken, props.twin_of.as_deref());
     drawing.taken.extend(flights.labels.iter().map(|label| label.place));
     let backdrop = use_backdrop(&input, pairs, &drawing.taken, rules.allows(FaultKind::Heal));
 
@@ -294,7 +304,7 @@ fn cards(input: &Input<'_>, mut picture_cards: Vec<(ProcessId, Card)>) -> Vec<No
             None => model,
         }
     };
-    input.at.run.trace.setup.ids().map(|id| card(id).with_tally(input)).collect()
+    input.at.run.trace.setup.ids().map(|id| card(id).with_waiting(input)).collect()
 }
 
 /// Returns all targets in arrow key order.

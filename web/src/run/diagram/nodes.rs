@@ -17,7 +17,7 @@ use plan::Plan;
 pub enum Density {
     /// Name, state, data and log.
     Full,
-    /// Name, state and data.
+    /// Name, state and data, and the log if the card is tall.
     Compact,
     /// Name and state.
     Dense,

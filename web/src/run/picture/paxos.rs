@@ -13,7 +13,7 @@ mod wires;
 
 use coordinator_core::{
     analysis::stored_votes::StoredVotes,
-    protocol::{OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
+    protocol::{ProcessId, ProcessSet, Role, Setup},
     trace::{Fate, Trace},
 };
 
@@ -75,12 +75,6 @@ impl Picture for Paxos {
             let state = states::acceptor(at, &stored, *id, acceptor, layout.state(*id, 1));
             drawing.cards.push(self.section(*id, Some(state), vec![votes.held(*id, acceptor)]));
         }
-        for id in setup.workers() {
-            let process = &at.snapshot.processes[id.index()];
-            let has_outcome = matches!(process.status.outcome_status, OutcomeStatus::Decided(_));
-            let rows = votes.beside(id, process.up && !has_outcome);
-            drawing.cards.push(self.section(id, None, rows));
-        }
 
         for machine in layout.machines.iter().filter(|machine| machine.is_shared()) {
             drawing.panels.push(frame(machine, &drawing.cards));
@@ -138,7 +132,7 @@ impl Paxos {
         ]
     }
 
-    /// Returns a process's section of its machine's card.
+    /// Returns a leader's or an acceptor's section of its machine's card.
     fn section(
         &self,
         id: ProcessId,
@@ -147,8 +141,6 @@ impl Paxos {
     ) -> (ProcessId, Card) {
         let machine = self.layout.machine(id);
         let class = match (Some(id), machine.is_shared()) {
-            (id, false) if id == machine.database => "database",
-            (id, true) if id == machine.database => "database is-section",
             (id, false) if id == machine.acceptor => "acceptor",
             (id, true) if id == machine.acceptor => "acceptor is-section",
             (_, false) => "leader",

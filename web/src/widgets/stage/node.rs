@@ -35,6 +35,7 @@ pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardPro
         model.tone.class(),
         model.own.as_ref().map(|(class, _)| *class),
         (model.role == Role::Coordinator && model.own.is_none()).then_some("coordinator"),
+        model.is_hidden.then_some("is-hidden"),
         selected.then_some("is-selected")
     );
     let is_full = *density == Density::Full;
@@ -70,10 +71,10 @@ pub(super) fn NodeCard(NodeCardProps { model, selected, tab_stop }: &NodeCardPro
             { model.tally.as_ref().map(part) }
             if let Some((_, body)) = &model.own {
                 { for body.iter().map(part) }
-            } else if is_full {
+            } else if let Some(log) = &model.log {
                 <div class="node-row node-log">
-                    <span>{ "Log " }</span>{ log(&model.log) }
-                    if model.stake.is_none() { { lock() } }
+                    { log.view(*density) }
+                    if is_full && model.stake.is_none() { { lock() } }
                 </div>
             }
             if let Some(note) = &model.note {
@@ -93,18 +94,5 @@ const fn sign(tone: Tone) -> Icon {
         Tone::Aborted => Icon::Cross,
         Tone::Down => Icon::Bolt,
         Tone::Wrong => Icon::Warning,
-    }
-}
-
-/// Renders the latest log records, filled if they are on disk.
-fn log((older, records): &(usize, Vec<(String, bool)>)) -> Html {
-    html! {
-        <>
-            if records.is_empty() { <i>{ "empty " }</i> }
-            if *older > 0 { <span>{ format!("+{older} ") }</span> }
-            for (nth, (name, is_stable)) in records.iter().enumerate() {
-                <div key={older + nth} class={if *is_stable { "entry" } else { "entry is-volatile" }}>{ name }{ " " }</div>
-            }
-        </>
     }
 }

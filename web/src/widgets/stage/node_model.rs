@@ -9,6 +9,7 @@ use coordinator_core::{
 
 use super::{
     Input, acceptors,
+    log::Log,
     waiting::{self, Ring},
 };
 use crate::run::{
@@ -21,8 +22,6 @@ use crate::run::{
     picture::{Card, Part, Tone},
 };
 
-/// The maximum combined length of the log records on a card. The newest is always shown.
-const RECORD_LETTERS: usize = 17;
 /// The font size of a tally, except in the rows of a full card.
 const TALLY_FONT: i32 = 10;
 /// The part of a card's top edge that a badge leaves to its own padding and the power button.
@@ -52,8 +51,11 @@ pub(super) struct NodeModel {
     /// The replies that the process has collected.
     pub(super) tally: Option<Part>,
     pub(super) locks: bool,
-    /// The number of log records that are not shown, and the others with whether each is on disk.
-    pub(super) log: (usize, Vec<(String, bool)>),
+    /// Whether the observers of a twin cannot see the process.
+    pub(super) is_hidden: bool,
+    pub(super) log: Option<Log>,
+    /// Whether the card has a row for its data or its tally, besides any for its log.
+    has_row: bool,
     /// The CSS classes and the content that the protocol's own picture gives the card, in place of
     /// its data and log.
     pub(super) own: Option<(&'static str, Vec<Part>)>,
@@ -75,6 +77,16 @@ impl NodeModel {
             tone = Tone::Committed;
         }
 
+        if has_taken_over(at, id) {
+            let brief = match tone {
+                Tone::InDoubt => "in doubt",
+                _ if density == Density::Full => &state,
+                _ if !view.up => "crashed",
+                _ => state.split(',').next().unwrap_or_default(),
+            };
+            state = format!("took over, {brief}");
+        }
+
         let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
         if density == Density::Full && role.leads() && !is_named_by_role && state.len() <= 18 {
             state = format!("{}, {state}", role.name());
@@ -88,6 +100,17 @@ impl NodeModel {
             stake.label.clear();
         }
 
+        // A low card has one row below its state. A leader's state never takes a second line.
+        let card = input.layout.card(id);
+        let least_height = input.layout.font * if role.leads() { 6 } else { 7 } - 1;
+        let has_two_rows = density == Density::Full
+            || (density == Density::Compact && card.size.height >= least_height);
+        let log = Log::of(input, id, density).filter(|log| {
+            log.is_essential || has_two_rows || (density == Density::Compact && role.leads())
+        });
+        let has_row = has_two_rows
+            || (density == Density::Compact && log.as_ref().is_none_or(|log| !log.is_essential));
+
         let has_title = density != Density::Micro && setup.display_name(id) != setup.name(id);
         Self {
             id,
@@ -95,18 +118,20 @@ impl NodeModel {
             title: has_title.then(|| setup.display_name(id).into()),
             role,
             role_name: setup.role_name(id),
-            card: input.layout.card(id),
+            card,
             density,
             tone,
             state: labels::capitalized(&state),
             state_name: view.status.state.to_string(),
-            note: note(at, id).filter(|_| density <= Density::Compact),
-            stake: at_stake,
-            ring: Ring::of(input, id),
+            note: if has_row { note(at, id) } else { None },
+            stake: if has_row { at_stake } else { None },
+            ring: None,
             tally: None,
+            is_hidden: false,
             locks: view.status.locks
                 && (view.up || view.status.outcome_status == OutcomeStatus::InDoubt),
-            log: if density == Density::Full { log(at, id) } else { (0, vec![]) },
+            log,
+            has_row,
             own: None,
         }
     }
@@ -114,11 +139,29 @@ impl NodeModel {
     /// Returns the card with the content that a picture gives it.
     pub(super) fn showing(self, Card { class, state, body }: Card) -> Self {
         let (tone, state) = state.unwrap_or((self.tone, self.state));
-        Self { tone, state, stake: None, own: Some((class, body)), ..self }
+        Self { tone, state, stake: None, log: None, own: Some((class, body)), ..self }
     }
 
-    /// Returns the card with its tally, if it has one.
-    pub(super) fn with_tally(mut self, input: &Input<'_>) -> Self {
+    /// Marks the card as hidden in a twin. A decision that a crash has covered is the point of the
+    /// twin, so the state names it.
+    pub(super) fn hide(&mut self, at: &AtCursor) {
+        self.is_hidden = true;
+        if let (Tone::Down, Some(decision)) = (self.tone, stake::decision(at, self.id)) {
+            let crash = if self.density == Density::Full { ", crashed" } else { "" };
+            self.state = format!("Decided to {}{crash}", decision.name());
+        }
+    }
+
+    /// Returns the card with its ring and its tally, if it has them.
+    pub(super) fn with_waiting(mut self, input: &Input<'_>) -> Self {
+        // On a small card, the log may reach into the corner of the ring.
+        let records = self.log.as_ref().map_or(0, |log| log.records.len());
+        let is_corner_free = self.density == Density::Full
+            || records <= usize::from(self.density == Density::Compact);
+        if self.tone != Tone::Idle && is_corner_free {
+            self.ring = Ring::of(input, self.id);
+        }
+
         let Some(tally) = waiting::tally(input.at, self.id) else { return self };
         let setup = &input.at.run.trace.setup;
         let font = input.layout.font;
@@ -132,14 +175,19 @@ impl NodeModel {
             waiting::row(setup, tally, width - 16, TALLY_FONT)
         });
 
-        // A compact card has room for one row.
-        self.stake.take_if(|_| self.density != Density::Full);
+        // On a compact card, the tally takes the row of the data, or else that of the log.
+        if self.density == Density::Compact && self.has_row {
+            self.stake = None;
+            if self.card.size.height < font * 6 - 1 {
+                self.log = None;
+            }
+        }
         self
     }
 
     /// Returns whether a tally goes on the card's top edge, because the card has no row for it.
     fn has_badge(&self) -> bool {
-        self.own.is_some() || self.density > Density::Compact
+        self.own.is_some() || !self.has_row
     }
 
     /// Returns the part of the tally that stands above the card.
@@ -169,13 +217,8 @@ impl NodeModel {
 
         if let Some((_, body)) = &self.own {
             words.extend(body.iter().map(Part::words));
-        } else if self.density == Density::Full {
-            let (older, records) = &self.log;
-            words.push(if records.is_empty() { "Log empty" } else { "Log" }.into());
-            words.extend((*older > 0).then(|| format!("+{older}")));
-            words.extend(records.iter().map(|(name, _)| name.clone()));
         }
-
+        words.extend(self.log.iter().flat_map(Log::words));
         words.extend(self.note.clone());
         words.extend(self.tally.as_ref().and_then(|tally| tally.hint.clone()));
         words.extend(self.ring.as_ref().map(|ring| ring.words.clone()));
@@ -241,6 +284,21 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
     }
 }
 
+/// Returns whether a database of three-phase commit has asked the others for their states, and has
+/// not reported its own to a later leader.
+fn has_taken_over(at: &AtCursor, id: ProcessId) -> bool {
+    let trace = &at.run.trace;
+    if trace.scenario.user_program().is_some() || trace.setup.leaders().contains(id) {
+        return false;
+    }
+
+    let sent = trace.messages.iter().take_while(|message| message.sent_in < at.cursor);
+    let names = sent.filter(|message| message.from == id).map(|message| &*message.name);
+    let is_about_state =
+        |name: &&str| name.starts_with("STATE") || matches!(*name, "UNCERTAIN" | "PRE-COMMITTED");
+    names.filter(is_about_state).last() == Some("STATE-REQ")
+}
+
 /// Returns the name of the only participant whose vote a process still lacks.
 fn last_voter(at: &AtCursor, id: ProcessId) -> Option<&str> {
     let tally = at.run.trace.waiting(id, at.cursor).tally?;
@@ -287,59 +345,5 @@ fn note(at: &AtCursor, id: ProcessId) -> Option<String> {
     })
 }
 
-/// Returns the number of log records that do not fit on a card, and the latest ones that do.
-fn log(at: &AtCursor, id: ProcessId) -> (usize, Vec<(String, bool)>) {
-    let log = &at.snapshot.processes[id.index()].log;
-
-    let mut letters = 0;
-    let mut records = Vec::new();
-    for record in log.iter().rev() {
-        let label = at.run.trace.setup.record_label(&record.name).into_owned();
-        letters += label.chars().count() + 2;
-        if letters > RECORD_LETTERS && !records.is_empty() {
-            break;
-        }
-        records.insert(0, (label, record.stable));
-    }
-
-    (log.len() - records.len(), records)
-}
-
 #[cfg(test)]
-mod tests {
-    use std::rc::Rc;
-
-    use coordinator_core::scenario::entry;
-
-    use super::*;
-    use crate::run::{diagram::nodes::StageLayout, model::run::Run};
-
-    fn cards(id: &str, cursor: u32) -> Vec<(Tone, String)> {
-        let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-        let layout = StageLayout::new(&run.trace.setup, Size { width: 1_000, height: 500 });
-        let at = AtCursor::new(&run, cursor.min(run.end()));
-        let input = Input { at: &at, layout: &layout, picture: None, is_expiring: false };
-        run.trace
-            .setup
-            .ids()
-            .map(|id| NodeModel::new(&input, id))
-            .map(|it| (it.tone, it.state))
-            .collect()
-    }
-
-    #[test]
-    fn states_are_in_words_and_harm_is_red() {
-        assert_eq!(cards("2pc-commit", 22)[1], (Tone::InDoubt, "Prepared, in doubt".into()));
-        let blocked = cards("2pc-coordinator-crash", u32::MAX);
-        assert_eq!(
-            blocked[..2],
-            [(Tone::Down, "Coordinator, crashed".into()), (Tone::Blocked, "Blocked".into())]
-        );
-        let tones: Vec<_> = cards("3pc-split-brain", u32::MAX).into_iter().map(|it| it.0).collect();
-        assert_eq!(tones, [Tone::Committed, Tone::Committed, Tone::Wrong, Tone::Wrong]);
-        assert_eq!(
-            cards("course-19-3-4-as-taught", u32::MAX)[2],
-            (Tone::Wrong, "Charged, never refunded".into())
-        );
-    }
-}
+mod tests;

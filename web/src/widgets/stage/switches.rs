@@ -17,7 +17,7 @@ use crate::{
         },
         model::{
             labels,
-            vote::{Vote, Words},
+            vote::{Vote, Words, step_of_vote},
         },
         picture::Controls,
         store::{Action, Dispatch, Rules},
@@ -30,6 +30,8 @@ const POWER: Size = Size { width: 26, height: 26 };
 const VOTE: Size = Size { width: 84, height: 24 };
 /// The height of the strip of a card that a control covers.
 const OVERLAP: i32 = 7;
+/// The same for a low card, whose name may stand directly below its top edge.
+const LOW_OVERLAP: i32 = 3;
 /// The least width of a card with a power button, and of one with a vote switch. Smaller cards have
 /// only their menu.
 const POWER_CARD: i32 = 60;
@@ -41,6 +43,8 @@ pub(super) struct SwitchesModel {
     power: Option<Switch<Fault>>,
     vote: Option<Switch<Vote>>,
     positions: [&'static str; 2],
+    /// The CSS classes of the vote switch while its answer is only a plan.
+    pub(super) plan: Option<&'static str>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -62,6 +66,7 @@ impl SwitchesModel {
             power: power.filter(|switch| rules.allows(switch.change.kind())),
             vote: vote.filter(|_| rules.allows_votes()),
             positions: Words::of(&input.at.run).positions,
+            plan: plan(input, id),
         }
     }
 
@@ -106,12 +111,28 @@ fn vote(input: &Input<'_>, id: ProcessId, place: Rect) -> Option<Switch<Vote>> {
     })
 }
 
+/// Returns the CSS classes of a switch whose process has not given the chosen answer. It may crash
+/// or abort first, and then never does.
+fn plan(input: &Input<'_>, id: ProcessId) -> Option<&'static str> {
+    let (run, cursor) = (&input.at.run, input.at.cursor);
+    if run.scenario().info().family != ProtocolFamily::AtomicCommit {
+        return step_of_vote(run, id).is_none_or(|step| step >= cursor).then_some("is-plan");
+    }
+
+    let chosen = run.scenario().votes[run.vote_place(id)?];
+    let mut sent = run.trace.messages.iter().take_while(|message| message.sent_in < cursor);
+    let is_cast = sent.any(|message| message.from == id && message.vote == Some(chosen));
+    (!is_cast).then_some("is-plan is-unsent")
+}
+
 /// Returns the places on a card's top edge, for the controls that fit there. A control that would
 /// cover the card above moves down into a large card, and is left to the menu of a small one.
 fn on_top_edge(layout: &StageLayout, id: ProcessId) -> Controls {
     let card = layout.card(id);
+    let is_low = card.size.height <= Density::Compact.card().height;
+    let overlap = if is_low { LOW_OVERLAP } else { OVERLAP };
     let place = |x, size: Size| {
-        let place = Rect { x, y: (card.y + OVERLAP - size.height).max(0), size };
+        let place = Rect { x, y: (card.y + overlap - size.height).max(0), size };
         match layout.cards.iter().find(|other| **other != card && other.closer_than(place, 0)) {
             Some(above) if layout.density == Density::Full && above.bottom() < card.y => {
                 Some(Rect { y: above.bottom(), ..place })
@@ -154,7 +175,7 @@ pub(super) fn Switches(SwitchesProps { model, tab_stop, dispatch }: &SwitchesPro
                 </button>
             }
             if let Some(Switch { change, label, place }) = model.vote.clone() {
-                <button type="button" class="vote-switch" role="switch" aria-checked={(!change.is_no()).to_string()}
+                <button type="button" class={classes!("vote-switch", model.plan)} role="switch" aria-checked={(!change.is_no()).to_string()}
                     style={position(place)} aria-label={label} title="Change its answer" data-yes={yes} data-no={no} {tabindex}
                     onmousedown={keep_focus} onclick={flip(change, place.size.width, dispatch)} />
             }

@@ -23,13 +23,13 @@ pub(super) struct Ring {
 }
 
 impl Ring {
-    /// Returns the ring of a process. It remains, empty, for the step in which its timer fires.
+    /// Returns the ring of a process. It remains, empty, for the frame in which its timer fires,
+    /// because the full ring of the next wait would contradict the caption.
     pub(super) fn of(input: &Input<'_>, id: ProcessId) -> Option<Self> {
         let at = input.at;
         let trace = &at.run.trace;
 
-        let fired = at.fired_timer(id).filter(|_| trace.waiting(id, at.cursor - 1).timer.is_some());
-        let (kind, left, length) = if let Some(kind) = fired.or_else(|| timeout_of_voting(at, id)) {
+        let (kind, left, length) = if let Some(kind) = fired_in_frame(at, id) {
             (kind, 0, 1)
         } else {
             let timer = trace.waiting(id, at.cursor).timer?;
@@ -47,17 +47,20 @@ impl Ring {
     }
 }
 
-/// Returns the timer that ended the voting in this frame. It stays beside the votes, because the full
-/// ring of the next wait would contradict the caption.
-fn timeout_of_voting(at: &AtCursor, id: ProcessId) -> Option<u8> {
+/// Returns the kind of the timer with a ring that fired last in this frame, unless its process has
+/// crashed since.
+fn fired_in_frame(at: &AtCursor, id: ProcessId) -> Option<u8> {
     let trace = &at.run.trace;
-    let shown = tally(at, id).filter(|shown| shown.kind == TallyKind::Votes)?;
-    if trace.waiting(id, at.cursor).tally == Some(shown) {
+    if !at.snapshot.processes[id.index()].up {
         return None;
     }
 
-    let frame = at.run.timeline.previous_frame(at.cursor)..at.cursor;
-    frame.flat_map(|step| trace.events_of(step)).find_map(|event| match event {
+    // The last caption of a beat tells all of it, including a timeout before an earlier stop.
+    let ended = at.beat().filter(|beat| beat.last_step == at.cursor);
+    let previous = at.run.timeline.previous_frame(at.cursor);
+    let frame = ended.map_or(previous, |beat| previous.min(beat.first_step - 1))..at.cursor;
+    let with_ring = frame.rev().filter(|step| trace.waiting(id, *step).timer.is_some());
+    with_ring.flat_map(|step| trace.events_of(step)).find_map(|event| match event {
         Event::TimedOut { process, timer } if *process == id => Some(timer.kind),
         _ => None,
     })

@@ -13,6 +13,8 @@ use crate::run::diagram::{Rect, Size};
 const MAX_COLUMNS: i32 = 8;
 /// The least space beside the rows and below the last.
 const MARGIN: i32 = 8;
+/// The least height of a room in which small cards grow by a row for the log.
+const LOG_ROOM: i32 = 200;
 
 /// The sizes of one way to draw the cards, in pixels.
 #[derive(Clone, Copy)]
@@ -112,7 +114,15 @@ impl Rows {
     }
 
     fn layout(&self, room: Size, scale: Scale) -> Option<StageLayout> {
-        let Scale { density, font, widths, heights, .. } = scale;
+        let Scale { density, font, widths, mut heights, .. } = scale;
+        // The cards of a commit protocol also show their logs.
+        if self.has_tally && room.height >= LOG_ROOM {
+            match density {
+                Density::Compact => heights.1 += font,
+                Density::Dense => heights = (heights.0 + font, heights.1 + font),
+                Density::Full | Density::Micro => {}
+            }
+        }
         let last = self.alone.len() - 1;
         let lengths =
             (0..=last).map(|row| self.indent(row) + bounded::<i32>(self.alone[row].len()));

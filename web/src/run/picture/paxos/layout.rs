@@ -36,8 +36,8 @@ const POWER: i32 = 26;
 const POWER_RISE: i32 = 22;
 /// The height of the lane for wires and labels above leaders that stand side by side.
 const LANE: i32 = 34;
-/// The height of a row of a database's full card.
-const ROW: i32 = 30;
+/// The least width of a database's card with a vote switch.
+const SWITCHED: i32 = 144;
 const VOTE: Size = Size { width: 84, height: 24 };
 
 /// The positions of everything in the picture.
@@ -93,6 +93,8 @@ pub(super) struct Scale {
     /// The level of detail of the databases.
     density: Density,
     font: i32,
+    /// The height of a database's card.
+    database: i32,
     /// Whether every state has only one line, and an acceptor's slots have no names.
     pub(super) is_low: bool,
     /// The spare height that the leaders take, to leave more room for labels between them.
@@ -102,23 +104,28 @@ pub(super) struct Scale {
 impl Scale {
     /// Returns the scales to try, the largest first.
     fn all() -> impl Iterator<Item = Self> {
+        // The third value is the height of a database's card, in tenths of the font size.
         let kinds = [
-            (Density::Full, 12..=17, false),
-            (Density::Compact, 11..=14, false),
-            (Density::Dense, 11..=12, false),
-            (Density::Dense, 11..=11, true),
-            (Density::Micro, 11..=12, false),
-            (Density::Micro, 11..=11, true),
+            (Density::Full, 12..=17, 90, false),
+            (Density::Compact, 11..=14, 70, false),
+            (Density::Compact, 11..=11, 50, false),
+            (Density::Dense, 11..=12, 44, false),
+            (Density::Compact, 11..=11, 50, true),
+            (Density::Dense, 11..=11, 44, true),
+            (Density::Micro, 11..=12, 44, false),
+            (Density::Micro, 11..=11, 44, true),
         ];
-        kinds.into_iter().flat_map(|(density, fonts, is_low)| {
-            fonts.rev().map(move |font| Self { density, font, is_low, lift: 0 })
+        kinds.into_iter().flat_map(|(density, fonts, height, is_low)| {
+            let scale =
+                move |font| Self { density, font, database: tenths(font, height), is_low, lift: 0 };
+            fonts.rev().map(scale)
         })
     }
 
     /// Returns the least and the greatest width of a database's card.
-    fn widths(self) -> (i32, i32) {
+    const fn widths(self) -> (i32, i32) {
         match self.density {
-            Density::Full => ((self.font * 23 / 2).max(150), self.font * 17),
+            Density::Full => (self.font * 15, self.font * 17),
             Density::Compact => (self.font * 8, self.font * 14),
             Density::Dense => (WORDED, 170),
             Density::Micro => (36, WORDED - 1),
@@ -157,17 +164,9 @@ impl Scale {
         if self.is_low { 46 } else { tenths(self.font, 40) + 26 }
     }
 
-    const fn database(self) -> i32 {
-        match self.density {
-            Density::Full => tenths(self.font, 38) + 2 * ROW + 2 * BORDER,
-            Density::Compact => tenths(self.font, 50) + 6,
-            Density::Dense | Density::Micro => 48,
-        }
-    }
-
     /// Returns the heights of a machine's sections, in the order of [`Machine::processes`].
     fn sections(self, machine: Machine) -> impl Iterator<Item = i32> {
-        let database = machine.database.map(|_| self.database());
+        let database = machine.database.map(|_| self.database);
         let leader = machine.leader.map(|_| self.leader());
         [database, leader, machine.acceptor.map(|_| self.acceptor())].into_iter().flatten()
     }
@@ -263,7 +262,14 @@ impl Layout {
                 let bottom = y.min(whole.bottom() - BORDER);
                 let section =
                     rect(whole.x + BORDER, top, whole.size.width - 2 * BORDER, bottom - top);
-                cards[id.index()] = if machine.is_shared() { section } else { whole };
+                cards[id.index()] = match machine.database {
+                    _ if !machine.is_shared() => whole,
+                    // A database keeps its own outline, which covers that of the machine.
+                    Some(database) if database == id => {
+                        rect(whole.x, whole.y, whole.size.width, height)
+                    }
+                    _ => section,
+                };
             }
         }
 
@@ -302,15 +308,16 @@ impl Layout {
         let power = match card.size.width {
             _ if machine.processes().next() != Some(id) => None,
             ..POWERED => None,
-            _ if self.scale.density == Density::Full => {
+            _ if self.scale.density == Density::Full && machine.database.is_none() => {
                 Some((card.right() - 4 - POWER, card.y + 4))
             }
             _ => Some((card.right() + 2 - POWER, card.y - POWER_RISE)),
         };
 
-        let has_vote = machine.database == Some(id) && self.scale.density == Density::Full;
-        let row = self.stage.card(id).bottom() - BORDER - 2 * ROW;
-        let vote = Rect { x: card.right() - 10 - VOTE.width, y: row + 4, size: VOTE };
+        let has_vote = machine.database == Some(id)
+            && self.scale.density <= Density::Compact
+            && card.size.width >= SWITCHED;
+        let vote = Rect { x: card.x + 6, y: card.y + 7 - VOTE.height, size: VOTE };
         Controls {
             power: power.map(|(x, y)| rect(x, y, POWER, POWER)),
             vote: has_vote.then_some(vote),

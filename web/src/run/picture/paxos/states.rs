@@ -11,19 +11,25 @@ use crate::run::{model::at_cursor::AtCursor, picture::Tone};
 /// Returns the colour and the state of a leader.
 pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, String) {
     let ballot = leader.ballot.unwrap_or(0);
+    let is_first = at.run.trace.setup.leaders().into_iter().next() == Some(leader.id);
+    let has_taken_over = !is_first && ballot > 0;
     if !at.snapshot.processes[leader.id.index()].up {
         let long = match leader.activity {
             Activity::Decided(decision) => format!("Decided to {}, crashed", decision.name()),
             Activity::Collecting | Activity::Asked => "Leader, crashed".into(),
+            _ if has_taken_over => "Took over, crashed".into(),
             Activity::Reading | Activity::Proposing => format!("Crashed in ballot {ballot}"),
             _ => "Crashed".into(),
         };
         return (Tone::Down, room.choose(&[&long, "Crashed"]));
     }
 
-    let is_first = at.run.trace.setup.leaders().into_iter().next() == Some(leader.id);
     let plain = |tone, wordings: &[&str]| (tone, room.choose(wordings));
     let in_ballot = |tone, doing: &str, short: &str| {
+        if has_taken_over {
+            let brief = format!("Took over, ballot\u{a0}{ballot}");
+            return plain(tone, &[&format!("{brief}: {doing}"), &brief, "Took over"]);
+        }
         let wordings = [format!("Ballot {ballot}: {doing}"), format!("Ballot {ballot}: {short}")];
         plain(tone, &[&wordings[0], &wordings[1], &format!("Ballot {ballot}")])
     };
@@ -43,6 +49,12 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
         Activity::Proposing => in_ballot(Tone::Active, "proposing votes", "proposing"),
         Activity::Overtaken => {
             plain(Tone::Idle, &[&format!("Ballot {ballot} rejected"), "Rejected"])
+        }
+        Activity::Decided(Decision::Commit) if has_taken_over => {
+            plain(Tone::Committed, &["Took over, committed", "Took over: commit", "Took over"])
+        }
+        Activity::Decided(Decision::Abort) if has_taken_over => {
+            plain(Tone::Aborted, &["Took over, aborted", "Took over: abort", "Took over"])
         }
         Activity::Decided(decision) if ballot == 0 => knows(decision, "Leader, decided to"),
         Activity::Decided(decision) => knows(decision, &format!("Ballot {ballot}: decided to")),

@@ -43,7 +43,7 @@ fn run(id: &str) -> Rc<Run> {
     Rc::new(Run::of(&entry(id).unwrap().scenario()))
 }
 
-/// Returns the words of each leader, acceptor and database.
+/// Returns the words of each leader and acceptor.
 fn words(run: &Rc<Run>, cursor: u32, room: Room) -> Vec<String> {
     let picture = arrange(run, room).unwrap();
     let words = |(_, card): (_, Card)| {
@@ -65,18 +65,15 @@ fn no_delivered_message_covers_the_votes_at_the_end() {
 }
 
 #[test]
-fn acceptors_show_their_votes_and_databases_what_is_chosen() {
+fn acceptors_show_their_votes_and_a_standby_that_it_took_over() {
     assert_eq!(
         ending("paxos-commit-two-leaders"),
         [
             "Ballot 1 rejected",
-            "Ballot 2: decided to abort",
+            "Took over, aborted",
             "Link cut, ballot\u{a0}1 Inv. YES Pay. YES Ship. YES",
             "Stored in ballot 2 Inv. YES Pay. Abort Ship. YES",
             "Stored in ballot 2 Inv. YES Pay. Abort Ship. YES",
-            "Acceptors chose YES",
-            "Acceptors chose Abort",
-            "Acceptors chose YES",
         ]
     );
 }
@@ -99,18 +96,6 @@ fn a_single_ballot_is_not_mentioned() {
 }
 
 #[test]
-fn a_value_is_chosen_before_its_database_knows() {
-    let run = run("paxos-commit-happy");
-    let is_chosen = |cursor: &u32| words(&run, *cursor, room(1_028, 557))[5].ends_with("YES");
-    let first = (0..=run.end()).find(is_chosen).unwrap();
-
-    let told = words(&run, first, room(1_028, 557));
-    assert_eq!(told.iter().filter(|words| words.starts_with("Votes stored")).count(), 2);
-    assert_eq!(told[5], "Chosen, not told YES");
-    assert_eq!(ending("paxos-commit-happy")[5], "Acceptors chose YES");
-}
-
-#[test]
 fn narrow_acceptors_count_their_votes() {
     let run = run("paxos-commit-two-leaders");
     assert_eq!(words(&run, run.end(), room(372, 420))[3], "Ballot 2 2 YES 1 Abort");
@@ -118,16 +103,18 @@ fn narrow_acceptors_count_their_votes() {
 
 #[test]
 fn each_mistake_is_visible() {
-    for (id, acceptor, chosen) in [
-        ("m10-ignores-mbal", "Broke its promise", "YES and Abort"),
-        ("m11-answer-before-force", "Lost ", "YES and Abort"),
-        ("paxos-commit-log-lost", "Lost its log", "YES and Abort"),
-        ("m12-free-choice-prepared", "Stored", "YES, never voted"),
+    for (id, acceptor) in [
+        ("m10-ignores-mbal", "Broke its promise"),
+        ("m11-answer-before-force", "Lost "),
+        ("paxos-commit-log-lost", "Lost its log"),
     ] {
         let words = ending(id);
-        let is_chosen = words[5..].iter().any(|it| it.contains(chosen));
-        assert!(words[3].starts_with(acceptor) && is_chosen, "{id}: {words:?}");
+        assert!(words[3].starts_with(acceptor), "{id}: {words:?}");
     }
+
+    let run = run("m12-free-choice-prepared");
+    let drawing = arrange(&run, room(1_028, 557)).unwrap().draw(&AtCursor::new(&run, run.end()));
+    assert!(format!("{:?}", drawing.cards).contains("is-wrong"), "an invented YES is marked");
 }
 
 #[test]

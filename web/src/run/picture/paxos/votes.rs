@@ -1,4 +1,4 @@
-//! The votes that an acceptor holds, and the value that the acceptors have chosen for a database.
+//! The votes that an acceptor holds.
 
 use coordinator_core::{
     analysis::stored_votes::{Acceptor, Custody, StoredVotes, Vote},
@@ -7,12 +7,10 @@ use coordinator_core::{
 };
 
 use super::{layout::Layout, text_box::TextBox};
-use crate::run::{diagram::nodes::Density, picture::Part};
+use crate::run::picture::Part;
 
 const HELD: &str = "An acceptor keeps a copy of each database’s vote. A ballot is a numbered attempt \
     to store the votes, and an acceptor that has promised one ignores all older ballots.";
-const CHOSEN: &str = "A value is chosen once a majority of the acceptors has stored it in one ballot. \
-    The database may not know it yet. The transaction commits only if every chosen value is YES.";
 /// The gap between two slots.
 const GAP: i32 = 2;
 
@@ -70,26 +68,6 @@ impl Votes<'_> {
         Part::group("vote-slots", named).hint(HELD)
     }
 
-    /// Returns the rows of a database's card: the place of its vote switch, and the chosen value.
-    /// `is_waiting` is set if the database is up and lacks the outcome.
-    pub(super) fn beside(&self, database: ProcessId, is_waiting: bool) -> Vec<Part> {
-        let line = self.layout.line(database);
-        let (chip, wordings) = self.chosen(database);
-        let value = line.choose(&wordings);
-        let is_full = self.layout.density(database) == Density::Full;
-        let is_unknown = is_waiting && chip != Chip::EMPTY;
-
-        // The label has the room that the value leaves.
-        let fits = |label: &&str| line.fits(&format!("{label} W {value}"));
-        let brief = is_unknown.then_some("Chosen, not told");
-        let label = brief.into_iter().chain(["Acceptors chose", "Chosen"]).find(fits);
-        let label = label.map(|label| Part::text("vote-name", label));
-
-        let chosen = Part::group("vote-chosen", label.into_iter().chain([chip.with_text(value)]));
-        let switch = is_full.then(|| Part::text("vote-own", ""));
-        switch.into_iter().chain([chosen.hint(CHOSEN)]).collect()
-    }
-
     fn slot(&self, acceptor: &Acceptor, database: ProcessId) -> Chip {
         let Some((vote, custody)) = acceptor.vote(database) else { return Chip::EMPTY };
         let chip = Chip::of(vote);
@@ -98,21 +76,6 @@ impl Votes<'_> {
             Custody::Lost => Chip { class: "is-lost", word: "lost" },
             _ if self.is_invented(database, vote) => Chip { class: "is-wrong", ..chip },
             _ => chip,
-        }
-    }
-
-    /// Returns the value that is chosen for a database, and its wordings, the longest first.
-    fn chosen(&self, database: ProcessId) -> (Chip, Vec<&'static str>) {
-        let wrong = |word| Chip { class: "is-wrong", word };
-        match *self.stored.chosen(database) {
-            [] => (Chip::EMPTY, vec![Chip::EMPTY.word]),
-            [vote] if self.is_invented(database, vote) => {
-                let has_voted = self.stored.cast_by(database).is_some();
-                let long = if has_voted { "YES, but voted NO" } else { "YES, never voted" };
-                (wrong("YES"), vec![long, "YES"])
-            }
-            [vote] => (Chip::of(vote), vec![Chip::of(vote).word]),
-            [..] => (wrong("both"), vec!["YES and Abort", "both"]),
         }
     }
 

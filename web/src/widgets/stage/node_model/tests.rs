@@ -1,0 +1,138 @@
+//! Tests of the cards' content, at each level of detail.
+
+use std::rc::Rc;
+
+use coordinator_core::{
+    event::Event,
+    scenario::{Scenario, entry},
+};
+
+use super::*;
+use crate::{
+    run::{model::run::Run, picture::Room, store::Rules},
+    widgets::stage::{Arrangement, Content},
+};
+
+const DESKTOP: (i32, i32) = (1_000, 500);
+/// Rooms for full, tall compact, low compact, dense and micro cards.
+const ROOMS: [(i32, i32); 5] = [DESKTOP, (372, 420), (400, 200), (230, 200), (150, 200)];
+
+fn run(id: &str) -> Rc<Run> {
+    Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()))
+}
+
+fn written(text: &str) -> Rc<Run> {
+    Rc::new(Run::of(&Scenario::from_text(text).expect("it is valid")))
+}
+
+fn content(run: &Rc<Run>, cursor: u32, (width, height): (i32, i32)) -> Content {
+    let arrangement = Arrangement::new(run, Room { size: Size { width, height }, whole: true });
+    let at = AtCursor::new(run, cursor.min(run.end()));
+    Content::new(&arrangement.input(&at), &Rules::default())
+}
+
+fn states(id: &str, cursor: u32) -> Vec<(Tone, String)> {
+    let cards = content(&run(id), cursor, DESKTOP).cards;
+    cards.into_iter().map(|card| (card.tone, card.state)).collect()
+}
+
+fn shows(card: &NodeModel, record: &str) -> bool {
+    card.log.iter().flat_map(Log::words).any(|word| word == record)
+}
+
+#[test]
+fn states_are_in_words_and_harm_is_red() {
+    assert_eq!(states("2pc-commit", 22)[1], (Tone::InDoubt, "Prepared, in doubt".into()));
+    let blocked = states("2pc-coordinator-crash", u32::MAX);
+    assert_eq!(
+        blocked[..2],
+        [(Tone::Down, "Coordinator, crashed".into()), (Tone::Blocked, "Blocked".into())]
+    );
+    let tones: Vec<_> = states("3pc-split-brain", u32::MAX).into_iter().map(|it| it.0).collect();
+    assert_eq!(tones, [Tone::Committed, Tone::Committed, Tone::Wrong, Tone::Wrong]);
+    assert_eq!(
+        states("course-19-3-4-as-taught", u32::MAX)[2],
+        (Tone::Wrong, "Charged, never refunded".into())
+    );
+}
+
+#[test]
+fn a_database_has_the_same_card_in_every_commit_protocol() {
+    for id in ["2pc-commit", "3pc-commit", "paxos-commit-happy"] {
+        for room in [DESKTOP, (372, 420)] {
+            let cards = content(&run(id), u32::MAX, room).cards;
+            let inventory = cards.iter().find(|card| card.name == "p1").expect("it takes part");
+            let label = inventory.label();
+            assert!(label.starts_with("Process p1, Inventory, Committed, In stock 4, "), "{label}");
+            assert!(shows(inventory, "commit"), "{id}: {label}");
+        }
+    }
+}
+
+#[test]
+fn every_size_shows_the_logged_decision_and_who_had_pre_commit() {
+    let mut densities = Vec::new();
+    for room in ROOMS {
+        let cards = content(&run("3pc-split-brain"), u32::MAX, room).cards;
+        let had: Vec<_> = cards[1..].iter().map(|card| shows(card, "pre-commit")).collect();
+        assert_eq!(had, [true, false, false], "{room:?}");
+
+        // The end record follows the decision.
+        let checkout = &content(&run("2pc-commit"), u32::MAX, room).cards[0];
+        assert!(shows(checkout, "commit"), "{room:?}");
+        densities.push(checkout.density);
+    }
+
+    densities.dedup();
+    assert_eq!(densities, [Density::Full, Density::Compact, Density::Dense, Density::Micro]);
+}
+
+#[test]
+fn a_database_that_takes_over_says_so() {
+    for protocol in ["3pc", "3pc-quorum"] {
+        let run = written(&format!("protocol: {protocol}\njust after C's 4th message: crash C"));
+        for room in ROOMS {
+            let cards = content(&run, u32::MAX, room).cards;
+            let states: Vec<_> = cards[1..].iter().map(|card| &*card.state).collect();
+            assert_eq!(states, ["Took over, committed", "Committed", "Committed"], "{protocol}");
+        }
+    }
+}
+
+#[test]
+fn a_timer_that_fired_stays_empty_in_its_frame_and_idle_cards_have_none() {
+    for id in
+        ["2pc-coordinator-crash", "2pc-lost-vote", "3pc-split-brain", "paxos-commit-partition"]
+    {
+        let run = run(id);
+        for stop in run.timeline.stops() {
+            let frame = run.timeline.previous_frame(stop)..stop;
+            let events: Vec<_> = frame.flat_map(|step| run.trace.events_of(step)).collect();
+
+            for card in content(&run, stop, DESKTOP).cards {
+                let has_fired = events.iter().any(
+                    |event| matches!(event, Event::TimedOut { process, .. } if *process == card.id),
+                );
+                let left = card.ring.as_ref().map(|ring| ring.percent);
+                match card.tone {
+                    Tone::Idle | Tone::Down => assert_eq!(left, None, "{id}@{stop}"),
+                    _ if has_fired => assert_eq!(left, Some(0), "{id}@{stop}: {}", card.name),
+                    _ => {}
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_vote_is_a_plan_until_it_is_sent() {
+    for protocol in ["2pc", "3pc", "3pc-quorum", "paxos-commit"] {
+        let run = written(&format!("protocol: {protocol}\nafter step 1: crash p2"));
+        let databases = ["p1", "p2"].map(|name| run.trace.setup.named(name).expect("it is there"));
+        let are_plans = |cursor| {
+            let switches = content(&run, cursor, DESKTOP).switches;
+            databases.map(|id| switches[id.index()].plan.is_some())
+        };
+        assert_eq!([0, u32::MAX].map(are_plans), [[true, true], [false, true]], "{protocol}");
+    }
+}
