@@ -6,10 +6,11 @@ use coordinator_input::{is_link, repair_link};
 use proptest::{prelude::*, sample::select, test_runner::RngSeed};
 
 /// The kinds of link that the releases did not record.
-const OTHERS: [&str; 12] = [
+const OTHERS: [&str; 13] = [
     "#/play/m12",
     "#/play/2pc-commit@17/2",
     "#/play/2pc-commit?autoplay",
+    "#/play/2pc-coordinator-crash@30?twin=2&step=9",
     "#/present/2pc-abort@3",
     "#/check/3pc?crashes=2&goal=not(up(C))+and+a%2B1>=(2)",
     "#/table/2pc-commit?cell=2pc.F1",

@@ -148,7 +148,7 @@ suite('runs beside each other', (test) => {
     const runs = page.locator('.shown-run');
     assert.equal(await runs.count(), 3);
     await page.keyboard.press('Shift+ArrowRight');
-    await eventually(async () => assert.match(await page.locator('.present-head p').textContent(), /^1 \//));
+    await eventually(async () => assert.match(await fragment(page), /[?&]at=1(&|$)/));
     const difference = runs.nth(0).locator('.shown-parting').getByText(BLOCKED);
     assert.equal(await difference.count(), 0, 'it is not told before it is there');
     for (let key = 0; key < 20 && !(await difference.count()); key += 1) {

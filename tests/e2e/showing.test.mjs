@@ -5,7 +5,7 @@ import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
 import { closeShare, downloadAs, openShare, pressInMenu } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { addressAfter, button, fragment, seek, showPanel, showSteps, slider, step, tapThrough } from './harness/play.mjs';
+import { addressAfter, button, fragment, outcome, process, seek, showPanel, showSteps, slider, step, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const caption = (page) => page.locator('.caption');
@@ -57,19 +57,17 @@ suite('a run that is shown to others', (test) => {
   test('fills the screen before an audience, and is moved by keys', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@3');
     await pressInMenu(page, 'Present');
-    const place = page.locator('.present-head p');
-    await eventually(async () => assert.match(await place.textContent(), /^3 \//));
     const keys = page.locator('.present-keys');
     await keys.filter({ hasText: 'previous or next beat' }).waitFor();
     await page.keyboard.press('ArrowRight');
     await keys.waitFor({ state: 'detached' });
-    await eventually(async () => assert.match(await place.textContent(), /^4 \//));
+    await eventually(async () => assert.equal(await step(page), 4));
     await page.keyboard.press('PageDown');
-    await eventually(async () => assert.doesNotMatch(await place.textContent(), /^4 \//));
+    await eventually(async () => assert.ok((await step(page)) > 4));
     await page.keyboard.press('[');
     await page.getByText('speed ½×').waitFor();
     await page.keyboard.press('Escape');
-    await slider(page).waitFor();
+    await page.locator('main.play').waitFor();
     assert.match(await fragment(page), /^#\/play\//);
   }, { viewport: { width: 1280, height: 720 } });
 
@@ -80,8 +78,59 @@ suite('a run that is shown to others', (test) => {
     await open('#/present/kv-write-skew@0');
     await page.getByText('Isolation level: Snapshot · 1 shard').waitFor();
     await page.keyboard.press('End');
-    await page.getByText('Write skew. Snapshot allows this.').waitFor();
-    assert.equal(await page.locator('.present-caption').getByText('Both commit').count(), 1);
+    await outcome(page).locator('.tag', { hasText: 'Write skew' }).first().waitFor();
+    await outcome(page).getByText('Why?').click();
+    await outcome(page).getByText('Snapshot allows this.').waitFor();
+  }, { viewport: { width: 1280, height: 720 } });
+
+  test('keeps the outcome from the audience until the run ends', async ({ page, open }) => {
+    await open('#/present/2pc-coordinator-crash@999');
+    await page.getByRole('heading', { level: 1, name: /crash/i }).waitFor();
+    await page.keyboard.press('Home');
+    await page.getByRole('heading', { level: 1, name: '2PC · 3 databases', exact: true }).waitFor();
+    assert.doesNotMatch(`${await page.title()} ${await page.locator('main').innerText()}`, /crash|block|\d \/ \d/i);
+  }, { viewport: { width: 1280, height: 720 } });
+
+  test('takes faults before an audience, and shows why the databases cannot decide', async ({ page, open }) => {
+    await open('#/present/2pc-commit@22');
+    await page.getByRole('list', { name: 'Counters' }).waitFor();
+    await process(page, 'p1').click();
+    await page.getByRole('menu').waitFor();
+    assert.equal(await page.getByRole('group', { name: 'Inspect' }).count(), 0);
+    await page.keyboard.press('Escape');
+    await page.getByRole('menu').waitFor({ state: 'detached' });
+    assert.equal(await step(page), 22);
+
+    const place = await process(page, 'p1').boundingBox();
+    await button(page, 'Crash Checkout').click();
+    await button(page, 'Restart Checkout').waitFor();
+    await eventually(async () => {
+      await page.keyboard.press('PageDown');
+      assert.ok(await outcome(page).isVisible());
+    });
+    assert.deepEqual(await process(page, 'p1').boundingBox(), place);
+
+    await button(page, "Why can't they just decide?").click();
+    await page.locator('.node.is-hidden', { hasText: 'Decided to abort' }).waitFor();
+    await assertAccessible(page);
+    await button(page, 'Back to your run').click();
+    await outcome(page).waitFor();
+    await page.keyboard.press('Control+z');
+    await button(page, 'Crash Checkout').waitFor();
+    assert.match(await fragment(page), /^#\/present\//);
+  }, { viewport: { width: 1280, height: 720 } });
+
+  test('is partitioned by a drag in its enlarged picture', async ({ page, open }) => {
+    await open('#/present/2pc-commit@22');
+    const [above, below] = await Promise.all(['C', 'p2'].map((name) => process(page, name).boundingBox()));
+    const y = (above.y + above.height + below.y) / 2;
+    await page.mouse.move(20, y);
+    await page.mouse.down();
+    await page.mouse.move(1260, y, { steps: 4 });
+    const stroke = await page.locator('.cut-stroke').boundingBox();
+    assert.ok(Math.abs(stroke.y - y) < 8, `the stroke is at ${stroke.y}, and the pointer at ${y}`);
+    await page.mouse.up();
+    await page.locator('.wall-button').first().waitFor({ state: 'attached' });
   }, { viewport: { width: 1280, height: 720 } });
 
   test('is presented on a phone by taps', async ({ page, open }) => {
@@ -89,18 +138,18 @@ suite('a run that is shown to others', (test) => {
     await button(page, 'Menu').tap();
     await button(page, 'Present').tap();
     await tapThrough(page);
-    await slider(page).waitFor();
+    await page.locator('main.play').waitFor();
   }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
   test('can be read from the last row', async ({ page, open }) => {
-    await open('#/present/2pc-coordinator-crash@30');
+    await open('#/present/2pc-coordinator-crash@22');
     const size = (selector) =>
       page.locator(selector).first().evaluate((element) => {
         const drawn = element.getBoundingClientRect().width / element.offsetWidth;
         return drawn * Number.parseFloat(getComputedStyle(element).fontSize);
       });
     // A thirtieth of the height, as for subtitles; and nothing that names a process below the fortieth.
-    await eventually(async () => assert.ok((await size('.present-caption .now-words')) >= 720 / 30));
+    await eventually(async () => assert.ok((await size('.present .now-words')) >= 720 / 30));
     assert.ok((await size('.present .node-name')) >= 720 / 40);
     await assertAccessible(page);
   }, { viewport: { width: 1280, height: 720 } });

@@ -25,6 +25,7 @@ suite('twins', (test) => {
       await stage(page).getByText('the order is already aborted').waitFor();
       await eventually(async () => assert.deepEqual(await shaded(page), [true, false]));
       assert.deepEqual(await databases(page), before);
+      await stage(page).getByRole('button', { name: 'Message YES from Inventory to Checkout, lost: dropped' }).waitFor();
       await assertAccessible(page);
 
       await page.keyboard.press('Tab');
@@ -38,6 +39,31 @@ suite('twins', (test) => {
       assert.deepEqual(await shaded(page), [false, false]);
     }, SIZES[size]);
   }
+
+  test('survive a reload, and the browser’s Back button leads through them', async ({ page, open }) => {
+    await open('#/play/2pc-coordinator-crash@999');
+    await button(page, WHY).click();
+    await page.getByText('Abort anyway?').click();
+    await eventually(async () => assert.match(await fragment(page), /2pc-coordinator-crash.*\?twin=2$/));
+
+    await page.reload();
+    await process(page, 'C').getByText('Decided to commit').waitFor();
+    await page.goBack();
+    await process(page, 'C').getByText('Decided to abort').waitFor();
+    await page.goBack();
+    await endsAs(page, 'Blocked');
+
+    await page.goForward();
+    await button(page, 'Back to your run').click();
+    await endsAs(page, 'Blocked');
+    await eventually(async () => assert.doesNotMatch(await fragment(page), /twin/));
+  });
+
+  test('leave a run without a pair on the stage', async ({ page, open }) => {
+    await open('#/play/2pc-commit@999?twin=1');
+    await endsAs(page, 'Committed');
+    await eventually(async () => assert.doesNotMatch(await fragment(page), /twin/));
+  });
 
   test('ask whether a call happened, until the user edits the run', async ({ page, open }) => {
     await open('#/play/saga-unknown-outcome@999');

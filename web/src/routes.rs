@@ -14,6 +14,7 @@ pub mod program;
 mod run_kinds;
 pub mod saga;
 pub mod theme;
+pub mod twin;
 pub(crate) mod variants;
 
 use std::fmt::{self, Display, Formatter};
@@ -210,7 +211,7 @@ pub struct Route {
     pub screen: Screen,
     /// The run, as [`Link::parse`] reads it.
     pub run: String,
-    /// The text after the `?`. Empty on screens that play a run.
+    /// The text after the `?`: the settings of a search, or the choice of a twin.
     pub query: String,
 }
 
@@ -218,14 +219,21 @@ impl Route {
     /// Parses a fragment or full URL. The screen defaults to Play.
     pub fn parse(address: &str) -> Self {
         Screen::ALL.into_iter().find_map(|screen| Self::of(screen, address)).unwrap_or_else(|| {
-            let run = address.strip_suffix(AUTOPLAY).unwrap_or(address).into();
-            Self { screen: Screen::Play, run, query: String::new() }
+            let address = address.strip_suffix(AUTOPLAY).unwrap_or(address);
+            let (run, query) = address.split_at(address.find(twin::MARK).unwrap_or(address.len()));
+            let query = query.trim_start_matches('?').into();
+            Self { screen: Screen::Play, run: run.into(), query }
         })
     }
 
     /// Returns the settings in the query, or `None` if the screen has no query.
     pub fn settings(&self) -> Option<SearchSettings> {
         self.screen.has_query().then(|| SearchSettings::of_query(&self.query))
+    }
+
+    /// Returns the twin that the query selects.
+    pub(crate) fn twin(&self) -> Option<twin::TwinPlace> {
+        if self.screen.plays() { twin::TwinPlace::of_query(&self.query) } else { None }
     }
 
     /// Returns the same route with a query that searches every combination of votes.
@@ -255,10 +263,10 @@ impl Route {
 
 impl Display for Route {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let mark = if self.query.is_empty() { "" } else { "?" };
         match self.screen {
-            Screen::Play => f.write_str(&self.run),
+            Screen::Play => write!(f, "{}{mark}{}", self.run, self.query),
             screen => {
-                let mark = if self.query.is_empty() { "" } else { "?" };
                 let code = self.run.trim_start_matches(Screen::Play.route());
                 write!(f, "{}{code}{mark}{}", screen.route(), self.query)
             }
@@ -375,6 +383,7 @@ mod tests {
     fn a_route_is_its_address() {
         for address in [
             "#/play/2pc-commit@3",
+            "#/play/2pc-commit@3?twin=2&step=1",
             "#/present/2pc-commit@3",
             "#/check/2pc-commit",
             "#/check/x1?crashes=2",

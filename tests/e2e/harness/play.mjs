@@ -169,12 +169,12 @@ export const fragment = (page) => page.evaluate(() => window.location.hash);
 
 /** Taps on and back in a presentation that has just begun, and ends it. */
 export async function tapThrough(page) {
-  const place = page.locator('.present-head p');
-  const begins = () => eventually(async () => assert.match(await place.textContent(), /^0 \//));
-  await begins();
-  await page.touchscreen.tap(300, 400);
-  await eventually(async () => assert.doesNotMatch(await place.textContent(), /^0 \//));
-  await page.touchscreen.tap(40, 400);
-  await begins();
+  const caption = page.locator('.present :is(.now-words, .shown-caption)').first();
+  const first = await caption.textContent();
+  const { y, height } = await caption.boundingBox();
+  await page.touchscreen.tap(300, y + height / 2);
+  await eventually(async () => assert.notEqual(await caption.textContent(), first));
+  await page.touchscreen.tap(40, y + height / 2);
+  await eventually(async () => assert.equal(await caption.textContent(), first));
   await button(page, 'End the presentation').tap();
 }

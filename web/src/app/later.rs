@@ -80,7 +80,7 @@ fn widget(widget: Lazy) -> Html {
         Lazy::RunNext(run, cursor, dispatch) => html! { <RunNext {run} {cursor} {dispatch} /> },
         Lazy::Conclusion(props) => html! { <Conclusion ..props /> },
         Lazy::Twins(props) => html! { <Pair ..props /> },
-        Lazy::TwinStyles(at, hidden) => twins::styles(&at, hidden),
+        Lazy::TwinStyles => html! { <style>{ twins::STYLE }</style> },
         Lazy::Challenges(props) => html! { <Challenges ..props /> },
         Lazy::CrashMap(run, dispatch) => html! { <CrashMapTool {run} {dispatch} /> },
         Lazy::Menu(props) => html! { <ActionMenu ..props /> },

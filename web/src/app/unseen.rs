@@ -8,6 +8,7 @@ use crate::{
         use_kept_visit::{use_kept_history, use_kept_matrix},
         use_recent_runs::use_recent_runs,
         use_remembered_details::use_remembered_details,
+        use_twins::use_asked_twin,
     },
     pages::check::CheckProps,
     routes::Screen,
@@ -49,6 +50,7 @@ pub fn Unseen(props: &UnseenProps) -> Html {
     let line = (state.opened, state.history.current());
     use_recent_runs(&state.run, is_taken_up.then_some(line));
     use_kept_matrix(table);
+    use_asked_twin(state);
 
     let searches = matches!(check.state.stage, Stage::Running(_)) || table.table.running;
     html! {

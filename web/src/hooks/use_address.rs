@@ -14,7 +14,7 @@ use crate::{
     run::{
         model::run::Run,
         opening::{self, Opening},
-        store::State,
+        store::{Action, State},
     },
 };
 
@@ -63,6 +63,10 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         if !received.is_empty() {
             // A throttled write holds the old state, and its timer can fire before the next render.
             listener.wanted.take();
+            // The URL of a twin names the user's run, which gets its undo history back.
+            if listener.written.borrow().as_ref().is_some_and(|written| written.twin.is_some()) {
+                dispatcher.dispatch(Action::Return);
+            }
             for action in opening::actions(&received) {
                 dispatcher.dispatch(action);
             }
@@ -92,7 +96,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let shown = (
         state.run.clone(),
         (state.screen, state.settings.clone(), state.options, state.is_playing()),
-        (state.cursor, state.view),
+        (state.cursor, state.view, state.twin_place(), state.asked_twin),
         state.problem.is_none(),
     );
     let state = state.clone();
@@ -146,6 +150,8 @@ struct Written {
     screen: Screen,
     playing: bool,
     opened: u32,
+    /// The index of the twin on the stage. A twin can be the user's own run.
+    twin: Option<usize>,
 }
 
 impl Writer {
@@ -179,14 +185,15 @@ impl Writer {
 
         let State { screen, opened, .. } = **state;
         let playing = state.is_playing();
-        let now = Written { run: state.run.clone(), screen, playing, opened };
+        let twin = state.twin_place().map(|place| place.index);
+        let now = Written { run: state.run.clone(), screen, playing, opened, twin };
         let before = self.written.borrow().clone();
         if before.as_ref() == Some(&now) && self.rest.borrow().is_some() {
             self.wanted.replace(Some(state.clone()));
             return;
         }
 
-        write(state, before.as_ref());
+        write(state, &now, before.as_ref());
         self.seen.replace(page::fragment());
         self.wanted.take();
         self.written.replace(Some(now));
@@ -204,19 +211,22 @@ impl Writer {
 
 /// Updates the URL. Only a new screen, a newly opened run and the first edit of a run add a history
 /// entry, so that Back does not go through every step.
-fn write(state: &State, before: Option<&Written>) {
+fn write(state: &State, now: &Written, before: Option<&Written>) {
     let address = whole_address(state);
     let shown = received();
     let route = opening::route(&shown);
 
-    let is_opened = before.is_some_and(|before| before.opened != state.opened);
+    let is_opened =
+        before.is_some_and(|before| (before.opened, before.twin) != (now.opened, now.twin));
     let is_changed = is_opened || before.is_some_and(|before| before.run != state.run);
     // If the URL already contains the run, the run was opened from it and needs no new history
     // entry.
     let holds = |link: &str| {
-        routes::link::parse(link).is_ok_and(|link| link.scenario == *state.run.scenario())
+        routes::link::parse(link).is_ok_and(|link| link.scenario == *state.kept().run.scenario())
     };
-    let is_new_run = is_changed && !holds(&route.run);
+    let twin = state.twin_place().or(state.asked_twin).map(|place| place.index);
+    let holds_twin = route.twin().map(|place| place.index) == twin;
+    let is_new_run = is_changed && !(holds(&route.run) && holds_twin);
 
     if shown.is_empty() {
         page::write_address(&address);

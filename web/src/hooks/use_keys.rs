@@ -23,8 +23,8 @@ pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
             return;
         };
         let focus = Focus::of(event);
-        // Presentation mode has its own key bindings.
-        if !is_ours(event, focus) || *screen == Screen::Present {
+        // Presentation mode has its own key bindings, except for Undo and Redo.
+        if !is_ours(event, focus) || (*screen == Screen::Present && !is_command(event)) {
             return;
         }
 

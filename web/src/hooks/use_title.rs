@@ -21,8 +21,8 @@ impl Screen {
     /// Returns the document title, as shown in tabs, bookmarks and history.
     pub fn title(self, run: &Run) -> String {
         let about = match self {
-            Self::Play | Self::Present => format!("{} · {}", run.title(), run.protocol()),
-            Self::Check => format!("Check {}", run.protocol()),
+            Self::Play => format!("{} · {}", run.title(), run.protocol()),
+            Self::Check | Self::Present => format!("{} {}", self.name(), run.protocol()),
             Self::Table => self.name().into(),
         };
         format!("{about} · Coordinator")

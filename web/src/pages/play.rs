@@ -5,7 +5,6 @@ mod tabs;
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::ProcessSet;
 use yew::prelude::*;
 
 use crate::{
@@ -93,10 +92,10 @@ pub fn Play(props: &PlayProps) -> Html {
             </main>
             { live_line(&at, state.playback, state.notice.as_ref().map(|notice| &*notice.words)) }
             if let Some(request) = state.menu.clone() {
-                { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, button: state.fault_button, past_of: state.past_of, dispatch })) }
+                { lazy(Lazy::Menu(ActionMenuProps { run: run.clone(), cursor: *cursor, request, may: None, lacks_panels: false, button: state.fault_button, past_of: state.past_of, dispatch })) }
             }
-            if let Some((twin, twins)) = state.twin() {
-                { lazy(Lazy::TwinStyles(at.clone(), if *cursor <= twin.cursor() { twins.hidden() } else { ProcessSet::EMPTY })) }
+            if state.twin().is_some() {
+                { lazy(Lazy::TwinStyles) }
             }
             <RunHelp run={run.clone()} />
         </div>

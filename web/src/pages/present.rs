@@ -1,17 +1,20 @@
-//! The presentation screen: a large network view with captions.
+//! The presentation screen: Play's widgets, large enough for a room.
 
 use yew::prelude::*;
 
 use crate::{
     run::{
-        model::{at_cursor::AtCursor, headline, run::Run},
-        store::{Dispatch, Rules, State},
+        model::{at_cursor::AtCursor, headline},
+        store::{Dispatch, State},
     },
     widgets::{
-        conclusion::outcome,
+        conclusion::{Conclusion, Offer},
+        controls::{live_line::live_line, scrubber::Scrubber, transport::buttons},
+        counters::StageCounters,
+        menu::ActionMenu,
         presentation::{Presentation, Progress},
-        scene::{caption, summary},
-        stage::Stage,
+        scene::{Place, scene},
+        twins::{self, Pair},
     },
 };
 
@@ -26,47 +29,42 @@ pub struct PresentProps {
 #[component]
 pub fn Present(props: &PresentProps) -> Html {
     let state = &props.state;
-    let run = &state.run;
-    let cursor = state.cursor;
+    let dispatch = Dispatch::from(state.dispatcher());
+    let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
-
+    // A presenter has usually seen the end already, so only the cursor tells what the audience knows.
     let is_over = cursor == run.end();
-    let anomaly = is_over.then(|| anomaly(run)).flatten();
+
+    // Only an author's own title is sure not to give the outcome away.
+    let mut title = headline::setting(run);
+    if (is_over && state.twin().is_none()) || !run.scenario().notes.title.is_empty() {
+        title = format!("{title} · {}", run.heading());
+    }
 
     html! {
-        <Presentation title={run.heading()} progress={Progress::of(state)} dispatch={Dispatch::from(state.dispatcher())}>
-            <p class="present-setting">{ headline::setting(run) }</p>
-            <div class="present-stage">
-                <div>
-                    <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}
-                        selection={state.selection} whole=true rules={Rules::read_only()} dispatch={Dispatch::Pane(Callback::noop())} />
-                </div>
-            </div>
-            <div class="present-caption" role="status">
-                { summary(&at) }
-                { anomaly.clone().unwrap_or_else(|| caption(&at, state.playback)) }
-                if is_over {
-                    { outcome(run) }
+        <Presentation {title} progress={Progress::of(state)} dispatch={dispatch.clone()}>
+            <div class="present-run">
+                { scene(state, &at, &dispatch, Place::Page) }
+                if let Some((_, pair)) = state.twin() {
+                    <style>{ twins::STYLE }</style>
+                    <Pair twins={pair.clone()} run={run.clone()} dispatch={dispatch.clone()} />
+                } else if is_over {
+                    <Conclusion run={run.clone()} folded=true offer={Offer::Everything} dispatch={dispatch.clone()} />
                 }
             </div>
+            <div class="present-foot">
+                <div class="transport-row" role="group" aria-label="Transport">
+                    { buttons(state.is_playing(), (cursor == 0, is_over), &dispatch) }
+                    <Scrubber run={run.clone()} {cursor} range={(0, run.end())} hides_future=true dispatch={dispatch.clone()} />
+                </div>
+                if run.capabilities().has_costs() {
+                    <StageCounters at={at.clone()} convention={state.view.convention} acts={state.acts} />
+                }
+            </div>
+            { live_line(&at, state.playback, state.notice.as_ref().map(|notice| &*notice.words)) }
+            if let Some(request) = state.menu.clone() {
+                <ActionMenu run={run.clone()} {cursor} {request} lacks_panels=true dispatch={dispatch.clone()} />
+            }
         </Presentation>
     }
-}
-
-/// Renders the name of a store's anomaly, if the run has one. It replaces the last caption, which
-/// would repeat the outcome.
-fn anomaly(run: &Run) -> Option<Html> {
-    let explanation = run.explanation();
-    let allowed = explanation.allowed.as_deref().unwrap_or_default();
-    let words = format!("{}. {allowed}", explanation.anomaly.as_ref()?);
-    let authors_note = run.note_at(run.end());
-
-    Some(html! {
-        <div class="narration">
-            <p class="now-words">{ words.trim_end() }</p>
-            if !authors_note.is_empty() {
-                <p class="caption">{ authors_note }</p>
-            }
-        </div>
-    })
 }

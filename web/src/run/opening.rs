@@ -73,6 +73,9 @@ pub fn open(address: &str, received: &str) -> Opening {
     if state.problem.is_none() {
         state.problem = misfit(received, &route, state.run.scenario());
     }
+    if state.problem.is_none() {
+        state.asked_twin = route.twin();
+    }
     let plays = routes::is_autoplay(received)
         && state.screen.plays()
         && state.problem.is_none()
@@ -96,7 +99,9 @@ pub fn actions(received: &str) -> Vec<Action> {
 
     let options = Action::SetOptions(Options::of_query(&route.query));
     let asked = route.settings().map(|settings| [Action::Ask(settings), options]);
-    let opened = [Action::Go(route.screen), opened];
+    let is_played = matches!(opened, Action::Open { .. }) && route.screen.plays();
+    let twin = is_played.then(|| Action::AskTwin(route.twin()));
+    let opened = [Action::Go(route.screen), opened].into_iter().chain(twin);
 
     let warning = warning(&route).map(|warning| Action::Complain(warning.into()));
     let remarks = warning.into_iter().chain(problem.map(Action::CannotOpen));

@@ -9,7 +9,7 @@ mod retry;
 mod script;
 mod terms;
 
-use std::rc::Rc;
+use std::{rc::Rc, task::Poll};
 
 use coordinator_core::{
     protocol::Decision,
@@ -148,8 +148,10 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let warning = use_memo(run.clone(), |run| Safeguard::observed(&run.trace));
     let warning = (*warning).as_ref().filter(|_| *offer == Offer::Everything);
 
-    let pair = use_twins(run, *offer == Offer::Everything);
-    let question = pair.map(|pair| twins::question(&pair, &props.dispatch));
+    let question = match use_twins(run, *offer == Offer::Everything) {
+        Poll::Ready(Some(pair)) => twins::question(&pair, &props.dispatch),
+        _ => html! {},
+    };
 
     let explanation = run.explanation();
     let class = Look::of_run(run).class;
@@ -208,6 +210,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
                     { reasons }
                 </details>
                 { script::remarks(props) }
+                { question }
                 { actions }
             } else {
                 { tag }
@@ -252,47 +255,15 @@ fn fix_section(
     html! {
         <div class="conclusion-fix">
             <b>{ fix.variant().map_or_else(|| "The fix".into(), |name| format!("The fix: {name}")) }</b>
-            { rules(terms.explained(&fix.wrong), terms.explained(&fix.right)) }
+            <div class="conclusion-rules">
+                <p><b>{ "Wrong: " }</b>{ terms.explained(&fix.wrong) }</p>
+                <p><b>{ "Right: " }</b>{ terms.explained(&fix.right) }</p>
+            </div>
             <p class="about">{ &fix.sentence }</p>
             if *offer == Offer::Fix {
                 { actions::link_to(run, fix) }
             }
         </div>
-    }
-}
-
-fn rules(wrong: Html, right: Html) -> Html {
-    html! {
-        <div class="conclusion-rules">
-            <p><b>{ "Wrong: " }</b>{ wrong }</p>
-            <p><b>{ "Right: " }</b>{ right }</p>
-        </div>
-    }
-}
-
-/// Renders only the outcome and the two rules of its fix, for a screen without controls.
-pub(crate) fn outcome(run: &Rc<Run>) -> Html {
-    html! { <Outcome run={run.clone()} /> }
-}
-
-#[derive(PartialEq, Properties)]
-struct OutcomeProps {
-    run: Rc<Run>,
-}
-
-#[component]
-fn Outcome(OutcomeProps { run }: &OutcomeProps) -> Html {
-    let explanation = run.explanation();
-    let fix = use_fix(run, true);
-
-    html! {
-        <>
-            <p class={classes!("tag", "ending", Look::of_run(run).class)}>{ with_whole_amounts(&explanation.outcome) }</p>
-            if let Some(fix) = (*fix).as_ref().filter(|fix| fix.variant().is_none()) {
-                <style>{ STYLE }</style>
-                { rules(fix.wrong.clone().into(), fix.right.clone().into()) }
-            }
-        </>
     }
 }
 

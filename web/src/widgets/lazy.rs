@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::{Convention, ProcessSet};
+use coordinator_core::protocol::Convention;
 use yew::prelude::*;
 
 use super::{
@@ -39,7 +39,7 @@ pub(crate) enum Lazy {
     RunNext(Rc<Run>, u32, Dispatch),
     Conclusion(ConclusionProps),
     Twins(PairProps),
-    TwinStyles(Rc<AtCursor>, ProcessSet),
+    TwinStyles,
     Challenges(ChallengesProps),
     CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),

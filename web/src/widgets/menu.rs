@@ -58,6 +58,9 @@ pub struct ActionMenuProps {
     /// The fault button whose menu to show instead of the target's.
     #[prop_or_default]
     pub button: Option<FaultButton>,
+    /// Whether the page has no panels in which to inspect a process.
+    #[prop_or_default]
+    pub lacks_panels: bool,
 }
 
 /// Renders the action menu for a process, message or link.
@@ -218,7 +221,7 @@ fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
         (Some(button), Page::Root) => of_button::groups(run, *cursor, button),
         _ => groups(run, *cursor, request, page, props.past_of),
     };
-    let groups = match &props.may {
+    let mut groups = match &props.may {
         Some(may) => only(groups, may),
         None => groups,
     };
@@ -226,6 +229,9 @@ fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
     let title = props
         .button
         .map_or_else(|| target::name(&run.trace, request.target), |button| button.title().into());
+    if props.lacks_panels {
+        groups.retain(|group| group.title != "Inspect");
+    }
     (title, on_page(groups, page))
 }
 

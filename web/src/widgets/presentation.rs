@@ -10,14 +10,18 @@ use super::controls::{
     transport::speed_word,
 };
 use crate::{
-    hooks::use_listener::use_listener,
-    platform::fullscreen,
+    hooks::{use_keys::is_for_the_page, use_listener::use_listener},
+    platform::{focus, fullscreen},
     routes::Screen,
     run::store::{Action, Dispatch, Speed, State},
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
 pub const STYLE: &str = include_str!("presentation.css");
+
+/// Selects the parts in which a click has a meaning of its own.
+const CONTROLS: &str =
+    "button, a, .scene .stage-slot, .quorum-help, .conclusion, .twins, .present-foot, .menu-layer";
 
 /// Returns the keyboard hints, which are shown until the first key press or click.
 const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
@@ -83,8 +87,11 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     let dependencies = (*progress, dispatch.clone());
     let onkey = use_callback(dependencies.clone(), move |event: Event, (progress, dispatch)| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-        let presses_exit = is_on_header_button(event) && event.key() == " ";
-        if presses_exit || event.ctrl_key() || event.meta_key() || event.alt_key() {
+        let presses_button = is_within(event, "button, summary") && event.key() == " ";
+        let closes_popover =
+            event.key() == "Escape" && is_within(event, ".present:has(:popover-open)");
+        let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
+        if presses_button || closes_popover || has_modifier || !is_for_the_page(event) {
             return;
         }
 
@@ -105,16 +112,19 @@ pub fn Presentation(props: &PresentationProps) -> Html {
         }
 
         knows_taps.set(true);
+        // Space must go on to play the run, and not press the same button again.
+        if is_within(&event, "button, summary") && !is_within(&event, ".menu-layer") {
+            focus::give_first("main");
+        }
+        if is_within(&event, CONTROLS) {
+            return;
+        }
+
         let screen = event.current_target().and_then(|target| target.dyn_into::<Element>().ok());
         let Some(width) = screen.map(|screen| screen.client_width()) else { return };
         if let Some(action) = action(key_at(event.client_x(), width), progress) {
             dispatch.dispatch(action);
         }
-    });
-
-    let end = use_callback(dispatch.clone(), |event: MouseEvent, dispatch| {
-        event.stop_propagation();
-        dispatch.dispatch(Action::Go(Screen::Play));
     });
 
     // The browser does not deliver the Escape key that exits full screen, so watch for the exit
@@ -127,18 +137,15 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     use_listener(document, "fullscreenchange", on_fullscreen_change);
     use_effect_with((), |()| fullscreen::leave);
 
-    let Progress { cursor, end: last, speed, .. } = progress;
+    let end = dispatch.on_click(Action::Go(Screen::Play));
     html! {
         <main class="present" tabindex="-1" {onclick}>
             <style>{ STYLE }</style>
             <header class="present-head">
                 <h1>{ title }</h1>
-                <p>
-                    if *speed != Speed::default() {
-                        <span>{ format!("speed {}", speed_word(speed.percent())) }</span>
-                    }
-                    { format!("{cursor} / {last}") }
-                </p>
+                if progress.speed != Speed::default() {
+                    <p>{ format!("speed {}", speed_word(progress.speed.percent())) }</p>
+                }
                 <IconButton icon={Icon::Cross} name="End the presentation" hint="Esc" onclick={end} />
             </header>
             { children.clone() }
@@ -152,10 +159,10 @@ pub fn Presentation(props: &PresentationProps) -> Html {
     }
 }
 
-/// Returns whether an event targets the button that ends the presentation.
-fn is_on_header_button(event: &Event) -> bool {
+/// Returns whether the target of an event is in an element that matches `selector`.
+fn is_within(event: &Event, selector: &str) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    target.is_some_and(|target| matches!(target.closest(".present-head button"), Ok(Some(_))))
+    target.is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
 }
 
 /// Maps a click to a clicker key: back in the left third of the screen, forward elsewhere.

@@ -13,8 +13,9 @@ use super::{
 };
 use crate::{
     platform::{focus, pending_effects},
+    routes::Screen,
     run::{
-        model::{at_cursor::AtCursor, caption::Caption, panel::Column},
+        model::{at_cursor::AtCursor, caption::Caption, panel::Column, run::Run},
         store::{Action, Dispatch, Playback, State},
     },
     widgets::lazy::{Lazy, lazy},
@@ -39,7 +40,14 @@ pub enum Place {
 
 /// Renders the network view with its caption and overlays.
 pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
-    let caption = twin_caption(state).unwrap_or_else(|| caption(at, state.playback));
+    let caption = twin_caption(state).unwrap_or_else(|| {
+        let mut caption = Caption::of(at, state.playback);
+        // Between stops, the remark is the step count, which an audience does not need.
+        if state.screen == Screen::Present && !at.run.timeline.is_stop(at.cursor) {
+            caption.remark = String::new();
+        }
+        narration(caption, at.run.note_at(at.cursor), None)
+    });
     scene_with(
         state,
         at,
@@ -105,7 +113,9 @@ fn scene_with(
                     speed_percent={state.speed.percent()}
                     selection={state.selection}
                     whole=true
+                    hidden={state.hidden()}
                     rules={state.rules.clone()}
+                    twin_of={twin_origin(state)}
                     dispatch={dispatch.clone()}
                 />
             </div>
@@ -159,6 +169,12 @@ fn twin_caption(state: &State) -> Option<Html> {
     let (twin, _) = state.twin().filter(|(twin, _)| twin.cursor() == state.cursor)?;
     let remark = "The striped parts are hidden from those who wait.";
     Some(narration(Caption::new(twin.caption(), remark), String::new(), None))
+}
+
+/// Returns the user's run while a twin of it is shown at the moment of their comparison.
+fn twin_origin(state: &State) -> Option<Rc<Run>> {
+    state.twin().filter(|(twin, _)| twin.cursor() == state.cursor)?;
+    Some(state.detour.as_ref()?.origin.clone())
 }
 
 fn narration(

@@ -41,9 +41,9 @@ pub(crate) fn use_is_wide() -> bool {
     *wide
 }
 
-/// Scrolls just enough to reveal Play's picture. Does nothing on other pages.
+/// Scrolls just enough to reveal the picture of Play or Present. Does nothing on other pages.
 pub(crate) fn show_picture() {
-    focus::show_first(".play .stage-slot");
+    focus::show_first(":is(.play, .present) .stage-slot");
 }
 
 /// Returns the media query of `narrow.css`, or `None` during prerendering.

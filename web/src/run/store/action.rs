@@ -15,7 +15,7 @@ use super::{
     Acts, FaultButton,
     state::{Dialog, MenuRequest, Problem, Selection},
 };
-use crate::routes::Screen;
+use crate::routes::{Screen, twin::TwinPlace};
 
 /// An action on the playground's state.
 #[derive(Clone, Debug)]
@@ -51,6 +51,8 @@ pub enum Action {
         /// The pair that the run belongs to, if it is a twin.
         twins: Option<Rc<Twins>>,
     },
+    /// Asks for a twin of the run, which must be searched for, or ends that request.
+    AskTwin(Option<TwinPlace>),
     /// Returns from a detour to the user's run.
     Return,
     /// Reports a failure to open a link or file, keeping the current run.
@@ -85,6 +87,8 @@ pub enum Action {
         /// Whether playback starts afterwards even if the run was paused.
         play: bool,
     },
+    /// Marks the latest fault or repair as the page's suggestion, which solves no challenge.
+    Disown,
     /// Schedules a fault for a trigger, such as before the next write.
     Plan(Trigger, Fault),
     /// Changes the vote of a participant, and rewinds to that vote if it has been cast.

@@ -12,7 +12,7 @@ use coordinator_core::{
 
 use super::{Action, State};
 use crate::{
-    routes::Route,
+    routes::{Route, twin::TwinPlace},
     run::model::{
         run::Run,
         system::{Change, Family, Variants, changed},
@@ -54,12 +54,13 @@ impl Acts {
 }
 
 fn address(state: &State) -> String {
-    let run = state.link().address_as(state.run.entry);
+    let kept = state.kept();
+    let run = kept.link().address_as(kept.run.entry);
     let query = if state.screen.has_query() {
         let settings = state.settings.clone().fitting(state.run.scenario().info());
         state.options.added_to(&settings.query())
     } else {
-        String::new()
+        state.twin_place().or(state.asked_twin).map(TwinPlace::query).unwrap_or_default()
     };
     Route { screen: state.screen, run, query }.to_string()
 }

@@ -3,12 +3,16 @@
 use std::rc::Rc;
 
 use coordinator_core::{
+    protocol::ProcessSet,
     scenario::{Intervention, Link},
     story::{Twin, Twins},
 };
 
-use super::State;
-use crate::run::model::{history::History, run::Run};
+use super::{Action, State};
+use crate::{
+    routes::twin::TwinPlace,
+    run::model::{history::History, run::Run},
+};
 
 /// The run that the user has left to see a counterexample or a twin. Any other change of the run ends
 /// the detour.
@@ -25,11 +29,49 @@ pub struct Detour {
     outer: Option<Rc<Self>>,
 }
 
+impl Action {
+    /// Returns the action that puts one of `twins` on the stage.
+    pub(crate) fn show_twin(twins: &Rc<Twins>, TwinPlace { index, cursor }: TwinPlace) -> Self {
+        let twin = &twins.runs[index];
+        let cursor = cursor.or_else(|| Some(twin.cursor()));
+        let link = Link { cursor, ..Link::new(twin.scenario().clone()) }.into();
+        Self::Detour { link, play: false, twins: Some(twins.clone()) }
+    }
+}
+
 impl State {
     /// Returns the twin on the stage, and its pair.
     pub(crate) fn twin(&self) -> Option<(&Twin, &Rc<Twins>)> {
         let twins = self.detour.as_ref()?.twins.as_ref()?;
         Some((twins.runs.iter().find(|twin| twin.scenario() == self.run.scenario())?, twins))
+    }
+
+    /// Returns the place of the twin on the stage.
+    pub(crate) fn twin_place(&self) -> Option<TwinPlace> {
+        let (twin, twins) = self.twin()?;
+        let cursor = (self.cursor != twin.cursor()).then_some(self.cursor);
+        Some(TwinPlace { index: usize::from(*twin != twins.runs[0]), cursor })
+    }
+
+    /// Returns the processes that a twin's observers cannot see, up to the moment of its pair.
+    pub(crate) fn hidden(&self) -> ProcessSet {
+        match self.twin() {
+            Some((twin, twins)) if self.cursor <= twin.cursor() => twins.hidden(),
+            _ => ProcessSet::EMPTY,
+        }
+    }
+
+    /// Returns the state that the URL and the saved session describe. In a twin, that is the state
+    /// before the detour, because a reload finds the pair again from the user's run.
+    pub(crate) fn kept(&self) -> Self {
+        match self.detour.clone() {
+            Some(Detour { origin, twins: Some(_), cursor, furthest, by_hand, history, .. })
+                if self.screen.plays() =>
+            {
+                Self { run: origin, cursor, furthest, by_hand, history, ..self.clone() }
+            }
+            _ => self.clone(),
+        }
     }
 
     pub(super) fn begin_detour(&mut self, link: &Link, play: bool, twins: Option<Rc<Twins>>) {
@@ -45,6 +87,7 @@ impl State {
             outer: self.detour.take().map(|outer| Detour { outer: None, ..outer }.into()),
         });
 
+        self.asked_twin = None;
         self.pause();
         self.open(link, play);
         let has_left = twins.is_some() || self.run != detour.origin;

@@ -1,6 +1,7 @@
 //! Classifies the actions, for the reducers of Play, Compare and the embedded player.
 
 use super::Action;
+use Origin::{Changed, Opened, Revisited};
 
 /// The part of the state that an action changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,11 +82,9 @@ impl Action {
             | Self::SetVote(..)
             | Self::TakeTurn { .. }
             | Self::Shrunk { .. }
-            | Self::Remove(_) => Kind::Run(Origin::Changed),
-            Self::Undo | Self::Redo | Self::Switch(_) | Self::Resume(_) => {
-                Kind::Run(Origin::Revisited)
-            }
-            Self::Open { .. } | Self::Detour { .. } | Self::Return => Kind::Run(Origin::Opened),
+            | Self::Remove(_) => Kind::Run(Changed),
+            Self::Undo | Self::Redo | Self::Switch(_) | Self::Resume(_) => Kind::Run(Revisited),
+            Self::Open { .. } | Self::Detour { .. } | Self::Return => Kind::Run(Opened),
 
             Self::Seek(cursor) => Kind::Move(Move::Seek(cursor)),
             Self::StepBack => Kind::Move(Move::StepBack),
@@ -115,6 +114,7 @@ impl Action {
             Self::Go(_)
             | Self::Enable(_)
             | Self::Ask(_)
+            | Self::AskTwin(_)
             | Self::SetOptions(_)
             | Self::CannotOpen(_)
             | Self::Select(_)
@@ -124,6 +124,7 @@ impl Action {
             | Self::OpenFaultMenu(..)
             | Self::CloseMenu
             | Self::Dismiss
+            | Self::Disown
             | Self::Count(_)
             | Self::ShowDialog(_)
             | Self::ShowPanel(_)

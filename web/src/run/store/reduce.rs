@@ -43,6 +43,7 @@ impl State {
                 (acts.find_firings)(&self.run);
             }
             Action::Ask(settings) => self.settings = settings,
+            Action::AskTwin(place) => self.asked_twin = place,
             Action::SetOptions(options) => self.options = options,
             Action::CannotOpen(problem) => self.problem = Some(problem),
             Action::Select(selection) => {
@@ -55,6 +56,7 @@ impl State {
             Action::OpenFaultMenu(button, request) => self.open_menu(Some(button), request),
             Action::CloseMenu => self.close_menu(),
             Action::Dismiss => self.dismiss(),
+            Action::Disown => self.lineage.disown(&self.run),
             Action::Count(convention) => self.view.convention = convention,
             Action::ShowDialog(dialog) => {
                 self.pause();
@@ -107,10 +109,9 @@ impl State {
         (acts.apply)(self, action);
         self.lineage.record(origin, &old, &self.run);
 
-        // The browser's Back button opens the other twin.
-        let is_in_pair = origin == Origin::Opened && self.twin().is_some();
-        if !is_detour && !is_in_pair && self.run != old {
+        if !is_detour && self.run != old {
             self.detour = None;
+            self.asked_twin = None;
         }
     }
 

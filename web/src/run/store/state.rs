@@ -13,7 +13,7 @@ use coordinator_worker::input::Destination;
 
 use super::{Acts, Detour, FaultButton, Lineage, Playback, Rules, kind::Pace, notice::Notice};
 use crate::{
-    routes::{self, Screen},
+    routes::{self, Screen, twin::TwinPlace},
     run::model::{
         history::History,
         panel::{Column, Details},
@@ -44,6 +44,8 @@ pub struct State {
     pub lineage: Lineage,
     /// The run that the user has left for a look at this one.
     pub detour: Option<Detour>,
+    /// The twin of the run that the URL has asked for, until its search ends.
+    pub asked_twin: Option<TwinPlace>,
     /// The state of playback.
     pub playback: Playback,
     /// The changes that the user may make.
@@ -147,6 +149,7 @@ impl State {
             by_hand: Rc::default(),
             lineage: Lineage::default(),
             detour: None,
+            asked_twin: None,
             playback: Playback::default(),
             rules: Rules::default(),
             speed: Speed::default(),

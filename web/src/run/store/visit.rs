@@ -10,15 +10,16 @@ use crate::run::model::history::Visit;
 impl State {
     /// Serialises the session for [`Action::Resume`](super::Action::Resume).
     pub fn visit(&self) -> String {
-        let mut history = (*self.history).clone();
-        history.leave(self.run.scenario(), self.cursor);
+        let Self { run, cursor, furthest, by_hand, history, .. } = self.kept();
+        let mut history = Rc::unwrap_or_clone(history);
+        history.leave(run.scenario(), cursor);
 
-        let interventions = self.run.scenario().interventions.iter().enumerate();
+        let interventions = run.scenario().interventions.iter().enumerate();
         let by_hand = interventions
-            .filter(|(_, intervention)| self.by_hand.contains(intervention))
+            .filter(|(_, intervention)| by_hand.contains(intervention))
             .map(|(place, _)| bounded(place))
             .collect();
-        Visit { history, by_hand, furthest: self.furthest }.to_text()
+        Visit { history, by_hand, furthest }.to_text()
     }
 
     /// Restores a saved session. Invalid text is ignored.

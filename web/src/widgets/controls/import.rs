@@ -68,7 +68,14 @@ fn open_link(link: &str, dispatch: &Dispatch) {
 
     let dispatch = dispatch.clone();
     let text = link.to_owned();
-    chunks::with_code_for(link, move || dispatch.dispatch(opening::action(&text, false)));
+    chunks::with_code_for(link, move || {
+        let action = opening::action(&text, false);
+        let is_opened = matches!(action, Action::Open { .. });
+        dispatch.dispatch(action);
+        if is_opened {
+            dispatch.dispatch(Action::AskTwin(opening::route(&text).twin()));
+        }
+    });
 }
 
 fn refusal(received: String, place: &str, why: &str, destination: Option<Destination>) -> Action {

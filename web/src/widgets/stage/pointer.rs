@@ -163,7 +163,7 @@ impl Pointer {
 
         let input = self.arrangement.input(&self.at);
         let routes = [input.route(a, b), input.route(b, a)];
-        let wires = wires(&input);
+        let wires = wires(&input, None);
         let wire =
             wires.iter().find(|wire| wire.status == Status::Flying && routes.contains(&wire.route));
         let Some(Wire { messages, .. }) = wire else { return Some(request) };
@@ -174,10 +174,13 @@ impl Pointer {
 
     /// Returns the pointer's position in the view.
     fn point(&self, event: &MouseEvent) -> Option<Point> {
-        let bounds = self.root.cast::<Element>()?.get_bounding_client_rect();
+        let root = self.root.cast::<Element>()?;
+        let bounds = root.get_bounding_client_rect();
+        // A presentation enlarges the view with a transform.
+        let scale = bounds.width() / f64::from(root.client_width().max(1));
         Some(Point {
-            x: event.client_x() - round(bounds.left()),
-            y: event.client_y() - round(bounds.top()),
+            x: round((f64::from(event.client_x()) - bounds.left()) / scale),
+            y: round((f64::from(event.client_y()) - bounds.top()) / scale),
         })
     }
 

@@ -3,6 +3,7 @@
 use coordinator_core::story::Twins;
 
 use super::*;
+use crate::run::opening::{self, Opening};
 
 /// Returns a run that the user has blocked, and the actions that show its twins.
 fn blocked() -> (Rc<State>, [Action; 2]) {
@@ -50,12 +51,48 @@ fn editing_or_leaving_a_twin_ends_the_detour() {
     }
 }
 
+fn reload(address: &str) -> Rc<State> {
+    match opening::open(address, address) {
+        Opening::Playground(state) => state.into(),
+        Opening::Page(page) => panic!("{address} leads to {page}"),
+    }
+}
+
 #[test]
-fn the_browsers_history_keeps_the_pair() {
-    let (own, [aborted, committed]) = blocked();
-    let first = after(own, [aborted]);
-    let reopen = Action::Open { link: first.link().into(), play: false };
-    assert_eq!(after(first, [committed, reopen]).twin().unwrap().0.guess, "Commit anyway?");
+fn a_reload_keeps_the_twin_its_step_and_the_way_back() {
+    let (own, [_, committed]) = blocked();
+    let twin = after(own.clone(), [committed]);
+    assert_eq!(twin.address(), format!("{}?twin=2", own.address()));
+
+    for action in [Action::Pause, Action::Seek(4), Action::Go(Screen::Present)] {
+        let twin = after(twin.clone(), [action]);
+        let reloaded = after(reload(&twin.address()), [Action::Resume(twin.visit().into())]);
+        assert_eq!((&reloaded.run, reloaded.address()), (&own.run, twin.address()));
+
+        let show = Action::show_twin(twin.twin().unwrap().1, reloaded.asked_twin.unwrap());
+        let shown = after(reloaded, [show]);
+        assert_eq!((shown.twin(), shown.cursor), (twin.twin(), twin.cursor));
+
+        let back = after(shown, [Action::Return, Action::Go(Screen::Play)]);
+        assert_eq!((back.address(), &back.by_hand), (own.address(), &own.by_hand));
+        assert_eq!(after(back, [Action::Undo]).run, open("2pc-commit").run);
+    }
+}
+
+#[test]
+fn an_invalid_twin_opens_the_users_run() {
+    let (own, _) = blocked();
+    for query in ["twin", "twin=", "twin=0", "twin=3", "twin=-1&step=4", "twin=1x"] {
+        let state = reload(&format!("{}?{query}", own.address()));
+        assert_eq!((state.address(), &state.problem), (own.address(), &None), "{query}");
+    }
+}
+
+#[test]
+fn an_edit_cancels_the_request_for_a_twin() {
+    let asked = reload("#/play/2pc-coordinator-crash@999?twin=1");
+    assert!(asked.asked_twin.is_some());
+    assert_eq!(after(asked, [Action::Remove(0)]).asked_twin, None);
 }
 
 #[test]

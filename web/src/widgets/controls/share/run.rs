@@ -40,7 +40,7 @@ pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
 
     // The QR code omits the view and the checksum, so that it is easier to scan.
     let short = Link { cursor: Some(state.cursor), ..Link::new(run.scenario().clone()) };
-    let short_url = Some(use_address::of_link(&short.address()));
+    let short_url = state.twin().is_none().then(|| use_address::of_link(&short.address()));
     let about = "The link opens this run at this step, with its title and notes.";
     let link = Ok(SharedLink { url, short_url, about });
 
