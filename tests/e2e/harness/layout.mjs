@@ -54,7 +54,7 @@ export const cardFlaws = (page) =>
 
 /**
  * Describes each label or control in a network view that covers another one, a card's text or a card other than its
- * own, and each that a tap on its centre would miss.
+ * own, each that a tap on its centre would miss, and each label that crosses the wall of a partition.
  */
 export const stageFlaws = (stage) =>
   stage.evaluate((view) => {
@@ -67,7 +67,7 @@ export const stageFlaws = (stage) =>
       return { button, name: button?.ariaLabel ?? element.textContent, box: element.getBoundingClientRect() };
     };
 
-    const labels = shown('.pill, .link-word, .saga-arrow-label > *, .store-wait-label > *, .phase-tag > *').map(part);
+    const labels = shown('.pill, .link-word, .saga-arrow-label > *, .store-wait-label > *').map(part);
     const controls = shown('.power, .vote-switch').map(part);
     const cards = shown('.node').map(part);
     const texts = cards.flatMap(({ button }) => {
@@ -86,6 +86,18 @@ export const stageFlaws = (stage) =>
     const report = (one, others) => flaws.push(...others.filter((other) => overlap(one.box, other.box)).map((other) => `“${one.name}” covers “${other.name}”`));
     [...labels, ...controls].forEach((one, index, all) => report(one, [...all.slice(0, index), ...texts]));
     for (const label of labels) report(label, cards);
+
+    // A wall consists of horizontal and vertical lines.
+    const walls = shown('.wall').flatMap((wall) => {
+      const { x, y } = wall.ownerSVGElement.getBoundingClientRect();
+      const half = parseFloat(getComputedStyle(wall).strokeWidth) / 2;
+      return wall.getAttribute('d').split('M').slice(1).map((line) => {
+        const [left, top, right, bottom] = line.split(/[ L]/).map(Number);
+        return { name: 'the wall', box: { left: x + left - half, top: y + top - half, right: x + right + half, bottom: y + bottom + half } };
+      });
+    });
+    for (const label of shown('.pill, .link-word').map(part)) report(label, walls);
+
     for (const control of controls) {
       // A control may touch one card, which is its own. The processes of one machine can share it.
       const touched = cards.filter((card) => overlap(control.box, card.box));

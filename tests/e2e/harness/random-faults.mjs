@@ -99,9 +99,18 @@ class Visitor {
     return words.startsWith('Cross a wire') ? undefined : words;
   }
 
-  /** Makes one fault, of the first kind that the picture offers. */
-  async fault() {
-    const kinds = [this.power, this.message, this.drag, this.vote];
+  /** Cuts a process off through its menu, which a finger can do too. */
+  async isolate() {
+    await this.press((await this.pick(this.view.locator('.node'))).locator('.node-name'), 0.4);
+    const entry = menu(this.page).getByRole('menuitem', { name: /^Isolate/ });
+    const name = `${await entry.textContent()}: ${await menu(this.page).getAttribute('aria-label')}`;
+    await this.press(entry);
+    await this.view.locator('.wall').waitFor({ state: 'attached' });
+    return name;
+  }
+
+  /** Makes one fault, of the first of the `kinds` that the picture offers. */
+  async fault(kinds = [this.power, this.message, this.drag, this.vote]) {
     const first = this.below(kinds.length);
     for (const kind of [...kinds.slice(first), ...kinds.slice(0, first)]) {
       const name = await kind.call(this);
@@ -174,7 +183,8 @@ export function testRandomFaults(test, system, size, device) {
     await visitor.check();
     for (let made = 0; made < FAULTS; made += 1) {
       await visitor.walk(1 + visitor.below(MAX_GAP));
-      await visitor.fault();
+      // Every run has a wall, which the labels must avoid.
+      await visitor.fault(made === 0 ? [visitor.isolate] : undefined);
     }
     await visitor.walk(Infinity);
     assert.ok((await faultChips(page).count()) > 0, `the run has a fault after: ${visitor.done.join('; ')}`);

@@ -178,6 +178,26 @@ impl Route {
         Self::curve(self.from, control, to)
     }
 
+    /// Returns the route up to [`Self::point`], even if that is on a shared trunk.
+    pub(crate) fn cut_at(self, percent: i32) -> Self {
+        if !self.is_bundled() {
+            return self.until(percent);
+        }
+        let passed = bounded::<usize>(percent) * (self.count + 1) / 100;
+        Self::through(self.from, &self.corners[..passed.min(self.count)], self.point(percent))
+    }
+
+    /// Returns the percentage of the way after which the route first enters one of the boxes.
+    pub(crate) fn meets(self, boxes: &[Rect]) -> Option<i32> {
+        if boxes.is_empty() {
+            return None;
+        }
+        (0..100).find(|percent| {
+            let step = Way { from: self.point(*percent), to: self.point(percent + 1) };
+            boxes.iter().any(|obstacle| step.passes(*obstacle, 0))
+        })
+    }
+
     /// Returns the point `percent` of the way, of which each leg is an equal part.
     pub(crate) fn point(self, percent: i32) -> Point {
         let along = percent * bounded::<i32>(self.count + 1);

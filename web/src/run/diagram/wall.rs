@@ -5,7 +5,7 @@ use coordinator_core::{
     snapshot::Snapshot,
 };
 
-use super::{Point, Rect, links::Way, nodes::StageLayout};
+use super::{Point, Rect, Size, links::Way, nodes::StageLayout};
 
 /// Returns the groups of processes between which no message passes in either direction.
 pub(crate) fn sides(setup: &Setup, snapshot: &Snapshot) -> Vec<ProcessSet> {
@@ -50,6 +50,12 @@ pub(crate) fn wall(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
         walls.extend([x, right].map(|x| line(x, y, x, bottom)));
     }
     walls
+}
+
+/// Returns the box that a segment of a wall covers.
+pub(crate) const fn stroke(way: &Way) -> Rect {
+    let size = Size { width: way.to.x - way.from.x + 6, height: way.to.y - way.from.y + 6 };
+    Rect { x: way.from.x - 3, y: way.from.y - 3, size }
 }
 
 const fn line(x: i32, y: i32, to_x: i32, to_y: i32) -> Way {
@@ -103,7 +109,6 @@ mod tests {
     use coordinator_core::{scenario::LIBRARY, simulate::simulate};
 
     use super::*;
-    use crate::run::diagram::Size;
 
     #[test]
     #[cfg_attr(playground, ignore)]

@@ -108,6 +108,20 @@ impl AtCursor {
         })
     }
 
+    /// Returns the messages lost so far, except those that `other` also loses on the same link.
+    pub(crate) fn losses_unlike(&self, other: &Run) -> Vec<MessageId> {
+        let is_unlike = |own: &MessageView| {
+            !other.trace.messages.iter().any(|theirs| {
+                (theirs.from, theirs.to, &theirs.name) == (own.from, own.to, &own.name)
+                    && matches!(theirs.fate, Fate::Lost(..))
+            })
+        };
+
+        let all = (0..).map(MessageId).zip(&self.run.trace.messages);
+        let lost = all.filter(|(_, message)| matches!(self.fate_of(message), Fate::Lost(..)));
+        lost.filter(|(_, message)| !message.local && is_unlike(message)).map(|(id, _)| id).collect()
+    }
+
     /// Returns whether a message was lost during a wait for its sender that still goes on.
     fn is_missed(&self, message: &MessageView) -> bool {
         let Fate::Lost(step, _) = self.fate_of(message) else { return false };

@@ -1,7 +1,8 @@
 //! Places the labels and the arrows of the messages in the picture.
 //!
-//! A wire has at most one label in each direction, and a label never leaves its wire. Where there
-//! is no room, wires with messages of one name share a count, and then the text gets shorter.
+//! A wire has at most one label in each direction, and a label stays on its wire. Where there
+//! is no room, wires with messages of one name share a count, and then the text gets shorter. No
+//! label covers the wall of a partition, and one of a stopped message stays on its sender's side.
 
 #[cfg(test)]
 mod tests;
@@ -14,7 +15,8 @@ use super::{
     wording::{SHORT_NAME, TOUCH, Text, Wording},
 };
 use crate::run::{
-    diagram::{Point, Rect, Size, route::Route},
+    diagram::{Point, Rect, Size, route::Route, wall},
+    model::run::Run,
     store::Selection,
 };
 
@@ -71,12 +73,23 @@ pub(super) struct Arrow {
 }
 
 /// Returns the messages in the picture, with their labels clear of the cards and of the boxes in
-/// `taken`. Those in flight that arrive before the cursor `next` are landing.
-pub(super) fn flights(input: &Input<'_>, next: u32, taken: &[Rect]) -> Flights {
-    let wires = wires(input);
-    let missed = missed(input, &wires);
-    let mut board = Board { input, taken, labels: Vec::new() };
+/// `taken`. Those in flight that arrive before the cursor `next` are landing. `origin` is the run of
+/// which this one is a twin.
+pub(super) fn flights(
+    input: &Input<'_>,
+    next: u32,
+    taken: &[Rect],
+    origin: Option<&Run>,
+) -> Flights {
+    let sides = wall::sides(&input.at.run.trace.setup, &input.at.snapshot);
+    let wall: Vec<_> = input.wall(&sides).iter().map(wall::stroke).collect();
+    let mut wires = wires(input, origin);
+    let mut missed = missed(input, &wires);
+    for wire in wires.iter_mut().chain(&mut missed) {
+        wire.confine(input, &sides, &wall);
+    }
 
+    let mut board = Board { input, taken: &[taken, &wall].concat(), labels: Vec::new() };
     board.label_all(&wires, Board::label_together);
     board.label_all(&missed, Board::label_if_room);
 
@@ -149,7 +162,8 @@ impl<'a> Board<'a> {
         fits
     }
 
-    /// Gives the wires one label. If not even a dot fits, they join a label that has room.
+    /// Gives the wires one label. If not even a dot fits, they join a label on their side of
+    /// the wall.
     fn label_together(&mut self, wires: &[&'a Wire<'a>]) {
         let mut wires = wires.to_vec();
         // The middle of a fan is the natural place for its count.
@@ -161,18 +175,29 @@ impl<'a> Board<'a> {
             }
 
             let ends = [wires[0].first.from, wires[0].first.to];
+            let is_on_side = |label: &Label<'_>| label.wires[0].side == wires[0].side;
             let neighbour = self.labels.iter().rposition(|label| {
                 let other = label.wires[0].first;
-                ends.contains(&other.from) || ends.contains(&other.to)
+                is_on_side(label) && (ends.contains(&other.from) || ends.contains(&other.to))
             });
-            let Some(host) = neighbour.or_else(|| self.labels.len().checked_sub(1)) else { break };
+            let Some(host) = neighbour.or_else(|| self.labels.iter().rposition(is_on_side)) else {
+                break;
+            };
             let mut joined = self.labels.remove(host).wires;
             joined.append(&mut wires);
             (wires, start) = (joined, 0);
         }
 
-        // The picture has no room at all, and the messages must remain reachable.
-        let place = Rect::around(wires[0].route.point(50), Size { width: TOUCH, height: TOUCH });
+        // A wall can enclose a small card so closely that nothing fits on the sender's side.
+        if wires[0].wall_at.is_some() {
+            return;
+        }
+
+        // The wire has no room at all, and the messages must remain reachable.
+        let size = Size { width: TOUCH, height: TOUCH };
+        let dot = Text::default().size(wires[0].status, self.input.layout.font);
+        let middle = Rect::around(wires[0].route.point(50), size);
+        let place = self.room_at_sender(wires[0], dot).unwrap_or(middle);
         self.labels.push(Label { wires, text: Text::default(), spot: Spot { percent: 50, place } });
     }
 
@@ -201,7 +226,12 @@ impl<'a> Board<'a> {
         let route = wire.route;
         let wanted =
             route.resting(if wire.status == Status::Delivered { 80 } else { wire.covered });
-        let last = if wire.is_stopped(self.input) { wanted.max(50) } else { 96 };
+        let (wanted, last) = match (wire.wall_at, wire.is_stopped(self.input)) {
+            (Some(wall), true) => (wall, wall),
+            (Some(wall), false) => (wanted.min(wall), wall),
+            (None, true) => (wanted, wanted.max(50)),
+            (None, false) => (wanted, 96),
+        };
 
         // Opposite labels keep to their right, and stand side by side if the wire is too short.
         let (across, down) = (route.to.x - route.from.x, route.to.y - route.from.y);
@@ -217,43 +247,72 @@ impl<'a> Board<'a> {
         for (x, y) in shifts {
             for step in 0..96 {
                 let percent = wanted + if step % 2 == 0 { step } else { -step - 1 };
-                if !(4..=last).contains(&percent) {
+                if !(4..=last).contains(&percent) || wire.walled.contains(&percent) {
                     continue;
                 }
 
                 let on_wire = route.point(percent);
-                let center = Point { x: on_wire.x + x, y: on_wire.y + y };
-                let target = Size { width: width.max(TOUCH), height: height.max(TOUCH) };
-                let place = Rect::around(center, target);
-                if self.is_free(Rect::around(center, size), place) {
+                if let Some(place) = self.room(Point { x: on_wire.x + x, y: on_wire.y + y }, size) {
                     return Some(Spot { percent, place });
+                }
+            }
+        }
+
+        // The space between a card and a wall is narrow, and the card's controls may fill it
+        // around the wire.
+        Some(Spot { percent: wire.wall_at?, place: self.room_at_sender(wire, size)? })
+    }
+
+    /// Returns the touch target of a label on the top or bottom edge of its sender's card.
+    fn room_at_sender(&self, wire: &Wire<'_>, size: Size) -> Option<Rect> {
+        let card = self.input.layout.card(wire.first.from);
+        // The card may be a section of a machine, whose outline is among the boxes that are taken.
+        let outlines =
+            self.taken.iter().filter(|other| other.x < card.x && card.right() < other.right());
+        let outline = outlines.copied().find(|other| other.closer_than(card, 0));
+        let bottom = outline.unwrap_or(card).bottom();
+
+        let mut levels = [card.y - (size.height + 1) / 2, bottom + size.height / 2];
+        if wire.route.from.y >= card.bottom() {
+            levels.reverse();
+        }
+        for y in levels {
+            for step in 0..card.size.width / 6 {
+                let x = card.center().x + if step % 2 == 0 { 2 * step } else { -2 * step };
+                if let Some(place) = self.room(Point { x, y }, size) {
+                    return Some(place);
                 }
             }
         }
         None
     }
 
-    /// Returns whether a label has room. The touch target of a dot may reach under a card or a
-    /// control, which stays on top.
-    fn is_free(&self, visible: Rect, target: Rect) -> bool {
+    /// Returns the touch target of a label, if the label has room. The target of a dot may reach
+    /// under a card or a control, which stays on top.
+    fn room(&self, center: Point, size: Size) -> Option<Rect> {
         let layout = self.input.layout;
+        let visible = Rect::around(center, size);
+        let touch = Size { width: size.width.max(TOUCH), height: size.height.max(TOUCH) };
+        let target = Rect::around(center, touch);
         let is_clear = |all: &[Rect]| !all.iter().any(|other| visible.closer_than(*other, 0));
 
-        visible.x.min(visible.y) >= 0
+        let is_free = visible.x.min(visible.y) >= 0
             && visible.right() <= layout.size.width
             && visible.bottom() <= layout.size.height
             && !self.labels.iter().any(|label| target.closer_than(label.spot.place, 0))
             && is_clear(&layout.cards)
-            && is_clear(self.taken)
+            && is_clear(self.taken);
+        is_free.then_some(target)
     }
 }
 
 impl Label<'_> {
-    /// Adds an arrow for each wire. The one under the label ends there, unless it has arrived.
+    /// Adds an arrow for each wire. A straight one ends at its label, unless it has arrived or a
+    /// wall stops it.
     fn add_arrows(&self, input: &Input<'_>, arrows: &mut Vec<Arrow>) {
         let joins_machines = input.joins_machines();
         for (nth, wire) in self.wires.iter().enumerate() {
-            let Wire { route, status, .. } = **wire;
+            let Wire { route, status, wall_at, .. } = **wire;
             let is_labelled = nth == 0;
 
             // The curves of a crowd would form a scribble.
@@ -264,11 +323,21 @@ impl Label<'_> {
 
             let ends_at_label = is_labelled && status != Status::Delivered && !route.is_bundled();
             let covered = if ends_at_label { self.spot.percent } else { wire.covered };
-            arrows.push(Arrow {
-                route: route.aside(if wire.is_answered { LANE } else { 0 }).until(covered),
-                status,
-                has_head: status == Status::Delivered || (status == Status::Flying && !is_labelled),
-            });
+            // A curve is not drawn while it is idle, so only a whole arrow shows its receiver.
+            let is_whole = status == Status::Flying
+                && route.is_curved()
+                && !(route.is_bundled() || is_tangled || wire.is_stopped(input));
+            let covered = if is_whole { 100 } else { covered };
+
+            let lane = route.aside(if wire.is_answered { LANE } else { 0 });
+            let route = match wall_at {
+                Some(wall) if wire.is_stopped(input) || route.is_bundled() => lane.cut_at(wall),
+                _ => lane.until(covered.min(wall_at.unwrap_or(100))),
+            };
+
+            let has_head = status == Status::Delivered
+                || (status == Status::Flying && (is_whole || !is_labelled));
+            arrows.push(Arrow { route, status, has_head });
         }
     }
 

@@ -18,7 +18,7 @@ use crate::{
             nodes::{Density, StageLayout},
             route::Route,
             text_width,
-            wall::sides,
+            wall::{sides, stroke},
         },
         store::{Action, Dispatch, Selection},
     },
@@ -60,10 +60,8 @@ impl BackdropModel {
         for spot in taken {
             labels.space.take(*spot);
         }
-        for way in wall.iter().filter(|way| way.from.x == way.to.x || way.from.y == way.to.y) {
-            let (width, height) = ((way.to.x - way.from.x).abs(), (way.to.y - way.from.y).abs());
-            let stroke = Size { width: width + 6, height: height + 6 };
-            labels.space.take(Rect::around(way.middle(), stroke));
+        for way in &wall {
+            labels.space.take(stroke(way));
         }
 
         let invitation =

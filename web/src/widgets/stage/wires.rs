@@ -1,14 +1,19 @@
 //! Sorts the messages in the picture by the wire on which they travel.
 
+use std::ops::Range;
+
 use coordinator_core::{
     event::{Loss, MessageId},
     num::bounded,
-    protocol::Phase,
+    protocol::{Phase, ProcessSet},
     trace::{Fate, MessageView},
 };
 
 use super::Input;
-use crate::run::diagram::{links::reach, route::Route};
+use crate::run::{
+    diagram::{Rect, links::reach, route::Route},
+    model::run::Run,
+};
 
 /// The state of a message, in the order in which labels get room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,16 +56,26 @@ pub(super) struct Wire<'a> {
     pub(super) is_answered: bool,
     /// The part of the route that the first message has covered, in percent.
     pub(super) covered: i32,
+    /// The side of a partition on which that message was sent.
+    pub(super) side: usize,
+    /// The percentage of the route at which a wall stands, if that message cannot have passed it.
+    pub(super) wall_at: Option<i32>,
+    /// The percentages of the route between the first wall that it crosses and the last.
+    pub(super) walled: Range<i32>,
 }
 
 /// Returns the wires that have messages, the most important first: messages in flight precede lost
 /// and delivered ones, and commands and events precede receipts.
-pub(super) fn wires<'a>(input: &Input<'a>) -> Vec<Wire<'a>> {
+///
+/// If the run is a twin of `origin`, each loss that makes it differ has its wire to itself.
+pub(super) fn wires<'a>(input: &Input<'a>, origin: Option<&Run>) -> Vec<Wire<'a>> {
     let at = input.at;
     let hides_local = input.joins_machines();
 
     // Buckets keep a sorting algorithm out of the first load.
     let mut ranks: [Vec<_>; 6] = Default::default();
+    let causes = origin.map(|origin| at.losses_unlike(origin)).unwrap_or_default();
+    ranks[0].extend(causes.iter().map(|id| (*id, input.message(*id), Status::Lost)));
     for (id, message) in at.shown().filter(|(_, message)| !(hides_local && message.local)) {
         let status = Status::of(at.fate_of(message));
         let rank = 2 * status as usize + usize::from(message.phase == Phase::Receipt);
@@ -75,7 +90,9 @@ pub(super) fn wires<'a>(input: &Input<'a>) -> Vec<Wire<'a>> {
     for &(id, first, status) in ranks.iter().flatten() {
         let route = input.route(first.from, first.to);
         if let Some(wire) = wires.iter_mut().find(|wire| wire.route == route) {
-            wire.messages.push(id);
+            if !causes.contains(&wire.messages[0]) {
+                wire.messages.push(id);
+            }
             continue;
         }
 
@@ -85,7 +102,7 @@ pub(super) fn wires<'a>(input: &Input<'a>) -> Vec<Wire<'a>> {
                 (is_answered, other.is_answered) = (true, true);
             }
         }
-        wires.push(Wire { route, first, status, messages: vec![id], is_answered, covered: 0 });
+        wires.push(Wire { is_answered, ..Wire::new(input, id, status) });
     }
 
     let count = wires.len();
@@ -108,25 +125,44 @@ pub(super) fn missed<'a>(input: &Input<'a>, busy: &[Wire<'a>]) -> Vec<Wire<'a>> 
             continue;
         }
 
-        let covered = reach(first.fate);
-        let mut wire = Wire {
-            route,
-            first,
-            status: Status::Lost,
-            messages: vec![id],
-            is_answered: false,
-            covered,
-        };
+        let mut wire = Wire::new(input, id, Status::Lost);
         wire.add_earlier_attempts(input);
         wires.push(wire);
     }
     wires
 }
 
-impl Wire<'_> {
-    /// Returns whether two wires would have labels of one name and one style.
+impl<'a> Wire<'a> {
+    fn new(input: &Input<'a>, id: MessageId, status: Status) -> Self {
+        let first = input.message(id);
+        Self {
+            route: input.route(first.from, first.to),
+            first,
+            status,
+            messages: vec![id],
+            is_answered: false,
+            covered: reach(first.fate),
+            side: 0,
+            wall_at: None,
+            walled: 0..0,
+        }
+    }
+
+    /// Finds the places at which the wire crosses the wall of a partition.
+    pub(super) fn confine(&mut self, input: &Input<'_>, sides: &[ProcessSet], wall: &[Rect]) {
+        self.side = sides.iter().position(|side| side.contains(self.first.from)).unwrap_or(0);
+        let Some(first) = self.route.meets(wall) else { return };
+
+        self.walled = first + 1..100 - self.route.reversed().meets(wall).unwrap_or(0);
+        if self.status == Status::Lost || self.is_stopped(input) {
+            self.wall_at = Some(first);
+        }
+    }
+
+    /// Returns whether two wires would have labels of one name and one style, on one side of a wall.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        self.status == other.status && self.first.name == other.first.name
+        (self.status, self.side) == (other.status, other.side)
+            && self.first.name == other.first.name
     }
 
     /// Returns the number of messages with the name and the state of another wire's first one.

@@ -102,15 +102,17 @@ impl Wording {
         whole.push(text(&full, &mark));
 
         let mut shorter = Vec::new();
-        // Without its mark, a label would understate the number of messages.
+        // Without its mark, a label would understate the number of messages. Of lost ones, the name
+        // matters more than the number.
+        let is_lost = wire.status == Status::Lost;
         let is_counted = total == 1 || (is_crowd && total == alike);
-        if !mark.is_empty() && is_counted {
-            shorter.push(text(&full, ""));
+        if is_lost || (!mark.is_empty() && is_counted) {
+            shorter.push(text(if is_lost { name } else { &full }, ""));
         }
         if word != name && is_counted {
             shorter.push(text(&format!("{count}{word}…"), ""));
         }
-        if total > 1 {
+        if total > 1 && !is_lost {
             shorter.push(text(&format!("{total} messages"), ""));
             shorter.push(text(&total.to_string(), ""));
         }
