@@ -78,13 +78,7 @@ impl NodeModel {
         }
 
         if has_taken_over(at, id) {
-            let brief = match tone {
-                Tone::InDoubt => "in doubt",
-                _ if density == Density::Full => &state,
-                _ if !view.up => "crashed",
-                _ => state.split(',').next().unwrap_or_default(),
-            };
-            state = format!("took over, {brief}");
+            state = format!("took over, {}", brief(tone, &state, density));
         }
 
         let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
@@ -281,6 +275,16 @@ fn state(at: &AtCursor, id: ProcessId, roomy: bool) -> (Tone, String) {
         (OutcomeStatus::Undecided, _) if leads && name == "parked" => (Tone::InDoubt, name),
         (OutcomeStatus::Undecided, _) if leads => (Tone::Active, name),
         _ => (Tone::Idle, name),
+    }
+}
+
+/// Returns as much of a state as fits after “took over”.
+fn brief(tone: Tone, state: &str, density: Density) -> &str {
+    match tone {
+        Tone::InDoubt => "in doubt",
+        _ if density == Density::Full => state,
+        _ if state.ends_with("crashed") => "crashed",
+        _ => state.split(',').next().unwrap_or_default(),
     }
 }
 

@@ -317,7 +317,7 @@ impl Layout {
         let has_vote = machine.database == Some(id)
             && self.scale.density <= Density::Compact
             && card.size.width >= SWITCHED;
-        let vote = Rect { x: card.x + 6, y: card.y + 7 - VOTE.height, size: VOTE };
+        let vote = Rect { x: card.x + 6, y: card.y + 3 - VOTE.height, size: VOTE };
         Controls {
             power: power.map(|(x, y)| rect(x, y, POWER, POWER)),
             vote: has_vote.then_some(vote),
