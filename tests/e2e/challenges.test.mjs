@@ -81,6 +81,32 @@ suite('the challenges', (test) => {
     await challenge(page, /order abort.*Solved by you/).waitFor();
   });
 
+  for (const [device, options] of [['a laptop', { viewport: { width: 1280, height: 720 } }], ['a phone', PHONE]]) {
+    test(`give no credit for the suggestions, which keep each problem in view on ${device}`, async ({ page, open }) => {
+      async function showsProblem(words) {
+        const { y, height } = await page.getByText(words).boundingBox();
+        assert.ok(y >= 0 && y + height < page.viewportSize().height / 2, words);
+      }
+
+      await open('#/play/2pc-commit@99');
+      await button(page, 'Now crash Checkout').click();
+      await page.keyboard.press('End');
+      await endsAs(page, 'Blocked');
+      await settled(page);
+      assert.equal(await marks(page), undefined);
+      await showsProblem('must commit in every database or in none');
+
+      if (options.isMobile) await button(page, 'Why?').click();
+      await button(page, 'Same crash in Paxos Commit').click();
+      await showsProblem('acceptors store the votes, and any majority');
+      await page.keyboard.press('End');
+      await endsAs(page, 'Committed');
+      await settled(page);
+      assert.equal(await marks(page), undefined);
+      assert.doesNotMatch(await list(page).innerText(), /\d\/\d/);
+    }, options);
+  }
+
   test('rule out an impossible one, and then offer its mistake', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await challenge(page, 'Make two of them disagree').click();

@@ -4,7 +4,7 @@ import { endsAs, firstRunPlayed, library, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 async function follow(page, scope = page) {
-  await scope.getByRole('link', { name: /^Check (my|your own) saga$/ }).last().click();
+  await scope.getByRole('link', { name: /^Check (my|your own) saga$/i }).last().click();
   await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
 }
 

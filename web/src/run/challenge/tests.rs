@@ -54,6 +54,17 @@ impl User {
         self.does(Action::OpenOwn { link: Box::new(Link::new(scenario)), play: false })
     }
 
+    /// Presses a button of the conclusion that injects a fault or a repair.
+    fn accepts(self, cursor: u32, fault: Fault) -> Self {
+        self.does(Action::InjectAt { cursor, fault, play: false }).does(Action::Disown).ends()
+    }
+
+    fn accepts_repair(self) -> Self {
+        let end = self.0.run.end();
+        let (_, repair) = next_actions::repairs_at(&self.0.run, end).remove(0);
+        self.accepts(end, repair)
+    }
+
     fn asks_what_if(self) -> Self {
         let scenario = what_if(&self.0.run).unwrap();
         self.follows(scenario)
@@ -265,6 +276,29 @@ fn a_crash_from_the_map_is_the_users_own() {
     let link = Box::new(Link::new(entry("2pc-coordinator-crash").unwrap().scenario()));
     let user = User::at_example("2pc-commit").does(Action::OpenOwn { link, play: false });
     assert_eq!(user.ends().attempt("2pc/block"), Attempt::Solved);
+}
+
+#[test]
+fn a_suggested_fault_solves_nothing_here_or_in_another_protocol() {
+    let crashed = || {
+        let user = User::at_example("2pc-commit").changes(Change::Participants(4)).ends();
+        let (id, cursor) = next_actions::first_crash(&user.0.run).unwrap();
+        user.accepts(cursor, Fault::Crash(id))
+    };
+    assert_eq!(crashed().attempt("2pc/block"), Attempt::Open);
+    assert_eq!(crashed().accepts_repair().attempt("2pc/abort"), Attempt::Open);
+
+    let paxos = Fix::of(&crashed().0.run.trace).unwrap().scenario().clone();
+    assert_eq!(crashed().follows(paxos).ends().attempt("paxos-commit/take-over"), Attempt::Open);
+
+    let by_hand = crashed().does(Action::Undo).ends().crashes("C").ends();
+    assert_eq!(by_hand.attempt("2pc/block"), Attempt::Solved);
+}
+
+#[test]
+fn an_own_crash_still_counts_after_the_suggested_restart() {
+    let user = User::at_example("saga-completed").steps(3).crashes("s2").ends();
+    assert_eq!(user.accepts_repair().attempt("saga/overtake"), Attempt::Solved);
 }
 
 #[test]

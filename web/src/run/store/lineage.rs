@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use coordinator_core::fault::Nature;
+
 use super::kind::Origin;
 use crate::run::model::run::Run;
 
@@ -16,6 +18,22 @@ impl Lineage {
     /// Returns the runs from which the user made `run`, the oldest first.
     pub(crate) fn before(&self, run: &Rc<Run>) -> &[Rc<Run>] {
         &self.0[..self.0.iter().rposition(|known| known == run).unwrap_or(0)]
+    }
+
+    /// Treats a run that a suggested fault or repair has made like an example. The run stays the
+    /// user's own if it follows up a fault of theirs, as the restart after their crash does.
+    pub(super) fn disown(&mut self, run: &Rc<Run>) {
+        let faults = |run: &Run| {
+            let all = run.scenario().interventions.iter();
+            all.filter(|intervention| intervention.fault.nature() == Nature::Fault).count()
+        };
+
+        let earlier = self.before(run);
+        if let [starts @ .., last] = earlier
+            && starts.iter().all(|start| faults(start) >= faults(last))
+        {
+            self.0.truncate(earlier.len());
+        }
     }
 
     /// Records the step from one run to another. Opening a run forgets nothing, so that the user's

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     platform::focus,
-    run::challenge::{Attempt, COUNT, Challenge, broken_assumption},
+    run::challenge::{Attempt, Challenge, broken_assumption},
 };
 
 /// Renders a challenge. If `is_alone`, it stands for the whole list.
@@ -54,9 +54,9 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
                     { next_step(model, index, is_alone) }
                 }
                 if is_current && model.is_crowded() {
-                    <button type="button" class="plain challenge-count" title="List all challenges"
+                    <button type="button" class="plain challenges-all" title="List all challenges"
                         aria-expanded={(!is_alone).to_string()} onclick={toggle_list}>
-                        { format!("{}/{COUNT}", index + 1) }
+                        { "All" }
                     </button>
                 }
             </div>

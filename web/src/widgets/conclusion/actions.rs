@@ -1,4 +1,4 @@
-//! The buttons and the link at the end of a conclusion.
+//! The buttons and the links at the end of a conclusion.
 
 use coordinator_core::{
     scenario::{FIRST, Fault, Link, Scenario},
@@ -14,7 +14,7 @@ use crate::{
     platform::{focus, media::reduced_motion, page},
     routes,
     run::{
-        model::{next_actions, run::Run},
+        model::{next_actions, run::Run, system::Family},
         store::Action,
     },
     widgets::{copy_sql::CopySql, window::show_picture},
@@ -29,12 +29,14 @@ pub(super) fn actions(
     retry: Option<&Retry>,
 ) -> Html {
     let ConclusionProps { run, offer, brief, .. } = props;
-    let (mut buttons, link) = match offer {
+    let (mut buttons, links) = match offer {
         Offer::Nothing | Offer::Fix => return html! {},
         Offer::Replay => {
-            ([vec![("Watch this run".into(), replay(run))], repairs(run)].concat(), None)
+            ([vec![("Watch this run".into(), replay(run))], repairs(run)].concat(), [None, None])
         }
-        Offer::Everything => (everything(run, fix, safeguard), further_reading(run)),
+        Offer::Everything => {
+            (everything(run, fix, safeguard), [further_reading(run), own_saga(run)])
+        }
     };
 
     if let Some(retry) = retry {
@@ -62,7 +64,7 @@ pub(super) fn actions(
             if *offer == Offer::Everything {
                 <CopySql run={run.clone()} />
             }
-            if let Some((words, href)) = link {
+            for (words, href) in links.into_iter().flatten() {
                 <a {href}>{ words }</a>
             }
         </div>
@@ -81,6 +83,9 @@ fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Call
             use_safeguard::remember(fix);
         }
         dispatch.dispatch(action.clone());
+        if matches!(action, Action::InjectAt { .. }) {
+            dispatch.dispatch(Action::Disown);
+        }
     })
 }
 
@@ -171,7 +176,7 @@ fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) 
 fn further_reading(run: &Run) -> Option<(&'static str, String)> {
     // The first run's lesson is the start of the course, which the page already links to.
     if run.entry.is_some_and(|entry| entry.id == FIRST.id) {
-        Some(("Check your own saga", routes::saga::home()))
+        None
     } else if run.is_design() {
         Some(("Open the design", routes::design::of_run(&Link::new(run.scenario().clone()))))
     } else if routes::lab::is_workflow(run.scenario()) {
@@ -179,4 +184,10 @@ fn further_reading(run: &Run) -> Option<(&'static str, String)> {
     } else {
         next_actions::lesson(run).map(|url| ("Open the lesson", url))
     }
+}
+
+/// Returns the link to the saga checker, if the run is one of a built-in saga.
+fn own_saga(run: &Run) -> Option<(&'static str, String)> {
+    let is_saga = Family::of(run.scenario()) == Some(Family::Saga);
+    is_saga.then(|| ("Check my saga", routes::saga::home()))
 }
