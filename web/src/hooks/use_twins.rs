@@ -46,7 +46,7 @@ pub(crate) fn use_asked_twin(state: &UseReducerHandle<State>) {
     let dispatcher = state.dispatcher();
     use_effect_with((state.asked_twin, pair), move |(place, pair)| match (place, pair) {
         (Some(place), Poll::Ready(Some(twins))) => {
-            dispatcher.dispatch(Action::show_twin(twins, *place))
+            dispatcher.dispatch(Action::show_twin(twins, *place));
         }
         (Some(_), Poll::Ready(None)) => dispatcher.dispatch(Action::AskTwin(None)),
         _ => {}

@@ -36,7 +36,7 @@ pub struct CountersProps {
     pub is_split: bool,
 }
 
-/// Shows the costs so far next to the totals, such as "9 of 12".
+/// Shows the costs so far, with their formulas.
 #[component]
 pub fn Counters(props: &CountersProps) -> Html {
     let CountersProps { at, convention, only_messages, is_split } = props;
@@ -48,13 +48,11 @@ pub fn Counters(props: &CountersProps) -> Html {
     let shown = |count: Split| if *is_split { count.leading } else { count.sum() };
     let counter = |measure, label, now: Split, total: &Total| {
         let formula = if *is_split { total.leading_formula } else { total.formula };
-        let end = shown(total.value);
-        let rest = (shown(now) != end).then(|| format!(" of {end}"));
         let closing = closing_part(measure, now);
         html! {
             <div>
                 <dt>{ definition(measure, label) }{ " " }<small>{ formula }</small></dt>
-                <dd><b>{ shown(now) }</b>{ rest }</dd>
+                <dd><b>{ shown(now) }</b></dd>
                 if *is_split {
                     <dd class="addend">{ closing.map(|words| format!("+ {words}")) }</dd>
                 }
@@ -65,8 +63,8 @@ pub fn Counters(props: &CountersProps) -> Html {
     html! {
         <dl class="live-counters">
             { counter(Measure::Messages, "Messages", now.messages, &totals.messages) }
-            if totals.retries > 0 {
-                { counter(Measure::Retries, "Retries", Split::whole(now.retries), &Total::plain(totals.retries)) }
+            if now.retries > 0 {
+                { counter(Measure::Retries, "Retries", Split::whole(now.retries), &Total::plain(now.retries)) }
             }
             if !only_messages {
                 { counter(Measure::Hops, HOPS, now.hops, &totals.hops) }

@@ -1,5 +1,7 @@
 //! The numbers of the counters: the costs so far, and those of a whole run with their formulas.
 
+use std::collections::BTreeMap;
+
 use coordinator_core::{
     analysis::{
         costs::{MeasuredCosts, Split, SplitCosts},
@@ -56,7 +58,6 @@ impl Total {
 /// The costs of a whole run.
 pub(super) struct Totals {
     pub(super) messages: Total,
-    pub(super) retries: u32,
     pub(super) hops: Total,
     pub(super) writes: Total,
 }
@@ -84,7 +85,6 @@ impl Totals {
         let participants = trace.setup.participants;
         Self {
             messages: Total::new(messages, expected.messages.as_ref(), participants),
-            retries: retries(trace, trace.len()),
             hops: Total::new(hops, expected.delays.as_ref(), participants),
             writes: Total::new(writes, expected.forced_writes.as_ref(), participants),
         }
@@ -137,12 +137,16 @@ fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
     let mut of_process = vec![0; trace.setup.processes.len()];
     let mut of_message = vec![0; trace.messages.len()];
 
+    // A retry counts as its first attempt, or the chain would grow for as long as a run waits.
+    let mut first_attempts = BTreeMap::new();
+
     for event in trace.events_until(cursor) {
         match *event {
-            Event::Sent { message, from, phase, .. } => {
-                let is_hop =
-                    !trace.messages[message.index()].local && convention.counts_messages(phase);
-                of_message[message.index()] = of_process[from.index()] + u32::from(is_hop);
+            Event::Sent { message, from, to, ref name, phase, again, local, .. } => {
+                let is_hop = !local && convention.counts_messages(phase);
+                let chain = of_process[from.index()] + u32::from(is_hop);
+                let first = *first_attempts.entry((from, to, name)).or_insert(chain);
+                of_message[message.index()] = if again { first } else { chain };
             }
             Event::Received { message, process } => {
                 let chain = &mut of_process[process.index()];
@@ -185,6 +189,11 @@ mod tests {
     fn hops_follow_the_messages_whether_or_not_the_run_decides() {
         assert_eq!(values("2pc-commit"), [(0, 0), (1, 0), (2, 0), (3, 0), (3, 1)]);
         assert_eq!(values("2pc-coordinator-crash"), [(0, 0), (1, 0), (2, 0)]);
+    }
+
+    #[test]
+    fn a_retry_is_no_further_hop() {
+        assert_eq!(values("2pc-cooperative-blocked"), [(0, 0), (1, 0), (2, 0)]);
     }
 
     #[test]

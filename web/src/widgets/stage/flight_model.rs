@@ -189,7 +189,7 @@ impl<'a> Board<'a> {
         }
 
         // A wall can enclose a small card so closely that nothing fits on the sender's side.
-        if wires[0].wall_at.is_some() {
+        if wires[0].wall_at.is_some() && wires[0].status == Status::Lost {
             return;
         }
 

@@ -21,7 +21,13 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
             Activity::Reading | Activity::Proposing => format!("Crashed in ballot {ballot}"),
             _ => "Crashed".into(),
         };
-        return (Tone::Down, room.choose(&[&long, "Crashed"]));
+        // A leader has no log row, so only its state tells a crash after the decision from one before.
+        let short = match leader.activity {
+            Activity::Decided(Decision::Commit) => "Commit, down",
+            Activity::Decided(Decision::Abort) => "Abort, down",
+            _ => "Crashed",
+        };
+        return (Tone::Down, room.choose(&[&long, short, "Crashed"]));
     }
 
     let plain = |tone, wordings: &[&str]| (tone, room.choose(wordings));
@@ -51,10 +57,10 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
             plain(Tone::Idle, &[&format!("Ballot {ballot} rejected"), "Rejected"])
         }
         Activity::Decided(Decision::Commit) if has_taken_over => {
-            plain(Tone::Committed, &["Took over, committed", "Took over: commit", "Took over"])
+            plain(Tone::Committed, &["Took over, committed", "Took over: commit", "Commit"])
         }
         Activity::Decided(Decision::Abort) if has_taken_over => {
-            plain(Tone::Aborted, &["Took over, aborted", "Took over: abort", "Took over"])
+            plain(Tone::Aborted, &["Took over, aborted", "Took over: abort", "Abort"])
         }
         Activity::Decided(decision) if ballot == 0 => knows(decision, "Leader, decided to"),
         Activity::Decided(decision) => knows(decision, &format!("Ballot {ballot}: decided to")),
