@@ -63,7 +63,7 @@ suite('the manual', (test) => {
     await open('learn/manual/playground.html');
     await live(page);
     const pictures = await page.locator('main img').all();
-    assert.equal(pictures.length, 9);
+    assert.equal(pictures.length, 10);
     for (const picture of pictures) {
       await picture.scrollIntoViewIfNeeded();
       // `decode` fails if the file is missing or damaged.
