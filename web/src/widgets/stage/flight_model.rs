@@ -188,8 +188,9 @@ impl<'a> Board<'a> {
             (wires, start) = (joined, 0);
         }
 
-        // A wall can enclose a small card so closely that nothing fits on the sender's side.
-        if wires[0].wall_at.is_some() && wires[0].status == Status::Lost {
+        // A wall can enclose a small card so closely that nothing fits on the sender's side. The
+        // diagram still shows the message, whereas a label here would cover the wall or a card.
+        if wires[0].wall_at.is_some() {
             return;
         }
 
