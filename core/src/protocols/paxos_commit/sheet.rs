@@ -63,7 +63,7 @@ fn leading(config: Config) -> Vec<Line> {
             format!("Propose the newest stored votes, and {filler} for any missing"),
         )
         .because(format!(
-            "had promises from a majority, kept each vote that any of them had, and filled gaps with {filler}"
+            "had promises from a majority, and kept each vote that any of them had; only a missing one becomes {filler}"
         ))
         .offers_mistake(wrong(config, Mistake::FreeIsPrepared)),
         line(Clause::Answer, "INQUIRY, and it knows", "Answer with the outcome"),
