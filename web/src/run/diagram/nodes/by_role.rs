@@ -113,16 +113,23 @@ impl Rows {
         if is_reached { bounded(self.shared.len()) } else { 0 }
     }
 
-    fn layout(&self, room: Size, scale: Scale) -> Option<StageLayout> {
-        let Scale { density, font, widths, mut heights, .. } = scale;
-        // The cards of a commit protocol also show their logs.
-        if self.has_tally && room.height >= LOG_ROOM {
-            match density {
-                Density::Compact => heights.1 += font,
-                Density::Dense => heights = (heights.0 + font, heights.1 + font),
-                Density::Full | Density::Micro => {}
-            }
+    /// Returns the heights of a scale's cards, with a row for the log if a commit protocol has room.
+    const fn heights(&self, room: Size, scale: Scale) -> (i32, i32) {
+        if !self.has_tally || room.height < LOG_ROOM {
+            return scale.heights;
         }
+
+        let (plain, with_data) = scale.heights;
+        match scale.density {
+            Density::Compact => (plain, with_data + scale.font),
+            Density::Dense => (plain + scale.font, with_data + scale.font),
+            Density::Full | Density::Micro => scale.heights,
+        }
+    }
+
+    fn layout(&self, room: Size, scale: Scale) -> Option<StageLayout> {
+        let Scale { density, font, widths, .. } = scale;
+        let heights = self.heights(room, scale);
         let last = self.alone.len() - 1;
         let lengths =
             (0..=last).map(|row| self.indent(row) + bounded::<i32>(self.alone[row].len()));

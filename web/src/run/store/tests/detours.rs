@@ -90,7 +90,8 @@ fn an_invalid_twin_opens_the_users_run() {
 
 #[test]
 fn an_edit_cancels_the_request_for_a_twin() {
-    let asked = reload("#/play/2pc-coordinator-crash@999?twin=1");
+    let (own, _) = blocked();
+    let asked = reload(&format!("{}?twin=1", own.address()));
     assert!(asked.asked_twin.is_some());
     assert_eq!(after(asked, [Action::Remove(0)]).asked_twin, None);
 }
