@@ -388,6 +388,26 @@ impl ProtocolId {
         self.mistaken_settings(options).map(|setting| setting.info)
     }
 
+    /// Returns the names of the [mistakes](Self::mistakes) that options make, such as `Abort alone`.
+    pub fn mistake_names(self, options: Options) -> impl Iterator<Item = &'static str> {
+        self.mistaken_settings(options).map(|setting| setting.name)
+    }
+
+    /// Returns the name of the variant that options make, followed by each mistake that is not part
+    /// of that variant, as in `2PC, vote YES, then log (a mistake)`.
+    pub fn title(self, options: Options) -> String {
+        let variant = self.info().variant_of(&options);
+        let usual = self.info().options_of(variant);
+        let mut title = String::from(variant.name);
+        for setting in self.mistaken_settings(options) {
+            if usual.get(setting.option) != setting.wrong {
+                let (first, rest) = setting.name.split_at_checked(1).unwrap_or(("", setting.name));
+                title = format!("{title}, {}{rest} (a mistake)", first.to_ascii_lowercase());
+            }
+        }
+        title
+    }
+
     /// Returns whether options make any [mistake](Self::mistakes).
     pub fn makes_mistake(self, options: Options) -> bool {
         self.mistakes(options).next().is_some()
@@ -416,7 +436,9 @@ impl ProtocolId {
         let option = self.info().option("mistake");
         // The option's first choice is `none`, and the others follow the catalogue.
         self.info().mistakes.iter().zip(1..=u8::MAX).filter_map(move |(info, wrong)| {
-            Some(MistakeSetting { info, option: option?, wrong, right: 0 })
+            let option = option?;
+            let name = self.info().options[option].choice_name(wrong).unwrap_or(info.id);
+            Some(MistakeSetting { info, name, option, wrong, right: 0 })
         })
     }
 }

@@ -14,6 +14,7 @@
 //! ```
 
 mod change;
+mod changed;
 mod firings;
 mod marks;
 mod menu;
@@ -25,6 +26,7 @@ use core::fmt;
 use serde::Serialize;
 
 pub use change::RuleChange;
+pub use changed::ChangedRule;
 pub use firings::{RuleFiring, RuleFirings};
 pub use marks::{RuleMark, RuleMarkKind};
 pub use menu::RuleChoice;

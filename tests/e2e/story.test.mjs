@@ -140,7 +140,7 @@ suite('the outcome', (test) => {
     // A search would not find this safeguard, because the mistake needs no fault.
     await open('#/play/m19-forward-order');
     await seek(page, await lastStep(page));
-    await outcome(page).getByText('Undo them from last to first').waitFor();
+    await outcome(page).getByText('Undo the steps from last to first').waitFor();
     await button(outcome(page), 'Watch it with the fix').click();
     await eventually(async () => assert.match(await fragment(page), /saga-refused-late/));
     await page.keyboard.press('End');

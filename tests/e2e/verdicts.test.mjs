@@ -56,7 +56,7 @@ suite('a verdict on Check', (test) => {
     await assertChosen(page, 'Votes', 'this run’s votes');
     await field(page, 'Protocol').selectOption('Saga, orchestrated');
     await assertChosen(page, 'Votes', 'every combination');
-    await page.getByRole('combobox', { name: /mistake/i }).selectOption('A step and its compensation share a key (M15)');
+    await page.getByRole('combobox', { name: /mistake/i }).selectOption('Take an undo for a repeat');
     await field(page, 'Goal').selectOption('a violated property');
     await button(page, 'Start').tap();
     await headline(page, FAILS).waitFor();

@@ -68,7 +68,7 @@ fn a_counterexample_is_explained_before_its_evidence() {
 fn an_explanation_links_to_its_fix_or_its_safeguard() {
     let explain = |run| say(&["explain", run, "--json", "--base-url", "http://localhost/"]).json();
     let (wrong, right) = (explain("m21-no-outbox"), explain("saga-events-outbox"));
-    assert_eq!(wrong["fix"]["wrong"], "Save the change, then publish the event");
+    assert_eq!(wrong["fix"]["wrong"], "Publish without an outbox");
     assert_eq!(wrong["fix"]["link"], "http://localhost/#/play/saga-events-outbox");
     assert_eq!((&wrong["safeguards"], &right["fix"]), (&serde_json::json!([]), &().into()));
     assert_eq!(right["safeguards"][0]["mistake"], "M21");

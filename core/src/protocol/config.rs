@@ -216,6 +216,12 @@ choices! {
 }
 
 impl OptionInfo {
+    /// Returns the name of a value, unless the option is a number or has no such value.
+    pub(crate) fn choice_name(&self, value: u8) -> Option<&'static str> {
+        let OptionKind::Choice(choices) = self.kind else { return None };
+        Some(choices.get(usize::from(value))?.name)
+    }
+
     /// The option that selects which process initiates the commit.
     pub const INITIATOR: Self = Self {
         id: "initiator",

@@ -103,6 +103,8 @@ pub struct MistakeInfo {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MistakeSetting {
     pub(crate) info: &'static MistakeInfo,
+    /// The wrong rule in a few words, which every view quotes.
+    pub(crate) name: &'static str,
     /// The index of the option.
     pub(crate) option: usize,
     pub(crate) wrong: u8,

@@ -85,6 +85,22 @@ pub(super) fn choices(run: &Draft, wording: &Wording, line: &Line) -> Vec<RuleCh
     if choices.len() < 2 { Vec::new() } else { choices }
 }
 
+/// Returns the choice that restores some options, even if a mistake hides their effect on the line.
+/// It also removes a mistake that is not valid with them.
+pub(super) fn restoring(
+    run: &Draft,
+    wording: &Wording,
+    line: &Line,
+    mut options: Options,
+) -> Option<RuleChoice> {
+    let menu = Menu { run, wording, line };
+    if !menu.is_valid(&options) {
+        options = run.protocol.without_mistakes(options);
+    }
+    let after = wording_of(run, &options)?;
+    Some(menu.change_to(options, after.line(line.clause).unwrap_or(line), &after))
+}
+
 struct Menu<'a> {
     run: &'a Draft,
     wording: &'a Wording,
@@ -114,30 +130,33 @@ impl Menu<'_> {
     }
 
     /// Describes a change to other options, unless the protocol refuses them.
-    fn choice(&self, mut options: Options) -> Option<RuleChoice> {
+    fn choice(&self, options: Options) -> Option<RuleChoice> {
         if !self.is_valid(&options) {
             return None;
         }
 
         let after = wording_of(self.run, &options)?;
         let line = after.line(self.line.clause)?;
-        let is_current = line.reads_like(self.line);
         // Several sets of options can give a line the same text, and choosing it again must change nothing.
-        if is_current {
-            options = self.run.options;
+        if line.reads_like(self.line) {
+            return Some(self.change_to(self.run.options, line, self.wording));
         }
+        Some(self.change_to(options, line, &after))
+    }
 
-        Some(RuleChoice {
+    /// Describes a change to other options, given the line and the sheet that they produce.
+    fn change_to(&self, options: Options, line: &Line, after: &Wording) -> RuleChoice {
+        RuleChoice {
             text: RuleText::of(line),
             is_mistake: false,
             warning: line.warning,
-            is_current,
+            is_current: options == self.run.options,
             changes: self.changes(&options),
             side_effect: None,
-            notice: if is_current { None } else { self.notice(&after) },
+            notice: self.notice(after),
             options,
             needs_reader: false,
-        })
+        }
     }
 
     fn is_valid(&self, options: &Options) -> bool {

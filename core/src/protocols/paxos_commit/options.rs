@@ -114,7 +114,7 @@ mistakes! {
     IgnoresMbal {
         id: "M10",
         choice: "m10",
-        name: "An acceptor ignores its promise to a higher ballot (M10)",
+        name: "Store an older ballot",
         about: "An acceptor accepts a proposal from an old ballot, breaking the promise that it made in a newer ballot.",
         breaks: "AC1",
         scenario: "m10-ignores-mbal",
@@ -122,7 +122,7 @@ mistakes! {
     AnswersBeforeWrite {
         id: "M11",
         choice: "m11",
-        name: "An acceptor answers before its write is on disk (M11)",
+        name: "Say “stored”, then log",
         about: "An acceptor answers before its write is on disk.",
         breaks: "AC1",
         scenario: "m11-answer-before-force",
@@ -130,7 +130,7 @@ mistakes! {
     FreeIsPrepared {
         id: "M12",
         choice: "m12",
-        name: "A new leader proposes YES for a missing vote (M12)",
+        name: "Propose YES for a missing vote",
         about: "A new leader proposes a YES vote for a participant that never prepared.",
         breaks: "AC3",
         scenario: "m12-free-choice-prepared",

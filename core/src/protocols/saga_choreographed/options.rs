@@ -76,7 +76,7 @@ mistakes! {
     NoOutbox {
         id: ids::NO_OUTBOX,
         choice: "m21",
-        name: "No outbox (M21)",
+        name: "Publish without an outbox",
         about: "A service publishes its event separately from its local transaction, so a crash between the two loses the event.",
         breaks: "S5",
         scenario: "m21-no-outbox",

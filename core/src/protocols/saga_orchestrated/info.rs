@@ -34,7 +34,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "checkout-no-lock",
-            name: "Checkout with two customers and no lock (a mistake)",
+            name: "Checkout with two customers, take no semantic lock (a mistake)",
             set: &[
                 ("business", Business::Checkout as u8),
                 ("sagas", 2),

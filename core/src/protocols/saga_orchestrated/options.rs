@@ -100,7 +100,7 @@ mistakes! {
     NoKeys {
         id: ids::NO_KEYS,
         choice: "m14",
-        name: "Commands have no idempotency key (M14)",
+        name: "Do a repeated request again",
         about: "Steps and compensations are not idempotent: a repeated command takes effect again.",
         breaks: "S2",
         scenario: "m14-refunded-twice",
@@ -108,7 +108,7 @@ mistakes! {
     NoDirectionInKey {
         id: "M15",
         choice: "m15",
-        name: "A step and its compensation share a key (M15)",
+        name: "Take an undo for a repeat",
         about: "A step and its compensation use the same idempotency key, so a refund is \
                 mistaken for a repeated charge.",
         breaks: "S1",
@@ -117,7 +117,7 @@ mistakes! {
     KeyAfterEffect {
         id: "M16",
         choice: "m16",
-        name: "The key is stored after the effect (M16)",
+        name: "Log a step’s key separately",
         about: "The idempotency key is stored in a separate transaction, after the step takes effect.",
         breaks: "S2",
         scenario: "m16-key-after-effect",
@@ -125,7 +125,7 @@ mistakes! {
     NoTombstone {
         id: "M17",
         choice: "m17",
-        name: "No tombstone (M17)",
+        name: "Log no tombstone",
         about: "If a compensation arrives before the step it undoes, the service does not record it, so the late step still runs.",
         breaks: "S4",
         scenario: "m17-no-tombstone",
@@ -133,7 +133,7 @@ mistakes! {
     NoReplyIsNoEffect {
         id: "M18",
         choice: "m18",
-        name: "An unanswered step is not compensated (M18)",
+        name: "Never undo an unanswered step",
         about: "The orchestrator assumes that a step with no reply was never executed.",
         breaks: "S1",
         scenario: "m18-unknown-not-undone",
@@ -141,7 +141,7 @@ mistakes! {
     ForwardOrder {
         id: "M19",
         choice: "m19",
-        name: "Compensations in forward order (M19)",
+        name: "Undo the first step first",
         about: "Compensations run in the same order as the steps, not in reverse.",
         breaks: "S3",
         scenario: "m19-forward-order",
@@ -149,7 +149,7 @@ mistakes! {
     GivesUp {
         id: "M20",
         choice: "m20",
-        name: "A compensation is silently abandoned (M20)",
+        name: "Skip an undo silently",
         about: "The orchestrator abandons a compensation after a few retries without alerting anyone.",
         breaks: "S1",
         scenario: "m20-gives-up",
@@ -157,7 +157,7 @@ mistakes! {
     NoSemanticLock {
         id: "M22",
         choice: "m22",
-        name: "No semantic lock (M22)",
+        name: "Take no semantic lock",
         about: "Other sagas can read and change the data of an unfinished saga.",
         breaks: "ISO",
         scenario: "checkout-no-lock",
@@ -165,7 +165,7 @@ mistakes! {
     NoRetryAfterPivot {
         id: "M23",
         choice: "m23",
-        name: "Steps after the pivot are not retried (M23)",
+        name: "Give up after the pivot",
         about: "Steps after the pivot (the step that cannot be undone) are not retried.",
         breaks: "S1",
         scenario: "m23-after-the-pivot",
@@ -173,7 +173,7 @@ mistakes! {
     LogInMemory {
         id: "X16",
         choice: "x16",
-        name: "The saga log is in memory",
+        name: "Log only in memory",
         about: "The saga log is kept only in memory.",
         breaks: "S5",
         scenario: "x16-log-in-memory",
@@ -181,7 +181,7 @@ mistakes! {
     UndoOvertakesWork {
         id: "M28",
         choice: "m28",
-        name: "A compensation does not wait for its step (M28)",
+        name: "Undo a step while it runs",
         about: "A compensation does not wait for a step that is still running.",
         breaks: "S4",
         scenario: "m28-undo-overtakes-work",
@@ -189,7 +189,7 @@ mistakes! {
     UndoneSaysDone {
         id: "M29",
         choice: "m29",
-        name: "A compensated step reports success (M29)",
+        name: "Reply “done” to an undone step",
         about: "A service that receives a repeated command reports success even though it has already undone the step.",
         breaks: "S1",
         scenario: "m29-undone-says-done",
@@ -197,7 +197,7 @@ mistakes! {
     LogNotResumed {
         id: "M30",
         choice: "m30",
-        name: "The saga is not resumed after a restart (M30)",
+        name: "Do nothing after a restart",
         about: "The orchestrator saves its log but does not resume the saga after a restart.",
         breaks: "S5",
         scenario: "m30-log-not-resumed",

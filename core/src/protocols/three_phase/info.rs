@@ -33,7 +33,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         Variant { id: "3pc", name: "3PC, elected termination", set: &[] },
         Variant {
             id: "3pc-naive",
-            name: "3PC, naive timeouts (a mistake)",
+            name: "3PC, naive timeouts, decide alone (a mistake)",
             set: &[("rule", Rule::Naive as u8)],
         },
         Variant {
@@ -48,12 +48,12 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "3pc-recovered-vote",
-            name: "3PC, recovered participants help to decide (a mistake)",
+            name: "3PC, join elections after a restart (a mistake)",
             set: &[("recovered", Recovered::TakesPart as u8)],
         },
         Variant {
             id: "3pc-no-view",
-            name: "3PC without the view rule (a mistake)",
+            name: "3PC, obey an old leader (a mistake)",
             set: &[("view-rule", Outdated::Accepted as u8)],
         },
     ],

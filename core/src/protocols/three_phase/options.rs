@@ -94,7 +94,7 @@ mistakes! {
     TimeoutsAreTruth {
         id: "M8",
         choice: "m8",
-        name: "Participants decide alone on a timeout (M8)",
+        name: "Decide alone",
         about: "On a timeout, a participant aborts if it is only prepared and commits if it is pre-committed.",
         breaks: "AC1",
         scenario: "m8-timeouts-as-truth",
@@ -102,7 +102,7 @@ mistakes! {
     AbortsWithoutAcks {
         id: "M9",
         choice: "m9",
-        name: "The coordinator aborts when ACKs are missing (M9)",
+        name: "Abort if an ACK is overdue",
         about: "The coordinator aborts if a participant does not acknowledge PRE-COMMIT.",
         breaks: "AC1",
         scenario: "m9-aborts-without-acks",
@@ -110,7 +110,7 @@ mistakes! {
     HeedsOldCoordinator {
         id: "M10",
         choice: "m10",
-        name: "Messages from the old coordinator are accepted (M10)",
+        name: "Obey an old leader",
         about: "A participant accepts messages from the old coordinator after a new one has taken over.",
         breaks: "AC1",
         scenario: "m10-old-coordinator",
@@ -118,7 +118,7 @@ mistakes! {
     FreshVoter {
         id: "M13",
         choice: "m13",
-        name: "A recovered participant helps to decide the outcome (M13)",
+        name: "Join elections after a restart",
         about: "A recovered participant helps to decide the outcome after a coordinator failure, as if it had never crashed itself.",
         breaks: "AC1",
         scenario: "m13-fresh-voter",
@@ -136,20 +136,28 @@ pub(super) const ABORTS_ON_RESTART: MistakeInfo = MistakeInfo {
 /// Returns the settings that make a mistake without naming it in the option `mistake`.
 pub(crate) fn unnamed_mistakes() -> impl Iterator<Item = MistakeSetting> {
     use Mistake::{FreshVoter, HeedsOldCoordinator, TimeoutsAreTruth};
+    let named = |mistake: Mistake| {
+        (mistake.info(), Mistake::OPTION.choice_name(mistake.choice()).unwrap_or_default())
+    };
     let settings = [
-        (TimeoutsAreTruth.info(), "rule", Rule::Naive as u8, Rule::Elected as u8),
-        (&ABORTS_ON_RESTART, "rule", Rule::CourseAbort as u8, Rule::Course as u8),
+        (named(TimeoutsAreTruth), "rule", Rule::Naive as u8, Rule::Elected as u8),
         (
-            HeedsOldCoordinator.info(),
+            (&ABORTS_ON_RESTART, "Abort on restart"),
+            "rule",
+            Rule::CourseAbort as u8,
+            Rule::Course as u8,
+        ),
+        (
+            named(HeedsOldCoordinator),
             "view-rule",
             Outdated::Accepted as u8,
             Outdated::Ignored as u8,
         ),
-        (FreshVoter.info(), "recovered", Recovered::TakesPart as u8, Recovered::Asks as u8),
+        (named(FreshVoter), "recovered", Recovered::TakesPart as u8, Recovered::Asks as u8),
     ];
-    settings.into_iter().filter_map(|(info, id, wrong, right)| {
+    settings.into_iter().filter_map(|((info, name), id, wrong, right)| {
         let option = Config::TABLE.iter().position(|option| option.id == id)?;
-        Some(MistakeSetting { info, option, wrong, right })
+        Some(MistakeSetting { info, name, option, wrong, right })
     })
 }
 

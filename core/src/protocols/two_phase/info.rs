@@ -43,7 +43,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         },
         Variant {
             id: "2pc-unilateral",
-            name: "2PC, unilateral abort in READY (a mistake)",
+            name: "2PC, abort alone (a mistake)",
             set: &[("mistake", Mistake::AbortsInDoubt.choice())],
         },
     ],

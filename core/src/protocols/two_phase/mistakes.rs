@@ -14,7 +14,7 @@ mistakes! {
     YesBeforeForce {
         id: "M1",
         choice: "m1",
-        name: "YES is sent before the prepare record is on disk (M1)",
+        name: "Vote YES, then log",
         about: "A participant sends YES before its prepare record is on disk.",
         breaks: "AC1",
         scenario: "m1-yes-before-force",
@@ -22,7 +22,7 @@ mistakes! {
     CommitBeforeForce {
         id: "M2",
         choice: "m2",
-        name: "COMMIT is sent before the decision is on disk (M2)",
+        name: "Send COMMIT, then log",
         about: "The coordinator sends COMMIT before its decision is on disk.",
         breaks: "AC1",
         scenario: "m2-commit-before-force",
@@ -30,7 +30,7 @@ mistakes! {
     ForgetsCommit {
         id: "M3",
         choice: "m3",
-        name: "A commit is forgotten before all ACKs arrive (M3)",
+        name: "Forget a commit at once",
         about: "The coordinator forgets a committed transaction before all ACKs arrive, then presumes that it aborted.",
         breaks: "FORGET",
         scenario: "m3-forgets-commit",
@@ -38,7 +38,7 @@ mistakes! {
     AbortsInDoubt {
         id: "M4",
         choice: "m4",
-        name: "A participant in doubt aborts alone (M4)",
+        name: "Abort alone",
         about: "A participant that has voted YES times out and aborts without waiting for the decision.",
         breaks: "AC1",
         scenario: "m4-aborts-alone",
@@ -46,7 +46,7 @@ mistakes! {
     MajorityCommits {
         id: "M5",
         choice: "m5",
-        name: "The coordinator commits on a majority vote (M5)",
+        name: "Commit if most vote YES",
         about: "The coordinator commits when only a majority has voted YES.",
         breaks: "AC3",
         scenario: "m5-majority",
@@ -54,7 +54,7 @@ mistakes! {
     NoCollectingRecord {
         id: "M6",
         choice: "m6",
-        name: "Presumed commit without a collecting record (M6)",
+        name: "Log no list of databases",
         about: "Under presumed commit, the coordinator requests votes before it has written the list of participants (the collecting record) to disk.",
         breaks: "AC1",
         scenario: "m6-no-collecting-record",
@@ -62,7 +62,7 @@ mistakes! {
     LocksLost {
         id: "M7",
         choice: "m7",
-        name: "Locks are not reacquired after a restart (M7)",
+        name: "Restart without locks",
         about: "An in-doubt transaction does not reacquire its locks after a restart.",
         breaks: "ISO",
         scenario: "m7-locks-lost",
@@ -70,7 +70,7 @@ mistakes! {
     PresumesWhileCounting {
         id: "M24",
         choice: "m24",
-        name: "The coordinator presumes the outcome too early (M24)",
+        name: "Answer INQUIRY before deciding",
         about: "When a participant asks for the decision, the coordinator replies with the presumed outcome even though it is still collecting votes.",
         breaks: "AC1",
         scenario: "m24-presumes-while-counting",
@@ -78,7 +78,7 @@ mistakes! {
     AcksUnknown {
         id: "M25",
         choice: "m25",
-        name: "COMMIT is acknowledged for an unknown transaction (M25)",
+        name: "Send ACK before recovering",
         about: "A participant acknowledges COMMIT for a transaction that it does not recognise.",
         breaks: "FORGET",
         scenario: "m25-acks-unknown",
@@ -86,7 +86,7 @@ mistakes! {
     ErrorAsAck {
         id: "M26",
         choice: "m26",
-        name: "An error is treated as an ACK (M26)",
+        name: "Count UNKNOWN as an ACK",
         about: "The coordinator treats an error reply as an acknowledgement and forgets the transaction.",
         breaks: "FORGET",
         scenario: "m26-error-as-ack",
@@ -94,7 +94,7 @@ mistakes! {
     IgnoresRead {
         id: "M27",
         choice: "m27",
-        name: "A READ vote is treated as YES (M27)",
+        name: "Wait for an ACK after READ",
         about: "The coordinator sends the decision to a read-only participant, then waits for an ACK from it.",
         breaks: "FORGET",
         scenario: "m27-ignores-read",

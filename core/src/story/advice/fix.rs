@@ -40,7 +40,7 @@ use crate::{
 ///
 /// let trace = simulate(&entry("m16-key-after-effect").expect("it is in the library").scenario());
 /// let fix = Fix::of(&trace).expect("the run goes wrong through its mistake");
-/// assert_eq!(fix.right, "Save both in one transaction");
+/// assert_eq!(fix.right, "Log the step and its key in one transaction");
 /// assert_eq!(Ending::of_run(&simulate(fix.scenario())), Ending::Committed);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
