@@ -30,6 +30,7 @@ pub use changed::ChangedRule;
 pub use firings::{RuleFiring, RuleFirings};
 pub use marks::{RuleMark, RuleMarkKind};
 pub use menu::RuleChoice;
+pub use violation::Demonstration;
 
 pub use crate::vocabulary::sheet::RuleWarning;
 use crate::{

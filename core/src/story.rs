@@ -62,7 +62,12 @@ pub use facts::source_mark::{SourceMark, SourceMarkKind};
 pub use fault_sentences::{with_faults, with_faults_noting};
 pub use outcome::Ending;
 use outcome::{design::DesignNarrator, store::Store};
-pub(crate) use words::{agree, group, message, subject};
+pub(crate) use words::{after_comma, agree, group, message, subject};
+pub(crate) use {
+    advice::conclusion::Conclusion,
+    replay::{as_written, variation::Variation},
+    statement::blocked::repaired_runs,
+};
 #[doc(hidden)]
 pub use {facts::order::has_usual_steps, outcome::design::design_story};
 

@@ -1,24 +1,18 @@
-//! Says what a change of the rules did to a run.
+//! Says what a change of the rules did to a run. The replay and the outcomes are those of `story`.
 
-use alloc::{format, string::String};
+use alloc::{format, string::String, vec::Vec};
 
-use super::{RuleSheet, ends_within};
+use super::RuleSheet;
 use crate::{
-    analysis::verdict::Verdict,
+    analysis::costs::MeasuredCosts,
     event::Event,
-    protocol::{Options, ProtocolFamily},
-    scenario::Draft,
-    simulate::{continued, edited, simulate_to_end},
-    story::Ending,
+    protocol::Convention,
+    scenario::{Draft, Notes, Scenario},
+    simulate::{Edited, edited},
+    story::{Conclusion, Variation, after_comma, as_written},
     trace::Trace,
+    words::counted,
 };
-
-/// The limit on a run's steps times its interventions. Carrying one intervention to other rules
-/// replays the run.
-const MAX_CARRIED_STEPS: u64 = 100_000;
-
-/// The limit on the steps of a replay under the correct rules.
-const MAX_STEPS: u32 = 10_000;
 
 /// The difference between two runs that have the same faults and other rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,97 +20,139 @@ const MAX_STEPS: u32 = 10_000;
 pub struct RuleChange {
     /// The first step of the new run, counted from 0, that the picture shows differently. `None` if there is none.
     pub first_difference: Option<u32>,
-    /// The effect of the change on the outcome, in one sentence.
+    /// The effect of the change on the kind of outcome, in one or two short sentences.
     pub sentence: String,
+    /// The sentences to show after it: any faults that only one run has, the outcome as the run's
+    /// explanation states it, what the customer gets, and the difference in cost between correct rules.
+    pub details: Vec<String>,
+    /// The run that the new one is compared with. `None` if it is too long to replay.
+    pub baseline: Option<Scenario>,
+}
+
+/// The origin of the run that another is compared with.
+#[derive(Clone, Copy)]
+enum Baseline {
+    Previous,
+    Corrected,
 }
 
 impl RuleChange {
-    /// Compares the run after a change with the run before it.
-    pub fn between(before: &Trace, after: &Trace) -> Self {
-        let first_difference = first_difference(before, after);
-        let (old, new) = (outcome(before), outcome(after));
+    /// Returns a run with the faults and notes of `original`, and everything else from `settings`.
+    /// It is the replay that a [`Fix`](crate::story::Fix) would offer, unless the run is too long for one.
+    ///
+    /// The replay may rewrite a trigger. Derive each of several changes from the same original, so
+    /// that its own settings restore it.
+    #[must_use]
+    pub fn replay(original: &Trace, settings: &Draft) -> Edited {
+        let run = &original.scenario;
+        let Draft { interventions, notes, .. } = run.draft();
+        let target = Draft { interventions, notes, ..settings.clone() };
+        if target == **run {
+            return Edited { draft: target, left_out: Vec::new() };
+        }
 
-        let sentence = if old != new {
-            format!("This run now {new}. Under the previous rule, it {old}.")
-        } else if first_difference.is_some() {
-            format!("This run takes other steps, but still {new}.")
-        } else {
-            "It makes no difference to this run.".into()
-        };
-        Self { first_difference, sentence }
+        let translated = || edited(run, |draft| draft.clone_from(&target));
+        let Some(replay) = Variation::of(original, &target) else { return translated() };
+        let mut draft = as_written(original, &replay.trace).draft();
+        if run.notes != Notes::default() {
+            draft.notes = translated().draft.notes;
+        }
+        Edited { draft, left_out: replay.left_out }
     }
 
-    /// Compares a run that makes a mistake with the same faults under the correct rules. Returns
-    /// `None` if the run has no mistake or no sheet.
+    /// Compares the run after a change with the run before it.
+    pub fn between(before: &Trace, after: &Trace) -> Self {
+        let mut change = Self::compared(before, after, Baseline::Previous);
+        let is_correct = |run: &Draft| RuleSheet::corrected(run) == Some(run.options);
+        if is_correct(&before.scenario) && is_correct(&after.scenario) {
+            change.details.extend(cost(before, after));
+        }
+        change
+    }
+
+    /// Compares a run that makes a mistake with its [replay](Self::replay) under the correct rules.
+    /// Returns `None` if the run has no mistake or no sheet.
     pub fn of_mistake(trace: &Trace) -> Option<Self> {
         let options = RuleSheet::corrected(&trace.scenario)?;
         if options == trace.scenario.options {
             return None;
         }
 
-        let own = outcome(trace);
-        let Some(correct) = replayed(trace, options) else {
-            return Some(Self { first_difference: None, sentence: format!("This run {own}.") });
+        let Some(correct) = Variation::of(trace, &Draft { options, ..trace.scenario.draft() })
+        else {
+            let own = Conclusion::of(trace);
+            let [does, _] = own.predicates();
+            let sentence = format!("This run {does}.");
+            return Some(Self {
+                first_difference: None,
+                sentence,
+                details: own.details(),
+                baseline: None,
+            });
+        };
+        let baseline = Some(as_written(trace, &correct.trace));
+        Some(Self { baseline, ..Self::against_correct(&correct.trace, trace) })
+    }
+
+    /// Like [`Self::of_mistake`], for a caller that has the run under the correct rules.
+    pub fn against_correct(correct: &Trace, trace: &Trace) -> Self {
+        Self::compared(correct, trace, Baseline::Corrected)
+    }
+
+    fn compared(before: &Trace, after: &Trace, baseline: Baseline) -> Self {
+        let first_difference = first_difference(before, after);
+        let (old, new) = (Conclusion::of(before), Conclusion::of(after));
+        let ([old_does, old_did], [does, _]) = (old.predicates(), new.predicates());
+        let has_same_gist = old.gist() == new.gist();
+
+        let sentence = match baseline {
+            _ if first_difference.is_none() && old.is_like(&new) => {
+                "It makes no difference to this run.".into()
+            }
+            Baseline::Previous if has_same_gist => format!("Your run still {does}."),
+            Baseline::Previous => format!("Your run {old_did}. Now it {does}."),
+            Baseline::Corrected => {
+                let also = if has_same_gist { "also " } else { "" };
+                format!("This run {does}. With the correct rule, it {also}{old_does}.")
+            }
         };
 
-        let first_difference = first_difference(&correct, trace);
-        let right = outcome(&correct);
-        let sentence = if own != right {
-            format!("This run {own}. With the correct rule, it {right}.")
-        } else if first_difference.is_some() {
-            format!("This run {own}, as it does with the correct rule.")
-        } else {
-            "It makes no difference to this run.".into()
+        let there = match baseline {
+            Baseline::Previous => "With the previous rule",
+            Baseline::Corrected => "With the correct rule",
         };
-        Some(Self { first_difference, sentence })
-    }
-}
-
-/// Replays a run under other options. Returns `None` if it is too long, or if a fault does not
-/// happen there.
-fn replayed(trace: &Trace, options: Options) -> Option<Trace> {
-    if u64::from(trace.len()) * trace.scenario.interventions.len() as u64 > MAX_CARRIED_STEPS {
-        return None;
-    }
-
-    if !ends_within(Draft { options, ..trace.scenario.draft() }, MAX_STEPS) {
-        return None;
-    }
-
-    let carried = edited(&trace.scenario, |draft| draft.options = options);
-    let (mut replay, _) = simulate_to_end(&carried.draft.build().ok()?);
-    if let Some(longer) = continued(&replay) {
-        replay = simulate_to_end(&longer).0;
-    }
-
-    let has_all_faults = carried.left_out.is_empty() && replay.refused.len() <= trace.refused.len();
-    has_all_faults.then_some(replay)
-}
-
-/// Words the outcome of a run as a predicate, such as `blocks`.
-fn outcome(trace: &Trace) -> String {
-    let family = trace.scenario.info().family;
-    let verdict = Verdict::at(trace, trace.len());
-    if let Some(property) = verdict.violated() {
-        return format!("breaks {}", family.property_label(property.id));
-    }
-
-    let is_saga = family == ProtocolFamily::Saga;
-    let words = match Ending::of_run(trace) {
-        Ending::Committed if is_saga => "completes",
-        Ending::Committed => "commits",
-        Ending::Aborted if is_saga => "is compensated",
-        Ending::Aborted => "aborts",
-        Ending::Mixed => "completes one order and compensates the other",
-        Ending::Blocked => "blocks",
-        Ending::Parked => "goes to an operator",
-        Ending::ReadOnly => "needs no decision",
-        Ending::Undecided => "stays unfinished",
-        Ending::Unknown | Ending::Violated | Ending::Anomaly | Ending::Holds => {
-            "has no known outcome"
+        let mut details = Vec::new();
+        if let Some(faults) = old.faults_beyond(&new) {
+            details.push(format!("This run lacks {faults} of the other run."));
         }
-    };
-    words.into()
+        if let Some(faults) = new.faults_beyond(&old) {
+            details.push(format!("{there}, the run lacks {faults}."));
+        }
+        details.extend(new.details());
+        // One verb can stand for two different harms, or for the waits of different processes.
+        if has_same_gist && !old.is_like(&new) {
+            details.push(after_comma(there, &before.setup, &old.sentence()));
+        }
+        Self { first_difference, sentence, details, baseline: Some(before.scenario.clone()) }
+    }
+}
+
+/// States the counts of messages and forced writes that differ between two runs, if any do.
+fn cost(before: &Trace, after: &Trace) -> Option<String> {
+    let [old, new] =
+        [before, after].map(|run| MeasuredCosts::of(run, run.len(), Convention::RStar).total);
+    let counts = [
+        ("message", old.messages, new.messages),
+        ("forced write", old.forced_writes, new.forced_writes),
+    ];
+
+    let changes: Vec<_> = counts
+        .into_iter()
+        .filter(|(_, old, new)| old != new)
+        .map(|(noun, old, new)| format!("{} instead of {old}", counted(new as usize, noun)))
+        .collect();
+    let subject = if old.repeated + new.repeated > 0 { "Apart from retries, this" } else { "This" };
+    (!changes.is_empty()).then(|| format!("{subject} run takes {}.", changes.join(", and ")))
 }
 
 /// Returns the step of the first visible event of `after` that `before` lacks, or the last step if

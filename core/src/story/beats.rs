@@ -10,7 +10,7 @@ pub(super) mod act;
 mod breach;
 mod caption;
 mod design;
-mod remains;
+pub(super) mod remains;
 mod store;
 
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};

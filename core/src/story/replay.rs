@@ -276,7 +276,7 @@ fn mark<'a>(trace: &'a Trace, event: &'a Event) -> Option<Mark<'a>> {
 
 /// Returns the scenario of a replay, with the interventions as the original run has them if that is the same run. Those are
 /// the ones that the user wrote, and the library may have a name for the result.
-pub(super) fn as_written(original: &Trace, replay: &Trace) -> Scenario {
+pub(crate) fn as_written(original: &Trace, replay: &Trace) -> Scenario {
     let interventions = original.scenario.interventions.clone();
     let is_same = |scenario: &Scenario| {
         let (trace, _) = simulate_to_end(scenario);

@@ -130,7 +130,9 @@ pub(super) fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
 pub(super) const fn fault_noun(fault: Fault) -> &'static str {
     match fault {
         Fault::Crash(_) => "crash",
+        Fault::Recover(_) => "restart",
         Fault::Cut { .. } => "partition",
+        Fault::Heal => "network repair",
         Fault::Drop(_) => "lost message",
         Fault::Duplicate(_) => "duplicate",
         Fault::Delay { .. } => "delay",
@@ -181,6 +183,15 @@ pub(crate) fn message<'a>(trace: &Trace, name: &'a str) -> Cow<'a, str> {
         Some(SagaMessage::Receipt(..)) => format!("the {label}").into(),
         _ => paxos_noun(trace, name).map_or(label, Cow::Borrowed),
     }
+}
+
+/// Puts an opening phrase before a sentence. A process keeps the case of its name.
+pub(crate) fn after_comma(opening: &str, setup: &Setup, sentence: &str) -> String {
+    let (word, rest) = sentence.split_at(sentence.find([' ', ',', '\'']).unwrap_or(0));
+    if setup.ids().any(|id| setup.display_name(id).split(' ').next() == Some(word)) {
+        return format!("{opening}, {sentence}");
+    }
+    format!("{opening}, {}{rest}", word.to_ascii_lowercase())
 }
 
 pub(super) fn word_count(text: &str) -> usize {

@@ -73,7 +73,7 @@ fn luck_is_not_a_safeguard() {
     }
 
     let lucky = text("protocol: 2pc / mistake: m1 / at tick 5: crash p1");
-    assert_told(&lucky, "is a mistake (M1): it did no harm here", "What saved it");
+    assert_told(&lucky, "is a mistake: it did no harm here", "What saved it");
 }
 
 #[test]

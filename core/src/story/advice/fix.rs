@@ -206,8 +206,7 @@ impl<'a> Broken<'a> {
             return None;
         }
 
-        let mended = replays.into_iter().filter_map(|replay| self.if_mended(replay));
-        let replay = mended.min_by_key(|replay| replay.untriggered.len())?;
+        let replay = self.if_mended(Variation::most_faithful(replays))?;
 
         // Two settings can make the same mistake.
         let mut rules: Vec<_> = mistakes.iter().map(|mistake| mistake.rules).collect();

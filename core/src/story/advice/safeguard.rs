@@ -11,7 +11,7 @@ use crate::{
     simulate::{continued, simulate_to_end},
     story::{
         facts::{
-            faults::fault,
+            faults::{fault, open_repairs},
             mistake::{self, Rules},
         },
         outcome::{Ending, is_open, store::Flaw},
@@ -19,6 +19,7 @@ use crate::{
             as_written, link,
             variation::{Faults, differences},
         },
+        statement::blocked::{is_broken, repaired_runs},
     },
     trace::Trace,
 };
@@ -72,7 +73,7 @@ impl Safeguard {
     }
 
     /// Returns a warning if a built-in protocol's run has faults and an enabled mistake, but has not gone wrong. Returns `None`
-    /// for every other run.
+    /// for every other run. The warning calls the mistake harmless only if repairing the faults breaks nothing either.
     ///
     /// ```
     /// use coordinator_core::{scenario::Scenario, simulate::simulate, story::Safeguard};
@@ -92,13 +93,17 @@ impl Safeguard {
             return None;
         }
 
-        let Rules { id, wrong, .. } = mistake.rules;
-        let effect = if is_open(trace, &verdict) || continued(trace).is_some() {
+        let wrong = mistake.rules.wrong;
+        let repaired = repaired_runs(trace);
+        let is_untested = repaired.is_empty() && !open_repairs(trace).is_empty();
+        let effect = if let Some((repairs, _)) = repaired.iter().find(|(_, run)| is_broken(run)) {
+            &format!("if {repairs}, this run breaks a guarantee")
+        } else if is_untested || is_open(trace, &verdict) || continued(trace).is_some() {
             "it can break a guarantee, and this run has not finished"
         } else {
             "it did no harm here, but breaks a guarantee in other runs"
         };
-        Some(format!("The rule “{wrong}” is a mistake ({id}): {effect}."))
+        Some(format!("The rule “{wrong}” is a mistake: {effect}."))
     }
 
     /// Creates the safeguard whose absence breaks a run.
@@ -145,7 +150,7 @@ impl<'a> SafeguardSearch<'a> {
         self.tried += 1;
 
         let choices = mistake.added_to(&trace.scenario);
-        let Some(replay) = faults.under(&choices) else { return Some(0) };
+        let Some(replay) = faults.replay(&choices) else { return Some(0) };
         if replay.ending == Ending::Violated && replay.has_all_faults() && is_harmless(choices) {
             let scenario = as_written(trace, &replay.trace);
             let safeguard = Safeguard::new(mistake.rules, &scenario, &replay.trace);

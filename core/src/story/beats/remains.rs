@@ -18,9 +18,13 @@ use crate::{
 /// The clause that opens the last caption if processes disagree.
 const SPLIT: &str = "The decision is split";
 
-/// Returns the last sentence of a run.
-pub(super) fn sentence(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> String {
-    let remains = match trace.scenario.info().family {
+/// States what the customer or the data is left with.
+pub(in crate::story) fn of_data(
+    trace: &Trace,
+    verdict: &Verdict,
+    store: Option<&Store<'_>>,
+) -> String {
+    match trace.scenario.info().family {
         _ if trace.end == End::StepLimit => {
             "The run is cut off here, so its result is unknown.".into()
         }
@@ -29,8 +33,28 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_
         ProtocolFamily::Transactions => {
             store.map_or_else(|| of_users_store(trace, verdict), Store::consequence)
         }
-    };
+    }
+}
 
+/// Returns whether a commit or a saga leaves neither each of its changes once, nor none of them.
+pub(crate) fn is_inconsistent(trace: &Trace, verdict: &Verdict) -> bool {
+    if trace.scenario.info().family == ProtocolFamily::AtomicCommit {
+        let Changes { kept, discarded, missing, .. } = Changes::of(trace, lost_work(verdict));
+        return !kept.is_empty() && !discarded.union(missing).is_empty();
+    }
+
+    (0..).zip(trace.setup.leaders()).any(|(saga, _)| {
+        let steps = (0..).zip(trace.setup.workers());
+        let counts: Vec<_> =
+            steps.map(|(step, _)| Count::of(trace, trace.len(), saga, step)).collect();
+        counts.iter().any(|count| count.left() != 1)
+            && counts.iter().any(|count| count.done != count.undone)
+    })
+}
+
+/// Returns the last sentence of a run.
+pub(super) fn sentence(trace: &Trace, verdict: &Verdict, store: Option<&Store<'_>>) -> String {
+    let remains = of_data(trace, verdict, store);
     let split = verdict.properties.iter().find_map(|property| match property.reason {
         Reason::AtomicCommit(AtomicCommitReason::Diverged { .. }) => {
             Some(of_split(trace, verdict, &remains))

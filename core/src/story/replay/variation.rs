@@ -15,7 +15,7 @@ use super::redrafted;
 use crate::{
     analysis::verdict::Verdict,
     fault::{Fault, Nature},
-    scenario::{Draft, Intervention, Notes, Scenario, Trigger},
+    scenario::{Draft, Intervention, LeftOut, NoPlace, Notes, Scenario, Trigger},
     simulate::{
         anchored, continued, edited, simulate_to_end, simulate_within, step_of,
         without_idle_interventions, work_of,
@@ -60,11 +60,25 @@ pub(crate) struct Variation {
     /// Whether every other fault and repair happens in the replay. If not, the replay says nothing
     /// about them.
     pub(crate) has_other_faults: bool,
+    /// The interventions that took effect in the original run, but not in the replay.
+    pub(crate) left_out: Vec<LeftOut>,
     /// An estimate of the work that the replay took, in the unit of [`simulate_to_end`].
     pub(crate) work: u64,
 }
 
 impl Variation {
+    /// Replays a run with the settings of `choices`. Returns `None` if those are invalid, or either
+    /// run is too long.
+    pub(crate) fn of(trace: &Trace, choices: &Draft) -> Option<Self> {
+        Faults::of(trace)?.replay(choices)
+    }
+
+    /// Returns the replay that keeps more of the faults, or else the first.
+    pub(crate) fn most_faithful(replays: [Option<Self>; 2]) -> Option<Self> {
+        let replays = replays.into_iter().flatten();
+        replays.min_by_key(|replay| (!replay.has_other_faults, replay.untriggered.len()))
+    }
+
     /// Returns whether every fault and repair of the original run happens in the replay.
     pub(crate) const fn has_all_faults(&self) -> bool {
         self.has_other_faults && self.untriggered.is_empty()
@@ -109,6 +123,16 @@ impl<'a> Faults<'a> {
         self.aligned_under(&choices)
             .filter(Variation::has_all_faults)
             .or_else(|| self.under(&choices))
+    }
+
+    /// Returns the replay to show for other rules. A crash keeps its time, unless that makes it
+    /// prevent another fault.
+    pub(crate) fn replay(&self, choices: &Draft) -> Option<Variation> {
+        let timed = self.under(choices)?;
+        if timed.has_all_faults() {
+            return Some(timed);
+        }
+        Variation::most_faithful([Some(timed), self.aligned_under(choices)])
     }
 
     /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if
@@ -176,6 +200,7 @@ impl<'a> Faults<'a> {
                 && !self.is_displaced(**origin, &replay, *place)
         };
         let kept = origins.iter().enumerate().filter(is_kept).count();
+        let left_out = self.left_out(&origins, &replay);
 
         let replay = to_end(without_idle_interventions(replay)?).named_like(self.trace);
         let verdict = Verdict::at(&replay, replay.len());
@@ -183,7 +208,28 @@ impl<'a> Faults<'a> {
         let work = once * (own.len() as u64 + 1);
         let has_other_faults =
             kept + untriggered.len() == self.iter().count() && replay.refused.is_empty();
-        Some(Variation { trace: replay, verdict, ending, untriggered, has_other_faults, work })
+        Some(Variation {
+            trace: replay,
+            verdict,
+            ending,
+            untriggered,
+            has_other_faults,
+            left_out,
+            work,
+        })
+    }
+
+    /// Returns the interventions that do not take effect in a replay of those at `origins`.
+    fn left_out(&self, origins: &[usize], replay: &Trace) -> Vec<LeftOut> {
+        let mut left_out = Vec::new();
+        for (origin, intervention) in self.scenario.interventions.iter().enumerate() {
+            let place = origins.iter().position(|carried| *carried == origin);
+            if place.and_then(|place| step_of(replay, place)).is_none() {
+                let why = NoPlace::Senseless("its moment never comes under these rules".into());
+                left_out.push(LeftOut { intervention: intervention.clone(), why });
+            }
+        }
+        left_out
     }
 
     fn simulate(&self, draft: &Draft) -> Option<(Trace, u64)> {

@@ -182,10 +182,27 @@ fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
 
 /// Returns whether a replay violates a property. The anomalies that a store's level allows do not
 /// count.
-fn is_broken(replay: &Trace) -> bool {
+pub(crate) fn is_broken(replay: &Trace) -> bool {
     let is_store = !replay.setup.script.transactions.is_empty();
     (!is_store || mistake::has_bug(replay))
         && Verdict::at(replay, replay.len()).violated().is_some()
+}
+
+/// Replays a run with all the repairs that it lacks, and then with each one alone. Each replay comes
+/// with a clause such as `C restarts`.
+pub(crate) fn repaired_runs(trace: &Trace) -> Vec<(String, Trace)> {
+    let all = open_repairs(trace);
+    if all.is_empty() {
+        return Vec::new();
+    }
+
+    let alone = if (2..=MAX_REPAIRS).contains(&all.len()) { &all[..] } else { &[] };
+    let mut replayer = Replayer::of(trace);
+    let replay = |repairs: &[Fault]| {
+        let replay = replayer.with_repairs(repairs).filter(|replay| replay.refused.is_empty())?;
+        Some((Repairs::together(repairs).words(trace, Tense::Present), replay))
+    };
+    [&all[..]].into_iter().chain(alone.chunks(1)).filter_map(replay).collect()
 }
 
 impl Obstacle {
@@ -278,7 +295,8 @@ impl Repairs {
         let Self { restarts, heals, are_alternatives } = self;
         let setup = &trace.setup;
         let (restart, heal) = match tense {
-            Tense::Present => ("restarts", "heals"),
+            Tense::Present if are_alternatives => ("restarts", "heals"),
+            Tense::Present => (agree(restarts, "restarts", "restart"), "heals"),
             Tense::Past => ("restarted", "healed"),
         };
 
