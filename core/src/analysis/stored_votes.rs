@@ -340,6 +340,11 @@ impl Acceptor {
 }
 
 impl Leader {
+    /// Returns the participants for which the leader is proposing Abort.
+    pub(crate) const fn proposed_aborts(&self) -> ProcessSet {
+        self.proposal.no
+    }
+
     fn change(&mut self, status: &Status) {
         self.proposal =
             Values::read(status, facts::BALLOT, facts::PROPOSES_YES, facts::PROPOSES_NO);

@@ -55,7 +55,7 @@ fn every_library_run_with_a_mistake_has_a_fix_that_keeps_its_faults() {
         assert_ne!(Ending::of_run(&fixed), Ending::Undecided, "{}", entry.id);
         count += 1;
     }
-    assert!(count >= 44, "{count}");
+    assert!(count >= 49, "{count}");
 }
 
 #[test]

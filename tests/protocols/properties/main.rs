@@ -84,7 +84,7 @@ proptest! {
 
     /// The judge of the exhaustive search knows no steps and no words, and rules the same.
     #[test]
-    fn the_monitor_rules_as_the_verdict_does(scenario in any_run(), mistake in 0..12u8) {
+    fn the_monitor_rules_as_the_verdict_does(scenario in any_run(), mistake in 0..15u8) {
         let mut draft = scenario.draft();
         let known = draft.set_option("mistake", mistake);
         let mistaken = known.and_then(|()| draft.build());

@@ -124,7 +124,7 @@ proptest! {
 
     #[test]
     fn the_chosen_values_justify_every_decision_under_every_mistake(
-        (mistake, loses_logs, scenario) in (0..4u8, proptest::bool::weighted(0.2))
+        (mistake, loses_logs, scenario) in (0..5u8, proptest::bool::weighted(0.2))
             .prop_flat_map(|(mistake, loses_logs)| {
                 let drafts = paxos_commit().prop_map(move |it| it.with_option("mistake", mistake));
                 let class = if loses_logs { FaultClass::AnythingAndLostLogs } else { FaultClass::Anything };

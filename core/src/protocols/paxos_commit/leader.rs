@@ -242,7 +242,11 @@ impl Leader {
         }
 
         out.cite(Clause::Propose);
-        let mut values = found(&self.answers);
+        let mut values = if cx.config.makes(Mistake::IgnoresReports) {
+            Values::default()
+        } else {
+            found(&self.answers)
+        };
         let free = cx.participants().without(values.prepared.union(values.aborted));
         if cx.config.makes(Mistake::FreeIsPrepared) {
             values.prepared = values.prepared.union(free);

@@ -135,6 +135,14 @@ mistakes! {
         breaks: "AC3",
         scenario: "m12-free-choice-prepared",
     }
+    IgnoresReports {
+        id: "M35",
+        choice: "m35",
+        name: "Ignore the reported votes",
+        about: "A new leader ignores the votes that the acceptors report, and proposes Abort for every participant.",
+        breaks: "AC1",
+        scenario: "m35-ignores-reported-votes",
+    }
 }
 
 impl Config {

@@ -143,6 +143,11 @@ fn taking_over(config: Config) -> Vec<Line> {
         }
     };
     let filler = if config.makes(Mistake::FreeIsPrepared) { "YES" } else { "Abort" };
+    let choice = if config.makes(Mistake::IgnoresReports) {
+        "but ignored any votes that they reported".into()
+    } else {
+        format!("and kept each vote that any of them had; only a missing one becomes {filler}")
+    };
 
     vec![
         line(
@@ -161,11 +166,12 @@ fn taking_over(config: Config) -> Vec<Line> {
                  that was stored in the highest ballot, or {filler} if no promise reports one"
             ),
         )
-        .because(format!(
-            "had promises from a majority, and kept each vote that any of them had; only a missing \
-             one becomes {filler}"
-        ))
-        .offers_mistake(wrong(config, Mistake::FreeIsPrepared)),
+        .because(format!("had promises from a majority, {choice}"))
+        .offers_mistake(wrong(config, Mistake::FreeIsPrepared))
+        .or_wrongly(
+            wrong(config, Mistake::IgnoresReports),
+            "Ignore the reported votes: propose Abort for every database to all acceptors, once per ballot",
+        ),
         line(Clause::Answer, "INQUIRY, and it knows the outcome", "Answer with the outcome"),
     ]
 }

@@ -123,6 +123,14 @@ mistakes! {
         breaks: "AC1",
         scenario: "m13-fresh-voter",
     }
+    LeaderSkipsPreCommit {
+        id: "M34",
+        choice: "m34",
+        name: "Commit at once as a new leader",
+        about: "A new leader that is pre-committed, or hears from a participant that is, commits without first sending PRE-COMMIT to the others.",
+        breaks: "AC1",
+        scenario: "m34-leader-commits-at-once",
+    }
 }
 
 /// The mistake of [`Rule::CourseAbort`], which the option `mistake` does not offer.
@@ -195,14 +203,19 @@ impl Config {
 
     /// Validates the combination of options.
     pub(super) fn check(self) -> Result<(), &'static str> {
-        use Mistake::{AbortsWithoutAcks, FreshVoter, HeedsOldCoordinator, TimeoutsAreTruth};
+        use Mistake::{
+            AbortsWithoutAcks, FreshVoter, HeedsOldCoordinator, LeaderSkipsPreCommit,
+            TimeoutsAreTruth,
+        };
         if self.rule == Rule::Elected {
             return Ok(());
         }
         match self.mistake {
-            Some(TimeoutsAreTruth | HeedsOldCoordinator | FreshVoter) => Err(
-                "mistakes M8, M10 and M13 apply only when a new coordinator is elected: set `rule` to `elected`",
-            ),
+            Some(TimeoutsAreTruth | HeedsOldCoordinator | FreshVoter | LeaderSkipsPreCommit) => {
+                Err(
+                    "mistakes M8, M10, M13 and M34 apply only when a new coordinator is elected: set `rule` to `elected`",
+                )
+            }
             None | Some(AbortsWithoutAcks)
                 if self.recovered != Recovered::Asks || self.outdated != Outdated::Ignored =>
             {

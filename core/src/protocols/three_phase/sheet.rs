@@ -376,6 +376,8 @@ fn leading(config: Config) -> Vec<Line> {
     }
 
     let pre_commit = log_pre_commit(config);
+    let commits_at_once = config.makes(Mistake::LeaderSkipsPreCommit);
+    let all_voted_yes = "knew of a PRE-COMMIT, so every vote was YES";
     vec![
         line(
             Clause::Adopt,
@@ -395,13 +397,19 @@ fn leading(config: Config) -> Vec<Line> {
             Clause::LeaderPreCommits,
             "Each reply is in or overdue, and the leader or one who replied is pre-committed",
             format!("{pre_commit}, then send PRE-COMMIT to those that answered UNCERTAIN"),
-        ),
+        )
+        .or_wrongly(
+            wrong(config, Mistake::LeaderSkipsPreCommit),
+            "Commit at once: log “commit”, then send it to all other processes",
+        )
+        .because_if(commits_at_once, all_voted_yes),
         line(
             Clause::LeaderCommits,
             "Each ACK of that PRE-COMMIT is in or overdue, or none is needed",
             "Log “commit”, then send it to all other processes",
         )
-        .because("knew of a PRE-COMMIT, so every vote was YES"),
+        .because(all_voted_yes)
+        .only_if(!commits_at_once),
     ]
 }
 

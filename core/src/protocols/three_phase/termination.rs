@@ -4,6 +4,7 @@
 use super::{
     Clause, Cx, Message, Out, View, Wait,
     election::{Lead, Stage, other_participants},
+    options::Mistake,
     participant::{Part, Participant, State},
 };
 use crate::protocol::{Decision, ProcessId, ProcessSet};
@@ -79,6 +80,10 @@ impl Participant {
 
         // TR4: a participant is in PRECOMMITTED.
         out.cite(Clause::LeaderPreCommits);
+        if cx.config.makes(Mistake::LeaderSkipsPreCommit) {
+            return self.announce(cx, Decision::Commit, out);
+        }
+
         let view = lead.view;
         lead.stage = Stage::Preparing { silent: uncertain };
         if self.state == State::Ready {

@@ -25,7 +25,7 @@ pub struct Coordinator {
     /// The participants that were asked for a vote, or that voted unasked.
     asked: ProcessSet,
     pub(super) yes: ProcessSet,
-    no: ProcessSet,
+    pub(super) no: ProcessSet,
     read: ProcessSet,
     /// The participants whose acknowledgement of the decision is missing.
     pub(super) silent: ProcessSet,

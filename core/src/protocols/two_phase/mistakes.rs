@@ -99,6 +99,30 @@ mistakes! {
         breaks: "FORGET",
         scenario: "m27-ignores-read",
     }
+    CommitsInDoubt {
+        id: "M31",
+        choice: "m31",
+        name: "Commit alone",
+        about: "A participant that has voted YES times out and commits without waiting for the decision.",
+        breaks: "AC1",
+        scenario: "m31-commits-alone",
+    }
+    SilenceIsYes {
+        id: "M32",
+        choice: "m32",
+        name: "Count silence as YES",
+        about: "The coordinator times out waiting for a vote, and commits because it has received no NO.",
+        breaks: "AC3",
+        scenario: "m32-silence-as-yes",
+    }
+    AckBeforeForce {
+        id: "M33",
+        choice: "m33",
+        name: "Send ACK, then log",
+        about: "A participant acknowledges COMMIT before its commit record is on disk.",
+        breaks: "FORGET",
+        scenario: "m33-ack-before-force",
+    }
 }
 
 impl Coordinator {
@@ -129,22 +153,19 @@ impl Coordinator {
                 out.cite(Clause::CountRead);
                 Input::Message { from, message: Yes }
             }
+            (Mistake::SilenceIsYes, State::Wait, Input::Timeout(_)) if self.no.is_empty() => {
+                return self.commit(cx, out);
+            }
             (_, _, input) => input,
         };
 
         self.rule(cx, input, out);
 
         let entered = |state: State| before != state && self.state == state;
-        let effects = out.effects_mut();
         match mistake {
-            Mistake::CommitBeforeForce => {
-                let is_commit = |effect: &_| matches!(effect, Effect::Force(Record::Commit(_)));
-                if let Some(place) = effects.iter().position(is_commit) {
-                    effects[place..].rotate_left(1);
-                }
-            }
+            Mistake::CommitBeforeForce => force_commit_last(out),
             Mistake::NoCollectingRecord => {
-                effects.retain(|effect| *effect != Effect::Force(Record::Collecting));
+                out.effects_mut().retain(|effect| *effect != Effect::Force(Record::Collecting));
             }
             Mistake::ForgetsCommit if entered(State::Decided(Decision::Commit)) => {
                 out.disarm(Wait::Acks);
@@ -187,6 +208,10 @@ impl Participant {
                 out.cite(Clause::InDoubt);
                 return self.abort(cx, out);
             }
+            (Mistake::CommitsInDoubt, State::Ready, Input::Timeout(_)) => {
+                out.cite(Clause::InDoubt);
+                return self.commit(cx, out);
+            }
             (Mistake::AcksUnknown, State::Unknown, Input::Message { from, message: Commit }) => {
                 out.cite(Clause::UnknownCommit);
                 return self.acknowledge(cx, *from, Decision::Commit, out);
@@ -205,12 +230,24 @@ impl Participant {
         match (mistake, prepares) {
             // The effect after the forced write is the YES vote.
             (Mistake::YesBeforeForce, Some(place)) => effects.swap(place, place + 1),
-            // This mistake needs a timeout, which is not otherwise armed when there is no
+            (Mistake::AckBeforeForce, _) => force_commit_last(out),
+            // These mistakes need a timeout, which is not otherwise armed when there is no
             // termination protocol.
-            (Mistake::AbortsInDoubt, Some(_)) if cx.config.termination == Termination::Nobody => {
+            (Mistake::AbortsInDoubt | Mistake::CommitsInDoubt, Some(_))
+                if cx.config.termination == Termination::Nobody =>
+            {
                 out.arm(Wait::Decision);
             }
             _ => {}
         }
+    }
+}
+
+/// Moves the forced write of a commit record, if there is one, behind the messages that rely on it.
+fn force_commit_last(out: &mut Out) {
+    let effects = out.effects_mut();
+    let is_commit = |effect: &_| matches!(effect, Effect::Force(Record::Commit(_)));
+    if let Some(place) = effects.iter().position(is_commit) {
+        effects[place..].rotate_left(1);
     }
 }

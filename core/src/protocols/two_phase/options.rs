@@ -130,8 +130,11 @@ impl Config {
                 "mistake M3 applies only to presumed nothing and presumed abort: under presumed commit, it is \
                     correct to forget a commit",
             ),
-            (Some(Mistake::AcksUnknown | Mistake::IgnoresRead), Presumption::Commit) => Err(
-                "mistakes M25 and M27 apply only to presumed nothing and presumed abort: under presumed commit, \
+            (
+                Some(Mistake::AcksUnknown | Mistake::IgnoresRead | Mistake::AckBeforeForce),
+                Presumption::Commit,
+            ) => Err(
+                "mistakes M25, M27 and M33 apply only to presumed nothing and presumed abort: under presumed commit, \
                     commits are not acknowledged",
             ),
             (Some(Mistake::ErrorAsAck), _) if self.recovery == Recovery::First => Err(

@@ -220,7 +220,7 @@ impl Participant {
     }
 
     /// `RMRcvCommitMsg` of GL06's module.
-    fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
+    pub(super) fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.disarm(Wait::Decision);
         self.close(Decision::Commit);
         Self::record(cx, Decision::Commit, out);

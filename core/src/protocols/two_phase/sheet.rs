@@ -112,19 +112,38 @@ struct Sheet {
 
 /// The coordinator's lines.
 impl Sheet {
+    /// Returns the condition for a commit, and what the coordinator then knows.
+    fn commit_condition(self) -> (String, String) {
+        let yes = self.agreeing_votes();
+        match self.config.mistake {
+            Some(Mistake::MajorityCommits) => {
+                let most = if self.has_reader { "all agree or most" } else { "most" };
+                (
+                    format!("Voting ends, and {most} voted YES"),
+                    format!("had a {yes} from most databases"),
+                )
+            }
+            Some(Mistake::SilenceIsYes) => (
+                format!("All vote {yes}, counting silence after VOTE-REQ as YES"),
+                "had received no NO when the voting ended".into(),
+            ),
+            _ => (format!("All vote {yes}"), format!("had a {yes} from every database")),
+        }
+    }
+
+    const fn agreeing_votes(self) -> &'static str {
+        if self.has_reader { "YES or READ" } else { "YES" }
+    }
+
     fn deciding(self) -> Vec<Line> {
-        let yes = if self.has_reader { "YES or READ" } else { "YES" };
-        let (enough, voters, otherwise) = if self.config.makes(Mistake::MajorityCommits) {
-            let most = if self.has_reader { "all agree or most" } else { "most" };
-            let enough = format!("Voting ends, and {most} voted YES");
-            (enough, "most databases", "Voting ends any other way")
-        } else {
-            let otherwise = if self.first_votes_unasked() {
+        let yes = self.agreeing_votes();
+        let (enough, reason) = self.commit_condition();
+        let otherwise = match self.config.mistake {
+            Some(Mistake::MajorityCommits | Mistake::SilenceIsYes) => "Voting ends any other way",
+            _ if self.first_votes_unasked() => {
                 "The first database votes NO, or all voted and one said NO, or a vote is overdue"
-            } else {
-                "All voted and one said NO, or a vote is overdue"
-            };
-            (format!("All vote {yes}"), "every database", otherwise)
+            }
+            _ => "All voted and one said NO, or a vote is overdue",
         };
 
         let forgets = "Log “commit”, then send COMMIT, and forget the order";
@@ -148,13 +167,14 @@ impl Sheet {
             .only_if(self.config.initiator == Initiator::Participant),
             self.asking(),
             line(Clause::Commit, enough, commit)
-                .because(format!("had a {yes} from {voters}"))
+                .because(reason)
                 .or_wrongly(
                     self.wrong(Mistake::CommitBeforeForce),
                     "Send COMMIT, then log “commit”",
                 )
                 .or_wrongly(self.wrong(Mistake::ForgetsCommit), forgets)
-                .offers_mistake(self.wrong(Mistake::MajorityCommits)),
+                .offers_mistake(self.wrong(Mistake::MajorityCommits))
+                .offers_mistake(self.wrong(Mistake::SilenceIsYes)),
             line(Clause::Abort, otherwise, self.abort(told))
                 .because(format!("lacked a {yes} from some database, so a commit was not safe"))
                 .waits_for(Wait::Votes),

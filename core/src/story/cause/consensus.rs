@@ -178,7 +178,12 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
             .collect()
     };
     let missing = trace.setup.workers().without(with(true));
+
+    let state = StoredVotes::at(trace, reactions[index].step + 1)?;
+    let aborts = state.leaders().iter().find(|known| known.id == leader)?.proposed_aborts();
+    let ignored = with(true).intersection(aborts);
     let found = match with(false) {
+        _ if !ignored.is_empty() => Found::Ignored(ignored),
         against if !against.is_empty() => Found::Against(against),
         _ if missing.is_empty() => Found::AllYes,
         _ => Found::Missing { who: missing, proposes_yes: votes.are_yes },
@@ -189,11 +194,11 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
 
     let holds_all = |promise: &&MessageView| {
         let own = reported(trace, &[*promise]);
-        let is_yes = found == Found::AllYes;
+        let is_yes = matches!(found, Found::AllYes | Found::Ignored(_));
         let holds = |id| own.iter().any(|(voter, vote, _)| (*voter, vote.is_yes) == (id, is_yes));
         match found {
             Found::AllYes => trace.setup.workers().into_iter().all(holds),
-            Found::Against(who) => who.into_iter().all(holds),
+            Found::Against(who) | Found::Ignored(who) => who.into_iter().all(holds),
             Found::Missing { .. } => true,
         }
     };
@@ -203,7 +208,7 @@ fn proposal(run: Run<'_>, leader: ProcessId, votes: Votes) -> Option<(Link<'_>, 
     let start = promises.iter().map(|promise| promise.sent_in).min()?;
     let held = match found {
         Found::Missing { who, .. } => held(run, who, start),
-        Found::AllYes | Found::Against(_) => None,
+        Found::AllYes | Found::Against(_) | Found::Ignored(_) => None,
     };
     Some((link(run, index, fact), held))
 }

@@ -67,7 +67,12 @@ pub(crate) enum Fact {
 pub(crate) enum Found {
     AllYes,
     Against(ProcessSet),
-    Missing { who: ProcessSet, proposes_yes: bool },
+    /// It found YES for these participants, and wrongly proposed Abort for them.
+    Ignored(ProcessSet),
+    Missing {
+        who: ProcessSet,
+        proposes_yes: bool,
+    },
 }
 
 impl Fact {
@@ -175,6 +180,7 @@ impl Found {
             Self::Against(who) => {
                 format!("Abort stored for {}, so it proposed that again", names(who))
             }
+            Self::Ignored(who) => format!("YES from {}, but proposed Abort instead", names(who)),
             Self::Missing { who, proposes_yes } => {
                 let (found, whom) = if who == trace.setup.workers() && who.len() > 1 {
                     ("no votes at all".into(), names(who))

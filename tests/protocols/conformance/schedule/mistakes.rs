@@ -40,12 +40,15 @@ fn shows(finding: &Witness, property: &str) -> bool {
 }
 
 /// The run in which a mistake was made, without what intervenes in it, and as small as it may be where
-/// the acceptors alone make it large.
+/// acceptors or elections make it large.
 fn calm(scenario: &Scenario) -> Draft {
     let mut draft = Draft { interventions: vec![], ..scenario.draft() };
     if draft.info().option("faults").is_some() {
         draft.votes.truncate(1);
         draft = draft.with_option("faults", 0).with_option("rounds", 1);
+    }
+    if draft.info().id == "3pc" {
+        draft.votes.truncate(2);
     }
     draft
 }

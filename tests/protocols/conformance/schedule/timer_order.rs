@@ -20,12 +20,13 @@ use proptest::{
 };
 
 /// Each variant that orders its timeouts, with the number of its mistake or 0.
-pub(super) const VARIANTS: [(&str, u8); 12] = [
+pub(super) const VARIANTS: [(&str, u8); 13] = [
     ("3pc", 0),
     ("3pc", 1),
     ("3pc", 2),
     ("3pc", 3),
     ("3pc", 4),
+    ("3pc", 5),
     ("3pc-naive", 0),
     ("3pc-course", 0),
     ("3pc-course-abort", 0),

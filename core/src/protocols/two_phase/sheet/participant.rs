@@ -72,6 +72,13 @@ impl Sheet {
                 Clause::ObeyCommit,
                 "COMMIT, while undecided after YES",
                 obey(Decision::Commit, "“commit”, apply the changes"),
+            )
+            .or_wrongly(
+                self.wrong(Mistake::AckBeforeForce),
+                format!(
+                    "Send ACK{}, then log “commit”, apply the changes and unlock",
+                    self.ack_condition()
+                ),
             ),
             line(
                 Clause::ObeyAbort,
@@ -94,6 +101,8 @@ impl Sheet {
             [Termination::Coordinator, Termination::Cooperative, Termination::Nobody];
 
         let is_passive = config.termination == Termination::Nobody;
+        let decides_alone =
+            config.makes(Mistake::AbortsInDoubt) || config.makes(Mistake::CommitsInDoubt);
 
         vec![
             line(Clause::InDoubt, "No decision after YES", in_doubt)
@@ -105,8 +114,15 @@ impl Sheet {
                         self.log(Decision::Abort).to_lowercase()
                     ),
                 )
+                .or_wrongly(
+                    self.wrong(Mistake::CommitsInDoubt),
+                    format!(
+                        "Commit alone: {} “commit”, apply the changes and unlock",
+                        self.log(Decision::Commit).to_lowercase()
+                    ),
+                )
                 .gives_up_if(
-                    is_passive && !config.makes(Mistake::AbortsInDoubt),
+                    is_passive && !decides_alone,
                     "AC5",
                     "A database can wait forever, even after Checkout restarts. XA prevents that \
                      with a recovery scan, which this model lacks.",
@@ -114,7 +130,7 @@ impl Sheet {
                 .waits_for(Wait::Decision)
                 .holding_doubt()
                 .because_if(
-                    config.makes(Mistake::AbortsInDoubt),
+                    decides_alone,
                     "had voted YES, and gave up without knowing the decision",
                 ),
         ]

@@ -13,9 +13,9 @@ use crate::{
 
 /// The variants of each family, and after `@` its library runs, whose faults are removed.
 const FAMILIES: [&str; 5] = [
-    "2pc 2pc-pa 2pc-pc 2pc-cooperative 2pc 2pc-pa @m1 @m2 @m3 @m4 @m6 @m24 @m25 @m26",
-    "3pc 3pc 3pc-course 3pc-quorum e3pc 3pc-naive 3pc-course-abort @m8 @m9 @m13",
-    "paxos-commit paxos-commit faster-paxos-commit @m10-ignores-mbal @m11 @m12",
+    "2pc 2pc-pa 2pc-pc 2pc-cooperative 2pc 2pc-pa @m1 @m2 @m3 @m4 @m6 @m24 @m25 @m26 @m31 @m32 @m33",
+    "3pc 3pc 3pc-course 3pc-quorum e3pc 3pc-naive 3pc-course-abort @m8 @m9 @m13 @m34",
+    "paxos-commit paxos-commit faster-paxos-commit @m10-ignores-mbal @m11 @m12 @m35",
     "saga-orchestrated checkout saga-choreographed saga-choreographed-bus \
      saga-choreographed-fan-out @saga-unknown-outcome @saga-pivot @x13-charged-twice @m16 @m17 \
      @m18 @m20 @m21 @m30 @x16",

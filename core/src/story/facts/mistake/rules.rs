@@ -94,6 +94,27 @@ const TWO_PHASE: &[Rules] = &[
         safeguard: "The coordinator leaves read-only participants out of the second phase.",
         question: "What if it waited for them?",
     },
+    Rules {
+        id: "M31",
+        wrong: "Commit alone",
+        right: "After voting YES, keep asking for the decision",
+        safeguard: "A participant that has voted YES commits only when it is told to, because the decision may be to abort.",
+        question: "What if it committed alone?",
+    },
+    Rules {
+        id: "M32",
+        wrong: "Count silence as YES",
+        right: "Abort if a vote is missing",
+        safeguard: "The coordinator aborts if a vote is missing.",
+        question: "What if silence counted as YES?",
+    },
+    Rules {
+        id: "M33",
+        wrong: "Send ACK, then log",
+        right: "Log “commit”, then send ACK",
+        safeguard: "Participants log a commit before they acknowledge it.",
+        question: "What if they sent ACK first?",
+    },
 ];
 
 const THREE_PHASE: &[Rules] = &[
@@ -132,6 +153,13 @@ const THREE_PHASE: &[Rules] = &[
         safeguard: "A coordinator that restarts with “pre-commit” in its log commits, as a participant may already have done.",
         question: "What if it aborted?",
     },
+    Rules {
+        id: "M34",
+        wrong: "Commit at once as a new leader",
+        right: "Send PRE-COMMIT to the others first, then commit",
+        safeguard: "Before a new leader commits, it sends PRE-COMMIT to the participants that lack it.",
+        question: "What if it committed at once?",
+    },
 ];
 
 const PAXOS_COMMIT: &[Rules] = &[
@@ -155,6 +183,13 @@ const PAXOS_COMMIT: &[Rules] = &[
         right: "Propose Abort for a missing vote",
         safeguard: "A leader proposes Abort for a vote that the answering majority does not report.",
         question: "What if it proposed YES?",
+    },
+    Rules {
+        id: "M35",
+        wrong: "Ignore the reported votes",
+        right: "Propose the reported votes, and Abort only for a missing one",
+        safeguard: "A new leader proposes the votes that the acceptors report, because they may have been chosen.",
+        question: "What if it ignored them?",
     },
 ];
 

@@ -77,7 +77,7 @@ fn sampled_schedules_do_what_the_specification_allows() {
 
 #[test]
 fn sampled_schedules_expose_every_mistake() {
-    for (faults, mistake) in [1, 2].into_iter().flat_map(|f| [(f, 1), (f, 2), (f, 3)]) {
+    for (faults, mistake) in [1, 2].into_iter().flat_map(|f| [(f, 1), (f, 2), (f, 3), (f, 4)]) {
         let draft = replicated(VARIANTS[0], faults, &[YES]).with_option("mistake", mistake);
         assert!(sampled(draft, 5_000).0.stray.is_some(), "F = {faults}, mistake {mistake}");
     }

@@ -24,6 +24,9 @@ const TWO_PHASE: &[Title] = &[
     ("m24-presumes-while-counting", "The coordinator presumes nothing while it counts the votes"),
     ("m25-acks-unknown", "COMMIT is acknowledged only after the log has been read"),
     ("m27-ignores-read", "A READ vote is not treated as YES"),
+    ("m31-commits-alone", "A participant in doubt does not commit alone"),
+    ("m32-silence-as-yes", "A missing vote does not count as YES"),
+    ("m33-ack-before-force", "ACK is sent after the commit record is on disk"),
 ];
 
 const THREE_PHASE: &[Title] = &[
@@ -33,11 +36,13 @@ const THREE_PHASE: &[Title] = &[
     ("3pc-without-view-rule", "With the view rule, two crashes"),
     ("3pc-recovering-coordinator-aborts", "A restarted coordinator commits after PRE-COMMIT"),
     ("m9-aborts-without-acks", "The coordinator does not abort when an ACK is missing"),
+    ("m34-leader-commits-at-once", "A new leader does not commit at once"),
 ];
 
 const PAXOS: &[Title] = &[
     ("course-19-2-5-as-taught", "The leader does not propose commit for everyone"),
     ("m11-answer-before-force", "An acceptor replies after its write is on disk"),
+    ("m35-ignores-reported-votes", "A new leader proposes the reported votes"),
 ];
 
 const SAGAS: &[Title] = &[
