@@ -27,14 +27,14 @@ suite('the rules', (test) => {
       await line(page, 'No decision after YES').getByText('All three databases wait here').waitFor();
 
       await chooseRule(page, 'No decision after YES', /^Abort alone/);
-      await sheet(page).getByText('This run aborts. With the correct rule, it blocks.').waitFor();
+      await sheet(page).getByText('Your run blocked. Now it aborts.').waitFor();
       await line(page, 'No decision after YES').getByText('Now: all three databases').waitFor();
       await cardsShow(page, 'Aborted');
       assert.equal(await faultChips(page).count(), 1);
       await assertAccessible(page);
 
       await button(page, 'Watch it break').click();
-      await sheet(page).getByText('This run breaks agreement').waitFor();
+      await sheet(page).getByText('This run breaks a guarantee').waitFor();
       await eventually(async () => assert.ok((await page.locator('.stage-slot').boundingBox()).y > -1, 'the picture is above the screen'));
       await button(page, 'Back to your run').click();
       await cardsShow(page, 'Aborted');
@@ -57,10 +57,35 @@ suite('the rules', (test) => {
     await line(page, 'No decision after YES').locator('dd > .rule-warning').getByText('can wait forever').waitFor();
   });
 
-  test('offer no other run if this one already breaks a guarantee', async ({ page, open }) => {
-    await open('#/play/m4-aborts-alone@999/10');
-    await sheet(page).getByText('One rule is a mistake.').waitFor();
+  test('offer no other run if this one already shows the harm', async ({ page, open }) => {
+    await open('#/play/m16-key-after-effect@999/10');
+    await sheet(page).getByText('” is a mistake.').waitFor();
     assert.equal(await button(page, 'Watch it break').count(), 0);
+  });
+
+  test('show the quoted runs side by side, and restore the first one afterwards', async ({ page, open }) => {
+    await open('#/play/2pc-coordinator-crash@50/10');
+    await chooseRule(page, 'All vote YES', /^Send COMMIT, then log/);
+    await sheet(page).getByText('Your run blocked. Now it commits.').waitFor();
+
+    await sheet(page).getByRole('link', { name: 'Side by side' }).click();
+    await page.locator('.pane').nth(1).waitFor();
+    await page.keyboard.press('End');
+    for (const [place, outcome] of ['Blocked', 'Committed'].entries()) {
+      await page.locator('.pane').nth(place).getByText(outcome).filter({ visible: true }).first().waitFor();
+    }
+
+    await page.goBack();
+    await chooseRule(page, 'All vote YES', /^Log “commit”/);
+    await sheet(page).getByText('Your run committed. Now it blocks.').waitFor();
+  }, SIZES.laptop);
+
+  test('name the settings that a demonstration changes', async ({ page, open }) => {
+    await open('#/play/saga-refused/10');
+    await sheet(page).locator('.rule', { hasText: 'Undo only the earlier steps' }).getByRole('button').first().click();
+    await page.getByRole('button', { name: /^Undo only the earlier steps/ }).click();
+    await button(page, 'Watch it break').click();
+    await sheet(page).getByText('other settings than yours').waitFor();
   });
 
   test('give the reason for a decision in the first run, which leads to its line', async ({ page, open }) => {

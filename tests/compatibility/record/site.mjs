@@ -282,7 +282,7 @@ async function changedRule() {
   await showPanel(page, 'Rules');
   await page.locator('.rule', { hasText: when }).getByRole('button').first().click();
   await page.getByRole('list', { name: when }).getByRole('button', { name: /^Abort alone/ }).click();
-  await page.getByText('This run aborts. With the correct rule, it blocks.').first().waitFor();
+  await page.getByText(/This run aborts|Now it aborts/).first().waitFor();
   await share('changedRule');
 }
 

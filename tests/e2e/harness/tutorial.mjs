@@ -48,7 +48,7 @@ export async function abortAlone(page) {
 /** @param {Page} page */
 export async function watchMistakeAndUndo(page) {
   await button(page, 'Watch it break').click();
-  await ruleSheet(page).getByText('This run breaks agreement').waitFor();
+  await ruleSheet(page).getByText('This run breaks a guarantee').waitFor();
   await button(page, 'Back to your run').click();
   await button(ruleSheet(page), 'Undo').click();
   await showPanel(page, 'Story');

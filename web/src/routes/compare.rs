@@ -4,6 +4,7 @@
 //! fault list, unless `faults=` selects another; variants also inherit its other settings. `title=`
 //! sets the title, `screen=present` starts a presentation, and `runs=` requests a
 //! [batch](settings). `origins=` replaces the fault list with faults that were made in other runs.
+//! With `exact=yes`, each run has the listed faults at the moments that its own entry gives.
 //!
 //! `#/compare`, or no fragment at all, is the overview. `#/compare?cell=3pc.F4` selects a cell of
 //! its table. `#/compare?table=isolation` is the table of isolation levels, with `shards=2` and
@@ -69,6 +70,12 @@ pub(crate) fn of_runs(runs: &[&str]) -> String {
 pub(crate) fn of_scenarios(runs: &[&Scenario]) -> String {
     let codes: Vec<String> = runs.iter().map(|&run| Link::new(run.clone()).code()).collect();
     comparison(&codes.join(","))
+}
+
+/// Returns the URL that shows two runs as they are, without translating the faults of either.
+pub(crate) fn of_pair(first: &Scenario, second: &Scenario) -> String {
+    let source = if second.interventions.len() > first.interventions.len() { 2 } else { 1 };
+    format!("{}?faults={source}&exact=yes", of_scenarios(&[first, second]))
 }
 
 /// Returns the URL of the overview.

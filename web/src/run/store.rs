@@ -17,9 +17,11 @@ mod playback;
 mod reduce;
 mod removal;
 mod rule_change;
+mod rule_report;
 mod rules;
 mod stale;
 mod state;
+mod trail;
 mod visit;
 mod walk;
 
@@ -34,10 +36,12 @@ pub(crate) use kind::{Kind, Move, Transport};
 pub use lineage::Lineage;
 pub use notice::Notice;
 pub use playback::{Playback, Rewind};
+pub(crate) use rule_report::RuleReport;
 pub use rules::Rules;
 #[doc(hidden)]
 pub use state::Invitation;
 pub use state::{Dialog, MenuRequest, Problem, Selection, Speed, State};
+pub(crate) use trail::Trail;
 
 /// A dispatcher for actions. It compares by pointer, so it never causes a render.
 #[derive(Clone, PartialEq)]

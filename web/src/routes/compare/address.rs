@@ -59,8 +59,9 @@ impl Address {
             .and_then(|(_, id)| Lock::ALL.into_iter().find(|it| it.id().eq_ignore_ascii_case(id)));
         let faults = value("origins").and_then(|(_, text)| origins::parse(&decoded(text)));
         let has_origins = faults.is_some();
+        let is_exact = value("exact").is_some_and(|(_, exact)| exact.eq_ignore_ascii_case("yes"));
         let (mut lineup, mut complaints) =
-            lineup(&decoded(runs), number("faults").unwrap_or(1), faults);
+            lineup(&decoded(runs), number("faults").unwrap_or(1), faults, is_exact);
         let batch = Settings::of_query(query, lineup.faults_of());
         if lineup.is_alone() && batch.is_none() {
             lineup.add();
@@ -100,6 +101,7 @@ impl Address {
         let is = |known: &str| value.eq_ignore_ascii_case(known);
         match key {
             "title" => true,
+            "exact" => is("yes"),
             "at" => value.parse() == Ok(self.row),
             "by" => is(self.lock.id()),
             "view" => self.diagram,
@@ -117,7 +119,12 @@ impl Address {
 }
 
 /// Parses the list of runs, returning a message for each invalid one.
-fn lineup(text: &str, source: usize, faults: Option<FaultList>) -> (Lineup, Vec<String>) {
+fn lineup(
+    text: &str,
+    source: usize,
+    faults: Option<FaultList>,
+    is_exact: bool,
+) -> (Lineup, Vec<String>) {
     let text = if text.is_empty() { FIRST } else { text };
     let texts: Vec<&str> = text.split(',').collect();
     let source = source.checked_sub(1).filter(|it| *it < texts.len()).unwrap_or(0);
@@ -156,15 +163,20 @@ fn lineup(text: &str, source: usize, faults: Option<FaultList>) -> (Lineup, Vec<
 
     let place = if model.is_some() { place } else { 0 };
     let with_origins = faults.and_then(|faults| Lineup::with_faults(runs.clone(), place, faults));
-    match with_origins.filter(Lineup::is_recorded).or_else(|| Lineup::new(runs, place)) {
-        Some(lineup) => (lineup, complaints),
+    match with_origins.filter(Lineup::is_recorded).or_else(|| Lineup::new(runs.clone(), place)) {
+        Some(mut lineup) => {
+            if is_exact {
+                lineup.keep_exact(&runs);
+            }
+            (lineup, complaints)
+        }
         // No run could be parsed, so fall back to the default comparison.
         None => (lineup_of_first(), complaints),
     }
 }
 
 fn lineup_of_first() -> Lineup {
-    let (lineup, complaints) = lineup(FIRST, 1, None);
+    let (lineup, complaints) = lineup(FIRST, 1, None, false);
     debug_assert!(complaints.is_empty(), "{complaints:?}");
     lineup
 }
@@ -222,6 +234,8 @@ impl core::fmt::Display for Address {
             let id = run.info().variant_of(&run.options).id;
             if place == source {
                 code(&faults_of)
+            } else if self.lineup.is_exact() {
+                code(&self.lineup.under(place).scenario)
             } else if as_variant(settings, id).as_ref() == Some(&**run) {
                 id.into()
             } else {
@@ -233,6 +247,7 @@ impl core::fmt::Display for Address {
         let query = [
             (source > 0).then(|| format!("faults={}", source + 1)),
             origins::text(self.lineup.faults(), &faults_of).map(|text| format!("origins={text}")),
+            self.lineup.is_exact().then(|| "exact=yes".into()),
             (self.row > 0).then(|| format!("at={}", self.row)),
             (self.lock != Lock::default()).then(|| format!("by={}", self.lock.id())),
             self.diagram.then(|| "view=diagram".into()),

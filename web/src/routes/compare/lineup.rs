@@ -31,6 +31,8 @@ pub struct Lineup {
     faults: FaultList,
     /// Each run with the faults.
     translated: Vec<Under>,
+    /// Whether a run is shown as it was given, and differs from its translation.
+    is_exact: bool,
 }
 
 /// The minimum number of runs in a comparison.
@@ -54,9 +56,30 @@ impl Lineup {
         let runs: Vec<Scenario> = runs.collect::<Option<_>>()?;
         runs.get(source)?;
 
-        let mut lineup = Self { title: String::new(), runs, source, faults, translated: vec![] };
+        let mut lineup = Self {
+            title: String::new(),
+            runs,
+            source,
+            faults,
+            translated: vec![],
+            is_exact: false,
+        };
         lineup.translate();
         Some(lineup)
+    }
+
+    /// Shows the built-in runs as they are given, until the next edit.
+    pub(super) fn keep_exact(&mut self, runs: &[Scenario]) {
+        for (under, run) in self.translated.iter_mut().zip(runs) {
+            if under.scenario != *run && run.user_program().is_none() {
+                *under = listed_in(run, &self.faults, under);
+                self.is_exact = true;
+            }
+        }
+    }
+
+    pub(super) const fn is_exact(&self) -> bool {
+        self.is_exact
     }
 
     /// Returns the title, which may be empty.
@@ -330,7 +353,32 @@ impl Lineup {
             self.faults.applied_to(run).expect("faults that do not fit a valid run are left out")
         });
         self.translated = translated.collect();
+        self.is_exact = false;
     }
+}
+
+/// Finds the shared faults among a run's own.
+fn listed_in(run: &Scenario, shared: &FaultList, translated: &Under) -> Under {
+    // Other options can renumber the processes, but their names stay.
+    let target = |run: &Scenario, place: usize| {
+        let (fault, setup) = (run.interventions[place].fault, run.setup());
+        let name = |process| setup.name(process).to_owned();
+        let ends = fault.message().map(|sent| [sent.from, sent.to].map(name));
+        (fault.kind(), fault.process().copied().map(name), ends)
+    };
+    let own = Under::its_own(run.clone());
+    let mut unlisted: Vec<_> = FaultList::of(run).origins().map(|(_, place)| place).collect();
+
+    let mut faults = translated.faults.clone();
+    for (listed, (origin, place)) in faults.iter_mut().zip(shared.origins()) {
+        let wanted = target(origin, place);
+        if let Some(found) = unlisted.iter().position(|own| target(run, *own) == wanted) {
+            listed.clone_from(&own.faults[unlisted.remove(found)]);
+        } else if listed.place.is_ok() {
+            listed.place = Err("the moment of a fault does not occur under these rules".into());
+        }
+    }
+    Under { faults, ..own }
 }
 
 fn is_same_variant(one: &Scenario, other: &Scenario) -> bool {

@@ -80,6 +80,25 @@ impl History {
         self.past.last().map(|entry| &entry.scenario)
     }
 
+    /// Returns `run`, followed by the runs of the same protocol from which the user made it, the
+    /// latest first.
+    pub(crate) fn edits_to(&self, run: &Scenario) -> Vec<Scenario> {
+        let mut runs = vec![run.clone()];
+        let (mut new, mut branch) = (run, self.current);
+        for HistoryEntry { scenario: old, branch: old_branch, .. } in self.past.iter().rev() {
+            let parent = self.find(branch).and_then(|branch| branch.left).map(|(id, _)| id);
+            let is_fork = parent == Some(*old_branch) && old.options == new.options;
+            let is_edit = *old_branch == branch || is_fork;
+            if !is_edit || old.protocol != new.protocol {
+                break;
+            }
+            runs.push(old.clone());
+            (new, branch) = (old, *old_branch);
+        }
+        runs.dedup();
+        runs
+    }
+
     /// Returns whether there is something to redo.
     pub fn can_redo(&self) -> bool {
         !self.future.is_empty()

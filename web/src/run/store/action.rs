@@ -6,6 +6,7 @@ use coordinator_core::{
     explore::SearchSettings,
     job::Options,
     protocol::{Convention, ProcessId, WorkOutcome},
+    rule_sheet::RuleChoice,
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
     simulate::Turn,
     story::Twins,
@@ -61,14 +62,12 @@ pub enum Action {
     Edit(Box<Scenario>, Rc<[LeftOut]>),
     /// Like [`Self::Edit`], but opens the scenario as a new run, at its start.
     Replace(Box<Scenario>, Rc<[LeftOut]>),
-    /// Like [`Self::Edit`], for a choice in the rule sheet. It rewinds to the first difference.
+    /// Replays the user's faults under another rule, and rewinds to the first difference.
     ChangeRule {
-        /// The run under the new rules.
-        scenario: Box<Scenario>,
-        /// The interventions that no longer apply.
-        left_out: Rc<[LeftOut]>,
-        /// A sentence about a mistake that the choice has removed.
-        notice: Option<Rc<str>>,
+        /// The choice, from the sheet of the current run.
+        choice: Rc<RuleChoice>,
+        /// Whether the user has removed the chip of a mistake, rather than chosen a text.
+        is_removal: bool,
     },
     /// Lengthens a run whose simulation stopped early.
     Continue {

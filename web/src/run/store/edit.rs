@@ -30,13 +30,10 @@ impl State {
             Action::Open { link, play } | Action::OpenOwn { link, play } => self.open(&link, play),
             Action::Detour { link, play, twins } => self.begin_detour(&link, play, twins),
             Action::Return => self.end_detour(),
-            Action::Edit(scenario, left_out) => self.edit(&scenario, &left_out),
+            Action::Edit(scenario, left_out) => self.change_settings(&scenario, &left_out),
             Action::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
-            Action::ChangeRule { scenario, left_out, notice } => {
-                self.choose(GoOn::IfPlaying, |state| {
-                    state.change_rule(&scenario, &left_out, notice);
-                    Ok(())
-                });
+            Action::ChangeRule { choice, is_removal } => {
+                self.choose(GoOn::IfPlaying, |state| state.change_rule(&choice, is_removal));
             }
             Action::Continue { play } => self.lengthen(play),
             Action::Intervene(fault) => {
@@ -107,18 +104,23 @@ impl State {
             return;
         }
 
-        let at_end = self.cursor == self.run.end() && self.cursor > 0;
-        let old = self.run.clone();
-        let before = old.scenario();
+        let before = self.run.scenario();
 
         // A new note must not change the run, and a patience that the user has just set is
         // respected.
         let is_as_given = scenario.plays_as(before)
             || scenario.environment.patience_ticks != before.environment.patience_ticks;
         let run = if is_as_given { Run::of(scenario) } else { Run::played_out(scenario) };
+        self.edit_to(run, left_out);
+    }
 
+    /// Like [`Self::edit`], for a scenario that has been simulated.
+    pub(super) fn edit_to(&mut self, run: Run, left_out: &[LeftOut]) {
+        let at_end = self.cursor == self.run.end() && self.cursor > 0;
+        let old = self.run.clone();
         self.remember();
         self.show_run(run, if at_end { u32::MAX } else { self.cursor });
+        let (before, scenario) = (old.scenario(), self.run.scenario());
 
         // Another protocol starts a new check: the votes were chosen for the previous one.
         self.settings.budget.all_votes |= scenario.protocol != before.protocol;
@@ -129,7 +131,7 @@ impl State {
     }
 
     fn replace(&mut self, scenario: &Scenario, left_out: &[LeftOut]) {
-        self.edit(scenario, left_out);
+        self.change_settings(scenario, left_out);
         self.cursor = 0;
         self.furthest = 0;
         self.opened = self.opened.wrapping_add(1);

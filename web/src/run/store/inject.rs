@@ -20,7 +20,7 @@ use crate::run::model::{
 };
 
 /// The result of a change. An error completes the sentence "Cannot apply this change".
-type Applied<T = ()> = Result<T, String>;
+pub(super) type Applied<T = ()> = Result<T, String>;
 
 /// The condition on which playback goes on after a change.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -175,6 +175,6 @@ fn unnumbered(run: &Run, place: usize, step: u32, cursor: u32) -> Intervention {
 }
 
 /// Returns the trigger that follows every event at the time of a step.
-fn tick_after(run: &Run, step: u32) -> Trigger {
+pub(super) fn tick_after(run: &Run, step: u32) -> Trigger {
     Trigger::Tick(run.trace.at(step + 1).0.saturating_add(1))
 }

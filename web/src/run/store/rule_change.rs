@@ -3,29 +3,99 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    rule_sheet::{RuleChange, RuleSheet},
-    scenario::{LeftOut, Scenario},
+    rule_sheet::{ChangedRule, RuleChange, RuleChoice, RuleSheet},
+    scenario::{Draft, LeftOut, Scenario},
+    simulate::Edited,
 };
 
-use super::{Notice, State};
+use super::{
+    Action, Notice, State, Trail,
+    inject::Applied,
+    notice::without_effect,
+    trail::{chosen, has_same_rules},
+};
 use crate::run::model::{rewind::Moment, run::Run};
 
+impl Action {
+    /// Returns the action that makes a choice from the sheet of the current run.
+    pub(crate) fn choose_rule(choice: &RuleChoice) -> Self {
+        Self::ChangeRule { choice: Rc::new(choice.clone()), is_removal: false }
+    }
+
+    /// Returns the action that takes a change back.
+    pub(crate) fn revert_rule(rule: &ChangedRule) -> Self {
+        Self::ChangeRule { choice: Rc::new(rule.revert.clone()), is_removal: rule.is_mistake }
+    }
+}
+
 impl State {
-    /// Switches to the same run under other rules, and rewinds to the first difference that the
-    /// user has already passed.
-    pub(super) fn change_rule(
-        &mut self,
-        scenario: &Scenario,
-        left_out: &[LeftOut],
-        notice: Option<Rc<str>>,
-    ) {
+    /// Switches to the same run under another rule.
+    pub(super) fn change_rule(&mut self, choice: &RuleChoice, is_removal: bool) -> Applied {
         let old = self.run.clone();
-        let seen = self.cursor;
-        self.edit(scenario, left_out);
-        if let Some(words) = notice {
-            self.add_notice(Notice::that_stays(words));
+        if !offers(old.scenario(), choice) {
+            return Ok(());
         }
 
+        let seen = self.cursor;
+        let trail = Trail::of(&old, &self.history);
+        let settings = trail.settings_after(choice, is_removal);
+        self.replay(&trail, &settings)?;
+        if !has_same_rules(&settings, &chosen(old.scenario(), choice)) {
+            self.add_notice(Notice::that_goes(
+                "Also restored the settings that the previous rule had changed.",
+            ));
+        }
+        if let Some(words) = &choice.notice {
+            self.add_notice(Notice::that_stays(words.as_str()));
+        }
+        self.rewind_to_difference(&old, seen);
+        Ok(())
+    }
+
+    /// Applies an edit from outside the sheet, which may change the rules too, as another variant
+    /// does.
+    pub(super) fn change_settings(&mut self, scenario: &Scenario, left_out: &[LeftOut]) {
+        let run = self.run.clone();
+        let old = run.scenario();
+        if !run.has_rule_sheet() {
+            return self.edit(scenario, left_out);
+        }
+
+        let kept: Vec<_> = scenario.protocol.mistake_names(scenario.options).collect();
+        let removed = old.protocol.mistake_names(old.options).find(|name| !kept.contains(name));
+        let trail = Trail::of(&run, &self.history);
+        let changes_rules = old.protocol == scenario.protocol && old.options != scenario.options;
+
+        if changes_rules && trail.has_other_rules() {
+            let mut settings = scenario.draft();
+            if removed.is_some()
+                && let Some(clean) = trail.before_mistake()
+            {
+                settings.votes.clone_from(&clean.votes);
+            }
+            if self.replay(&trail, &settings).is_err() {
+                self.edit(scenario, left_out);
+            }
+        } else {
+            self.edit(scenario, left_out);
+        }
+
+        if let Some(name) = removed {
+            self.add_notice(Notice::that_stays(format!("Removed the mistake “{name}”.")));
+        }
+    }
+
+    /// Switches to the user's original faults under other settings.
+    fn replay(&mut self, trail: &Trail, settings: &Draft) -> Applied {
+        let original = trail.original();
+        let Edited { draft, left_out } = trail.replay(&original, settings);
+        self.edit_to(Run::of(&draft.build().map_err(|invalid| invalid.to_string())?), &[]);
+        self.notice = without_effect(&original, &self.run, &left_out);
+        Ok(())
+    }
+
+    /// Rewinds to the first difference from the old run, if the user has already passed it.
+    fn rewind_to_difference(&mut self, old: &Run, seen: u32) {
         let Some(step) = RuleChange::between(&old.trace, &self.run.trace).first_difference else {
             return;
         };
@@ -54,4 +124,10 @@ impl State {
         let is_reworded = old.lines().map(|line| &line.text).ne(new.lines().map(|line| &line.text));
         is_reworded.then_some(previous)
     }
+}
+
+/// Returns whether a choice belongs to this run, and not to the view of the previous one.
+fn offers(run: &Scenario, choice: &RuleChoice) -> bool {
+    RuleSheet::of(run).is_some_and(|sheet| sheet.lines().any(|line| line.choices.contains(choice)))
+        || ChangedRule::all(run).iter().any(|rule| rule.revert == *choice)
 }

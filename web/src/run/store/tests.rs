@@ -26,6 +26,7 @@ mod faults;
 mod free_play;
 mod rewinding;
 mod rule_changes;
+mod rule_properties;
 mod stale;
 
 fn open(name: &str) -> Rc<State> {

@@ -17,15 +17,14 @@ use crate::{
     widgets::window::is_wide,
 };
 use menu::RuleMenu;
-use report::{Report, Subject};
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("rules.css");
 
 /// Renders the tab.
 pub(super) fn rules_panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
-    let is_detour = state.detour.is_some();
-    html! { <Rules at={at.clone()} previous={state.before_rule_change().cloned()} {is_detour} dispatch={dispatch.clone()} /> }
+    let report = report::report(state, dispatch);
+    html! { <Rules at={at.clone()} previous={state.before_rule_change().cloned()} {report} dispatch={dispatch.clone()} /> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -33,14 +32,13 @@ struct RulesProps {
     at: Rc<AtCursor>,
     /// The run before the user's last change, if that changed the rules.
     previous: Option<Rc<Run>>,
-    /// Whether the user has left their own run to see this one.
-    is_detour: bool,
+    report: Html,
     dispatch: Dispatch,
 }
 
 #[component]
 fn Rules(props: &RulesProps) -> Html {
-    let RulesProps { at, previous, is_detour, dispatch } = props;
+    let RulesProps { at, previous, report, .. } = props;
     let sheet = use_memo(at.run.clone(), |run| RuleSheet::of(run.scenario()));
     let old_sheet =
         use_memo(previous.clone(), |previous| RuleSheet::of(previous.as_ref()?.scenario()));
@@ -53,7 +51,6 @@ fn Rules(props: &RulesProps) -> Html {
     let Some(sheet) = &*sheet else { return html! {} };
     let lines =
         Lines { props, marks: &marks, old_sheet: (*old_sheet).as_ref(), shows_rare: *shows_rare };
-    let subject = Subject::of(sheet, (*old_sheet).as_ref());
     let toggle_rare = {
         let shows_rare = shows_rare.clone();
         move |_| shows_rare.set(!*shows_rare)
@@ -62,7 +59,7 @@ fn Rules(props: &RulesProps) -> Html {
     html! {
         <section class="rules" aria-label="Rule sheet">
             <style>{ STYLE }</style>
-            <Report run={at.run.clone()} previous={previous.clone()} {subject} is_detour={*is_detour} dispatch={dispatch.clone()} />
+            { report.clone() }
             <div class="rule-sheet">
                 <p class="about">{ &sheet.assumption }</p>
                 { for sheet.roles.iter().map(|role| lines.role(role)) }
@@ -131,7 +128,7 @@ impl Lines<'_> {
                     if line.choices.is_empty() {
                         { &line.text.then }
                     } else {
-                        <RuleMenu line={line.clone()} run={at.run.clone()} cursor={at.cursor} dispatch={dispatch.clone()} />
+                        <RuleMenu line={line.clone()} cursor={at.cursor} dispatch={dispatch.clone()} />
                     }
                     if line.is_mistake {
                         <small class="is-mistake">{ "Mistake" }</small>

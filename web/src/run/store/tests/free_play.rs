@@ -17,10 +17,10 @@ use crate::run::model::{
 const CASES: u64 = 64;
 
 /// A seeded linear congruential generator.
-struct Random(u64);
+pub(super) struct Random(pub(super) u64);
 
 impl Random {
-    fn pick<T>(&mut self, choices: impl IntoIterator<Item = T>) -> Option<T> {
+    pub(super) fn pick<T>(&mut self, choices: impl IntoIterator<Item = T>) -> Option<T> {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         let mut choices: Vec<T> = choices.into_iter().collect();
         let index = bounded::<usize>(self.0 >> 33).checked_rem(choices.len())?;
@@ -28,7 +28,7 @@ impl Random {
     }
 
     /// Goes to a stop and chooses a fault or a repair that the picture offers there.
-    fn fault(&mut self, state: &Rc<State>) -> Rc<State> {
+    pub(super) fn fault(&mut self, state: &Rc<State>) -> Rc<State> {
         let run = &state.run;
         let cursor = self.pick(run.timeline.stops()).unwrap();
         let id = self.pick(run.trace.setup.ids()).unwrap();

@@ -1,9 +1,16 @@
 //! Tests the choices in the rule sheet.
 
-use coordinator_core::rule_sheet::{RuleChange, RuleMarkKind, RuleSheet};
+use coordinator_core::{
+    rule_sheet::{ChangedRule, RuleChange, RuleMarkKind, RuleSheet},
+    simulate::simulate,
+    story::Ending,
+};
 
 use super::*;
-use crate::run::model::panel::Column;
+use crate::{
+    routes::compare::Address,
+    run::model::{panel::Column, system::Change},
+};
 
 /// Returns the action for the choice whose text begins with `then`.
 fn choice(state: &State, then: &str) -> Action {
@@ -11,13 +18,26 @@ fn choice(state: &State, then: &str) -> Action {
     let sheet = RuleSheet::of(run).expect("the run has a sheet");
     let mut choices = sheet.lines().flat_map(|line| &line.choices);
     let choice = choices.find(|choice| choice.text.then.starts_with(then)).expect("it is offered");
+    Action::choose_rule(choice)
+}
 
-    let edited = choice.applied_to(run);
-    Action::ChangeRule {
-        scenario: Box::new(edited.draft.build().expect("the choice is valid")),
-        left_out: edited.left_out.into(),
-        notice: choice.notice.as_deref().map(Rc::from),
-    }
+pub(super) fn report(state: &State) -> RuleReport {
+    let previous = state.before_rule_change().map(Rc::as_ref);
+    RuleReport::of(&state.run, previous, &Trail::of(&state.run, &state.history))
+        .expect("a rule has changed")
+}
+
+/// Returns the digests of the runs in Side by side, after that page has rewritten its URL.
+pub(super) fn panes(report: &RuleReport) -> [u32; 2] {
+    let (address, complaints) = Address::parse(report.side_by_side.as_ref().expect("it is linked"));
+    assert_eq!(complaints, [""; 0]);
+    let lineup = Address::parse(&address.to_string()).0.lineup;
+    [0, 1].map(|place| simulate(&lineup.under(place).scenario).digest())
+}
+
+/// Removes the mistake, as its chip does.
+pub(super) fn corrected(state: &Rc<State>) -> Rc<State> {
+    after(state.clone(), [Action::revert_rule(&ChangedRule::all(state.run.scenario())[0])])
 }
 
 fn chosen(state: &Rc<State>, then: &str) -> Rc<State> {
@@ -103,6 +123,69 @@ fn a_second_mistake_replaces_the_first_and_says_so() {
     let second = chosen(&chosen(&blocked(), "Abort alone"), "Vote YES, then log");
     let notice = "One mistake at a time: “No decision after YES” is no longer wrong.";
     assert_eq!(said(&second), Some(notice));
+}
+
+#[test]
+fn the_original_crash_survives_other_changes_undo_and_a_reload() {
+    let wrong = chosen(&blocked(), "Send COMMIT, then log");
+    assert_eq!(report(&wrong).headline, "Your run blocked. Now it commits.");
+
+    let second = chosen(&wrong, "Vote YES, then log");
+    let undone = after(second.clone(), [Action::Undo]);
+    let reloaded = after(State::new(&wrong.link()).into(), [Action::Resume(wrong.visit().into())]);
+    assert_eq!(report(&reloaded).headline, "This run commits. With the correct rule, it blocks.");
+    for state in [second, undone, reloaded] {
+        assert_eq!(corrected(&state).code(), "2pc-coordinator-crash");
+    }
+}
+
+#[test]
+fn a_fault_after_a_change_does_not_move_the_earlier_crash() {
+    let wrong = chosen(&blocked(), "Send COMMIT, then log");
+    let restart = Action::Intervene(Fault::Recover(ProcessId(0)));
+    let restarted = after(wrong, [Action::End, restart]);
+
+    // Checkout crashed before it had logged a decision.
+    let correct = corrected(&restarted);
+    assert_eq!(Ending::of_run(&correct.run.trace), Ending::Aborted);
+    assert_eq!(chosen(&correct, "Send COMMIT, then log").code(), restarted.code());
+}
+
+#[test]
+fn a_side_effect_leaves_with_its_mistake_unless_it_came_in_a_link() {
+    let reads = |state: &State| state.run.scenario().votes.contains(&WorkOutcome::ReadOnly);
+    let start = open("2pc-commit");
+    let sheet = RuleSheet::of(start.run.scenario()).expect("the run has a sheet");
+    let choices = sheet.lines().flat_map(|line| &line.choices);
+    let mut changed = choices.map(|choice| after(start.clone(), [Action::choose_rule(choice)]));
+    let wrong = changed.find(|state| reads(state)).expect("a mistake needs a READ vote");
+
+    let crashed = after(wrong.clone(), [Action::Seek(9), Action::Intervene(Fault::Crash(P1))]);
+    assert!(!reads(&corrected(&crashed)));
+    assert!(!reads(&chosen(&wrong, "Abort alone")));
+    assert!(reads(&corrected(&State::new(&wrong.link()).into())));
+}
+
+#[test]
+fn a_variant_names_the_mistake_that_it_removes_and_restores_the_crash() {
+    let wrong = chosen(&blocked(), "Send COMMIT, then log");
+    let standard = after(wrong.clone(), (Acts::ALL.change)(&wrong.run, Change::Variant("2pc")));
+    assert_eq!(said(&standard), Some("Removed the mistake “Send COMMIT, then log”."));
+    assert_eq!(standard.code(), "2pc-coordinator-crash");
+}
+
+#[test]
+fn notes_survive_a_change_and_its_removal() {
+    let wrong = chosen(&blocked(), "Abort alone");
+    let wrong = after(wrong.clone(), [noted(&wrong, &[4])]);
+    assert_eq!(corrected(&wrong).run.note_at(4), "Look.");
+    assert_eq!(chosen(&wrong, "Send COMMIT, then log").run.note_at(4), "Look.");
+}
+
+#[test]
+fn a_choice_from_the_view_of_another_run_is_ignored() {
+    let saga = open("saga-refused");
+    assert_eq!(after(saga.clone(), [choice(&blocked(), "Abort alone")]).code(), "saga-refused");
 }
 
 #[test]

@@ -1,23 +1,17 @@
 //! The menu of a line that an option or a mistake changes.
 
-use std::rc::Rc;
-
 use coordinator_core::rule_sheet::{RuleChoice, RuleLine};
 use yew::prelude::*;
 
 use crate::{
     hooks::use_popover_open::use_hold,
     platform::dialog,
-    run::{
-        model::run::Run,
-        store::{Action, Dispatch},
-    },
+    run::store::{Action, Dispatch},
 };
 
 #[derive(PartialEq, Properties)]
 pub(super) struct RuleMenuProps {
     pub(super) line: RuleLine,
-    pub(super) run: Rc<Run>,
     pub(super) cursor: u32,
     pub(super) dispatch: Dispatch,
 }
@@ -25,7 +19,7 @@ pub(super) struct RuleMenuProps {
 /// Renders a line's action as a button, and the choices that it opens.
 #[component]
 pub(super) fn RuleMenu(props: &RuleMenuProps) -> Html {
-    let RuleMenuProps { line, cursor, dispatch, .. } = props;
+    let RuleMenuProps { line, cursor, dispatch } = props;
     let id = AttrValue::from(format!("rule-{}", line.id));
 
     // Playback would move the line, and the menu with it.
@@ -51,12 +45,12 @@ pub(super) fn RuleMenu(props: &RuleMenuProps) -> Html {
 fn entry(props: &RuleMenuProps, choice: &RuleChoice, popover: &AttrValue) -> Html {
     let usual = props.line.choices.first().map(|first| &first.text.when);
     let onclick = {
-        let (choice, run, dispatch) = (choice.clone(), props.run.clone(), props.dispatch.clone());
+        let (choice, dispatch) = (choice.clone(), props.dispatch.clone());
         let popover = popover.clone();
         move |_| {
             dialog::close_popover(&popover);
             if !choice.is_current {
-                dispatch.dispatch(change(&run, &choice));
+                dispatch.dispatch(Action::choose_rule(&choice));
             }
         }
     };
@@ -81,17 +75,5 @@ fn entry(props: &RuleMenuProps, choice: &RuleChoice, popover: &AttrValue) -> Htm
                 }
             </button>
         </li>
-    }
-}
-
-fn change(run: &Run, choice: &RuleChoice) -> Action {
-    let edited = choice.applied_to(run.scenario());
-    match edited.draft.build() {
-        Ok(scenario) => Action::ChangeRule {
-            scenario: Box::new(scenario),
-            left_out: edited.left_out.into(),
-            notice: choice.notice.as_deref().map(Rc::from),
-        },
-        Err(invalid) => Action::Complain(format!("Cannot apply this change: {invalid}.").into()),
     }
 }

@@ -1,0 +1,60 @@
+//! The report above the rule sheet, as plain data.
+
+use coordinator_core::rule_sheet::{ChangedRule, Demonstration, RuleChange};
+
+use super::trail::{Trail, has_same_mistakes};
+use crate::{routes::compare, run::model::run::Run};
+
+/// The effect of a changed rule or a mistake on a run.
+pub(crate) struct RuleReport {
+    /// The outcomes under both rules.
+    pub(crate) headline: String,
+    /// The sentences about the customer, the cost and the mistake.
+    pub(crate) details: String,
+    /// The URL that compares the two runs of the headline.
+    pub(crate) side_by_side: Option<String>,
+    /// A run in which the mistake does harm, unless this run shows that already.
+    pub(crate) demonstration: Option<Demonstration>,
+}
+
+impl RuleReport {
+    /// Compares a run with the one before the user's change of a rule, or else with the correct
+    /// rule. Returns `None` if there is neither a change nor a mistake.
+    pub(crate) fn of(run: &Run, previous: Option<&Run>, trail: &Trail) -> Option<Self> {
+        let mistake = ChangedRule::all(run.scenario()).into_iter().find(|rule| rule.is_mistake);
+        let RuleChange { sentence, mut details, baseline, .. } = match previous {
+            Some(previous) => RuleChange::between(&previous.trace, &run.trace),
+            None => against_correct_rule(run, mistake.as_ref()?, trail)?,
+        };
+
+        let demonstration = Demonstration::of(&run.trace);
+        if let Some(ChangedRule { name, .. }) = mistake {
+            let is_old =
+                previous.is_some_and(|old| has_same_mistakes(old.scenario(), run.scenario()));
+            details.push(if is_old {
+                format!("“{name}” is still a mistake.")
+            } else if run.goes_wrong() {
+                format!("“{name}” is a mistake.")
+            } else {
+                format!("But “{name}” is a mistake.")
+            });
+            details.extend(demonstration.iter().map(|shown| shown.sentence.clone()));
+        }
+
+        let side_by_side = baseline.map(|old| compare::of_pair(&old, run.scenario()));
+        Some(Self { headline: sentence, details: details.join(" "), side_by_side, demonstration })
+    }
+}
+
+/// Compares a run with the one that the user gets by removing its mistake.
+fn against_correct_rule(run: &Run, mistake: &ChangedRule, trail: &Trail) -> Option<RuleChange> {
+    // A run that is too long to replay has no baseline.
+    let change = RuleChange::of_mistake(&run.trace)?;
+    if change.baseline.is_none() || !trail.has_other_rules() {
+        return Some(change);
+    }
+
+    let correct = trail.replay(&trail.original(), &trail.settings_after(&mistake.revert, true));
+    let correct = Run::of(&correct.draft.build().ok()?);
+    Some(RuleChange::against_correct(&correct.trace, &run.trace))
+}
