@@ -19,7 +19,7 @@ const DESKTOP = { ...LAPTOP, viewport: { width: 1440, height: 900 } };
 
 const pane = (/** @type {Page} */ page, /** @type {number} */ nth) => page.locator('.pane').nth(nth);
 const tags = (/** @type {Page} */ page) => page.locator('.pane-outcome .tag');
-const chips = (/** @type {Page} */ page) => page.getByRole('list', { name: 'Faults in these runs' }).getByRole('listitem');
+const chips = (/** @type {Page} */ page) => page.getByRole('list', { name: 'Faults in these runs' }).locator('li:not(.is-rule)');
 
 /**
  * Waits until the texts of some elements, joined by `|`, match a pattern.

@@ -188,7 +188,7 @@ suite('data saved by 0.1.8', (test) => {
   test('a comparison keeps the origins of its faults', async ({ page, url }) => {
     const origins = (/** @type {string} */ link) => new URLSearchParams(link.split('?')[1]).get('origins');
     await page.goto(url + links.origins);
-    const faults = page.getByRole('list', { name: 'Faults in these runs' }).getByRole('listitem');
+    const faults = page.getByRole('list', { name: 'Faults in these runs' }).locator('li:not(.is-rule)');
     await eventually(async () => assert.match((await faults.allTextContents()).join('|'), /^Checkout[^|]*\|Acceptor 2[^|]*$/));
 
     // After a move, the page writes the URL from what it has read.

@@ -83,7 +83,10 @@ export async function revealFault(page, name) {
 }
 
 /** The chips of the run's faults and repairs. */
-export const faultChips = (page) => page.getByRole('list', { name: 'Faults in this run' }).getByRole('listitem');
+export const faultChips = (page) => page.getByRole('list', { name: 'Faults in this run' }).locator('li:not(.is-rule)');
+
+/** The chips of the changed rules. */
+export const ruleChips = (page) => page.locator('.fault-chips > .is-rule');
 
 /** Play's counters. */
 export const counters = (page) => page.getByRole('list', { name: 'Counters' });

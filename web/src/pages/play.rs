@@ -70,6 +70,9 @@ pub fn Play(props: &PlayProps) -> Html {
         <div class="app">
             <nav class="skip" aria-label="Shortcuts">
                 <button type="button" onclick={skip_to_faults}>{ "Skip to the fault buttons" }</button>
+                if column == Column::Rules {
+                    <button type="button" onclick={|_| _ = focus::give_first(".rule-button")}>{ "Skip to the rules" }</button>
+                }
             </nav>
             { top_bar(state, *theme, on_theme, worker) }
             <main {class} tabindex="-1">

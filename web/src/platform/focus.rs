@@ -41,7 +41,15 @@ pub fn show_first(selector: &str) {
     }
 }
 
-fn first(selector: &str) -> Option<Element> {
+/// Clicks the first element that matches `selector`.
+pub(crate) fn click_first(selector: &str) {
+    if let Some(element) = first(selector).and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
+        element.click();
+    }
+}
+
+/// Returns the first element that matches `selector`.
+pub(crate) fn first(selector: &str) -> Option<Element> {
     document()?.query_selector(selector).ok().flatten()
 }
 

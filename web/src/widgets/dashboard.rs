@@ -28,7 +28,7 @@ const LIST: &str = "fault-list";
 /// The selector of the button that opens a list of fault buttons.
 const OPENER: &str = ".fault-buttons > [popovertarget]";
 
-/// Renders the fault buttons, and a chip for each fault of the run.
+/// Renders the fault buttons, and a chip for each fault and changed rule of the run.
 pub fn dashboard(at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     html! {
         <>
@@ -51,7 +51,7 @@ struct DashboardProps {
 #[component]
 fn Dashboard(DashboardProps { run, dispatch }: &DashboardProps) -> Html {
     let rules = Rules::default();
-    let has_chips = !run.scenario().interventions.is_empty() || Vote::all(run).any(Vote::is_no);
+    let has_faults = !run.scenario().interventions.is_empty() || Vote::all(run).any(Vote::is_no);
     let is_common =
         |button: &FaultButton| !matches!(button, FaultButton::Delay | FaultButton::Duplicate);
 
@@ -82,9 +82,8 @@ fn Dashboard(DashboardProps { run, dispatch }: &DashboardProps) -> Html {
                 </button>
                 <ul id={LIST} class="popover" popover="auto">{ for offered_buttons(run, &rules).map(entry) }</ul>
             </div>
-            if has_chips {
-                { lazy(Lazy::FaultChips(run.clone(), dispatch.clone())) }
-            } else {
+            { lazy(Lazy::FaultChips(run.clone(), dispatch.clone())) }
+            if !has_faults {
                 <p class="fault-hint">
                     { "Switch a box off, " }<span class="with-mouse">{ "drag across the wires, " }</span>{ "or tap a message." }
                 </p>

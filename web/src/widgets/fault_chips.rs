@@ -1,13 +1,17 @@
-//! The faults and repairs of a run, as chips that jump to their moment and can be removed.
+//! The faults, repairs and changed rules of a run, as chips that can be removed.
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, fault::Nature, protocol::WorkOutcome, scenario::Fault};
+use coordinator_core::{
+    analysis::narrate, fault::Nature, protocol::WorkOutcome, rule_sheet::ChangedRule,
+    scenario::Fault,
+};
 use yew::prelude::*;
 
 use super::{
     controls::icon::{Icon, IconButton},
     dashboard::focus_fault_buttons,
+    panels::rules::show_line,
 };
 use crate::{
     platform::focus,
@@ -34,7 +38,7 @@ pub(crate) struct FaultChipsProps {
     pub(crate) dispatch: Dispatch,
 }
 
-/// Renders a chip for each fault, repair and NO vote.
+/// Renders a chip for each fault, repair, vote other than YES, and changed rule.
 #[component]
 pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) -> Html {
     // The chips scroll within a fixed space, and the latest should be in view.
@@ -48,7 +52,8 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
     });
 
     let chips = Chip::all(run);
-    if chips.is_empty() {
+    let rules = ChangedRule::all(run.scenario());
+    if chips.is_empty() && rules.is_empty() {
         return html! {};
     }
 
@@ -69,12 +74,43 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
                 if omitted > 0 {
                     <li class="is-idle"><button type="button" class="more-faults" onclick={list_all}>{ format!("{omitted} more") }</button></li>
                 }
+                // The end of the list is in view, so a mistake comes last.
+                { for rules.iter().rev().map(|rule| rule_chip(rule, true, dispatch)) }
             </ul>
         </>
     }
 }
 
-/// A fault, a repair or a NO vote.
+/// Renders the chip of a changed rule. It leads to its line if the page has the sheet.
+pub(crate) fn rule_chip(rule: &ChangedRule, has_sheet: bool, dispatch: &Dispatch) -> Html {
+    let label = format!("{}: {}", if rule.is_mistake { "Mistake" } else { "Rule" }, rule.name);
+    let onclick = {
+        let (line, dispatch) = (rule.line, dispatch.clone());
+        move |_| show_line(line, false, &dispatch)
+    };
+
+    html! {
+        <li class="is-rule" title={label.clone()}>
+            if has_sheet {
+                <button type="button" {onclick}>{ &label }</button>
+            } else {
+                <span>{ &label }</span>
+            }
+            { remove_button(&label, Action::revert_rule(rule), dispatch) }
+        </li>
+    }
+}
+
+fn remove_button(label: &str, removal: Action, dispatch: &Dispatch) -> Html {
+    // The button disappears with its chip.
+    let onclick = dispatch.on_click(removal).reform(|event| {
+        focus_fault_buttons();
+        event
+    });
+    html! { <IconButton icon={Icon::Cross} name={format!("Remove “{label}”")} {onclick} /> }
+}
+
+/// A fault, a repair or a vote other than YES.
 pub(crate) struct Chip {
     label: String,
     /// The full description, if the label is short for one.
@@ -90,7 +126,8 @@ impl Chip {
     fn all(run: &Run) -> Vec<Self> {
         let faults =
             (0..run.scenario().interventions.len()).filter_map(|place| Self::of_fault(run, place));
-        let votes = Vote::all(run).filter(|vote| vote.is_no()).map(|vote| Self::of_vote(run, vote));
+        let votes =
+            Vote::all(run).filter(|vote| !vote.is_yes()).map(|vote| Self::of_vote(run, vote));
 
         let mut chips: Vec<Self> = faults.chain(votes).collect();
         chips.sort_by_key(|chip| chip.step.unwrap_or(u32::MAX));
@@ -139,12 +176,6 @@ impl Chip {
             Some(_) => "is-fault",
         };
 
-        // The button disappears with its fault.
-        let remove = on_remove.on_click(removal.clone()).reform(|event| {
-            focus_fault_buttons();
-            event
-        });
-
         html! {
             <li {class} title={title.clone()}>
                 if let Some(step) = step {
@@ -152,7 +183,7 @@ impl Chip {
                 } else {
                     <span>{ label }{ " (does not happen)" }</span>
                 }
-                <IconButton icon={Icon::Cross} name={format!("Remove “{label}”")} onclick={remove} />
+                { remove_button(label, removal.clone(), on_remove) }
             </li>
         }
     }

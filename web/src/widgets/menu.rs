@@ -355,8 +355,8 @@ fn menu_key(event: &KeyboardEvent) -> String {
 }
 
 /// Moves the focus within the menu. Returns whether the key was handled.
-fn walk(menu: &Element, key: &str) -> bool {
-    let Ok(found) = menu.query_selector_all(".menu-entry") else {
+pub(crate) fn walk(menu: &Element, key: &str) -> bool {
+    let Ok(found) = menu.query_selector_all(".menu-entry, .rule-choice") else {
         return false;
     };
     let lines = focus::elements(&found);

@@ -7,7 +7,7 @@ pub mod event_terms;
 pub mod inspector;
 pub mod node_cards;
 pub mod notes;
-mod rules;
+pub(crate) mod rules;
 mod safety;
 pub mod saga;
 pub mod selection;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::scenario::Fault;
+use coordinator_core::{rule_sheet::ChangedRule, scenario::Fault};
 use yew::prelude::*;
 
 use super::state::{Action, State};
@@ -15,7 +15,7 @@ use crate::{
         },
         store::{Action as RunAction, Dispatch},
     },
-    widgets::fault_chips::{Chip, MAX_CHIPS, STYLE},
+    widgets::fault_chips::{Chip, MAX_CHIPS, STYLE, rule_chip},
 };
 
 #[derive(PartialEq, Properties)]
@@ -23,10 +23,11 @@ pub(super) struct SharedFaultsProps {
     pub(super) state: UseReducerHandle<State>,
 }
 
-/// Renders a chip for each fault, repair and refusal, followed by the repairs that are possible.
+/// Renders a chip for each changed rule, fault, repair and refusal, and the possible repairs.
 #[component]
 pub(super) fn SharedFaults(SharedFaultsProps { state }: &SharedFaultsProps) -> Html {
     let chips = use_memo(state.lineup.clone(), |_| SharedChip::all(state));
+    let rules = use_memo(state.lineup.clone(), |_| rule_chips(state));
     let repairs = use_memo(state.lineup.clone(), |_| Repair::all(state));
     let shows_all = use_state_eq(|| false);
 
@@ -40,10 +41,11 @@ pub(super) fn SharedFaults(SharedFaultsProps { state }: &SharedFaultsProps) -> H
     html! {
         <div class="shared-faults">
             <style>{ STYLE }</style>
-            if chips.is_empty() {
+            if chips.is_empty() && rules.is_empty() {
                 <p class="fault-hint">{ "Or tap a box or a message in any picture." }</p>
             } else {
                 <ul class="fault-chips" aria-label="Faults in these runs">
+                    { for rules.iter().cloned() }
                     { for chips.iter().take(shown).map(|chip| chip.render(state)) }
                     if extra > 0 {
                         <li class="is-idle"><button type="button" onclick={move |_| shows_all.set(!*shows_all)}>{ toggle }</button></li>
@@ -53,6 +55,19 @@ pub(super) fn SharedFaults(SharedFaultsProps { state }: &SharedFaultsProps) -> H
             { for repairs.iter().map(|repair| repair.render(state)) }
         </div>
     }
+}
+
+/// Renders the changed rules of every pane. Removing one changes only its own pane.
+fn rule_chips(state: &UseReducerHandle<State>) -> Vec<Html> {
+    let mut chips = Vec::new();
+    for (place, pane) in state.panes.iter().enumerate() {
+        let dispatcher = state.dispatcher();
+        let in_pane = move |action| dispatcher.dispatch(Action::In(place, action));
+        let dispatch = Dispatch::Pane(in_pane.into());
+        let rules = ChangedRule::all(pane.state.run.scenario());
+        chips.extend(rules.iter().map(|rule| rule_chip(rule, false, &dispatch)));
+    }
+    chips
 }
 
 struct SharedChip {
@@ -84,7 +99,7 @@ impl SharedChip {
             let run = &pane.state.run;
             let new = Vote::all(run)
                 .enumerate()
-                .filter(|(nth, vote)| vote.is_no() && refusers.insert(*nth));
+                .filter(|(nth, vote)| !vote.is_yes() && refusers.insert(*nth));
             chips.extend(new.map(|(_, vote)| Self {
                 chip: Chip::of_vote(run, vote),
                 place,

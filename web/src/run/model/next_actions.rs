@@ -4,6 +4,7 @@ use coordinator_core::{
     compare::{FaultFate, ModelLimit, Side, Under, as_variant},
     fault::Nature,
     protocol::{ProcessId, ProtocolFamily, Role, Setup},
+    rule_sheet::{RuleId, RuleMarkKind, RuleSheet},
     scenario::{Draft, Fault, Notes, Scenario},
     simulate::{repairs, simulate},
     story::{Ending, Fix},
@@ -40,6 +41,20 @@ pub(crate) fn repairs_at(run: &Run, cursor: u32) -> Vec<(String, Fault)> {
     all.extend(others);
     all.truncate(MAX_REPAIRS);
     all
+}
+
+/// Returns the line at which a blocked run waits, if its menu offers another rule.
+pub(crate) fn waiting_rule(run: &Run) -> Option<RuleId> {
+    if run.explanation().result != Ending::Blocked {
+        return None;
+    }
+
+    let marks = run.firings()?.marks(&run.trace, run.end()..run.end());
+    let waits = |id| marks.iter().any(|mark| mark.line == id && mark.kind == RuleMarkKind::Waits);
+    // A leader can wait too, but its lines come before those of the databases.
+    let sheet = RuleSheet::of(run.scenario())?;
+    let line = sheet.lines().filter(|line| waits(line.id)).last()?;
+    if line.choices.is_empty() { None } else { Some(line.id) }
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Fault> {

@@ -62,6 +62,10 @@ impl Vote {
         self.outcome == WorkOutcome::Refused
     }
 
+    pub(crate) fn is_yes(self) -> bool {
+        self.outcome == WorkOutcome::Done
+    }
+
     /// Returns YES for a NO, and NO for any other vote.
     pub(crate) fn flipped(self) -> Self {
         Self {
@@ -70,10 +74,16 @@ impl Vote {
         }
     }
 
-    /// Returns the label of a YES or a NO, such as `Payment votes NO`.
+    /// Returns the label of the vote, such as `Payment votes NO`.
     pub(crate) fn label(self, run: &Run) -> String {
-        let predicate = Words::of(run).predicates[usize::from(self.is_no())];
-        format!("{} {predicate}", run.trace.setup.display_name(self.process))
+        let name = run.trace.setup.display_name(self.process);
+        if self.is_yes() || self.is_no() {
+            return format!("{name} {}", Words::of(run).predicates[usize::from(self.is_no())]);
+        }
+
+        let info = run.scenario().info();
+        let verb = if info.family.info().has_steps { "" } else { "votes " };
+        format!("{name} {verb}{}", info.outcome(self.outcome))
     }
 }
 

@@ -19,7 +19,7 @@ use crate::{
         model::{next_actions, run::Run, system::Family},
         store::Action,
     },
-    widgets::{copy_sql::CopySql, window::show_picture},
+    widgets::{copy_sql::CopySql, panels::rules::show_line, window::show_picture},
 };
 
 /// Renders the next actions. The first button is the primary one.
@@ -69,12 +69,27 @@ pub(super) fn actions(
         <div class="actions">
             { for buttons.into_iter().enumerate().map(button) }
             if *offer == Offer::Everything {
+                { rule_invitation(props) }
                 <CopySql run={run.clone()} />
             }
             for (words, href) in links.into_iter().flatten() {
                 <a {href}>{ words }</a>
             }
         </div>
+    }
+}
+
+/// Renders the button that opens the menu of the rule at which a blocked run waits.
+fn rule_invitation(props: &ConclusionProps) -> Html {
+    // A presentation, whose conclusion is folded, has no sheet.
+    let line = if props.folded { None } else { next_actions::waiting_rule(&props.run) };
+    let dispatch = props.dispatch.clone();
+    let onclick = move |_| show_line(line, true, &dispatch);
+
+    html! {
+        if line.is_some() {
+            <button type="button" class="rule-invitation" {onclick}>{ "Change the waiting rule" }</button>
+        }
     }
 }
 

@@ -5,14 +5,17 @@ mod report;
 
 use std::rc::Rc;
 
-use coordinator_core::rule_sheet::{RuleGroup, RuleLine, RuleMark, RuleMarkKind, RuleSheet};
+use coordinator_core::rule_sheet::{
+    ChangedRule, RuleGroup, RuleId, RuleLine, RuleMark, RuleMarkKind, RuleSheet,
+};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
-    platform::focus,
+    platform::{focus, pending_effects},
     run::{
-        model::{at_cursor::AtCursor, run::Run},
-        store::{Dispatch, State},
+        model::{at_cursor::AtCursor, panel::Column, run::Run},
+        store::{Action, Dispatch, State},
     },
     widgets::window::is_wide,
 };
@@ -42,6 +45,7 @@ fn Rules(props: &RulesProps) -> Html {
     let sheet = use_memo(at.run.clone(), |run| RuleSheet::of(run.scenario()));
     let old_sheet =
         use_memo(previous.clone(), |previous| RuleSheet::of(previous.as_ref()?.scenario()));
+    let changed = use_memo(at.run.clone(), |run| ChangedRule::all(run.scenario()));
     let shows_rare = use_state_eq(|| false);
 
     let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, at.frame()));
@@ -49,8 +53,16 @@ fn Rules(props: &RulesProps) -> Html {
     use_effect_with((marks.clone(), at.run.clone()), |_| keep_in_view());
 
     let Some(sheet) = &*sheet else { return html! {} };
-    let lines =
-        Lines { props, marks: &marks, old_sheet: (*old_sheet).as_ref(), shows_rare: *shows_rare };
+    let chosen = (*old_sheet).as_ref().and_then(|old| chosen_line(sheet, old));
+    let pinned = chosen.or_else(|| changed.iter().find_map(|rule| rule.line));
+    let lines = Lines {
+        props,
+        marks: &marks,
+        changed: &changed,
+        pinned,
+        old_sheet: (*old_sheet).as_ref(),
+        shows_rare: *shows_rare,
+    };
     let toggle_rare = {
         let shows_rare = shows_rare.clone();
         move |_| shows_rare.set(!*shows_rare)
@@ -72,13 +84,42 @@ fn Rules(props: &RulesProps) -> Html {
     }
 }
 
+/// Opens the tab, and focuses the button of a line's menu.
+pub(crate) fn show_line(line: Option<RuleId>, opens_menu: bool, dispatch: &Dispatch) {
+    dispatch.dispatch(Action::ShowPanel(Column::Rules.details().number()));
+    spawn_local(async move {
+        pending_effects::flush();
+        let target = line.map_or_else(|| ".rule-report".into(), menu::opener);
+        focus::give_first(&target);
+        if opens_menu {
+            focus::click_first(&target);
+        }
+    });
+}
+
+/// Returns the line whose menu leads from the `old` sheet to this one. A new mistake comes first,
+/// because it also corrects the line of an earlier one.
+fn chosen_line(sheet: &RuleSheet, old: &RuleSheet) -> Option<RuleId> {
+    let was_offered = |line: &&RuleLine| {
+        let mut choices = old.line(line.id).into_iter().flat_map(|old| &old.choices);
+        choices.any(|choice| !choice.is_current && choice.text == line.text)
+    };
+    sheet.lines().filter(was_offered).min_by_key(|line| !line.is_mistake).map(|line| line.id)
+}
+
 /// Scrolls the sheet to its marked lines. If they do not all fit, the lit one wins, and then a wait.
 fn keep_in_view() {
     // On a phone the sheet is below the picture, which must not scroll away.
-    if is_wide() {
-        for selector in [".rule.is-mistake", ".rule.is-cut-short", ".rule.waits", ".rule.acts"] {
-            focus::show_first(selector);
-        }
+    if !is_wide() {
+        return;
+    }
+
+    if let Some(sheet) = focus::first(".rule-sheet") {
+        let height = focus::first(".rule.is-pinned").map_or(0, |line| line.client_height());
+        _ = sheet.set_attribute("style", &format!("--pinned: {height}px"));
+    }
+    for selector in [".rule.is-pinned", ".rule.is-cut-short", ".rule.waits", ".rule.acts"] {
+        focus::show_first(selector);
     }
 }
 
@@ -86,6 +127,9 @@ fn keep_in_view() {
 struct Lines<'a> {
     props: &'a RulesProps,
     marks: &'a [RuleMark],
+    changed: &'a [ChangedRule],
+    /// The changed line that stays in view while the sheet scrolls.
+    pinned: Option<RuleId>,
     /// The sheet before the user's last change.
     old_sheet: Option<&'a RuleSheet>,
     shows_rare: bool,
@@ -111,14 +155,13 @@ impl Lines<'_> {
 
     fn line(&self, line: &RuleLine) -> Html {
         let RulesProps { at, dispatch, .. } = self.props;
-        let is_changed = self
-            .old_sheet
-            .is_some_and(|old| old.line(line.id).is_none_or(|old| old.text != line.text));
+        let is_new = self.old_sheet.is_some_and(|old| old.line(line.id).is_none());
         let class = classes!(
             "rule",
             self.marks_of(line).next().map(class_of),
             line.is_rare.then_some("is-rare"),
             line.is_mistake.then_some("is-mistake"),
+            (self.pinned == Some(line.id)).then_some("is-pinned"),
         );
 
         html! {
@@ -132,7 +175,7 @@ impl Lines<'_> {
                     }
                     if line.is_mistake {
                         <small class="is-mistake">{ "Mistake" }</small>
-                    } else if is_changed || line.correct.is_some() {
+                    } else if is_new || self.is_reworded(line) {
                         <small class="is-changed">{ "Changed" }</small>
                     }
                     if let Some(warning) = line.warning {
@@ -150,10 +193,12 @@ impl Lines<'_> {
         self.marks.iter().filter(|mark| mark.line == line.id)
     }
 
-    /// Returns whether a mistake, or the user's last change, has given a line another text.
+    /// Returns whether a mistake, an option or the user's last change has given a line another text.
     fn is_reworded(&self, line: &RuleLine) -> bool {
         let old = self.old_sheet.and_then(|old| old.line(line.id));
-        line.correct.is_some() || old.is_some_and(|old| old.text != line.text)
+        line.correct.is_some()
+            || self.changed.iter().any(|rule| rule.line == Some(line.id))
+            || old.is_some_and(|old| old.text != line.text)
     }
 }
 

@@ -1,12 +1,13 @@
 //! The menu of a line that an option or a mistake changes.
 
-use coordinator_core::rule_sheet::{RuleChoice, RuleLine};
+use coordinator_core::rule_sheet::{RuleChoice, RuleId, RuleLine};
 use yew::prelude::*;
 
 use crate::{
     hooks::use_popover_open::use_hold,
-    platform::dialog,
+    platform::{dialog, focus},
     run::store::{Action, Dispatch},
+    widgets::{conclusion::leave, menu::walk, window::is_wide},
 };
 
 #[derive(PartialEq, Properties)]
@@ -29,11 +30,12 @@ pub(super) fn RuleMenu(props: &RuleMenuProps) -> Html {
         let popover = event.target_unchecked_into::<web_sys::Element>();
         is_open.set(popover.matches(":popover-open") == Ok(true));
     };
+    let onkeydown = use_callback(line.id, |event: KeyboardEvent, line| on_key(&event, *line));
 
     html! {
         <>
-            <button type="button" class="rule-button" popovertarget={id.clone()}><span>{ &line.text.then }</span></button>
-            <div id={id.clone()} class="popover" popover="auto" {ontoggle}>
+            <button type="button" class="rule-button" popovertarget={id.clone()} onkeydown={onkeydown.clone()}><span>{ &line.text.then }</span></button>
+            <div id={id.clone()} class="popover" popover="auto" {ontoggle} {onkeydown}>
                 <ul aria-label={line.text.when.clone()}>
                     { for line.choices.iter().map(|choice| entry(props, choice, &id)) }
                 </ul>
@@ -42,13 +44,38 @@ pub(super) fn RuleMenu(props: &RuleMenuProps) -> Html {
     }
 }
 
+/// Returns the selector of the button that opens a line's menu.
+pub(super) fn opener(line: RuleId) -> String {
+    format!("[popovertarget=rule-{line}]")
+}
+
+/// Opens a line's menu on Down or Up, and moves the focus within it.
+fn on_key(event: &KeyboardEvent, line: RuleId) {
+    if event.ctrl_key() || event.meta_key() || event.alt_key() {
+        return;
+    }
+
+    let key = event.key();
+    let open_menu = || focus::first(&format!("#rule-{line}:popover-open"));
+    if matches!(&*key, "ArrowDown" | "ArrowUp") && open_menu().is_none() {
+        focus::click_first(&opener(line));
+    }
+    if open_menu().is_some_and(|menu| walk(&menu, &key)) {
+        event.prevent_default();
+    }
+}
+
 fn entry(props: &RuleMenuProps, choice: &RuleChoice, popover: &AttrValue) -> Html {
     let usual = props.line.choices.first().map(|first| &first.text.when);
     let onclick = {
         let (choice, dispatch) = (choice.clone(), props.dispatch.clone());
         let popover = popover.clone();
-        move |_| {
+        move |event: MouseEvent| {
             dialog::close_popover(&popover);
+            // On a phone, the new run would play above the edge of the screen.
+            if !choice.is_current && !is_wide() {
+                leave(&event);
+            }
             if !choice.is_current {
                 dispatch.dispatch(Action::choose_rule(&choice));
             }
@@ -57,13 +84,13 @@ fn entry(props: &RuleMenuProps, choice: &RuleChoice, popover: &AttrValue) -> Htm
 
     html! {
         <li>
-            <button type="button" aria-current={choice.is_current.then_some("true")} {onclick}>
+            <button type="button" class="rule-choice" aria-current={choice.is_current.then_some("true")} {onclick}>
                 <span>
                     if Some(&choice.text.when) != usual {
                         <i>{ &choice.text.when }{ ": " }</i>
                     }
                     { &choice.text.then }
-                    if choice.is_mistake {
+                    if choice.is_mistake && choice.is_current {
                         { " " }<small class="is-mistake">{ "Mistake" }</small>
                     }
                 </span>
