@@ -6,7 +6,7 @@ use core::ops::Range;
 use super::{RuleFiring, RuleFirings, RuleId};
 use crate::{
     event::{Event, Planned},
-    protocol::{ProcessId, ProcessSet},
+    protocol::{Phase, ProcessId, ProcessSet},
     snapshot::Snapshot,
     story::{agree, group, message, subject},
     trace::Trace,
@@ -28,7 +28,7 @@ pub struct RuleMark {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum RuleMarkKind {
-    /// The line's effects are on screen.
+    /// A running process follows the line in the steps of the frame.
     Acts,
     /// A process that is down crashed before it had carried out the line.
     CutShort,
@@ -38,7 +38,7 @@ pub enum RuleMarkKind {
 
 impl RuleFirings {
     /// Returns the marks of a frame, in the order of their kinds. The frame shows some steps of
-    /// `trace`, counted from 0, and the messages that are in flight after them.
+    /// `trace`, counted from 0.
     ///
     /// # Panics
     ///
@@ -80,15 +80,20 @@ impl RuleFirings {
         acts.chain(cut_short).chain(waits).collect()
     }
 
-    /// Returns the reason for the last decision, presumption or takeover whose effects are among
+    /// Returns the reason for the last decision, presumption or takeover that is made or carried out in
     /// some steps of `trace`, counted from 0. The sentence states only what the process knew.
     ///
     /// # Panics
     ///
     /// May panic if the firings are not those of `trace`.
     pub fn reason(&self, trace: &Trace, steps: Range<u32>) -> Option<String> {
+        // The announcement of a decision does not repeat its reason.
+        let is_new =
+            |firing: &&RuleFiring| self.decision_on_input(trace, firing.step) != Some(*firing);
         let shown = |steps: Range<u32>| {
-            steps.filter_map(|step| self.behind(step).or_else(|| self.silent_decision(trace, step)))
+            steps.filter_map(|step| {
+                self.behind(step).filter(is_new).or_else(|| self.decision_on_input(trace, step))
+            })
         };
         let (clause, reason) = shown(steps.clone()).rev().find_map(|firing| {
             self.line(firing).reason.as_ref().filter(|(clause, _)| *clause == firing.clause)
@@ -101,27 +106,28 @@ impl RuleFirings {
         Some(format!("{} {reason}.", subject(&trace.setup, who)))
     }
 
-    /// Returns the firing by which a process decides in a step, if it has nothing to log and nobody to tell.
-    fn silent_decision(&self, trace: &Trace, step: u32) -> Option<&RuleFiring> {
+    /// Returns the firing by which a process decides on the input of a step, before any effect.
+    fn decision_on_input(&self, trace: &Trace, step: u32) -> Option<&RuleFiring> {
         let events = trace.events_of(step);
         // A restarted process only reads an earlier decision back.
         let is_restart = events.iter().any(|event| matches!(event, Event::Recovered { .. }));
         if is_restart || events.iter().all(|event| event.new_decision().is_none()) {
             return None;
         }
-        self.until(step + 1).last().filter(|firing| firing.step == step && firing.plan.is_empty())
+        self.until(step + 1).last().filter(|firing| firing.step == step)
     }
 
-    /// Returns the firings that a frame shows. A rule is shown by its effects, which often come a
-    /// frame after its input, and by its input only if it has none.
+    /// Returns the firings of running processes that the caption of some steps describes. A caption
+    /// tells effects, timeouts, restarts and decisions, but an arrival only if it has no effect.
     fn shown(&self, trace: &Trace, snapshot: &Snapshot, steps: Range<u32>) -> Vec<&RuleFiring> {
+        let is_told = |firing: &&RuleFiring| {
+            firing.plan.is_empty()
+                || arrival(trace, firing).is_none()
+                || self.decision_on_input(trace, firing.step).is_some()
+        };
         let earlier = self.until(steps.start).len();
-        let inputs = self.until(steps.end).iter().skip(earlier);
-        let silent = inputs.filter(|firing| firing.plan.is_empty());
-
-        let in_flight =
-            snapshot.flights.iter().map(|flight| trace.messages[flight.id.index()].sent_in);
-        let effects = steps.chain(in_flight).filter_map(|step| self.behind(step));
+        let inputs = self.until(steps.end).iter().skip(earlier).filter(is_told);
+        let effects = steps.filter_map(|step| self.behind(step));
 
         // The result of finished work selects a line of its own, which may be another one.
         let is_overtaken = |firing: &RuleFiring| match firing.plan[..] {
@@ -130,7 +136,13 @@ impl RuleFirings {
             }
             _ => false,
         };
-        effects.filter(|firing| !is_overtaken(firing)).chain(silent).collect()
+        let (receipts, others): (Vec<_>, Vec<_>) = effects
+            .chain(inputs)
+            .filter(|firing| snapshot.processes[firing.process.index()].up && !is_overtaken(firing))
+            .partition(|firing| arrival(trace, firing) == Some(Phase::Receipt));
+
+        // A caption leaves out receipts if it has anything else to tell.
+        if others.is_empty() { receipts } else { others }
     }
 
     /// Returns the mark for the rule that a process, which is down, crashed in.
@@ -212,4 +224,12 @@ impl RuleFirings {
             .take_while(move |firing| Some(firing.step) >= restart)
             .filter(move |firing| firing.process == process)
     }
+}
+
+/// Returns the phase of the message that caused a firing, unless it had another kind of input.
+fn arrival(trace: &Trace, firing: &RuleFiring) -> Option<Phase> {
+    trace.events_of(firing.step).iter().find_map(|event| match event {
+        Event::Received { message, .. } => Some(trace.messages[message.index()].phase),
+        _ => None,
+    })
 }
