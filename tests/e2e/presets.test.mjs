@@ -54,7 +54,7 @@ suite('a preset question', (test) => {
     await page.goto('about:blank');
     await open('#/check/2pc');
     await page.getByText('Advanced', { exact: true }).click();
-    await page.getByRole('combobox', { name: /mistake/i }).selectOption({ label: await page.locator('option', { hasText: '(M7)' }).textContent() });
+    await page.getByRole('combobox', { name: /mistake/i }).selectOption('Restart without locks');
     await ask(page, SAFE);
     await headline(page, /^No\. .*a rival transaction.* can break this variant of 2PC/i).waitFor();
   });

@@ -26,6 +26,14 @@ pub struct ChangedRule {
 impl ChangedRule {
     /// Returns the changed rules of a run, with its mistakes first. A run without a sheet has none.
     pub fn all(run: &Scenario) -> Vec<Self> {
+        let info = run.info();
+        let correct = run.protocol.without_mistakes(run.options);
+        let usual = info.options_of(info.variant_of(&correct));
+        // Views ask on every frame, and most runs have no change to word a sheet for.
+        if run.options == usual {
+            return Vec::new();
+        }
+
         let Some(wording) = wording_of(run, &run.options) else { return Vec::new() };
         let changed = |name, is_mistake, line: Option<&Line>, restored: Options| {
             let shown = line.or_else(|| wording.lines().next())?;
@@ -47,9 +55,6 @@ impl ChangedRule {
             all.extend(changed(mistake.name.into(), true, line, restored));
         }
 
-        let info = run.info();
-        let correct = run.protocol.without_mistakes(run.options);
-        let usual = info.options_of(info.variant_of(&correct));
         for (place, option) in info.options.iter().enumerate() {
             let mut restored = run.options;
             restored.set(place, usual.get(place));

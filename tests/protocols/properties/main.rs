@@ -9,6 +9,7 @@ mod batch;
 mod captions;
 mod causal_past;
 mod causes;
+mod changed_rules;
 mod claims;
 mod endless;
 mod equal_runs;

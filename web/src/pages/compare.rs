@@ -25,6 +25,7 @@ mod toolbar;
 mod views;
 mod walk;
 
+use coordinator_core::rule_sheet::ChangedRule;
 use yew::prelude::*;
 
 use crate::{
@@ -34,7 +35,10 @@ use crate::{
     },
     platform::page,
     routes::{compare::settings::Settings, lab::is_recording},
-    run::store::Dispatch,
+    run::{
+        model::{headline::name_with_mistakes, run::Run},
+        store::Dispatch,
+    },
     widgets::{
         conclusion::outcome_tag,
         controls::{footer::footer, help::Help, notices::notice_with},
@@ -148,8 +152,17 @@ fn name_of(pane: &state::Pane) -> String {
     if is_recording(run.scenario()) {
         format!("{} (recorded)", run.name())
     } else {
-        run.name().into()
+        name_with_changes(run)
     }
+}
+
+/// Names the variant of a run and its changed rules, which may be all that tells two panes apart.
+fn name_with_changes(run: &Run) -> String {
+    // The initiator is also a convention for counting, which the panes usually share.
+    let valid = ChangedRule::all(run.scenario())
+        .into_iter()
+        .filter(|rule| !rule.is_mistake && !rule.revert.changes.contains_key("initiator"));
+    valid.fold(name_with_mistakes(run), |name, rule| format!("{name} · {}", rule.name))
 }
 
 /// Says why a pane is not comparable with the others, if it is not.

@@ -21,7 +21,7 @@ use crate::{
     },
     run::{
         diagram::Size,
-        model::{at_cursor::AtCursor, labels},
+        model::{at_cursor::AtCursor, headline::name_with_mistakes, labels},
         store::{Action, Dispatch},
     },
     widgets::{
@@ -132,7 +132,7 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     let protocol = if routes::lab::is_recording(run.scenario()) {
         Some(format!("{} (recorded): ", run.name()))
     } else {
-        (!is_named).then(|| format!("{}: ", run.name()))
+        (!is_named).then(|| format!("{}: ", name_with_mistakes(run)))
     };
 
     html! {

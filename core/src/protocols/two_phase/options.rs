@@ -46,7 +46,7 @@ options! {
         /// The behaviour of a participant that restarts in doubt.
         recovery: Recovery = OptionInfo {
             id: "recovery",
-            name: "After restarting in doubt",
+            name: "While recovering",
             about: "Whether a participant loads its in-doubt transactions from the log before accepting messages. \
                 If not, the participant replies with an error until recovery finishes.",
             kind: Recovery::CHOICES,
@@ -86,10 +86,10 @@ choices! {
     /// The behaviour of a participant that restarts in doubt.
     pub enum Recovery {
         /// R* 2.2: the participant recovers before it handles messages.
-        First: "first", "recover before accepting messages";
+        First: "first", "take no messages";
         /// The participant handles messages during recovery, and knows of no transaction until it
         /// has read its log.
-        Serving: "serving", "accept messages while recovering";
+        Serving: "serving", "take messages";
     }
 }
 

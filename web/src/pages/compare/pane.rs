@@ -122,10 +122,14 @@ fn head(props: &PaneProps) -> Html {
     let variants: Vec<&'static Variant> =
         ProtocolId::all().flat_map(|protocol| offered(protocol.info())).collect();
     let variant = scenario.info().variant_of(&scenario.options);
-    // A recording, or a variant that is not offered, is listed last.
-    let chosen = variants.iter().position(|it| it.id == variant.id).unwrap_or(variants.len());
+    // A recording, a changed rule, or a variant that is not offered, is listed last.
+    let own_name = name_of(&pane);
+    let chosen = variants
+        .iter()
+        .position(|it| it.id == variant.id && it.name == own_name)
+        .unwrap_or(variants.len());
     let mut choices: Vec<AttrValue> = variants.iter().map(|it| it.name.into()).collect();
-    let protocol = choices.get(chosen).cloned().unwrap_or_else(|| name_of(&pane).into());
+    let protocol = AttrValue::from(own_name);
     if chosen == variants.len() {
         let qualifier = if choices.contains(&protocol) { ", modified" } else { "" };
         choices.push(format!("{protocol}{qualifier}").into());

@@ -112,13 +112,14 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     };
     let crowded = (run.trace.setup.processes.len() > FEW).then_some("is-crowded");
     let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
+    let name = super::name_with_changes(run);
     // The names of the other stores include their levels.
     let level =
         (Level::of(&run.trace.setup) == Some(Level::Serialisable)).then_some(" (serialisable)");
 
     html! {
-        <section class={classes!("shown-run", crowded)} aria-label={run.protocol()}>
-            <h2>{ run.protocol() }{ level }</h2>
+        <section class={classes!("shown-run", crowded)} aria-label={name.clone()}>
+            <h2>{ name }{ level }</h2>
             <div class="present-stage">
                 <div>
                     <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}

@@ -49,9 +49,11 @@ impl Headline {
 /// Returns the line that names a run in the list of recent runs.
 pub(crate) fn one_line(run: &Run) -> String {
     match first_fault(run).map(Beat::heading) {
-        Some(fault) => format!("{fault} · {}, {}", run.name(), narrate::faults(&run.trace)),
+        Some(fault) => {
+            format!("{fault} · {}, {}", name_with_mistakes(run), narrate::faults(&run.trace))
+        }
         None if run.is_design() => run.title(),
-        None => format!("{} · {}", run.title(), run.name()),
+        None => format!("{} · {}", run.title(), name_with_mistakes(run)),
     }
 }
 
@@ -65,10 +67,18 @@ pub(crate) fn setting(run: &Run) -> String {
     }
 }
 
+/// Names the program or the variant of a run, followed by the wrong rules of its sheet.
+pub(crate) fn name_with_mistakes(run: &Run) -> String {
+    if !run.has_rule_sheet() {
+        return run.name().into();
+    }
+    run.scenario().protocol.title(run.scenario().options)
+}
+
 /// Names the variant of a run, and its initiator if that is a database.
 fn name_with_initiator(run: &Run) -> String {
     let clause = initiator::database(run).map(|name| format!(", started by {name}"));
-    format!("{}{}", run.name(), clause.unwrap_or_default())
+    format!("{}{}", name_with_mistakes(run), clause.unwrap_or_default())
 }
 
 /// Counts the participants of a run, such as `3 databases`.
