@@ -34,7 +34,7 @@ use crate::help::{self, Topic, text};
 use faults::Faults;
 pub(crate) use given::Given;
 pub(crate) use numbers::allow_negative;
-use participants::Participants;
+pub(crate) use participants::Participants;
 use script::StoreScript;
 
 /// Checks, explains and simulates distributed transactions.

@@ -1,9 +1,10 @@
 //! `coordinator rules`: prints the rule sheet of a protocol, and the lines that fire in a run.
 
+mod choices;
+
 use std::collections::BTreeMap;
 
 use coordinator_core::{
-    event::Planned,
     protocol::{ProcessId, Setup, WorkOutcome},
     report::Played,
     rule_sheet::{RuleFiring, RuleFirings, RuleLine, RuleSheet},
@@ -23,6 +24,8 @@ use crate::{
 /// The column at which the actions begin.
 const ACTIONS: usize = 38;
 
+const CHOICES_HINT: &str = "A marked rule (*) can be changed. Add --choices to list the changes, and the --with that makes each.";
+
 /// Runs the `rules` command.
 pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
     let input = input::run_or_protocol(&args.scenario)?;
@@ -39,10 +42,11 @@ pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
     let link = if scenario == input.link.scenario { input.link } else { Link::new(scenario) };
     let trace = input::play(&link, Played::whole)?.effective()?.trace.with_shop_names();
     let firings = if is_run { RuleFirings::of(&trace) } else { None };
+    let firings = firings.as_ref().map(RuleFirings::occurrences);
 
     let with_firings = |rule| Line {
         rule,
-        fired: firings.as_ref().map(|firings| Fired::of(rule, firings.all(), &trace)),
+        fired: firings.as_ref().map(|firings| Fired::of(rule, firings, &trace)),
     };
     let roles = sheet.roles.iter();
     let report = Report {
@@ -58,7 +62,13 @@ pub(crate) fn rules(args: &Rules) -> Result<Answer, Problem> {
         legend: RuleSheet::LEGEND,
     };
 
-    Ok(Answer::fine(if args.json { json(&report) } else { report.text(run::settings(&trace)) }))
+    Ok(Answer::fine(if args.json {
+        json(&report)
+    } else if args.choices {
+        format!("{}\n{}", run::settings(&trace).join("\n"), choices::text(&sheet))
+    } else {
+        report.text(run::settings(&trace))
+    }))
 }
 
 fn no_sheet(scenario: &Scenario) -> Problem {
@@ -120,7 +130,7 @@ impl<'a> Fired<'a> {
     fn of(rule: &RuleLine, firings: &[RuleFiring], trace: &'a Trace) -> Vec<Self> {
         let mut by_process = BTreeMap::<ProcessId, Self>::new();
         for firing in firings {
-            if firing.line != rule.id || !is_counted(firing, firings, trace) {
+            if firing.line != rule.id {
                 continue;
             }
 
@@ -132,19 +142,6 @@ impl<'a> Fired<'a> {
         }
         by_process.into_values().collect()
     }
-}
-
-/// Returns whether a firing is an application of its rule. One that only begins local work is not,
-/// because the result of that work fires the same line again, or the line of a refusal.
-fn is_counted(firing: &RuleFiring, firings: &[RuleFiring], trace: &Trace) -> bool {
-    if !matches!(firing.plan[..], [Planned::Work(_)]) {
-        return true;
-    }
-
-    // The database at which an order arrives can have a line that does nothing but begin the work.
-    let is_saga = trace.scenario.info().family.info().has_steps;
-    let is_continued = || firings.iter().any(|later| later.step > 0 && later.line == firing.line);
-    firing.step == 0 && !is_saga && !is_continued()
 }
 
 impl Report<'_> {
@@ -165,14 +162,20 @@ impl Report<'_> {
             }
         }
 
-        format!("{}\n\n{}", rows.join("\n"), wrapped(self.legend, MAX_WIDTH))
+        format!("{}\n\n{}\n{CHOICES_HINT}\n", rows.join("\n"), wrapped(self.legend, MAX_WIDTH))
     }
 }
 
 impl Line<'_> {
     /// Lays the rule out in two columns, with its notes below the action.
     fn rows(&self) -> Vec<String> {
-        let mark = if self.rule.is_mistake { '✗' } else { ' ' };
+        let mark = if self.rule.is_mistake {
+            '✗'
+        } else if self.rule.choices.is_empty() {
+            ' '
+        } else {
+            '*'
+        };
         let mut left = format!("{mark} {} ", self.rule.text.when);
         let mut rows = Vec::new();
         if left.chars().count() > ACTIONS {

@@ -3,6 +3,7 @@
 
 mod hint;
 mod text;
+mod with;
 
 use std::time::Instant;
 
@@ -75,6 +76,7 @@ pub(crate) fn check(
     input::refuse_settings(argument)?;
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
+    let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
     let report = match args.engine {
         Engine::Ours => Report::of(&args.settings.job(&query), base)?.0,
         Engine::Stateright if args.settings.strict => {

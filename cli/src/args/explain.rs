@@ -35,6 +35,9 @@ pub(crate) struct Rules {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) faults: Faults,
+    /// Lists the ways to change each rule, and the --with that makes each change.
+    #[arg(long)]
+    pub(crate) choices: bool,
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,

@@ -26,6 +26,12 @@ pub(crate) struct CheckFlags {
     pub(crate) script: StoreScript,
     #[command(flatten)]
     pub(crate) settings: Settings,
+    /// Sets an option or a vote, as in "mistake: m4".
+    ///
+    /// Can be repeated. `coordinator rules INPUT --choices` lists the settings that change a rule. If a vote is set,
+    /// only that combination of votes is searched. A fault or a duration is an error, because the search chooses those.
+    #[arg(long, value_name = "SETTING", help_heading = heading::SCENARIO)]
+    pub(crate) with: Vec<String>,
     /// The search engine.
     ///
     /// Builds with the `stateright` feature can use stateright as a multi-core cross-check. It checks only safety, with

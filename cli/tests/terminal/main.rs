@@ -30,6 +30,7 @@ mod pasted;
 mod program;
 mod reduction;
 mod repeated_settings;
+mod rule_choices;
 mod rules;
 mod run;
 mod run_kinds;

@@ -30,9 +30,10 @@ fn a_protocol_has_its_roles_with_the_rare_lines_last() {
         "These rules assume that logs survive crashes",
         "Checkout, the coordinator",
         "All vote YES → Log “commit”, then send COMMIT",
-        "Rarer cases: INQUIRY while it counts votes → Say nothing",
+        "Rarer cases: * INQUIRY while it counts votes → Say nothing",
         "Each database",
         RuleSheet::LEGEND,
+        "Add --choices",
     ];
     assert!(parts.map(|part| text.find(part).expect(part)).is_sorted(), "{text}");
     assert!(!text.contains("Fired") && !text.contains("MISTAKE"), "{text}");
@@ -153,6 +154,15 @@ fn a_rule_with_local_work_counts_once_and_by_its_result() {
     let args = ["rules", "2pc-commit", "--with", "initiator: participant", "--json"];
     let sheet = say(&args).exits(0).json();
     assert_eq!(line(&sheet, "The order arrives at the first database")["fired"][0]["times"], 1);
+}
+
+#[test]
+fn a_repeat_that_is_done_again_counts_only_as_a_repeat() {
+    let sheet = command("rules m14-refunded-twice --json").exits(0).json();
+    let once = |process| json!({ "process": process, "times": 1, "cut_short": [] });
+    assert_eq!(line(&sheet, "A repeat, unrecognised")["fired"], json!([once("s2")]));
+    let undo = line(&sheet, "An undo of a step that is done, and not yet undone");
+    assert_eq!(undo["fired"], json!([once("s1"), once("s2")]));
 }
 
 #[test]

@@ -1,13 +1,13 @@
 //! Finds the line behind each send, write and start of work in a run.
 
-use alloc::{vec, vec::Vec};
+use alloc::{collections::BTreeMap, vec, vec::Vec};
 
 use super::{RuleId, wording_of};
 use crate::{
     event::{Event, Planned},
     protocol::ProcessId,
     trace::Trace,
-    vocabulary::sheet::{Line, Wording},
+    vocabulary::sheet::{Line, Wording, WorkPart},
 };
 
 /// Every application of a rule in one run.
@@ -57,9 +57,36 @@ impl RuleFirings {
         Some(firings)
     }
 
-    /// Returns the firings in the order of their inputs.
+    /// Returns the firings in the order of their inputs. A rule with local work fires when the work
+    /// begins and again when it ends, so use [`Self::occurrences`] to count.
     pub fn all(&self) -> &[RuleFiring] {
         &self.all
+    }
+
+    /// Returns one firing for each time that the condition of a line arose, in order.
+    pub fn occurrences(&self) -> Vec<RuleFiring> {
+        let mut found: Vec<RuleFiring> = Vec::new();
+        // The index of each firing that borrows work, by its process and the line that lends it.
+        let mut borrowed = BTreeMap::new();
+        for firing in &self.all {
+            let begins_work = matches!(firing.plan[..], [Planned::Work(_)]);
+            let key = (firing.process, firing.line);
+            if begins_work && self.line(firing).work == WorkPart::Result {
+                borrowed.remove(&key);
+                if let Some(last) = found.last()
+                    && (last.step, last.process) == (firing.step, firing.process)
+                    && last.plan.is_empty()
+                    && self.line(last).work == WorkPart::Borrowed
+                {
+                    borrowed.insert(key, found.len() - 1);
+                }
+            } else if let Some(borrower) = borrowed.remove(&key) {
+                found[borrower].cut_short = firing.cut_short;
+            } else {
+                found.push(firing.clone());
+            }
+        }
+        found
     }
 
     /// Returns the firings whose input came before a cursor.

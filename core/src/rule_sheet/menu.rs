@@ -38,6 +38,8 @@ pub struct RuleChoice {
     /// The options that the choice changes, with their values as a scenario file spells them.
     #[serde(rename = "options")]
     pub changes: BTreeMap<&'static str, String>,
+    /// The lines that make the choice in [`with_faults`](crate::story::with_faults), including any vote that it needs.
+    pub with: Vec<String>,
     /// A sentence about another setting that the mistake needs, and that the choice therefore changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub side_effect: Option<&'static str>,
@@ -121,11 +123,15 @@ impl Menu<'_> {
             return Some(RuleChoice { is_mistake: true, ..self.choice(self.run.options)? });
         }
 
+        let mut choice = self.choice(mistake.options)?;
+        if mistake.needs_reader {
+            choice.with.push(format!("p{} votes read", self.run.votes.len()));
+        }
         Some(RuleChoice {
             is_mistake: true,
             side_effect: mistake.side_effect,
             needs_reader: mistake.needs_reader,
-            ..self.choice(mistake.options)?
+            ..choice
         })
     }
 
@@ -146,12 +152,14 @@ impl Menu<'_> {
 
     /// Describes a change to other options, given the line and the sheet that they produce.
     fn change_to(&self, options: Options, line: &Line, after: &Wording) -> RuleChoice {
+        let changes = self.changes(&options);
         RuleChoice {
             text: RuleText::of(line),
             is_mistake: false,
             warning: line.warning,
             is_current: options == self.run.options,
-            changes: self.changes(&options),
+            with: changes.iter().map(|(option, value)| format!("{option}: {value}")).collect(),
+            changes,
             side_effect: None,
             notice: self.notice(after),
             options,

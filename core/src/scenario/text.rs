@@ -282,8 +282,20 @@ fn apply_setting(draft: &mut Draft, left: &str, right: &str) -> Option<Result<()
             let place = draft.info().option(left)?;
             option_value(draft.info().options[place].kind, right)
                 .map(|value| draft.options.set(place, value))
+                .map_err(|why| with_mistake_names(why, draft.protocol, place))
         }
     })
+}
+
+/// Adds the meaning of each code to an error about the option that chooses a mistake.
+fn with_mistake_names(mut why: String, protocol: ProtocolId, option: usize) -> String {
+    let OptionKind::Choice(choices) = protocol.info().options[option].kind else { return why };
+    for mistake in protocol.named_mistakes().filter(|mistake| mistake.option == option) {
+        if let Some(choice) = choices.get(usize::from(mistake.wrong)) {
+            let _ = write!(why, "; {} is “{}”", choice.id, choice.name);
+        }
+    }
+    why
 }
 
 /// Checks the final value of each numeric option here, because [`Invalid::Option`] has no range.

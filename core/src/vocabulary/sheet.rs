@@ -63,6 +63,8 @@ pub(crate) struct Line {
     pub(crate) timer: Option<u8>,
     /// Whether a blocked process waits at this line if it has no timer.
     pub(crate) holds_doubt: bool,
+    /// The line's part in the local work that follows it.
+    pub(crate) work: WorkPart,
     /// The correct options that the line's menu offers.
     pub(crate) offers: Vec<Options>,
     /// The mistakes that the line's menu offers.
@@ -70,6 +72,17 @@ pub(crate) struct Line {
     /// The property that the line gives up under these options, although it is no mistake.
     pub(crate) warning: Option<RuleWarning>,
     applies: bool,
+}
+
+/// The part of local work, such as preparing or a saga's step, that a line describes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WorkPart {
+    /// The condition includes the result of any work, so it is not met until that work ends.
+    Result,
+    /// The line only begins the work, whose result selects another line.
+    Start,
+    /// The line borrows the work of the line that is cited next, whose own condition is not met.
+    Borrowed,
 }
 
 /// A property that a rule gives up by design.
@@ -96,6 +109,7 @@ pub(crate) fn line(
         reason: None,
         timer: None,
         holds_doubt: false,
+        work: WorkPart::Result,
         offers: Vec::new(),
         mistakes: Vec::new(),
         warning: None,
@@ -140,6 +154,16 @@ impl Line {
     /// Marks the line as the one at which a blocked process without a timer waits.
     pub(crate) fn holding_doubt(self) -> Self {
         Self { holds_doubt: true, ..self }
+    }
+
+    /// Marks the line as one that only [begins](WorkPart::Start) local work.
+    pub(crate) fn starting_work(self) -> Self {
+        Self { work: WorkPart::Start, ..self }
+    }
+
+    /// Marks the line as one that can [borrow](WorkPart::Borrowed) the work of another.
+    pub(crate) fn borrowing_work(self) -> Self {
+        Self { work: WorkPart::Borrowed, ..self }
     }
 
     /// Warns that the line gives up a property, if a condition on the options holds. Every choice

@@ -259,6 +259,7 @@ fn serving(config: Config) -> Vec<Line> {
         .offers_mistake(wrong(config, Mistake::KeyAfterEffect)),
         line(Clause::Refuse, "Such a step, but it must refuse", refusal(config)),
         line(Clause::Repeat, repeat, "Change nothing, and repeat the reply")
+            .borrowing_work()
             .or_wrongly(wrong(config, Mistake::NoKeys), "Do it again"),
         line(
             Clause::Undo,
@@ -284,6 +285,7 @@ fn guarding(config: Config) -> Vec<Line> {
         )
         .or_wrongly(wrong(config, Mistake::NoTombstone), "Reply “done”, and log nothing"),
         line(Clause::StepAfterUndo, "A step after its undo or tombstone", late_step)
+            .borrowing_work()
             .or_wrongly(wrong(config, Mistake::UndoneSaysDone), "Reply “done”"),
         line(
             Clause::Busy,

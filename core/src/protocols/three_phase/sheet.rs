@@ -198,6 +198,7 @@ fn voting(config: Config) -> Vec<Line> {
             "The order arrives at the first database",
             "Act as if VOTE-REQ had arrived",
         )
+        .starting_work()
         .only_if(config.initiator == Initiator::Participant)
         .rare(),
         line(

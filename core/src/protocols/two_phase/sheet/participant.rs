@@ -24,6 +24,7 @@ impl Sheet {
 
         vec![
             line(Clause::Initiate, "The order arrives at the first database", initiate)
+                .starting_work()
                 .only_if(self.config.initiator == Initiator::Participant)
                 .rare(),
             line(
