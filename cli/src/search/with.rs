@@ -27,9 +27,16 @@ pub(super) fn apply(
     }
 
     let given = &query.scenario;
-    let changed = with_faults(given, lines).map_err(Problem::new)?;
-    let settings = lines.iter().map(|line| setting(&changed, line));
-    for (line, setting) in lines.iter().zip(settings.collect::<Result<Vec<_>, _>>()?) {
+    // The named settings come first, because they decide which processes can vote.
+    let (named, sentences): (Vec<_>, Vec<_>) =
+        lines.iter().partition(|line| named_setting(given, line).is_some());
+    let mut changed = given.with_lines(&named).map_err(Problem::new)?;
+    for line in sentences {
+        changed = with_vote(&changed, line).ok_or_else(|| unsearchable(given, line))?;
+    }
+
+    for line in lines {
+        let setting = named_setting(given, line).unwrap_or(Setting::Votes);
         let holds = with_faults(&changed, &[line]).is_ok_and(|again| match setting {
             Setting::Size => again.votes.len() == changed.votes.len(),
             Setting::Option | Setting::Votes => again == changed,
@@ -59,26 +66,34 @@ pub(super) fn apply(
     Ok(Query { scenario: changed, ..query })
 }
 
-/// Classifies a line that `scenario` already has, and refuses one that means nothing to a search.
-fn setting(scenario: &Scenario, line: &str) -> Result<Setting, Problem> {
-    let name = line.split_once(':').map(|(name, _)| name.trim().to_ascii_lowercase());
-    // The text format reads comments and some faults, but no sentence about a vote.
-    let is_vote = || {
-        scenario.with_lines(&[line]).is_err()
-            && with_faults(scenario, &[line])
-                .is_ok_and(|again| again.interventions == scenario.interventions)
-    };
-    match name.as_deref() {
-        Some("participants") => Ok(Setting::Size),
-        Some("votes") => Ok(Setting::Votes),
-        Some(name) if scenario.info().option(name).is_some() => Ok(Setting::Option),
-        Some("script") => {
-            Err(Problem::new("`check` takes a script from --script, not from --with"))
-        }
-        None if is_vote() => Ok(Setting::Votes),
-        _ => Err(Problem::new(format_args!(
-            "`{line}` is not an option or a vote, and a search chooses its own faults and timing: \
-             allow them with flags such as `--crashes 1`, or play this one run with `coordinator explain`"
-        ))),
+/// Classifies a line of the form `name: value`, unless that name means nothing to a search.
+fn named_setting(scenario: &Scenario, line: &str) -> Option<Setting> {
+    let (name, _) = line.split_once(':')?;
+    match name.trim().to_ascii_lowercase().as_str() {
+        "participants" => Some(Setting::Size),
+        "votes" => Some(Setting::Votes),
+        name => scenario.info().option(name).map(|_| Setting::Option),
     }
+}
+
+/// Applies a sentence, if it does nothing but set votes.
+fn with_vote(scenario: &Scenario, line: &str) -> Option<Scenario> {
+    // The text format reads other settings, comments and some faults, but no sentence about a vote.
+    if line.contains(':') || scenario.with_lines(&[line]).is_ok() {
+        return None;
+    }
+    with_faults(scenario, &[line])
+        .ok()
+        .filter(|changed| changed.interventions == scenario.interventions)
+}
+
+fn unsearchable(scenario: &Scenario, line: &str) -> Problem {
+    let options = scenario.info().options.iter().map(|option| option.id);
+    let names: Vec<_> = options.chain(["participants", "votes"]).collect();
+    Problem::new(format_args!(
+        "`{line}` is not an option or a vote of this protocol: write `NAME: VALUE`, where NAME is one of {}. \
+         A search chooses its own faults and timing, so allow faults with flags such as `--crashes 1`, \
+         or play one run with `coordinator explain`",
+        names.join(", ")
+    ))
 }

@@ -47,16 +47,24 @@ fn assert_flags_make_their_choices(settings: &str) {
 }
 
 #[test]
-fn the_printed_flags_make_each_choice_of_a_commit_protocol() {
-    for settings in ["2pc", "3pc", "3pc-course-abort", "3pc-quorum", "paxos-commit"] {
-        assert_flags_make_their_choices(settings);
-    }
+fn the_printed_flags_make_each_choice_of_two_phase_commit() {
+    assert_flags_make_their_choices("2pc");
 }
 
 #[test]
-fn the_printed_flags_make_each_choice_of_a_saga() {
-    assert_flags_make_their_choices("saga-orchestrated\npivot: 1\nretriable-from: 2");
-    assert_flags_make_their_choices("saga-choreographed");
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn the_printed_flags_make_each_choice_of_the_other_protocols() {
+    for settings in [
+        "3pc",
+        "3pc-course-abort",
+        "3pc-quorum",
+        "paxos-commit",
+        "saga-orchestrated\npivot: 1\nretriable-from: 2",
+        "checkout\nparticipants: 3",
+        "saga-choreographed",
+    ] {
+        assert_flags_make_their_choices(settings);
+    }
 }
 
 #[test]
@@ -79,6 +87,8 @@ fn check_refuses_what_a_search_would_ignore() {
         "p2 votes no and C crashes at tick 30",
         "latency: 10",
         "seed: 3",
+        "p2 votes no, seed: 3",
+        "mistak: m1",
         "title: Mine",
         "# mistake: m4",
         "----",
