@@ -91,6 +91,8 @@ macro_rules! choices {
 
 /// Defines a protocol's mistakes: an enum, the option that enables one, and a catalogue. Links
 /// encode the order, so only append.
+///
+/// Every view quotes a mistake's `name`, so it is a short instruction in the words of the rule sheet.
 macro_rules! mistakes {
     ($($mistake:ident {
         id: $id:expr,

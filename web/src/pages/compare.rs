@@ -201,3 +201,24 @@ fn tabs(state: &UseReducerHandle<State>) -> Html {
         </div>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn a_pane_names_its_changed_rules() {
+        for (settings, name) in [
+            ("", "2PC"),
+            ("mistake: m4", "2PC, abort alone (a mistake)"),
+            ("mistake: m1", "2PC, vote YES, then log (a mistake)"),
+            ("termination: nobody", "2PC · When in doubt, ask: nobody"),
+        ] {
+            let scenario =
+                Scenario::from_text(&format!("protocol: 2pc\n{settings}")).expect(settings);
+            assert_eq!(name_with_changes(&Run::of(&scenario)), name);
+        }
+    }
+}

@@ -32,7 +32,7 @@ mistakes! {
     NoLocks {
         id: "no locks",
         choice: "no-locks",
-        name: "no locks at all",
+        name: "Read and write without locks",
         about: "Reads and writes take no locks.",
         breaks: "DIRTY",
         scenario: "kv-dirty-read",
@@ -40,7 +40,7 @@ mistakes! {
     LocksLost {
         id: "M7",
         choice: "m7",
-        name: "Locks are not reacquired after a restart (M7)",
+        name: "Restart without locks",
         about: "An in-doubt transaction does not reacquire its locks after a restart.",
         breaks: "DIRTY",
         scenario: "kv-m7-locks-lost",
@@ -48,7 +48,7 @@ mistakes! {
     EarlyRelease {
         id: "early release",
         choice: "early-release",
-        name: "Locks are released after voting",
+        name: "Release the locks after voting",
         about: "A shard releases its locks when it votes instead of holding them until the decision.",
         breaks: "DIRTY",
         scenario: "kv-early-release",

@@ -209,12 +209,12 @@ impl<'a> Broken<'a> {
         let replay = self.if_mended(Variation::most_faithful(replays))?;
 
         // Two settings can make the same mistake.
-        let mut rules: Vec<_> = mistakes.iter().map(|mistake| mistake.rules).collect();
-        rules.sort_by_key(|rule| rule.id);
-        rules.dedup();
-        let wrong: Vec<_> = rules.iter().map(|rule| rule.wrong).collect();
-        let right: Vec<_> = rules.iter().map(|rule| rule.right).collect();
-        let change = Change::Mistake(Safeguard::new(rules[0], run, self.trace));
+        let mut mistakes = mistakes.to_vec();
+        mistakes.sort_by_key(|mistake| mistake.rules.id);
+        mistakes.dedup_by_key(|mistake| mistake.rules.id);
+        let wrong: Vec<_> = mistakes.iter().map(|mistake| mistake.name()).collect();
+        let right: Vec<_> = mistakes.iter().map(|mistake| mistake.rules.right).collect();
+        let change = Change::Mistake(Safeguard::new(mistakes[0].rules, run, self.trace));
         Some(self.fix([&wrong.join(". "), &right.join(". ")], &replay, change))
     }
 

@@ -93,7 +93,7 @@ impl Safeguard {
             return None;
         }
 
-        let wrong = mistake.rules.wrong;
+        let wrong = mistake.name();
         let repaired = repaired_runs(trace);
         let is_untested = repaired.is_empty() && !open_repairs(trace).is_empty();
         let effect = if let Some((repairs, _)) = repaired.iter().find(|(_, run)| is_broken(run)) {

@@ -15,9 +15,7 @@ use crate::{
 pub(crate) struct Rules {
     /// The id in the protocol's catalogue, such as `M1`.
     pub(crate) id: &'static str,
-    /// The rule with the mistake, as an instruction.
-    pub(crate) wrong: &'static str,
-    /// The rule without it, as an instruction that is read after `wrong`.
+    /// The right rule, as an instruction that is read after the mistake's name.
     pub(crate) right: &'static str,
     /// The right rule as a sentence that stands alone.
     pub(crate) safeguard: &'static str,
@@ -35,6 +33,11 @@ pub(crate) struct Mistake {
 impl Mistake {
     fn of(protocol: ProtocolId, setting: MistakeSetting) -> Option<Self> {
         Some(Self { rules: rules_of(protocol.info(), setting.info.id)?, setting })
+    }
+
+    /// Returns the wrong rule, as an instruction.
+    pub(crate) const fn name(self) -> &'static str {
+        self.setting.name
     }
 
     /// Returns the run with this mistake.

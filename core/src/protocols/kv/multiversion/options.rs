@@ -36,7 +36,7 @@ mistakes! {
     NoReadWait {
         id: "no read wait",
         choice: "no-read-wait",
-        name: "Readers ignore prepared writers",
+        name: "Read the old version while a writer is prepared",
         about: "A snapshot read does not wait for a prepared writer that may precede it.",
         breaks: "READ-SKEW",
         scenario: "kv-no-read-wait",

@@ -1,4 +1,4 @@
-//! The wrong rule and the right rule of each mistake.
+//! The right rule of each mistake. The wrong rule is the mistake's name.
 //!
 //! The table is separate from the protocols' metadata, so that the page's first load does not
 //! include it.
@@ -19,98 +19,84 @@ pub(super) const RULES: &[(&str, &[Rules])] = &[
 const TWO_PHASE: &[Rules] = &[
     Rules {
         id: "M1",
-        wrong: "Vote YES, then log",
         right: "Log “prepare”, then vote YES",
         safeguard: "Participants save their vote to disk before they send YES.",
         question: "What if they sent YES first?",
     },
     Rules {
         id: "M2",
-        wrong: "Send COMMIT, then log",
         right: "Log “commit”, then send COMMIT",
         safeguard: "The coordinator saves its decision to disk before it sends COMMIT.",
         question: "What if it sent COMMIT first?",
     },
     Rules {
         id: "M3",
-        wrong: "Forget a commit at once",
         right: "Remember it until everyone has acknowledged it",
         safeguard: "The coordinator remembers a commit until every participant has acknowledged it.",
         question: "What if it forgot at once?",
     },
     Rules {
         id: "M4",
-        wrong: "Abort alone",
         right: "After voting YES, keep asking for the decision",
         safeguard: "A participant that has voted YES never decides alone: it keeps asking for the decision.",
         question: "What if it aborted alone?",
     },
     Rules {
         id: "M5",
-        wrong: "Commit if most vote YES",
         right: "Commit only if all vote YES",
         safeguard: "The coordinator commits only if every participant has voted YES.",
         question: "What if a majority were enough?",
     },
     Rules {
         id: "M6",
-        wrong: "Log no list of databases",
         right: "Log the list of databases, then send VOTE-REQ",
         safeguard: "The coordinator saves the list of participants before it asks for their votes.",
         question: "What if it didn’t save the list?",
     },
     Rules {
         id: "M7",
-        wrong: "Restart without locks",
         right: "Lock the rows in doubt again before serving anyone",
         safeguard: "After a restart, a participant in doubt takes its locks again before it serves anyone.",
         question: "What if it didn’t take them?",
     },
     Rules {
         id: "M24",
-        wrong: "Answer INQUIRY before deciding",
         right: "Give no answer until the decision is made",
         safeguard: "The coordinator gives no answer about the outcome while it is still collecting votes.",
         question: "What if it answered early?",
     },
     Rules {
         id: "M25",
-        wrong: "Send ACK before recovering",
         right: "Finish recovering, then send ACK",
         safeguard: "A restarted participant acknowledges no decision until it has read its log.",
         question: "What if it acknowledged anyway?",
     },
     Rules {
         id: "M26",
-        wrong: "Count UNKNOWN as an ACK",
         right: "Resend the decision until it is acknowledged",
         safeguard: "The coordinator resends its decision after an error, until it is acknowledged.",
         question: "What if an error counted as an ACK?",
     },
     Rules {
         id: "M27",
-        wrong: "Wait for an ACK after READ",
         right: "Leave read-only participants out of the second phase",
         safeguard: "The coordinator leaves read-only participants out of the second phase.",
         question: "What if it waited for them?",
     },
     Rules {
         id: "M31",
-        wrong: "Commit alone",
         right: "After voting YES, keep asking for the decision",
         safeguard: "A participant that has voted YES commits only when it is told to, because the decision may be to abort.",
         question: "What if it committed alone?",
     },
     Rules {
         id: "M32",
-        wrong: "Count silence as YES",
         right: "Abort if a vote is missing",
         safeguard: "The coordinator aborts if a vote is missing.",
         question: "What if silence counted as YES?",
     },
     Rules {
         id: "M33",
-        wrong: "Send ACK, then log",
         right: "Log “commit”, then send ACK",
         safeguard: "Participants log a commit before they acknowledge it.",
         question: "What if they sent ACK first?",
@@ -120,42 +106,36 @@ const TWO_PHASE: &[Rules] = &[
 const THREE_PHASE: &[Rules] = &[
     Rules {
         id: "M8",
-        wrong: "Decide alone",
         right: "Elect a new coordinator, which asks for everyone’s state",
         safeguard: "After a timeout, participants elect a new coordinator, which asks for their states before it decides.",
         question: "What if each decided alone?",
     },
     Rules {
         id: "M9",
-        wrong: "Abort if an ACK is overdue",
         right: "Never abort after sending PRE-COMMIT",
         safeguard: "The coordinator does not abort after it has sent PRE-COMMIT, even if an acknowledgement is missing.",
         question: "What if it aborted?",
     },
     Rules {
         id: "M10",
-        wrong: "Obey an old leader",
         right: "Obey only the newest leader",
         safeguard: "Participants ignore an old coordinator once a new one has taken over.",
         question: "What if they listened to it?",
     },
     Rules {
         id: "M13",
-        wrong: "Join elections after a restart",
         right: "After a restart, only ask for the outcome",
         safeguard: "A participant that has restarted only asks for the outcome, and does not help to decide it.",
         question: "What if it helped to decide?",
     },
     Rules {
         id: "X10",
-        wrong: "Abort on restart",
         right: "Commit if “pre-commit” is in the log",
         safeguard: "A coordinator that restarts with “pre-commit” in its log commits, as a participant may already have done.",
         question: "What if it aborted?",
     },
     Rules {
         id: "M34",
-        wrong: "Commit at once as a new leader",
         right: "Send PRE-COMMIT to the others first, then commit",
         safeguard: "Before a new leader commits, it sends PRE-COMMIT to the participants that lack it.",
         question: "What if it committed at once?",
@@ -165,28 +145,24 @@ const THREE_PHASE: &[Rules] = &[
 const PAXOS_COMMIT: &[Rules] = &[
     Rules {
         id: "M10",
-        wrong: "Store an older ballot",
         right: "Refuse a ballot older than the one promised",
         safeguard: "Acceptors keep their promise to ignore older ballots.",
         question: "What if they broke that promise?",
     },
     Rules {
         id: "M11",
-        wrong: "Say “stored”, then log",
         right: "Log each vote and promise, then answer",
         safeguard: "Acceptors save each vote and promise to disk before they answer.",
         question: "What if they answered first?",
     },
     Rules {
         id: "M12",
-        wrong: "Propose YES for a missing vote",
         right: "Propose Abort for a missing vote",
         safeguard: "A leader proposes Abort for a vote that the answering majority does not report.",
         question: "What if it proposed YES?",
     },
     Rules {
         id: "M35",
-        wrong: "Ignore the reported votes",
         right: "Propose the reported votes, and Abort only for a missing one",
         safeguard: "A new leader proposes the votes that the acceptors report, because they may have been chosen.",
         question: "What if it ignored them?",
@@ -196,91 +172,78 @@ const PAXOS_COMMIT: &[Rules] = &[
 const ORCHESTRATED: &[Rules] = &[
     Rules {
         id: "M14",
-        wrong: "Do a repeated request again",
         right: "Log each request’s key, and skip a repeat",
         safeguard: "Services save each request’s key, so a repeated request has no second effect.",
         question: "What if there were no keys?",
     },
     Rules {
         id: "M15",
-        wrong: "Take an undo for a repeat",
         right: "Give the undo a key of its own",
         safeguard: "A compensation has a key of its own, so it is not taken for a repeat of its step.",
         question: "What if they shared a key?",
     },
     Rules {
         id: "M16",
-        wrong: "Log a step’s key separately",
         right: "Log the step and its key in one transaction",
         safeguard: "Services save a change and its key in one transaction.",
         question: "What if the key were saved later?",
     },
     Rules {
         id: "M17",
-        wrong: "Log no tombstone",
         right: "Log a tombstone for an early undo, and refuse the step if it comes late",
         safeguard: "A compensation that finds nothing to undo leaves a tombstone, which refuses the step if it comes late.",
         question: "What if it left no tombstone?",
     },
     Rules {
         id: "M18",
-        wrong: "Never undo an unanswered step",
         right: "Undo that step too, in case it happened",
         safeguard: "The orchestrator also undoes a step that got no reply, in case it happened.",
         question: "What if it skipped that step?",
     },
     Rules {
         id: "M19",
-        wrong: "Undo the first step first",
         right: "Undo the steps from last to first",
         safeguard: "The orchestrator undoes the steps from last to first.",
         question: "What if it began with the first?",
     },
     Rules {
         id: "M20",
-        wrong: "Skip an undo silently",
         right: "Retry it until it succeeds, or alert an operator",
         safeguard: "The orchestrator retries a compensation until it succeeds, or hands the saga to an operator.",
         question: "What if it gave up silently?",
     },
     Rules {
         id: "M22",
-        wrong: "Take no semantic lock",
         right: "Mark the stock as pending until the order ends",
         safeguard: "An unfinished order marks its stock as pending (a semantic lock), so no other order relies on it.",
         question: "What if there were no lock?",
     },
     Rules {
         id: "M23",
-        wrong: "Give up after the pivot",
         right: "Retry every step after the pivot until it succeeds",
         safeguard: "The orchestrator retries every step after the pivot until it succeeds.",
         question: "What if it gave up?",
     },
     Rules {
         id: "X16",
-        wrong: "Log only in memory",
         right: "Log the progress on disk before each request",
         safeguard: "The orchestrator saves its progress to disk, and continues from there after a restart.",
         question: "What if it saved nothing?",
     },
     Rules {
         id: "M28",
-        wrong: "Undo a step while it runs",
         right: "Wait for the step to end, then undo it",
         safeguard: "A compensation waits until its step has ended.",
         question: "What if it didn’t wait?",
     },
     Rules {
         id: "M29",
-        wrong: "Reply “done” to an undone step",
         right: "Refuse a step that was already undone",
         safeguard: "A service refuses a repeated request for a step that it has already undone.",
         question: "What if it reported success?",
     },
     Rules {
         id: "M30",
-        wrong: "Do nothing after a restart",
         right: "After a restart, resume every unfinished saga",
         safeguard: "After a restart, the orchestrator resumes the saga from its log.",
         question: "What if it didn’t resume?",
@@ -289,7 +252,6 @@ const ORCHESTRATED: &[Rules] = &[
 
 const CHOREOGRAPHED: &[Rules] = &[Rules {
     id: "M21",
-    wrong: "Publish without an outbox",
     right: "Log the event with its step (an outbox), and publish it from there",
     safeguard: "Services save each event with its change (an outbox), and publish it until it is received.",
     question: "What if there were no outbox?",
@@ -298,21 +260,18 @@ const CHOREOGRAPHED: &[Rules] = &[Rules {
 const STORE: &[Rules] = &[
     Rules {
         id: "no locks",
-        wrong: "Read and write without locks",
         right: "Lock each row, and hold the lock until the outcome",
         safeguard: "Transactions lock what they read and write, and hold the locks until their outcome.",
         question: "What if there were no locks?",
     },
     Rules {
         id: "M7",
-        wrong: "Restart without the locks of a transaction in doubt",
-        right: "Take those locks again before serving anyone",
+        right: "Lock the rows in doubt again before serving anyone",
         safeguard: "After a restart, a shard takes the locks of a transaction in doubt again before it serves anyone.",
         question: "What if it didn’t take them?",
     },
     Rules {
         id: "early release",
-        wrong: "Release the locks after voting",
         right: "Hold the locks until the decision",
         safeguard: "Shards hold their locks until they learn the decision.",
         question: "What if they released them early?",
@@ -321,7 +280,6 @@ const STORE: &[Rules] = &[
 
 const MULTIVERSION: &[Rules] = &[Rules {
     id: "no read wait",
-    wrong: "Read the old version while a writer is prepared",
     right: "Wait for the outcome of a prepared writer that started earlier",
     safeguard: "A reader waits for the outcome of a prepared writer that started before it.",
     question: "What if it didn’t wait?",
