@@ -32,7 +32,7 @@ suite('a changed rule', (test) => {
       await open('#/play/2pc-coordinator-crash@50');
       await button(page, 'Change the waiting rule').click();
       assert.doesNotMatch(await menu(page).innerText(), /mistake/i);
-      await button(menu(page), 'Abort alone').click();
+      await menu(page).getByRole('button', { name: /^Abort alone/ }).click();
 
       await cardsShow(page, 'Aborted');
       for (const part of [ruleChips(page), faultChips(page), page.locator('.stage-slot')]) await isInView(part);

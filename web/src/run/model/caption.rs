@@ -62,6 +62,20 @@ impl Caption {
         }
     }
 
+    /// Returns the steps that the caption describes, counted from 0: those of the frame, and the
+    /// earlier ones of its beat if the caption sums the beat up.
+    pub(crate) fn steps(at: &AtCursor) -> Range<u32> {
+        let frame = at.frame();
+        let Some(beat) = at.beat().filter(|beat| beat.first_step <= frame.start) else {
+            return frame;
+        };
+
+        let Self { text, remark, .. } = Self::of(at, Playback::starting(false));
+        let summary = beat.description_until(&at.run.trace, at.cursor);
+        let sums_up = !summary.is_empty() && (text.contains(&summary) || remark.contains(&summary));
+        if sums_up { beat.first_step - 1..frame.end } else { frame }
+    }
+
     fn of_beat(at: &AtCursor, beat: &Beat) -> Self {
         if beat.last_step == at.cursor {
             return Self::at_end_of(at, beat);
@@ -271,10 +285,7 @@ fn newly_in_doubt(at: &AtCursor, steps: Range<u32>) -> ProcessSet {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{
-        rule_sheet::RuleSheet,
-        scenario::{Draft, Scenario, entry},
-    };
+    use coordinator_core::scenario::{Scenario, entry};
 
     use super::*;
     use crate::run::model::{run::Run, samples};
@@ -375,11 +386,9 @@ mod tests {
     #[test]
     fn the_last_reason_names_everyone_who_followed_the_rule() {
         let mistake = entry("m4-aborts-alone").expect("it is in the library").scenario();
-        let three = Draft::new(mistake.protocol, 3);
-        let three = Draft { options: mistake.options, ..three }.build().expect("it is valid");
-        let all = captions(&RuleSheet::violation(&three).expect("the mistake does harm"));
+        let all = captions(&mistake);
         let last = all.last().expect("the run has stops");
-        assert!(last.remark.starts_with("All three databases had voted YES"), "{all:#?}");
+        assert!(last.remark.starts_with("Both databases had voted YES"), "{all:#?}");
     }
 
     #[test]

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::{
     platform::{focus, pending_effects},
     run::{
-        model::{at_cursor::AtCursor, panel::Column, run::Run},
+        model::{at_cursor::AtCursor, caption::Caption, panel::Column, run::Run},
         store::{Action, Dispatch, State},
     },
     widgets::window::is_wide,
@@ -48,7 +48,7 @@ fn Rules(props: &RulesProps) -> Html {
     let changed = use_memo(at.run.clone(), |run| ChangedRule::all(run.scenario()));
     let shows_rare = use_state_eq(|| false);
 
-    let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, at.frame()));
+    let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, Caption::steps(at)));
     let marks = marks.unwrap_or_default();
     use_effect_with((marks.clone(), at.run.clone()), |_| keep_in_view());
 
@@ -114,13 +114,16 @@ fn keep_in_view() {
         return;
     }
 
-    if let Some(sheet) = focus::first(".rule-sheet") {
-        let height = focus::first(".rule.is-pinned").map_or(0, |line| line.client_height());
-        _ = sheet.set_attribute("style", &format!("--pinned: {height}px"));
-    }
+    let Some(sheet) = focus::first(".rule-sheet") else { return };
+    let height = focus::first(".rule.is-pinned").map_or(0, |line| line.client_height());
+    let style = format!("--pinned: {height}px");
+
+    // The browser finds the pinned line's own place only while it does not stick to an edge.
+    _ = sheet.set_attribute("style", &format!("{style}; --pinning: static"));
     for selector in [".rule.is-pinned", ".rule.is-cut-short", ".rule.waits", ".rule.acts"] {
         focus::show_first(selector);
     }
+    _ = sheet.set_attribute("style", &style);
 }
 
 /// Renders the lines of a sheet for one frame.
