@@ -4,7 +4,7 @@ use alloc::{vec, vec::Vec};
 
 use super::{
     query::Query,
-    schedules::{Envelope, ScheduleStep, pauses},
+    schedules::{Envelope, ScheduleStep, pauses_in_schedule},
 };
 use crate::{
     event::{Event, MessageId},
@@ -18,7 +18,7 @@ use crate::{
 /// The steps of a run that a search has found. `L` identifies a message.
 pub(super) struct Plan<L = u32> {
     pub(super) steps: Vec<Planned<L>>,
-    /// Whether the model lets processes [pause](pauses).
+    /// Whether the model lets processes [pause](pauses_in_schedule).
     pub(super) may_pause: bool,
     /// Whether every step is known to be possible. Otherwise the plan lists every effect as a step,
     /// ignores the fault budget, and impossible steps are skipped.
@@ -126,7 +126,8 @@ impl<P: Protocol> Replay<'_, P> {
         if !matches!(action, Action::Begin | Action::Fault(Fault::Rival(_) | Fault::Flush(_)))
             && let Some(id) = events.iter().find_map(Event::process)
         {
-            self.paused.set(id, self.plan.may_pause && pauses(&events, self.world.node(id)));
+            let pauses = pauses_in_schedule(&self.setup, &events, self.world.node(id));
+            self.paused.set(id, self.plan.may_pause && pauses);
         }
         self.actions.push(action);
     }

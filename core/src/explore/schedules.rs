@@ -48,7 +48,7 @@ pub(crate) use cuts::MAX_SPLIT_MACHINES;
 pub(super) use interner::{Interner, Memo};
 pub(super) use obligations::Obligations;
 pub(super) use packed::{Move, Packed};
-pub(super) use pause::pauses;
+pub(super) use pause::{pauses, pauses_in_schedule};
 pub use processes::Envelope;
 pub(super) use processes::{
     Activity, Beginning, Detail, MakeProcesses, NodeView, Processes, SharedProcesses, Stimulus,

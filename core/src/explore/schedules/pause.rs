@@ -1,4 +1,4 @@
-//! Determines where other processes may interleave with a handler in a Lab program.
+//! Determines where other processes may interleave with a handler.
 //!
 //! Processes cannot detect such interleaving, but it can affect a property. For example, the
 //! orchestrator may complete a saga between a service's `send DONE` and its `force did`. A handler
@@ -7,9 +7,26 @@
 
 use crate::{
     event::Event,
-    protocol::{Effect, Machine, MessageInfo, Note},
+    protocol::{Effect, Machine, MessageInfo, Note, Phase, Purpose, RecordInfo, Setup},
     world::Node,
 };
+
+/// Returns whether the search of every schedule [pauses] a handler here. A built-in process pauses
+/// only if it has acknowledged a decision that it has yet to log, because the coordinator may then
+/// forget that decision too early.
+pub(in crate::explore) fn pauses_in_schedule<P: Machine>(
+    setup: &Setup,
+    events: &[Event],
+    process: &Node<P>,
+) -> bool {
+    if !setup.is_built_in() {
+        return pauses(events, process);
+    }
+
+    let Some(Effect::Force(record)) = process.next_effect() else { return false };
+    let is_ack = |event: &Event| matches!(event, Event::Sent { phase: Phase::Acknowledgement, .. });
+    record.purpose() == Purpose::Decision && events.iter().any(is_ack)
+}
 
 /// Returns whether others may act before the next effect of a process that has just caused these
 /// events.

@@ -6,7 +6,7 @@ use core::cell::RefCell;
 
 use super::{
     interner::Interner,
-    pauses,
+    pauses, pauses_in_schedule,
     processes::{
         Activity, Beginning, Detail, Envelope, NodeView, Processes, Reaction, SharedProcesses,
         Stimulus,
@@ -85,7 +85,7 @@ impl<P: Protocol> Local<P> {
         self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
         self.survivors.retain(|kind| self.overdue.contains(kind));
         if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
-            self.is_paused = !setup.is_built_in() && pauses(events, &self.node);
+            self.is_paused = pauses_in_schedule(setup, events, &self.node);
         }
     }
 }

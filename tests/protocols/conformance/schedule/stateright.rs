@@ -11,6 +11,7 @@ use coordinator_core::{
     fault::BUDGET_KINDS,
     protocol::Protocol,
     protocols::Visit,
+    scenario::Scenario,
 };
 use coordinator_tests::{disagreements, draft};
 use stateright::Checker;
@@ -72,6 +73,20 @@ fn agrees_on_every_row_of_the_truth_table() {
     let answers: Vec<bool> = small.filter_map(|query| compared(&query)).collect();
     let broken = answers.iter().filter(|broken| **broken).count();
     assert!(answers.len() > 5 * ROWS.len() && broken > 5, "{} compared, {broken}", answers.len());
+}
+
+/// The coordinator can forget the commit between a participant's ACK and its write.
+#[test]
+fn every_search_finds_an_early_ack_without_a_fault() {
+    let scenario = Scenario::from_text("protocol: 2pc\nmistake: m33\nparticipants: 2").unwrap();
+    let query = Query { budget: Budget::NONE, goal: Goal::Safety, ..Query::new(scenario) };
+
+    let (answer, _) = explore_with(&query, Method::Exact).unwrap().finish();
+    assert!(matches!(answer, QueryResult::Found(_)), "{answer:?}");
+    assert_eq!(disagreements(&query, true), [""; 0]);
+
+    let (_, steps) = query.scenario.protocol.with(Theirs(&query));
+    assert!(steps.is_some(), "the reference model finds no violation");
 }
 
 /// Compares the reference model, the plain search and the reduced search in each variant that
