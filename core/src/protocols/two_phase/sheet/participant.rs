@@ -92,9 +92,7 @@ impl Sheet {
     pub(super) fn waiting(self) -> Vec<Line> {
         let config = self.config;
         let in_doubt = match config.termination {
-            Termination::Coordinator => {
-                "Keep sending INQUIRY to Checkout. Never abort alone: Checkout may have committed"
-            }
+            Termination::Coordinator => "Keep sending INQUIRY to Checkout",
             Termination::Cooperative => "Keep sending INQUIRY to Checkout and the other databases",
             Termination::Nobody => "Wait, and ask nobody",
         };
