@@ -24,6 +24,7 @@ mod choosing;
 mod detours;
 mod faults;
 mod free_play;
+mod lit_line;
 mod rewinding;
 mod rule_changes;
 mod rule_properties;
