@@ -60,7 +60,7 @@ suite('a changed rule', (test) => {
   test('has a chip in a comparison', async ({ page, open }) => {
     await open('#/play/m4-aborts-alone/10');
     await page.getByRole('link', { name: 'Side by side' }).click();
-    await button(page.locator('.shared-faults'), 'Remove “Mistake: Abort alone”').click();
+    await page.getByRole('button', { name: /^Remove “Mistake in run \d: Abort alone”/ }).click();
     await ruleChips(page).waitFor({ state: 'detached' });
   });
 

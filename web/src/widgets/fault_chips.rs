@@ -75,15 +75,20 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
                     <li class="is-idle"><button type="button" class="more-faults" onclick={list_all}>{ format!("{omitted} more") }</button></li>
                 }
                 // The end of the list is in view, so a mistake comes last.
-                { for rules.iter().rev().map(|rule| rule_chip(rule, true, dispatch)) }
+                { for rules.iter().rev().map(|rule| rule_chip(rule, None, dispatch)) }
             </ul>
         </>
     }
 }
 
-/// Renders the chip of a changed rule. It leads to its line if the page has the sheet.
-pub(crate) fn rule_chip(rule: &ChangedRule, has_sheet: bool, dispatch: &Dispatch) -> Html {
-    let label = format!("{}: {}", if rule.is_mistake { "Mistake" } else { "Rule" }, rule.name);
+/// Renders the chip of a changed rule. In a comparison it names its pane, and otherwise it leads
+/// to its line.
+pub(crate) fn rule_chip(rule: &ChangedRule, pane: Option<usize>, dispatch: &Dispatch) -> Html {
+    let kind = if rule.is_mistake { "Mistake" } else { "Rule" };
+    let label = match pane {
+        Some(place) => format!("{kind} in run {}: {}", place + 1, rule.name),
+        None => format!("{kind}: {}", rule.name),
+    };
     let onclick = {
         let (line, dispatch) = (rule.line, dispatch.clone());
         move |_| show_line(line, false, &dispatch)
@@ -91,7 +96,7 @@ pub(crate) fn rule_chip(rule: &ChangedRule, has_sheet: bool, dispatch: &Dispatch
 
     html! {
         <li class="is-rule" title={label.clone()}>
-            if has_sheet {
+            if pane.is_none() {
                 <button type="button" {onclick}>{ &label }</button>
             } else {
                 <span>{ &label }</span>

@@ -65,7 +65,7 @@ fn rule_chips(state: &UseReducerHandle<State>) -> Vec<Html> {
         let in_pane = move |action| dispatcher.dispatch(Action::In(place, action));
         let dispatch = Dispatch::Pane(in_pane.into());
         let rules = ChangedRule::all(pane.state.run.scenario());
-        chips.extend(rules.iter().map(|rule| rule_chip(rule, false, &dispatch)));
+        chips.extend(rules.iter().map(|rule| rule_chip(rule, Some(place), &dispatch)));
     }
     chips
 }

@@ -217,6 +217,16 @@ impl Lineup {
         Ok(self.update())
     }
 
+    /// Gives run `place` the options of `other`, and keeps the shared faults.
+    pub(crate) fn take_options(
+        &mut self,
+        place: usize,
+        other: &Draft,
+    ) -> Result<Vec<String>, Invalid> {
+        self.runs[place] = self.edited(place, |draft| draft.options = other.options)?;
+        Ok(self.update())
+    }
+
     /// Removes a run. The faults that were made in it stay, if they fit another.
     pub fn remove(&mut self, place: usize) -> Vec<String> {
         if !self.can_shrink() || place >= self.runs.len() {

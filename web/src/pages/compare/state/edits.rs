@@ -212,6 +212,10 @@ fn share(
             let index = places.position(|place| place.is_ok_and(|&at| usize::from(at) == removed));
             Ok(index.map_or_else(Vec::new, |index| lineup.remove_fault(index)))
         }
+        RunAction::ChangeRule { .. } => {
+            let changed = lineup.take_options(place, after.scenario());
+            changed.map_err(|why| format!("Cannot apply this change: {why}."))
+        }
         _ => Ok(lineup.replace(place, after.scenario())),
     }
 }

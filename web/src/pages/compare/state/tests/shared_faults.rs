@@ -1,6 +1,9 @@
 //! A fault is translated from the run in which it was made, whatever happens to other faults.
 
-use coordinator_core::protocol::{ProcessSet, WorkOutcome};
+use coordinator_core::{
+    protocol::{ProcessSet, WorkOutcome},
+    rule_sheet::ChangedRule,
+};
 
 use super::*;
 
@@ -27,6 +30,18 @@ fn isolation(trace: &Trace, id: ProcessId) -> Fault {
 
 fn inject(state: &Rc<State>, place: usize, cursor: u32, fault: Fault) -> Rc<State> {
     state.clone().reduce(Action::In(place, RunAction::InjectAt { cursor, fault, play: false }))
+}
+
+#[test]
+fn removing_a_mistake_leaves_the_other_run_as_it_is() {
+    let state = open("#/compare/m2-commit-before-force,paxos-commit");
+    let acceptor = trace(&state, 1).setup.acceptors().into_iter().last().expect("it has three");
+    let state = inject(&state, 1, 1, Fault::Crash(acceptor));
+    let rules = |state: &State| ChangedRule::all(&trace(state, 0).scenario);
+
+    let corrected = state.clone().reduce(Action::In(0, RunAction::revert_rule(&rules(&state)[0])));
+    assert_eq!(rules(&corrected), []);
+    assert_eq!(digests(&corrected)[1], digests(&state)[1]);
 }
 
 /// A linear congruential generator.
