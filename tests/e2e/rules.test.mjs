@@ -76,14 +76,13 @@ suite('the rules', (test) => {
     }
 
     await page.goBack();
-    await chooseRule(page, 'All vote YES', /^Log “commit”/);
+    await chooseRule(page, 'All vote YES', /^Log “commit”, then send COMMIT$/);
     await sheet(page).getByText('Your run committed. Now it blocks.').waitFor();
   }, SIZES.laptop);
 
   test('name the settings that a demonstration changes', async ({ page, open }) => {
     await open('#/play/saga-refused/10');
-    await sheet(page).locator('.rule', { hasText: 'Undo only the earlier steps' }).getByRole('button').first().click();
-    await page.getByRole('button', { name: /^Undo only the earlier steps/ }).click();
+    await chooseRule(page, 'It gives up on a step', /^Only the earlier steps/);
     await button(page, 'Watch it break').click();
     await sheet(page).getByText('other settings than yours').waitFor();
   });

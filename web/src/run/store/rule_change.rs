@@ -12,7 +12,7 @@ use super::{
     Action, Notice, State, Trail,
     inject::Applied,
     notice::without_effect,
-    trail::{chosen, has_same_rules},
+    trail::{chosen, has_same_mistakes, has_same_rules},
 };
 use crate::run::model::{rewind::Moment, run::Run};
 
@@ -66,7 +66,7 @@ impl State {
         let trail = Trail::of(&run, &self.history);
         let changes_rules = old.protocol == scenario.protocol && old.options != scenario.options;
 
-        if changes_rules && trail.has_other_rules() {
+        if changes_rules && (trail.has_other_rules() || !has_same_mistakes(old, scenario)) {
             let mut settings = scenario.draft();
             if removed.is_some()
                 && let Some(clean) = trail.before_mistake()
@@ -89,7 +89,10 @@ impl State {
     fn replay(&mut self, trail: &Trail, settings: &Draft) -> Applied {
         let original = trail.original();
         let Edited { draft, left_out } = trail.replay(&original, settings);
-        self.edit_to(Run::of(&draft.build().map_err(|invalid| invalid.to_string())?), &[]);
+        let scenario = draft.build().map_err(|invalid| invalid.to_string())?;
+        let is_restored = trail.known(settings).is_some();
+        let run = if is_restored { Run::of(&scenario) } else { Run::played_out(&scenario) };
+        self.edit_to(run, &[]);
         self.notice = without_effect(&original, &self.run, &left_out);
         Ok(())
     }

@@ -1,6 +1,10 @@
 //! The report above the rule sheet, as plain data.
 
-use coordinator_core::rule_sheet::{ChangedRule, Demonstration, RuleChange};
+use coordinator_core::{
+    rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleSheet},
+    scenario::Scenario,
+    story::Ending,
+};
 
 use super::trail::{Trail, has_same_mistakes};
 use crate::{routes::compare, run::model::run::Run};
@@ -31,6 +35,14 @@ impl RuleReport {
         if let Some(ChangedRule { name, .. }) = mistake {
             let is_old =
                 previous.is_some_and(|old| has_same_mistakes(old.scenario(), run.scenario()));
+            // The details of an ordinary ending would bury the warning.
+            let is_ordinary =
+                matches!(run.explanation().result, Ending::Committed | Ending::Aborted)
+                    && baseline.as_ref().is_some_and(|old| has_same_faults(old, run.scenario()));
+            if is_ordinary && demonstration.is_some() {
+                details.clear();
+            }
+
             details.push(if is_old {
                 format!("“{name}” is still a mistake.")
             } else if run.goes_wrong() {
@@ -54,7 +66,15 @@ fn against_correct_rule(run: &Run, mistake: &ChangedRule, trail: &Trail) -> Opti
         return Some(change);
     }
 
-    let correct = trail.replay(&trail.original(), &trail.settings_after(&mistake.revert, true));
+    let mut settings = trail.settings_after(&mistake.revert, true);
+    settings.options = RuleSheet::corrected(&settings)?;
+    let correct = trail.replay(&trail.original(), &settings);
     let correct = Run::of(&correct.draft.build().ok()?);
     Some(RuleChange::against_correct(&correct.trace, &run.trace))
+}
+
+fn has_same_faults(one: &Scenario, other: &Scenario) -> bool {
+    let [one, other] =
+        [one, other].map(|run| run.interventions.iter().map(|made| made.fault.kind()));
+    one.eq(other)
 }

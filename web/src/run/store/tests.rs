@@ -27,6 +27,7 @@ mod free_play;
 mod lit_line;
 mod rewinding;
 mod rule_changes;
+#[cfg(not(playground))]
 mod rule_properties;
 mod stale;
 

@@ -39,10 +39,18 @@ impl Trail {
         let Draft { options, votes, .. } = settings.clone();
         let target = Draft { options, votes, ..original.scenario().draft() };
         let replay = RuleChange::replay(&original.trace, &target);
-        match versions(&self.0).iter().find(|run| has_same_rules(run, settings)) {
+        match self.known(settings) {
+            Some(known) if known.interventions.len() == target.interventions.len() => {
+                Edited { draft: known.draft(), left_out: Vec::new() }
+            }
             Some(known) => Edited { draft: known.draft(), ..replay },
             None => replay,
         }
+    }
+
+    /// Returns the run in which the user has already seen the current faults under these rules.
+    pub(super) fn known(&self, settings: &Draft) -> Option<&Scenario> {
+        versions(&self.0).iter().find(|run| has_same_rules(run, settings))
     }
 
     /// Returns the settings after a choice, without the side effects of the rule that it replaces.

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use coordinator_core::num::bounded;
 
-use super::State;
-use crate::run::model::history::Visit;
+use super::{State, kind::Origin};
+use crate::run::model::{history::Visit, run::Run};
 
 impl State {
     /// Serialises the session for [`Action::Resume`](super::Action::Resume).
@@ -36,6 +36,14 @@ impl State {
             let intervention_at =
                 |place: u16| run.scenario().interventions.get(usize::from(place)).cloned();
             self.by_hand = Rc::new(visit.by_hand.into_iter().filter_map(intervention_at).collect());
+
+            // The report on a changed rule compares the run with the previous one.
+            if let [new, old, ..] = &self.history.edits_to(run.scenario())[..]
+                && run.has_rule_sheet()
+                && old.options != new.options
+            {
+                self.lineage.record(Origin::Changed, &Rc::new(Run::of(old)), &run);
+            }
         }
     }
 }

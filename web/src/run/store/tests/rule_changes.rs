@@ -133,7 +133,7 @@ fn the_original_crash_survives_other_changes_undo_and_a_reload() {
     let second = chosen(&wrong, "Vote YES, then log");
     let undone = after(second.clone(), [Action::Undo]);
     let reloaded = after(State::new(&wrong.link()).into(), [Action::Resume(wrong.visit().into())]);
-    assert_eq!(report(&reloaded).headline, "This run commits. With the correct rule, it blocks.");
+    assert_eq!(report(&reloaded).headline, report(&wrong).headline);
     for state in [second, undone, reloaded] {
         assert_eq!(corrected(&state).code(), "2pc-coordinator-crash");
     }
@@ -172,6 +172,15 @@ fn a_variant_names_the_mistake_that_it_removes_and_restores_the_crash() {
     let standard = after(wrong.clone(), (Acts::ALL.change)(&wrong.run, Change::Variant("2pc")));
     assert_eq!(said(&standard), Some("Removed the mistake “Send COMMIT, then log”."));
     assert_eq!(standard.code(), "2pc-coordinator-crash");
+}
+
+#[test]
+fn the_report_warns_of_harm_that_waits_for_a_restart() {
+    let crashed =
+        after(open("2pc-commit"), [Action::Seek(19), Action::Intervene(Fault::Crash(P2))]);
+    let details = report(&chosen(&crashed, "Vote YES, then log")).details;
+    let warning = "But “Vote YES, then log” is a mistake. If Payment restarts";
+    assert!(details.starts_with(warning), "{details}");
 }
 
 #[test]

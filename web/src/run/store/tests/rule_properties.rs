@@ -124,6 +124,7 @@ fn rules_and_story_name_the_same_outcome() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn after_another_fault_the_correct_rule_gives_the_run_that_is_quoted_for_it() {
     for (case, seed) in cases().filter(|case| case.choice.is_mistake).zip(0..) {
         let state = Random(seed).fault(&case.changed);
