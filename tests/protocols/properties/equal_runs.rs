@@ -15,12 +15,13 @@ use super::cases;
 const COMMIT_PROTOCOLS: [&str; 4] = ["2pc", "3pc", "paxos-commit", "paxos-commit-replicated"];
 
 /// The violating library runs that one more participant makes harmless, each with the reason.
-const HARMLESS_WHEN_LARGER: [(&str, &str); 5] = [
+const HARMLESS_WHEN_LARGER: [(&str, &str); 6] = [
     ("3pc-two-lost-messages", "p3 gets PRE-COMMIT, so not every participant is still in READY"),
     ("3pc-recovered-site-votes", "p3 stays up and commits, so p2 does not decide alone"),
     ("3pc-without-view-rule", "PRE-COMMIT goes to p3 before p2, and p1 hears of it from p3"),
     ("m10-old-coordinator", "PRE-COMMIT goes to p3 before p2, and p1 hears of it from p3"),
     ("m13-fresh-voter", "p3 stays up and commits, so p2 does not decide alone"),
+    ("m34-leader-commits-at-once", "p4 gets PRE-COMMIT and stays up, so p2 hears of it"),
 ];
 
 fn played(draft: Draft) -> Trace {

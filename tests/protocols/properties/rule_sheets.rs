@@ -41,6 +41,12 @@ const DIRECTED: &[&str] = &[
      participants: 2
      at tick 1: cut the network between C and p2
      at tick 17: p1 times out waiting for the decision",
+    "protocol: 2pc
+     at tick 1: crash p1
+     at tick 2: recover p1",
+    "protocol: 3pc
+     at tick 1: crash p1
+     at tick 2: recover p1",
     "protocol: 3pc-course
      at tick 17: p1 times out waiting for the decision",
     "protocol: 3pc
