@@ -201,6 +201,9 @@ impl Menu<'_> {
         } else {
             "That choice rules out the mistake"
         };
-        Some(format!("{why}: “{}” is no longer wrong.", cured.when))
+        let example = cured.made_mistake()?.example;
+        let mut made = self.run.protocol.mistaken_settings(self.run.options);
+        let removed = made.find(|mistake| mistake.info.scenario == example)?;
+        Some(format!("{why}: “{}” was removed.", removed.name))
     }
 }

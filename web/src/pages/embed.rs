@@ -128,7 +128,11 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
     use_run_keys(true, &dispatch);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
 
-    let is_named = run.entry.is_some() || run.is_design() || !run.scenario().notes.title.is_empty();
+    // An author's title may not mention a mistake, and an embed has no chip for it.
+    let has_mistake =
+        run.has_rule_sheet() && run.scenario().protocol.makes_mistake(run.scenario().options);
+    let has_title = !run.scenario().notes.title.is_empty();
+    let is_named = run.entry.is_some() || run.is_design() || (has_title && !has_mistake);
     let protocol = if routes::lab::is_recording(run.scenario()) {
         Some(format!("{} (recorded): ", run.name()))
     } else {

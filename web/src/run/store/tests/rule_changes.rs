@@ -121,7 +121,7 @@ fn a_rule_that_the_run_never_reaches_moves_nothing() {
 #[test]
 fn a_second_mistake_replaces_the_first_and_says_so() {
     let second = chosen(&chosen(&blocked(), "Abort alone"), "Vote YES, then log");
-    let notice = "One mistake at a time: “No decision after YES” is no longer wrong.";
+    let notice = "One mistake at a time: “Abort alone” was removed.";
     assert_eq!(said(&second), Some(notice));
 }
 
