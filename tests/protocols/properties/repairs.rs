@@ -16,7 +16,7 @@ use proptest::{
 };
 
 /// Paxos Commit, in which the network heals long before the isolated participant asks again.
-const HEALED: &str =
+pub(crate) const HEALED: &str =
     "#/play/1Bwh3OAUADHBheG9zLWNvbW1pdBAGBAABAAcC_QEBAQ8yYigwLCBwcmVwYXJlZCkACgA1CAs2DtCS16AN";
 /// The words with which an outcome names a limit.
 const LIMIT: &str = "has reached the limit of";

@@ -2,6 +2,7 @@
 
 mod choices;
 mod meanings;
+mod verdicts;
 mod writes;
 
 use std::collections::{BTreeMap, BTreeSet};

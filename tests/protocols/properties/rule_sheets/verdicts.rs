@@ -1,0 +1,264 @@
+//! The verdict on a changed rule is true of both runs, and agrees with their explanations.
+
+use coordinator_core::{
+    rule_sheet::{Demonstration, RuleChange, RuleSheet},
+    scenario::{Draft, Entry, Fault, Intervention, LIBRARY, Link, Scenario, Trigger},
+    simulate::{continued, simulate},
+    story::{Ending, Explanation, Fix, Safeguard},
+    trace::Trace,
+};
+use coordinator_tests::library;
+use proptest::{prelude::*, sample::Index};
+
+use super::{any_run, mistakes_of, with_sheets};
+use crate::{cases, repairs::HEALED};
+
+fn played(run: &Scenario) -> Trace {
+    simulate(run).with_shop_names()
+}
+
+/// Plays a scenario whose lines are separated by ` / `.
+fn text(lines: &str) -> Trace {
+    played(&Scenario::from_text(&lines.replace(" / ", "\n")).expect("it is valid"))
+}
+
+fn replayed(original: &Trace, settings: &Draft) -> Trace {
+    played(&RuleChange::replay(original, settings).draft.build().expect("it is valid"))
+}
+
+fn told(change: &RuleChange) -> String {
+    format!("{} {}", change.sentence, change.details.join(" "))
+}
+
+/// Returns the verdict on a change of a run to the settings in `lines`.
+fn changed(before: &Trace, lines: &str) -> String {
+    told(&RuleChange::between(before, &replayed(before, &text(lines).scenario)))
+}
+
+fn mistaken(trace: &Trace) -> String {
+    told(&RuleChange::of_mistake(trace).expect("it has a mistake"))
+}
+
+#[track_caller]
+fn assert_has(told: &str, wanted: &str) {
+    assert!(told.contains(wanted), "{told}");
+}
+
+#[test]
+fn the_previous_outcome_is_that_of_the_run_that_was_watched() {
+    for (id, did) in [("2pc-coordinator-crash", "blocked"), ("2pc-coordinator-recovers", "aborted")]
+    {
+        let told = changed(&played(&library(id)), "protocol: 2pc / mistake: m2");
+        assert_has(&told, &format!("Your run {did}. Now it "));
+        assert_has(&told, "the card is charged $30");
+    }
+}
+
+#[test]
+fn harm_that_waits_for_a_restart_is_harm() {
+    let trace = text("protocol: 2pc / mistake: m1 / just before p2's 1st log write: crash p2");
+    let warning = Safeguard::observed(&trace).expect("it has a mistake");
+    assert_has(&warning, "if Payment restarts, this run breaks a guarantee.");
+
+    let shown = Demonstration::of(&trace).expect("the restart breaks it");
+    assert_eq!(
+        shown.sentence,
+        "If Payment restarts, the item is reserved and the parcel is shipped, but the card is not charged."
+    );
+    assert_eq!(shown.notice, None);
+    assert!(simulate(&shown.scenario).events.starts_with(&trace.events));
+}
+
+#[test]
+fn a_violation_is_told_by_its_harm() {
+    let reader = mistaken(&played(&library("m27-ignores-read")));
+    assert_has(&reader, "Checkout waits forever for an acknowledgement.");
+
+    let twice = played(&library("m16-key-after-effect"));
+    assert_has(&mistaken(&twice), "The customer paid $60 for a $30 order.");
+    assert_eq!(Demonstration::of(&twice), None);
+}
+
+#[test]
+fn two_different_harms_are_both_told() {
+    let [before, after] =
+        ["m16-key-after-effect", "m14-refunded-twice"].map(|id| played(&library(id)));
+    let told = told(&RuleChange::between(&before, &after));
+    assert_has(&told, "was refunded $60.");
+    assert_has(&told, "With the previous rule, the customer paid $60 for a $30 order.");
+}
+
+#[test]
+fn a_limit_of_the_model_or_of_the_simulation_is_not_called_blocking() {
+    let limited = text(
+        "protocol: e3pc / after step 31: cut the network between C and p1, p2, p3 / \
+         at tick 88: crash p3 / at tick 600: heal the network",
+    );
+    let change = RuleChange::between(&text("protocol: 3pc-quorum"), &limited);
+    assert_eq!(change.sentence, "Your run committed. Now it reaches a limit of the model.");
+
+    let hasty = played(&Link::parse(HEALED).expect("it is a link").scenario);
+    let change = RuleChange::between(&text("protocol: 2pc-pa"), &hasty);
+    assert_eq!(change.sentence, "Your run committed. Now it stops early.");
+}
+
+#[test]
+fn a_fault_that_no_longer_happens_is_named() {
+    let ack = "the 2nd message from p1 to C";
+    let before = text(&format!("protocol: 2pc / once {ack} is in flight: drop {ack}"));
+    assert_has(&changed(&before, "protocol: 2pc-pc"), "This run lacks the lost message");
+    assert_eq!(RuleChange::replay(&before, &text("protocol: 2pc-pc").scenario).left_out.len(), 1);
+}
+
+#[test]
+fn a_replay_keeps_the_title() {
+    let mut titled = library("2pc-coordinator-crash").draft();
+    titled.notes.title = "Monday's outage".into();
+    let after = replayed(&played(&titled.build().unwrap()), &text("protocol: 2pc-pa").scenario);
+    assert_eq!(after.scenario.notes.title, "Monday's outage");
+}
+
+#[test]
+fn only_a_correct_rule_is_credited_with_its_savings() {
+    let calm = text("protocol: 2pc");
+    let presumed = changed(&calm, "protocol: 2pc-pc");
+    assert_has(&presumed, "9 messages instead of 12, and 5 forced writes instead of 7.");
+    assert!(!changed(&calm, "protocol: 2pc-pc / mistake: m6").contains("instead of"));
+}
+
+#[test]
+fn a_demonstration_harms_the_customer_under_the_same_settings() {
+    for run in ["protocol: 2pc / mistake: m4", "protocol: 2pc / mistake: m3"] {
+        let shown = Demonstration::of(&text(run)).expect("the order itself is whole");
+        assert_has(&shown.sentence, "the card is charged $30");
+        assert_has(&shown.sentence, ", but no ");
+        assert_eq!(shown.notice, None);
+    }
+}
+
+#[test]
+#[cfg_attr(playground, ignore)]
+fn a_demonstration_states_each_setting_that_it_changes() {
+    let defaults = with_sheets().map(|protocol| Draft::new(protocol, 3).build().unwrap());
+    for run in defaults.flat_map(|run| mistakes_of(&run)) {
+        let trace = played(&run);
+        let Some(Demonstration { scenario, notice, .. }) = Demonstration::of(&trace) else {
+            assert_eq!(Ending::of_run(&trace), Ending::Violated, "{}", run.to_text());
+            continue;
+        };
+
+        let notice = notice.unwrap_or_default();
+        for (place, option) in run.info().options.iter().enumerate() {
+            let differs = scenario.options.get(place) != run.options.get(place);
+            assert_eq!(notice.contains(&format!("“{}” is", option.name)), differs, "{notice}");
+        }
+        assert_eq!(notice.contains("N is"), scenario.votes.len() != run.votes.len(), "{notice}");
+        assert!(scenario.votes == run.votes || !notice.is_empty(), "{}", run.to_text());
+    }
+}
+
+/// Returns the words of which a verdict must use one for a run with this explanation.
+fn stems(trace: &Trace, story: &Explanation) -> &'static [&'static str] {
+    match story.result {
+        Ending::Violated => &["a guarantee"],
+        _ if continued(trace).is_some() => &["early"],
+        Ending::Blocked if story.model_limit().is_some() => &["limit of the model"],
+        Ending::Blocked => &["block"],
+        Ending::Committed => &["commit", "complete"],
+        Ending::Aborted => &["abort", "back"],
+        Ending::Mixed => &["mixed"],
+        Ending::Parked => &["operator"],
+        Ending::ReadOnly => &["no decision"],
+        Ending::Undecided => &["unfinished"],
+        _ => &["no known outcome"],
+    }
+}
+
+/// Checks a verdict against the explanations of its runs, in the order in which it names them.
+fn check_verdict(change: &RuleChange, runs: [&Trace; 2]) {
+    let stories = runs.map(Explanation::of);
+    let context =
+        format!("{}\n{}", told(change), runs.map(|run| run.scenario.to_text()).join("\n"));
+    if change.sentence.contains("no difference") {
+        assert_eq!(stories[0].outcome, stories[1].outcome, "{context}");
+        return;
+    }
+
+    let halves = change.sentence.split(". ").collect::<Vec<_>>();
+    for ((run, story), half) in runs.iter().zip(&stories).zip(halves.iter().cycle()) {
+        assert!(stems(run, story).iter().any(|stem| half.contains(stem)), "{context}");
+    }
+}
+
+/// Checks all that is said about a run's mistake, if it has one.
+fn check_mistake(trace: &Trace) {
+    let Some(change) = RuleChange::of_mistake(trace) else { return };
+    let context = trace.scenario.to_text();
+    if Ending::of_run(trace) == Ending::Violated {
+        assert!(change.details.contains(&Explanation::of(trace).outcome), "{context}");
+    }
+
+    if let Some(baseline) = &change.baseline {
+        check_verdict(&change, [trace, &played(baseline)]);
+        let fix = Fix::of(trace).filter(|fix| fix.variant().is_none());
+        if let Some(fix) = fix.filter(|fix| fix.scenario().options == baseline.options) {
+            assert_eq!(fix.scenario(), baseline, "{context}");
+        }
+    }
+
+    if Safeguard::observed(trace).is_some_and(|warning| warning.contains("did no harm")) {
+        assert_ne!(Ending::of_run(&restarted(trace)), Ending::Violated, "{context}");
+    }
+    let shown = Demonstration::of(trace).map(|shown| simulate(&shown.scenario));
+    assert_eq!(Ending::of_run(shown.as_ref().unwrap_or(trace)), Ending::Violated, "{context}");
+}
+
+/// Continues a run by restarting every process that is down.
+fn restarted(trace: &Trace) -> Trace {
+    let mut draft = trace.scenario.draft();
+    let last = trace.snapshot(trace.len());
+    for id in trace.setup.ids().filter(|id| !last.processes[id.index()].up) {
+        let trigger = Trigger::Step(trace.len());
+        draft.interventions.push(Intervention { trigger, fault: Fault::Recover(id) });
+    }
+    simulate(&draft.build().expect("it is valid"))
+}
+
+#[test]
+#[cfg_attr(playground, ignore)]
+fn the_rules_and_the_story_agree_on_every_mistake_in_the_library() {
+    for run in LIBRARY.iter().map(Entry::scenario) {
+        check_mistake(&played(&run));
+    }
+}
+
+#[test]
+#[cfg_attr(playground, ignore)]
+fn the_rules_and_the_story_agree_on_a_crash_at_any_time() {
+    for (mistake, victim) in [("m1", "p2"), ("m2", "C"), ("m3", "p2"), ("m4", "C")] {
+        for tick in (0..50).step_by(3) {
+            let crash = format!("at tick {tick}: crash {victim}");
+            check_mistake(&text(&format!("protocol: 2pc / mistake: {mistake} / {crash}")));
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: cases() / 2, ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_rules_and_the_story_name_the_same_outcomes(run in any_run(), pick in any::<Index>()) {
+        let mut draft = run.draft();
+        draft.interventions.truncate(3);
+        let before = played(&draft.build().unwrap());
+
+        let sheet = RuleSheet::of(&before.scenario).unwrap();
+        let choices = sheet.lines().flat_map(|line| &line.choices);
+        let choices: Vec<_> = choices.filter(|choice| !choice.is_current).collect();
+        let after = replayed(&before, &pick.get(&choices).applied_to(&before.scenario).draft);
+
+        check_verdict(&RuleChange::between(&before, &after), [&before, &after]);
+        check_mistake(&after);
+        prop_assert_eq!(&replayed(&before, &before.scenario).scenario, &before.scenario);
+    }
+}
