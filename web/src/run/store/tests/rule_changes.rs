@@ -200,7 +200,7 @@ fn a_choice_from_the_view_of_another_run_is_ignored() {
 #[test]
 fn only_a_change_of_the_rules_that_undo_reverts_is_reported() {
     let there_and_back =
-        chosen(&chosen(&blocked(), "Wait, and ask nobody"), "Keep sending INQUIRY to Checkout. ");
+        chosen(&chosen(&blocked(), "Wait, and ask nobody"), "Keep sending INQUIRY to Checkout");
     assert!(there_and_back.before_rule_change().is_some());
     assert_eq!(after(there_and_back, [Action::Undo, Action::Undo]).before_rule_change(), None);
 
