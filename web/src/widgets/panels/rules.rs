@@ -151,12 +151,12 @@ impl Lines<'_> {
         html! {
             <div>
                 <h3>{ &role.heading }</h3>
-                <dl>{ for role.lines.iter().filter(is_shown).map(|line| self.line(line)) }</dl>
+                <dl>{ for role.lines.iter().filter(is_shown).map(|line| self.line(line, role)) }</dl>
             </div>
         }
     }
 
-    fn line(&self, line: &RuleLine) -> Html {
+    fn line(&self, line: &RuleLine, role: &RuleGroup) -> Html {
         let RulesProps { at, dispatch, .. } = self.props;
         let is_new = self.old_sheet.is_some_and(|old| old.line(line.id).is_none());
         let class = classes!(
@@ -168,7 +168,7 @@ impl Lines<'_> {
         );
 
         html! {
-            <div key={line.id.to_string()} {class}>
+            <div key={line.id.to_string()} {class} data-role={role.heading.clone()}>
                 <dt>{ &line.text.when }</dt>
                 <dd>
                     if line.choices.is_empty() {
