@@ -34,6 +34,7 @@ suite('a changed rule', (test) => {
       assert.doesNotMatch(await menu(page).innerText(), /mistake/i);
       await menu(page).getByRole('button', { name: /^Abort alone/ }).click();
 
+      await isInView(page.locator(name === 'phone' ? '.notice' : '.rule-report').getByText('Your run blocked. Now it aborts.'));
       await cardsShow(page, 'Aborted');
       for (const part of [ruleChips(page), faultChips(page), page.locator('.stage-slot')]) await isInView(part);
       await assertAccessible(page);

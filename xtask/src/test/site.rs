@@ -13,7 +13,7 @@ use crate::{browser, files, page, wasm_pack};
 /// The end-to-end file that visits every page. It is the only one that also runs against the quick build.
 const JOURNEYS: &str = "journeys.test.mjs";
 /// The end-to-end files of the gate.
-const GATE: [&str; 22] = [
+const GATE: [&str; 23] = [
     JOURNEYS,
     "touching.test.mjs",
     "input.test.mjs",
@@ -22,6 +22,7 @@ const GATE: [&str; 22] = [
     "waiting.test.mjs",
     "twins.test.mjs",
     "rules.test.mjs",
+    "rule-chips.test.mjs",
     "history.test.mjs",
     "challenges.test.mjs",
     "safety.test.mjs",

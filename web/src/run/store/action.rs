@@ -68,6 +68,8 @@ pub enum Action {
         choice: Rc<RuleChoice>,
         /// Whether the user has removed the chip of a mistake, rather than chosen a text.
         is_removal: bool,
+        /// Whether a notice repeats the verdict, because the report is off the screen.
+        tells_verdict: bool,
     },
     /// Lengthens a run whose simulation stopped early.
     Continue {

@@ -32,8 +32,10 @@ impl State {
             Action::Return => self.end_detour(),
             Action::Edit(scenario, left_out) => self.change_settings(&scenario, &left_out),
             Action::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
-            Action::ChangeRule { choice, is_removal } => {
-                self.choose(GoOn::IfPlaying, |state| state.change_rule(&choice, is_removal));
+            Action::ChangeRule { choice, is_removal, tells_verdict } => {
+                self.choose(GoOn::IfPlaying, |state| {
+                    state.change_rule(&choice, is_removal, tells_verdict)
+                });
             }
             Action::Continue { play } => self.lengthen(play),
             Action::Intervene(fault) => {

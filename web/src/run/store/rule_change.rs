@@ -19,18 +19,36 @@ use crate::run::model::{rewind::Moment, run::Run};
 impl Action {
     /// Returns the action that makes a choice from the sheet of the current run.
     pub(crate) fn choose_rule(choice: &RuleChoice) -> Self {
-        Self::ChangeRule { choice: Rc::new(choice.clone()), is_removal: false }
+        Self::ChangeRule {
+            choice: Rc::new(choice.clone()),
+            is_removal: false,
+            tells_verdict: false,
+        }
+    }
+
+    /// Like [`Self::choose_rule`], with the verdict in a notice.
+    pub(crate) fn choose_rule_with_notice(choice: &RuleChoice) -> Self {
+        Self::ChangeRule { choice: Rc::new(choice.clone()), is_removal: false, tells_verdict: true }
     }
 
     /// Returns the action that takes a change back.
     pub(crate) fn revert_rule(rule: &ChangedRule) -> Self {
-        Self::ChangeRule { choice: Rc::new(rule.revert.clone()), is_removal: rule.is_mistake }
+        Self::ChangeRule {
+            choice: Rc::new(rule.revert.clone()),
+            is_removal: rule.is_mistake,
+            tells_verdict: false,
+        }
     }
 }
 
 impl State {
     /// Switches to the same run under another rule.
-    pub(super) fn change_rule(&mut self, choice: &RuleChoice, is_removal: bool) -> Applied {
+    pub(super) fn change_rule(
+        &mut self,
+        choice: &RuleChoice,
+        is_removal: bool,
+        tells_verdict: bool,
+    ) -> Applied {
         let old = self.run.clone();
         if !offers(old.scenario(), choice) {
             return Ok(());
@@ -48,7 +66,19 @@ impl State {
         if let Some(words) = &choice.notice {
             self.add_notice(Notice::that_stays(words.as_str()));
         }
-        self.rewind_to_difference(&old, seen);
+
+        let change = RuleChange::between(&old.trace, &self.run.trace);
+        if tells_verdict {
+            self.add_notice(Notice::that_goes(change.sentence));
+            if choice.is_mistake {
+                self.add_notice(Notice::that_goes(
+                    "The rule is a mistake: tap its chip to see why.",
+                ));
+            }
+        }
+        if let Some(step) = change.first_difference {
+            self.rewind_to_difference(step, seen);
+        }
         Ok(())
     }
 
@@ -98,10 +128,7 @@ impl State {
     }
 
     /// Rewinds to the first difference from the old run, if the user has already passed it.
-    fn rewind_to_difference(&mut self, old: &Run, seen: u32) {
-        let Some(step) = RuleChange::between(&old.trace, &self.run.trace).first_difference else {
-            return;
-        };
+    fn rewind_to_difference(&mut self, step: u32, seen: u32) {
         let earlier = self.run.timeline.previous_frame(step + 1);
         if earlier < seen {
             self.cursor = self.run.timeline.next_frame(step);

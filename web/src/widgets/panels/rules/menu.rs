@@ -72,12 +72,16 @@ fn entry(props: &RuleMenuProps, choice: &RuleChoice, popover: &AttrValue) -> Htm
         let popover = popover.clone();
         move |event: MouseEvent| {
             dialog::close_popover(&popover);
-            // On a phone, the new run would play above the edge of the screen.
-            if !choice.is_current && !is_wide() {
-                leave(&event);
+            if choice.is_current {
+                return;
             }
-            if !choice.is_current {
+
+            if is_wide() {
                 dispatch.dispatch(Action::choose_rule(&choice));
+            } else {
+                // A phone has no room for both the picture and the report.
+                leave(&event);
+                dispatch.dispatch(Action::choose_rule_with_notice(&choice));
             }
         }
     };
