@@ -65,7 +65,10 @@ use outcome::{design::DesignNarrator, store::Store};
 pub(crate) use words::{after_comma, agree, group, message, subject};
 pub(crate) use {
     advice::conclusion::Conclusion,
-    replay::{as_written, variation::Variation},
+    replay::{
+        as_written,
+        variation::{Variation, is_safe_when_corrected},
+    },
     statement::blocked::repaired_runs,
 };
 #[doc(hidden)]

@@ -7,7 +7,7 @@ use crate::{
     analysis::costs::MeasuredCosts,
     event::Event,
     protocol::Convention,
-    scenario::{Draft, Notes, Scenario},
+    scenario::{Draft, LeftOut, NoPlace, Notes, Scenario},
     simulate::{Edited, edited},
     story::{Conclusion, Variation, after_comma, as_written},
     trace::Trace,
@@ -57,17 +57,20 @@ impl RuleChange {
         if run.notes != Notes::default() {
             draft.notes = translated().draft.notes;
         }
-        Edited { draft, left_out: replay.left_out }
+
+        // A replay carries only the interventions that took effect.
+        let mut left_out = replay.left_out;
+        for idle in &original.refused {
+            let intervention = run.interventions[usize::from(idle.intervention)].clone();
+            left_out
+                .push(LeftOut { intervention, why: NoPlace::Senseless("it had no effect".into()) });
+        }
+        Edited { draft, left_out }
     }
 
     /// Compares the run after a change with the run before it.
     pub fn between(before: &Trace, after: &Trace) -> Self {
-        let mut change = Self::compared(before, after, Baseline::Previous);
-        let is_correct = |run: &Draft| RuleSheet::corrected(run) == Some(run.options);
-        if is_correct(&before.scenario) && is_correct(&after.scenario) {
-            change.details.extend(cost(before, after));
-        }
-        change
+        Self::compared(before, after, Baseline::Previous)
     }
 
     /// Compares a run that makes a mistake with its [replay](Self::replay) under the correct rules.
@@ -128,10 +131,22 @@ impl RuleChange {
         if let Some(faults) = new.faults_beyond(&old) {
             details.push(format!("{there}, the run lacks {faults}."));
         }
+        let has_same_faults = details.is_empty();
+        if has_same_faults && !has_same_gist {
+            details.extend(new.moved_crash(&old));
+        }
+        details.extend(new.opposite_decision(&old).map(String::from));
         details.extend(new.details());
         // One verb can stand for two different harms, or for the waits of different processes.
         if has_same_gist && !old.is_like(&new) {
             details.push(after_comma(there, &before.setup, &old.sentence()));
+        }
+
+        // A mistake, a missing fault or getting stuck is no saving.
+        let is_correct =
+            |run: &Trace| RuleSheet::corrected(&run.scenario) == Some(run.scenario.options);
+        if has_same_gist && has_same_faults && is_correct(before) && is_correct(after) {
+            details.extend(cost(before, after));
         }
         Self { first_difference, sentence, details, baseline: Some(before.scenario.clone()) }
     }
@@ -151,8 +166,9 @@ fn cost(before: &Trace, after: &Trace) -> Option<String> {
         .filter(|(_, old, new)| old != new)
         .map(|(noun, old, new)| format!("{} instead of {old}", counted(new as usize, noun)))
         .collect();
-    let subject = if old.repeated + new.repeated > 0 { "Apart from retries, this" } else { "This" };
-    (!changes.is_empty()).then(|| format!("{subject} run takes {}.", changes.join(", and ")))
+    let scope =
+        if old.repeated + new.repeated > 0 { "In total, apart from retries" } else { "In total" };
+    (!changes.is_empty()).then(|| format!("{scope}, this run takes {}.", changes.join(", and ")))
 }
 
 /// Returns the step of the first visible event of `after` that `before` lacks, or the last step if

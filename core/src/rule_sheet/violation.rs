@@ -14,7 +14,7 @@ use crate::{
         Draft, Entry, Environment, Fault, Intervention, MessageRef, Notes, Scenario, Trigger, entry,
     },
     simulate::{Edited, edited, simulate_patiently},
-    story::{Conclusion, Ending, Variation, after_comma, repaired_runs},
+    story::{Conclusion, after_comma, is_safe_when_corrected, repaired_runs},
     trace::Trace,
 };
 
@@ -44,13 +44,14 @@ impl Demonstration {
     pub fn of(trace: &Trace) -> Option<Self> {
         example_of(&trace.scenario)?;
         let own = Conclusion::of(trace);
-        if own.has_visible_harm() {
+        let is_to_blame = own.is_violated() && is_safe_when_corrected(trace);
+        if is_to_blame && own.has_visible_harm() {
             return None;
         }
 
         let is_clearer = |other: &Trace| {
             let other = Conclusion::of(other);
-            if own.is_violated() { other.has_visible_harm() } else { other.is_violated() }
+            if is_to_blame { other.has_visible_harm() } else { other.is_violated() }
         };
         for (repairs, replay) in repaired_runs(trace) {
             if is_clearer(&replay) && is_safe_when_corrected(&replay) {
@@ -59,6 +60,9 @@ impl Demonstration {
         }
 
         let broken = broken_run(&trace.scenario).filter(is_clearer)?;
+        if broken.events == trace.events {
+            return None;
+        }
         Some(Self::new("In another run", broken.named_like(trace), trace))
     }
 
@@ -171,13 +175,6 @@ fn played(run: Draft) -> Option<Trace> {
     }
     let (trace, _) = simulate_patiently(&run.build().ok()?);
     trace.refused.is_empty().then_some(trace)
-}
-
-/// Returns whether the mistake is to blame for a violation. Some faults break the correct rules too.
-fn is_safe_when_corrected(broken: &Trace) -> bool {
-    let options = broken.scenario.protocol.without_mistakes(broken.scenario.options);
-    Variation::of(broken, &Draft { options, ..broken.scenario.draft() })
-        .is_some_and(|correct| correct.ending != Ending::Violated)
 }
 
 /// Returns a clause for each setting of `shown` that differs from `own`.

@@ -1,15 +1,15 @@
 //! States how a run ends in the words of its explanation, for a comparison with another run.
 
-use alloc::{string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::verdict::Verdict,
-    protocol::ProtocolFamily,
+    protocol::{Decision, ProtocolFamily},
     simulate::continued,
     story::{
         beats::remains,
-        facts::faults::fault,
-        outcome::{self, Ending, Headline, Outcome, store::Store},
+        facts::faults::{fault, last_crash},
+        outcome::{self, Ending, Headline, Outcome, store::Store, violation::Facts},
         words::fault_counts,
     },
     trace::Trace,
@@ -90,12 +90,16 @@ impl<'a> Conclusion<'a> {
     /// Returns the headline, unless it only repeats the gist, and what the customer is left with.
     pub(crate) fn details(&self) -> Vec<String> {
         let is_plain = self.headline.outcome == Outcome::Plain
-            && matches!(self.gist(), Gist::Ended(Ending::Committed | Ending::Aborted));
+            && matches!(
+                self.gist(),
+                Gist::Ended(Ending::Committed | Ending::Aborted | Ending::Parked)
+            );
         let mut details = Vec::new();
         if !is_plain {
             details.push(self.sentence());
         }
-        if self.trace.setup.is_built_in() && !self.is_early {
+        let is_told = matches!(self.headline.outcome, Outcome::Violated(Facts::Harm(..)));
+        if self.trace.setup.is_built_in() && !self.is_early && !is_told {
             details.push(self.remains());
         }
         details
@@ -130,6 +134,47 @@ impl<'a> Conclusion<'a> {
                 extra.remove(place);
             }
         }
+        if faults(other.trace).any(|shared| extra.iter().any(|own| own.kind() == shared.kind())) {
+            return Some("some of the faults".into());
+        }
         (!extra.is_empty()).then(|| fault_counts(extra.into_iter()))
+    }
+
+    /// Says that a process gets further, or less far, before its last crash than in another run.
+    pub(crate) fn moved_crash(&self, other: &Self) -> Option<String> {
+        let sent_before_crash = |trace: &Trace, name: &str| {
+            let id = trace.setup.ids().find(|id| trace.setup.display_name(*id) == name)?;
+            let crash = last_crash(trace, id, trace.len())?;
+            let own = trace.messages.iter().filter(|sent| sent.from == id && sent.copy == 0);
+            Some(own.filter(|sent| sent.sent_in < crash).count())
+        };
+        self.trace.setup.ids().find_map(|id| {
+            let name = self.trace.setup.display_name(id);
+            let here = sent_before_crash(self.trace, name)?;
+            let there = sent_before_crash(other.trace, name)?;
+            let amount = if here > there { "more" } else { "fewer" };
+            (here != there)
+                .then(|| format!("In this run, {name} sends {amount} messages before it crashes."))
+        })
+    }
+
+    /// States the decisions of two blocked runs if they are opposite, which their headlines omit.
+    pub(crate) fn opposite_decision(&self, other: &Self) -> Option<&'static str> {
+        let decision = |run: &Self| match (
+            run.headline.ending,
+            &outcome::decisions(run.trace, &run.verdict)[..],
+        ) {
+            (Ending::Blocked, [only]) => *only,
+            _ => None,
+        };
+        match (decision(self)?, decision(other)?) {
+            (Decision::Commit, Decision::Abort) => {
+                Some("In this run, the decision is to commit instead of to abort.")
+            }
+            (Decision::Abort, Decision::Commit) => {
+                Some("In this run, the decision is to abort instead of to commit.")
+            }
+            _ => None,
+        }
     }
 }

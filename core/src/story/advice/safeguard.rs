@@ -17,7 +17,7 @@ use crate::{
         outcome::{Ending, is_open, store::Flaw},
         replay::{
             as_written, link,
-            variation::{Faults, differences},
+            variation::{Faults, differences, is_safe_when_corrected},
         },
         statement::blocked::{is_broken, repaired_runs},
     },
@@ -94,11 +94,14 @@ impl Safeguard {
         }
 
         let wrong = mistake.name();
-        let repaired = repaired_runs(trace);
+        let mut repaired = repaired_runs(trace);
         let is_untested = repaired.is_empty() && !open_repairs(trace).is_empty();
-        let effect = if let Some((repairs, _)) = repaired.iter().find(|(_, run)| is_broken(run)) {
+        repaired.retain(|(_, run)| is_broken(run));
+        let may_break = is_untested || !repaired.is_empty();
+        let harmed = repaired.iter().find(|(_, run)| is_safe_when_corrected(run));
+        let effect = if let Some((repairs, _)) = harmed {
             &format!("if {repairs}, this run breaks a guarantee")
-        } else if is_untested || is_open(trace, &verdict) || continued(trace).is_some() {
+        } else if may_break || is_open(trace, &verdict) || continued(trace).is_some() {
             "it can break a guarantee, and this run has not finished"
         } else {
             "it did no harm here, but breaks a guarantee in other runs"

@@ -116,7 +116,8 @@ impl<'a> Faults<'a> {
     /// Replays the faults without the run's mistakes. Returns `None` if it has none.
     ///
     /// The right rules may be slower, so a crash at a given time is tied to the event before it
-    /// where that is possible.
+    /// where that is possible. That lines up the reactions for a comparison; the user is shown
+    /// [`Self::replay`].
     pub(crate) fn without_mistakes(&self) -> Option<Variation> {
         mistake::enabled(&self.trace.scenario).next()?;
         let choices = mistake::without_any(&self.trace.scenario);
@@ -256,6 +257,12 @@ impl<'a> Faults<'a> {
             _ => false,
         }
     }
+}
+
+/// Returns whether a run violates nothing without its mistakes. Some faults break the correct rules too.
+pub(crate) fn is_safe_when_corrected(broken: &Trace) -> bool {
+    Variation::of(broken, &mistake::without_any(&broken.scenario))
+        .is_some_and(|correct| correct.ending != Ending::Violated)
 }
 
 /// Returns the budget of one replay of a run with this number of interventions.

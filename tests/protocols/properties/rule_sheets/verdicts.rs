@@ -51,6 +51,7 @@ fn the_previous_outcome_is_that_of_the_run_that_was_watched() {
         let told = changed(&played(&library(id)), "protocol: 2pc / mistake: m2");
         assert_has(&told, &format!("Your run {did}. Now it "));
         assert_has(&told, "the card is charged $30");
+        assert_has(&told, "Checkout sends more messages before it crashes.");
     }
 }
 
@@ -108,6 +109,29 @@ fn a_fault_that_no_longer_happens_is_named() {
     let before = text(&format!("protocol: 2pc / once {ack} is in flight: drop {ack}"));
     assert_has(&changed(&before, "protocol: 2pc-pc"), "This run lacks the lost message");
     assert_eq!(RuleChange::replay(&before, &text("protocol: 2pc-pc").scenario).left_out.len(), 1);
+}
+
+#[test]
+fn a_fault_without_effect_is_not_removed_silently() {
+    let before = text("protocol: 2pc / just after C's 9th log write: crash C");
+    assert_eq!(RuleChange::replay(&before, &text("protocol: 2pc-pc").scenario).left_out.len(), 1);
+}
+
+#[test]
+fn harm_that_the_correct_rule_shares_does_not_demonstrate_a_mistake() {
+    let split = played(&library("3pc-split-brain"));
+    let trace = replayed(&split, &split.scenario.draft().with_option("mistake", 1));
+    assert_eq!(Ending::of_run(&trace), Ending::Violated);
+    assert!(Demonstration::of(&trace).is_some());
+}
+
+#[test]
+fn a_changed_decision_is_told_although_both_runs_block() {
+    let link = "#/play/1z_tluQcADHBheG9zLWNvbW1pdAICAAIDAwoIAQEHBPsBAQtTDQoOttby-gs";
+    let before = played(&Link::parse(link).expect("it is a link").scenario);
+    let wrong = mistakes_of(&before.scenario);
+    let verdicts = wrong.iter().map(|run| told(&RuleChange::between(&before, &played(run))));
+    assert_has(&verdicts.collect::<String>(), "the decision is to commit instead of to abort.");
 }
 
 #[test]
