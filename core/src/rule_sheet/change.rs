@@ -25,6 +25,8 @@ pub struct RuleChange {
     /// The sentences to show after it: any faults that only one run has, the outcome as the run's
     /// explanation states it, what the customer gets, and the difference in cost between correct rules.
     pub details: Vec<String>,
+    /// Whether `details` tell of a fault that is missing from one run, or strikes at another point.
+    pub faults_differ: bool,
     /// The run that the new one is compared with. `None` if it is too long to replay.
     pub baseline: Option<Scenario>,
 }
@@ -90,6 +92,7 @@ impl RuleChange {
                 first_difference: None,
                 sentence,
                 details: own.details(),
+                faults_differ: false,
                 baseline: None,
             });
         };
@@ -135,6 +138,7 @@ impl RuleChange {
         if has_same_faults && !has_same_gist {
             details.extend(new.moved_crash(&old));
         }
+        let faults_differ = !details.is_empty();
         details.extend(new.opposite_decision(&old).map(String::from));
         details.extend(new.details());
         // One verb can stand for two different harms, or for the waits of different processes.
@@ -148,7 +152,13 @@ impl RuleChange {
         if has_same_gist && has_same_faults && is_correct(before) && is_correct(after) {
             details.extend(cost(before, after));
         }
-        Self { first_difference, sentence, details, baseline: Some(before.scenario.clone()) }
+        Self {
+            first_difference,
+            sentence,
+            details,
+            faults_differ,
+            baseline: Some(before.scenario.clone()),
+        }
     }
 }
 

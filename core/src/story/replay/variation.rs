@@ -129,11 +129,44 @@ impl<'a> Faults<'a> {
     /// Returns the replay to show for other rules. A crash keeps its time, unless that makes it
     /// prevent another fault.
     pub(crate) fn replay(&self, choices: &Draft) -> Option<Variation> {
+        if let Some(replay) = self.verbatim(choices) {
+            return Some(replay);
+        }
+
         let timed = self.under(choices)?;
         if timed.has_all_faults() {
             return Some(timed);
         }
         Variation::most_faithful([Some(timed), self.aligned_under(choices)])
+    }
+
+    /// Replays the triggers unchanged, if the other rules make no difference until the last fault.
+    /// Tying the faults to events could reorder them within a tick.
+    fn verbatim(&self, choices: &Draft) -> Option<Variation> {
+        let last = *self.steps.iter().max()?;
+        if choices.protocol != self.scenario.protocol {
+            return None;
+        }
+
+        let interventions = self.trace.scenario.interventions.clone();
+        let (replay, work) =
+            self.simulate(&Draft { interventions, notes: Notes::default(), ..choices.clone() })?;
+        let is_same = |step| replay.events_of(step) == self.trace.events_of(step);
+        if !replay.refused.is_empty() || replay.len() <= last || !(0..=last).all(is_same) {
+            return None;
+        }
+
+        let trace = to_end(replay).named_like(self.trace);
+        let verdict = Verdict::at(&trace, trace.len());
+        Some(Variation {
+            ending: Ending::of(&trace, &verdict),
+            trace,
+            verdict,
+            untriggered: Vec::new(),
+            has_other_faults: true,
+            left_out: Vec::new(),
+            work,
+        })
     }
 
     /// Like [`Self::under`], with each crash at a given time tied to an event. Returns `None` if

@@ -56,6 +56,28 @@ fn the_previous_outcome_is_that_of_the_run_that_was_watched() {
 }
 
 #[test]
+fn faults_before_the_first_difference_keep_their_steps() {
+    let runs = [
+        ("1Is3aHwUKABoBAAICABAFAAMBAAQAAQZDT01NSVQACy0NCg6x57LpDw", "protocol: 2pc-cooperative"),
+        (
+            "1dRksAQgAAzNwYwECEAUBAAEABAABA0FDSwAKABgEAgoAJAUCCywNCg6938OMBg",
+            "protocol: 3pc / mistake: m34",
+        ),
+    ];
+    for (code, rules) in runs {
+        let before = played(&Link::parse(code).expect("it is valid").scenario);
+        let options = text(rules).scenario.options;
+        let after = replayed(&before, &Draft { options, ..before.scenario.draft() });
+
+        let faults = |run: &Trace| -> Vec<_> {
+            let steps = run.steps.iter().enumerate();
+            steps.filter_map(|(place, step)| Some((place, step.intervention?))).collect()
+        };
+        assert_eq!(faults(&after), faults(&before), "{rules}");
+    }
+}
+
+#[test]
 fn harm_that_waits_for_a_restart_is_harm() {
     let trace = text("protocol: 2pc / mistake: m1 / just before p2's 1st log write: crash p2");
     let warning = Safeguard::observed(&trace).expect("it has a mistake");

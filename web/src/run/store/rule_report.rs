@@ -2,7 +2,6 @@
 
 use coordinator_core::{
     rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleSheet},
-    scenario::Scenario,
     story::Ending,
 };
 
@@ -26,7 +25,7 @@ impl RuleReport {
     /// rule. Returns `None` if there is neither a change nor a mistake.
     pub(crate) fn of(run: &Run, previous: Option<&Run>, trail: &Trail) -> Option<Self> {
         let mistake = ChangedRule::all(run.scenario()).into_iter().find(|rule| rule.is_mistake);
-        let RuleChange { sentence, mut details, baseline, .. } = match previous {
+        let RuleChange { sentence, mut details, faults_differ, baseline, .. } = match previous {
             Some(previous) => RuleChange::between(&previous.trace, &run.trace),
             None => against_correct_rule(run, mistake.as_ref()?, trail)?,
         };
@@ -38,7 +37,7 @@ impl RuleReport {
             // The details of an ordinary ending would bury the warning.
             let is_ordinary =
                 matches!(run.explanation().result, Ending::Committed | Ending::Aborted)
-                    && baseline.as_ref().is_some_and(|old| has_same_faults(old, run.scenario()));
+                    && !faults_differ;
             if is_ordinary && demonstration.is_some() {
                 details.clear();
             }
@@ -71,10 +70,4 @@ fn against_correct_rule(run: &Run, mistake: &ChangedRule, trail: &Trail) -> Opti
     let correct = trail.replay(&trail.original(), &settings);
     let correct = Run::of(&correct.draft.build().ok()?);
     Some(RuleChange::against_correct(&correct.trace, &run.trace))
-}
-
-fn has_same_faults(one: &Scenario, other: &Scenario) -> bool {
-    let [one, other] =
-        [one, other].map(|run| run.interventions.iter().map(|made| made.fault.kind()));
-    one.eq(other)
 }

@@ -34,7 +34,7 @@ fn inject(state: &Rc<State>, place: usize, cursor: u32, fault: Fault) -> Rc<Stat
 
 #[test]
 fn removing_a_mistake_leaves_the_other_run_as_it_is() {
-    let state = open("#/compare/m2-commit-before-force,paxos-commit");
+    let state = of("m2-commit-before-force,paxos-commit");
     let acceptor = trace(&state, 1).setup.acceptors().into_iter().last().expect("it has three");
     let state = inject(&state, 1, 1, Fault::Crash(acceptor));
     let rules = |state: &State| ChangedRule::all(&trace(state, 0).scenario);
