@@ -82,8 +82,7 @@ impl Predict {
     }
 }
 
-/// Says what is missing if `guess` is the first part of a total, which Play shows before a plus
-/// sign.
+/// Says what is missing if `guess` is the first part of a total, as *About costs* splits it.
 fn missing_part(number: &Number, guess: i64, trace: &Trace) -> Option<String> {
     let costs = SplitCosts::of_run(trace, Convention::RStar);
     let (count, counted, missing) = match number {

@@ -14,6 +14,11 @@ const INTRODUCTION: &str = "start-here";
 const PRODUCTION: &str = "production";
 /// A lesson that is not a task, and the number of the task that it follows.
 const ISOLATION: (&str, u32) = ("isolation-levels", 5);
+/// The tasks after which a learner may skip ahead: the task, the link's label and its target.
+const BRANCHES: [(&str, &str, &str); 2] = [
+    ("saga", "Or continue with the sagas", "saga-with-compensation"),
+    ("three-phase-commit-in-full", "Or skip the rest of 3PC", "paxos-commit"),
+];
 const SUMMARY: &str = "An order updates three databases, and any of them can crash. How do you make sure that all three \
                        change, or none? In each task you read about a protocol, break it and implement it.";
 
@@ -154,7 +159,7 @@ pub(super) fn next_step(page: &Page, on_path: Option<Place<'_>>, pages: &[Page])
     )
 }
 
-/// Links to the next lesson on the map, and to the task after it if it is not a task.
+/// Links to the next lesson on the map, and to a later task if the learner may skip ahead.
 fn next_lessons(page: &Page, pages: &[Page]) -> String {
     let link = |class: &str, label: &str, to: &Page| {
         let (url, title) = (to.address(), escaped(&heading(to)));
@@ -172,9 +177,9 @@ fn next_lessons(page: &Page, pages: &[Page]) -> String {
         );
     };
 
-    let short_cut = match later.first() {
-        Some(task) if next.kind != Kind::Task => link("to-page", "Or go to the next task", task),
-        _ => String::new(),
+    let (label, task) = match BRANCHES.iter().find(|(from, ..)| page.slug == *from) {
+        Some(&(_, label, to)) => (label, later.iter().find(|task| task.slug == to)),
+        None => ("Or go to the next task", later.first().filter(|_| next.kind != Kind::Task)),
     };
-    button(next) + &short_cut
+    button(next) + &task.map(|task| link("to-page", label, task)).unwrap_or_default()
 }

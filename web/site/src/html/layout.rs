@@ -10,9 +10,10 @@ use crate::{
 const COMPARISON: &str = "comparison";
 const FOLDED: &str = r#"<details class="folded">"#;
 /// The released anchors of renamed `##` headings: the page, the former anchor and the current one.
-const FORMER_ANCHORS: [(&str, &str, &str); 2] = [
+const FORMER_ANCHORS: [(&str, &str, &str); 3] = [
     ("common-mistakes", "related-mistakes", "in-services-and-sagas"),
     ("isolation-levels", "two-phase-commit-does-not-add-isolation", "isolation-across-databases"),
+    ("orchestration", "save-first-then-send", "log-first-then-send"),
 ];
 
 /// Returns whether the page's blockquotes are cards rather than asides.

@@ -104,6 +104,19 @@ fn every_task_opens_with_something_to_break() {
 }
 
 #[test]
+fn the_text_introduces_a_term_before_the_opening_exercise_shows_it() {
+    for (slug, term) in [
+        ("two-phase-commit", "INQUIRY"),
+        ("paxos-commit", "*quorum*"),
+        ("paxos-commit", "*promise*"),
+    ] {
+        let (page, _) = tasks().find(|(page, _)| page.slug == slug).expect(slug);
+        let (above, _) = page.text.split_once("```break").expect(slug);
+        assert!(above.contains(term), "{slug} does not introduce {term}");
+    }
+}
+
+#[test]
 fn a_released_id_names_the_same_exercise() {
     // The released goal of `saga#break-1` took a crashed Shipping for one that has not shipped.
     let corrected = |slug: &str, id: &str, subject: &str| match (slug, id) {

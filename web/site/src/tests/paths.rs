@@ -65,6 +65,36 @@ fn a_page_without_a_path_keeps_its_ordinary_order() {
 }
 
 #[test]
+fn a_learner_who_skips_ahead_needs_none_of_the_skipped_lessons() {
+    let site = rendered(|page| page.kind == Kind::Task);
+    let lessons = || SITE.0.pages.iter().filter(|(page, _)| html::course::is_lesson(page));
+    let number = |page: &Page| html::course::position(page).0;
+
+    let branch = |(page, _): &(Page, Body)| {
+        let url = target(site.get(&page.address())?, "Or ")?;
+        let (to, _) = lessons().find(|(other, _)| other.address() == url)?;
+        Some((number(page), number(to)))
+    };
+    let branches: Vec<(u32, u32)> = lessons().filter_map(branch).collect();
+    assert_eq!(branches, [(4, 11), (5, 6), (6, 10)]);
+
+    for (from, to) in branches {
+        for (skipped, _) in lessons().filter(|(page, _)| (from + 1..to).contains(&number(page))) {
+            let name = format!("task {}", number(skipped));
+            let links = ["task", "reference"].map(|kind| format!("]({kind}:{}", skipped.slug));
+
+            for (page, body) in lessons().filter(|(page, _)| number(page) >= to) {
+                let relies = page.front.needs.iter().any(|needed| skipped.is_called(needed))
+                    || body.reviews.values().any(|lesson| *lesson == name)
+                    || page.text.to_lowercase().contains(&name)
+                    || links.iter().any(|link| page.text.contains(link));
+                assert!(!relies, "{} relies on {}", page.slug, skipped.slug);
+            }
+        }
+    }
+}
+
+#[test]
 fn the_released_urls_of_the_interview_path_stay_valid() {
     let site = rendered(|page| matches!(page.kind, Kind::Interview | Kind::Reference));
     for slug in [
