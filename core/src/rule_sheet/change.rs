@@ -27,8 +27,6 @@ pub struct RuleChange {
     pub details: Vec<String>,
     /// Whether `details` tell of a fault that is missing from one run, or strikes at another point.
     pub faults_differ: bool,
-    /// The run that the new one is compared with. `None` if it is too long to replay.
-    pub baseline: Option<Scenario>,
 }
 
 /// The origin of the run that another is compared with.
@@ -93,11 +91,16 @@ impl RuleChange {
                 sentence,
                 details: own.details(),
                 faults_differ: false,
-                baseline: None,
             });
         };
-        let baseline = Some(as_written(trace, &correct.trace));
-        Some(Self { baseline, ..Self::against_correct(&correct.trace, trace) })
+        Some(Self::against_correct(&correct.trace, trace))
+    }
+
+    /// Returns the run that [`Self::of_mistake`] compares with, unless it is too long to replay.
+    pub fn corrected(trace: &Trace) -> Option<Scenario> {
+        let options = RuleSheet::corrected(&trace.scenario)?;
+        let correct = Variation::of(trace, &Draft { options, ..trace.scenario.draft() })?;
+        Some(as_written(trace, &correct.trace))
     }
 
     /// Like [`Self::of_mistake`], for a caller that has the run under the correct rules.
@@ -152,13 +155,7 @@ impl RuleChange {
         if has_same_gist && has_same_faults && is_correct(before) && is_correct(after) {
             details.extend(cost(before, after));
         }
-        Self {
-            first_difference,
-            sentence,
-            details,
-            faults_differ,
-            baseline: Some(before.scenario.clone()),
-        }
+        Self { first_difference, sentence, details, faults_differ }
     }
 }
 

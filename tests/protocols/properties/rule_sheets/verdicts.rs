@@ -244,7 +244,7 @@ fn check_mistake(trace: &Trace) {
         assert!(change.details.contains(&Explanation::of(trace).outcome), "{context}");
     }
 
-    if let Some(baseline) = &change.baseline {
+    if let Some(baseline) = &RuleChange::corrected(trace) {
         check_verdict(&change, [trace, &played(baseline)]);
         let fix = Fix::of(trace).filter(|fix| fix.variant().is_none());
         if let Some(fix) = fix.filter(|fix| fix.scenario().options == baseline.options) {

@@ -2,6 +2,7 @@
 
 use coordinator_core::{
     rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleSheet},
+    scenario::Scenario,
     story::Ending,
 };
 
@@ -25,10 +26,14 @@ impl RuleReport {
     /// rule. Returns `None` if there is neither a change nor a mistake.
     pub(crate) fn of(run: &Run, previous: Option<&Run>, trail: &Trail) -> Option<Self> {
         let mistake = ChangedRule::all(run.scenario()).into_iter().find(|rule| rule.is_mistake);
-        let RuleChange { sentence, mut details, faults_differ, baseline, .. } = match previous {
-            Some(previous) => RuleChange::between(&previous.trace, &run.trace),
-            None => against_correct_rule(run, mistake.as_ref()?, trail)?,
+        let (change, baseline) = if let Some(old) = previous {
+            (RuleChange::between(&old.trace, &run.trace), Some(old.scenario().clone()))
+        } else if let Some(correct) = with_correct_rule(run, mistake.as_ref()?, trail) {
+            (RuleChange::against_correct(&Run::of(&correct).trace, &run.trace), Some(correct))
+        } else {
+            (RuleChange::of_mistake(&run.trace)?, None)
         };
+        let RuleChange { sentence, mut details, faults_differ, .. } = change;
 
         let demonstration = Demonstration::of(&run.trace);
         if let Some(ChangedRule { name, .. }) = mistake {
@@ -57,17 +62,14 @@ impl RuleReport {
     }
 }
 
-/// Compares a run with the one that the user gets by removing its mistake.
-fn against_correct_rule(run: &Run, mistake: &ChangedRule, trail: &Trail) -> Option<RuleChange> {
-    // A run that is too long to replay has no baseline.
-    let change = RuleChange::of_mistake(&run.trace)?;
-    if change.baseline.is_none() || !trail.has_other_rules() {
-        return Some(change);
+/// Returns the run that the user gets by removing a mistake, unless it is too long to replay.
+fn with_correct_rule(run: &Run, mistake: &ChangedRule, trail: &Trail) -> Option<Scenario> {
+    let direct = RuleChange::corrected(&run.trace)?;
+    if !trail.has_other_rules() {
+        return Some(direct);
     }
 
     let mut settings = trail.settings_after(&mistake.revert, true);
     settings.options = RuleSheet::corrected(&settings)?;
-    let correct = trail.replay(&trail.original(), &settings);
-    let correct = Run::of(&correct.draft.build().ok()?);
-    Some(RuleChange::against_correct(&correct.trace, &run.trace))
+    trail.replay(&trail.original(), &settings).draft.build().ok()
 }
