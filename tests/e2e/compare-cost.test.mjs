@@ -57,9 +57,10 @@ suite('the costs in Compare', (test) => {
 
       await open('#/play/2pc-commit');
       await resize();
-      for (const [name, figures] of Object.entries(table)) {
+      const sums = { ...table, '2PC': [4 * n, 4, 2 * n + 1], '3PC': [6 * n, 6, 3 * n + 1] };
+      for (const [name, figures] of Object.entries(sums)) {
         await family(page, name).click();
-        await leads(counters(page).locator('li > small'), figures, /(?<=: )\d+/);
+        await leads(counters(page).locator('li > small'), figures, /(?<=^Normally )\d+/);
         await page.keyboard.press('End');
         await leads(counters(page).locator('li > b'), figures);
       }
@@ -70,6 +71,7 @@ suite('the costs in Compare', (test) => {
 
       await open('compare.html#/compare/2pc-commit,3pc,paxos-commit-replicated');
       await resize();
+      await page.getByText('sends no final ACKs').waitFor();
       await button(page, 'All measures').click();
       for (const [nth, name] of ['Messages', 'Hops in a row', 'Forced writes'].entries()) {
         await leads(page.locator(`.measures td[data-of="${name}"]`), rows.map((figures) => figures[nth]));

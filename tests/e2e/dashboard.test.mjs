@@ -12,15 +12,18 @@ import { suite } from './harness/suite.mjs';
 const STILL = { reducedMotion: 'reduce' };
 const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const numbers = (page) => counters(page).locator('> li > b').allTextContents();
+const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 
 suite('the Play screen', (test) => {
   test('counts the costs of a run, and its retries separately', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     assert.deepEqual(await numbers(page), ['0', '0', '0']);
     await seek(page, await lastStep(page));
-    assert.deepEqual(await numbers(page), ['9', '3', '4']);
-    await counters(page).locator('.addend').getByText('3 ACKs').waitFor();
-    await counters(page).locator('.addend').getByText('3 afterwards').waitFor();
+    assert.deepEqual(await numbers(page), ['12', '4', '7']);
+    await button(page, 'About costs').click();
+    await page.getByText('Messages so far: 9 + 3 ACKs = 12').waitFor();
+    await page.getByText('Forced writes so far: 4 + 3 afterwards = 7').waitFor();
+    await page.keyboard.press('Escape');
 
     await choose(page, button(page, 'Crash'), 'Crash Checkout');
     await faultChips(page).waitFor();
@@ -28,6 +31,22 @@ suite('the Play screen', (test) => {
     await cardsShow(page, 'Blocked');
     assert.deepEqual(await numbers(page), ['9', '2', '3']);
     await counters(page).getByText('6 retries').waitFor();
+  }, STILL);
+
+  test('draws a dot for each message as it is sent, or their number in a narrow beat', async ({ page, open }) => {
+    const beats = page.locator('.beat-messages');
+    const dots = () => beats.locator('i').evaluateAll((all) => all.map((row) => row.offsetWidth / row.offsetHeight));
+    await open('#/play/2pc-commit');
+    for (const [cursor, expected] of [[0, []], [3, [2]], [19, [3, 3]], [39, [3, 3, 3, 3]]]) {
+      await seek(page, cursor);
+      await becomes(dots, expected);
+    }
+
+    for (let size = 3; size < 6; size += 1) await button(page, 'Add a database').click();
+    await page.keyboard.press('End');
+    await becomes(dots, [6, 6, 6, 6]);
+    await page.setViewportSize({ width: 390, height: 844 });
+    await becomes(() => beats.allTextContents(), ['6', '6', '6', '6']);
   }, STILL);
 
   test('injects a fault by keyboard, resumes playback and restores the focus', async ({ page, open }) => {
@@ -89,11 +108,11 @@ suite('the Play screen', (test) => {
 
   test('says that a database starts a commit', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy');
-    await counters(page).getByText('Without faults: 5 (Inventory starts)').waitFor();
+    await counters(page).getByText('Normally 5 (Inventory starts)').waitFor();
   }, STILL);
 
   test('says that the costs without faults include a refusal', async ({ page, open }) => {
-    for (const [id, label] of [['2pc-abort', /^Same votes, no fault: /], ['saga-refused', /^Same refusal, no fault: /]]) {
+    for (const [id, label] of [['2pc-abort', /^With these votes: 10$/], ['saga-refused', /^With this refusal: 6$/]]) {
       await open(`#/play/${id}`);
       await counters(page).getByText(label).first().waitFor();
     }

@@ -65,13 +65,13 @@ suite('a journey', (test) => {
   test('through Play counts the messages, breaks the run with each fault button, and shares it', async ({ page, open }) => {
     await open();
     await countersShow(page, ['0', '0', '0']);
-    const faultFree = async () => (await counters(page).locator('li > small').allTextContents()).map((text) => text.split(': ').at(-1));
-    await becomes(faultFree, ['9 + 3 ACKs = 12 (4N)', '3 + 1 for ACKs = 4', '4 + 3 afterwards = 7 (2N+1)']);
+    const faultFree = () => counters(page).locator('li > small').allTextContents();
+    await becomes(faultFree, ['Normally 12 (4N)', 'Normally 4', 'Normally 7 (2N+1)']);
     await seek(page, 22);
     await countersShow(page, ['6', '2', '3']);
     await runsTo(page, 'Committed');
     await cardsShow(page, 'Committed');
-    await countersShow(page, ['9', '3', '4']);
+    await countersShow(page, ['12', '4', '7']);
 
     await seek(page, 22);
     await inject(page, 'Drop', 'YES from Payment to Checkout');

@@ -72,7 +72,7 @@ suite('the course', (test) => {
     await exercise.scrollIntoViewIfNeeded();
     await button(exercise, 'Reopen').click();
     await exercise.locator('.live-counters').getByText('4N').waitFor();
-    assert.doesNotMatch(await exercise.innerText(), /The link points to step|Forced writes/);
+    assert.doesNotMatch(await exercise.innerText(), /The link points to step|forced writes/);
   }, STILL);
 
   test('counts progress that was saved without answers', async ({ page, open }) => {

@@ -148,7 +148,7 @@ suite('the stage', (test) => {
   });
 
   test('counts up, and keeps the fault-free values and their formulas', async ({ page, open }) => {
-    const expected = ['9 + 3 ACKs = 12 (4N)', '3 + 1 for ACKs = 4', '4 + 3 afterwards = 7 (2N+1)'].map((sum) => `Without faults: ${sum}`);
+    const expected = ['Normally 12 (4N)', 'Normally 4', 'Normally 7 (2N+1)'];
     await open('#/play/2pc-commit@7');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['3', '1', '0'], expected]);
 

@@ -128,7 +128,7 @@ suite('the outcome', (test) => {
     await open('#/play/2pc-coordinator-crash@999');
     await button(outcome(page), 'Same crash in Paxos Commit').click();
     await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
-    await page.getByText('Without faults: 13 (4N+1)').waitFor();
+    await page.getByText('Normally 13 (4N+1)').waitFor();
     await page.keyboard.press('End');
     await endsAs(page, 'Committed');
     await cardsShow(page, 'Crashed', ['L']);

@@ -1,7 +1,6 @@
 //! The run in the Lab: its story or another drawing, its conclusion and its crash map.
 
 use coordinator_core::story::SourceMark;
-use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::frame::{Player, tabs};
@@ -93,7 +92,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
         <>
             <div class="run-head">
                 { tabs("Diagram", &all) }
-                if state.run.capabilities().has_costs() { <Counters at={at.clone()} convention={CONVENTION} /> }
+                if state.run.capabilities().has_costs() { <Counters at={at.clone()} convention={state.view.convention} /> }
                 { props.children.clone() }
             </div>
             <div class="run-body">

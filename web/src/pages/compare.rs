@@ -36,12 +36,13 @@ use crate::{
     platform::page,
     routes::{compare::settings::Settings, lab::is_recording},
     run::{
-        model::{headline::name_with_mistakes, run::Run},
+        model::{headline::name_with_mistakes, run::Run, system::Family},
         store::Dispatch,
     },
     widgets::{
         conclusion::outcome_tag,
         controls::{footer::footer, help::Help, notices::notice_with},
+        counters::definition::NO_FINAL_ACKS,
         elsewhere::lab_link,
         parting,
     },
@@ -115,6 +116,8 @@ fn SideBySide() -> Html {
     let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
     let batch_caveat = if settings.has_listed_faults { caveat } else { size_caveat };
     let caveats: Vec<_> = state.panes.iter().map(batch_caveat).collect();
+    let has =
+        |family| state.panes.iter().any(|it| Family::of(it.state.run.scenario()) == Some(family));
     html! {
         <div class="app compare">
             <style>{ STYLE }{ parting::STYLE }</style>
@@ -130,6 +133,9 @@ fn SideBySide() -> Html {
                         { tabs(&state) }
                     }
                     <div class="panes">{ for state.panes.iter().enumerate().map(pane) }</div>
+                    if has(Family::PaxosCommit) && (has(Family::TwoPhase) || has(Family::ThreePhase)) {
+                        <p class="about">{ NO_FINAL_ACKS }</p>
+                    }
                 </div>
                 <AllMeasures state={state.clone()} />
                 if state.lineup.has_recording() {

@@ -27,6 +27,7 @@ use crate::{
     widgets::{
         conclusion::{Conclusion, Offer},
         controls::{live_line::live_line, transport::transport},
+        counters::Counters,
         design_link::DesignLink,
         elsewhere::lab_link,
         lazy::{LOADING, placeholder},
@@ -165,6 +166,10 @@ fn RunInFrame(props: &RunInFrameProps) -> Html {
             { transport(state, shown.track, &dispatch) }
             if state.shows_outcome() && shown.track.1 >= run.conclusion() {
                 <Conclusion run={run.clone()} folded=true offer={Offer::Fix} dispatch={dispatch.clone()} />
+            }
+            // Last, so that a frame of a fixed height still has room for the conclusion.
+            if run.capabilities().has_costs() {
+                <Counters at={at.clone()} convention={state.view.convention} />
             }
             { live_line(&at, state.playback, None) }
         </>

@@ -55,7 +55,7 @@ pub fn Present(props: &PresentProps) -> Html {
             <div class="present-foot">
                 <div class="transport-row" role="group" aria-label="Transport">
                     { buttons(state.is_playing(), (cursor == 0, is_over), &dispatch) }
-                    <Scrubber run={run.clone()} {cursor} range={(0, run.end())} hides_future=true dispatch={dispatch.clone()} />
+                    <Scrubber run={run.clone()} {cursor} range={(0, run.end())} hides_future=true convention={state.view.convention} dispatch={dispatch.clone()} />
                 </div>
                 if run.capabilities().has_costs() {
                     <StageCounters at={at.clone()} convention={state.view.convention} acts={state.acts} />

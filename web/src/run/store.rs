@@ -29,6 +29,7 @@ use yew::{Callback, MouseEvent, UseReducerDispatcher};
 
 pub use action::Action;
 pub use acts::Acts;
+pub(crate) use acts::without_faults;
 pub use detour::Detour;
 pub use fault_button::FaultButton;
 pub(crate) use fault_button::MessageFault;

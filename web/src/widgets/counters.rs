@@ -10,16 +10,21 @@ use coordinator_core::{
     analysis::costs::{ClosingWords, Split, closing_writes},
     protocol::{Convention, WorkOutcome},
     scenario::Scenario,
+    trace::Trace,
 };
 use yew::prelude::*;
 
 use super::lazy::{Lazy, lazy};
 use crate::run::{
-    model::{at_cursor::AtCursor, initiator, labels},
-    store::Acts,
+    model::{at_cursor::AtCursor, initiator, labels, run::Run},
+    store::{Acts, without_faults},
 };
-use definition::{Defined, HOPS, Measure, definition};
+use about::AboutCosts;
+use definition::{Defined, Measure};
 use tally::{SoFar, Total, Totals};
+
+/// A function that simulates a run without its faults.
+type Simulate = fn(&Scenario) -> Option<Trace>;
 
 /// The properties of [`Counters`].
 #[derive(Clone, PartialEq, Eq, Properties)]
@@ -33,40 +38,16 @@ pub struct CountersProps {
     pub only_messages: bool,
 }
 
-/// Shows the costs so far, with their formulas.
+/// Shows the counters of a player other than Play's, with their explanation.
 #[component]
-pub fn Counters(props: &CountersProps) -> Html {
-    let CountersProps { at, convention, only_messages } = props;
-    let totals = use_memo((at.run.clone(), *convention), |(run, convention)| {
-        Totals::of(&run.trace, *convention)
-    });
-    let now = SoFar::of(at, *convention);
-
-    let counter = |measure, label, now: Split, total: &Total| {
-        html! {
-            <div>
-                <dt>{ definition(measure, label) }{ " " }<small>{ total.formula }</small></dt>
-                <dd>
-                    if let Some(closing) = closing_part(&totals.words, measure, now) {
-                        { format!("{} + {closing} = ", now.leading) }
-                    }
-                    <b>{ now.sum() }</b>
-                </dd>
-            </div>
-        }
-    };
+pub fn Counters(CountersProps { at, convention, only_messages }: &CountersProps) -> Html {
+    let usual = use_baseline(&at.run, *convention, without_faults);
 
     html! {
-        <dl class="live-counters">
-            { counter(Measure::Messages, "Messages", now.messages, &totals.messages) }
-            if now.retries > 0 {
-                { counter(Measure::Retries, "Retries", Split::whole(now.retries), &Total::plain(now.retries)) }
-            }
-            if !only_messages {
-                { counter(Measure::Hops, HOPS, now.hops, &totals.hops) }
-                { counter(Measure::Writes, "Forced writes", now.writes, &totals.writes) }
-            }
-        </dl>
+        <div class="live-counters">
+            { list(at, *convention, (*usual).as_ref(), *only_messages) }
+            <Defined label="About costs"><AboutCosts at={at.clone()} convention={*convention} only_messages={*only_messages} /></Defined>
+        </div>
     }
 }
 
@@ -79,48 +60,57 @@ pub(crate) struct StageCountersProps {
     pub(crate) acts: Option<&'static Acts>,
 }
 
-/// Shows the costs so far above those of the same run without faults.
+/// Shows Play's counters. Unlike [`Counters`], it keeps the simulator and the explanation out of the
+/// first load.
 #[component]
 pub(crate) fn StageCounters(
     StageCountersProps { at, convention, acts }: &StageCountersProps,
 ) -> Html {
-    let now = SoFar::of(at, *convention);
-    let fault_free = use_memo((at.run.clone(), *convention), |(run, convention)| {
+    let simulate = acts.map_or::<Simulate, _>(|_| None, |acts| acts.without_faults);
+    let usual = use_baseline(&at.run, *convention, simulate);
+
+    html! {
+        <>
+            { list(at, *convention, (*usual).as_ref(), false) }
+            <Defined label="About costs">{ lazy(Lazy::Definitions(at.clone(), *convention)) }</Defined>
+        </>
+    }
+}
+
+/// Returns the costs of a run without its faults, unless its recording lacks that run.
+#[hook]
+fn use_baseline(run: &Rc<Run>, convention: Convention, simulate: Simulate) -> Rc<Option<Totals>> {
+    use_memo((run.clone(), convention), |(run, convention)| {
         if run.scenario().is_undisturbed() {
             return Some(Totals::of(&run.trace, *convention));
         }
-        let trace = ((*acts)?.without_faults)(run.scenario())?;
-        Some(Totals::of(&trace, *convention))
-    });
-    let fault_free = (*fault_free).as_ref();
-    let words = ClosingWords::of(&at.run.trace);
-    let retries = labels::count(now.retries as usize, "retry", "retries");
-    let has_retries = now.retries > 0;
-    let baseline = baseline(at.run.scenario());
+        Some(Totals::of(&simulate(run.scenario())?, *convention))
+    })
+}
 
-    let addend = |words: &str| html! { <span class="addend">{ " + " }{ words }</span> };
+/// Renders each cost so far above its baseline.
+fn list(
+    at: &AtCursor,
+    convention: Convention,
+    usual: Option<&Totals>,
+    only_messages: bool,
+) -> Html {
+    let now = SoFar::of(at, convention);
+    let label = baseline_label(at.run.scenario());
 
-    let counter = |measure,
-                   [one, many]: [&'static str; 2],
-                   now: Split,
-                   total: fn(&Totals) -> &Total| {
-        let usual = fault_free.map(|totals| total(totals).equation(&totals.words, measure));
+    let counter = |measure, [one, many]: [&'static str; 2], count: Split, usual: Option<&Total>| {
         html! {
             <li>
-                <b>{ now.leading }</b>{ " " }
-                { if now.leading == 1 { one } else { many } }
-                if let Some(closing) = closing_part(&words, measure, now) {
-                    { addend(&closing) }
-                }
-                if measure == Measure::Messages && has_retries {
-                    { addend(&retries) }
+                <b>{ count.sum() }</b>{ " " }
+                { if count.sum() == 1 { one } else { many } }
+                if measure == Measure::Messages {
+                    <i class="message-dots" />
+                    if now.retries > 0 {
+                        <span class="addend">{ " + " }{ labels::count(now.retries as usize, "retry", "retries") }</span>
+                    }
                 }
                 <small>
-                    if let Some(usual) = usual {
-                        // Where the three columns are narrow, they have room for only one label.
-                        <span class={classes!((measure != Measure::Messages).then_some("visually-hidden"))}>{ baseline }</span>
-                        { usual }
-                    }
+                    { usual.map(|usual| format!("{label} {}", usual.with_formula())) }
                     if let (Measure::Hops, Some(name)) = (measure, initiator::database(&at.run)) {
                         { format!(" ({name} starts)") }
                     }
@@ -130,26 +120,27 @@ pub(crate) fn StageCounters(
     };
 
     html! {
-        <>
-            <ul class="stage-counters" aria-label="Counters">
-                { counter(Measure::Messages, ["message", "messages"], now.messages, |all| &all.messages) }
-                { counter(Measure::Hops, ["hop in a row", "hops in a row"], now.hops, |all| &all.hops) }
-                { counter(Measure::Writes, ["forced write", "forced writes"], now.writes, |all| &all.writes) }
-            </ul>
-            <Defined label="About costs">{ lazy(Lazy::Definitions(at.run.clone(), *convention)) }</Defined>
-        </>
+        <ul class="stage-counters" aria-label="Counters">
+            { counter(Measure::Messages, ["message", "messages"], now.messages, usual.map(|all| &all.messages)) }
+            if !only_messages {
+                { counter(Measure::Hops, ["hop in a row", "hops in a row"], now.hops, usual.map(|all| &all.hops)) }
+                { counter(Measure::Writes, ["forced write", "forced writes"], now.writes, usual.map(|all| &all.writes)) }
+            }
+        </ul>
     }
 }
 
 /// Returns the label of the costs without faults. The page lists a refusal among the faults, but
 /// those costs include it.
-fn baseline(scenario: &Scenario) -> &'static str {
-    if !scenario.votes.contains(&WorkOutcome::Refused) {
-        "Without faults: "
-    } else if scenario.info().family.info().has_steps {
-        "Same refusal, no fault: "
+fn baseline_label(scenario: &Scenario) -> &'static str {
+    if scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
+        "Normally"
+    } else if !scenario.info().family.info().has_steps {
+        "With these votes:"
+    } else if scenario.votes.contains(&WorkOutcome::Refused) {
+        "With this refusal:"
     } else {
-        "Same votes, no fault: "
+        "With this failure:"
     }
 }
 
@@ -157,19 +148,13 @@ fn baseline(scenario: &Scenario) -> &'static str {
 /// read the counters.
 #[component]
 pub(crate) fn MessageCount(CountersProps { at, convention, .. }: &CountersProps) -> Html {
-    let count @ Split { leading, closing, .. } = SoFar::of(at, *convention).messages;
+    let count = at.costs(*convention).total.messages;
 
     html! {
         <p class="message-count" aria-hidden="true">
-            <b>{ leading } if closing > 0 { <small>{ format!(" + {closing}") }</small> }</b>
-            { if count.sum() == 1 { " message" } else { " messages" } }
+            <b>{ count }</b>{ if count == 1 { " message" } else { " messages" } }
         </p>
     }
-}
-
-/// Formats both parts of a count and their sum, as in `9 + 3 ACKs = 12`.
-pub(crate) fn equation(words: &ClosingWords, measure: Measure, count: Split) -> String {
-    count.equation(|_| closing_part(words, measure, count).unwrap_or_default())
 }
 
 /// Returns the label of a counter's closing part, once there is one.

@@ -43,7 +43,7 @@ pub(crate) enum Lazy {
     Challenges(ChallengesProps),
     CrashMap(Rc<Run>, Dispatch),
     Menu(ActionMenuProps),
-    Definitions(Rc<Run>, Convention),
+    Definitions(Rc<AtCursor>, Convention),
     Library(LibraryProps),
     Branches(BranchesProps),
     Files(ExportsProps),

@@ -1,4 +1,4 @@
-//! The rows of the table of final results, with the costs split as in the counters.
+//! The rows of the table of final results, with each cost in its two parts.
 
 use coordinator_core::{
     analysis::costs::{ClosingWords, Split},

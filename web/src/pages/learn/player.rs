@@ -245,6 +245,7 @@ fn controls(state: &State, first: &Scenario, props: &PlayerProps, dispatch: &Dis
             <div class="transport-row">
                 { transport::buttons(state.is_playing(), (*cursor == 0, *cursor == run.end()), dispatch) }
                 <Scrubber run={run.clone()} cursor={*cursor} range={(0, run.end())}
+                    convention={matches!(props.extra, Some(Extra::Counters | Extra::MessageCounter)).then_some(Convention::RStar)}
                     hides_future={props.hides_future} dispatch={dispatch.clone()} />
             </div>
             <div class="player-row">

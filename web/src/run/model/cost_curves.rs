@@ -1,4 +1,4 @@
-//! Formulas and simulated costs as a function of the number of participants. Like the counters,
+//! Formulas and simulated costs as a function of the number of participants. Like Compare,
 //! they lead with the cost of reaching the outcome, so they leave out the closing parts.
 
 use coordinator_core::{

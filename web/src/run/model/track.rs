@@ -84,13 +84,16 @@ impl Track {
         self.position(beat.last_step) - self.position(beat.first_step - 1)
     }
 
+    /// Returns the pixels that a beat's title or dots may take on a bar of `pixels`.
+    pub(crate) fn room(&self, beat: &Beat, pixels: u32) -> u32 {
+        scaled(self.width(beat), LENGTH, pixels).saturating_sub(PADDING)
+    }
+
     /// Returns the largest titles that fit a bar of `pixels`.
     pub(crate) fn titles(&self, beats: &[Beat], pixels: u32) -> Titles {
         let all_fit = |needed: fn(&str) -> u32| {
             let mut shown = beats.iter().filter(|beat| self.width(beat) > 0);
-            shown.all(|beat| {
-                needed(&beat.title) + PADDING <= scaled(self.width(beat), LENGTH, pixels)
-            })
+            shown.all(|beat| needed(&beat.title) <= self.room(beat, pixels))
         };
 
         if all_fit(|title| text_width(title, LARGE_FONT)) {

@@ -82,7 +82,7 @@ fn change(run: &Run, change: Change) -> Option<Action> {
 }
 
 /// Simulates a run without its interventions. Returns `None` if its recording does not cover that.
-fn without_faults(scenario: &Scenario) -> Option<Trace> {
+pub(crate) fn without_faults(scenario: &Scenario) -> Option<Trace> {
     let calm = Draft { interventions: Vec::new(), ..scenario.draft() }.build().ok()?;
     is_recorded(&calm).then(|| simulate(&calm))
 }

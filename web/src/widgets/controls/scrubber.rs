@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
+    protocol::Convention,
     story::{Beat, BeatKind},
 };
 use web_sys::{Element, HtmlInputElement};
@@ -19,12 +20,16 @@ use crate::{
         },
         store::{Action, Dispatch},
     },
+    widgets::counters::tally::sent_in,
 };
 
 /// The size of the bar until it is measured.
 const USUAL_SIZE: Size = Size { width: 640, height: 44 };
 /// The maximum number of beats to draw. A longer run shows only the current title.
 const MAX_BEATS: usize = 60;
+/// The width of a message's dot and the font size of a count, in pixels, as in the style sheets.
+const DOT_WIDTH: u32 = 9;
+const COUNT_FONT: u32 = 11;
 /// The distance in pixels from which a press is a drag.
 const DRAG_DISTANCE: i32 = 4;
 
@@ -48,6 +53,9 @@ pub(crate) struct ScrubberProps {
     /// Whether the beats after the current one are left out.
     #[prop_or_default]
     pub(crate) hides_future: bool,
+    /// The convention of the counters. A player without counters has no dots for its messages.
+    #[prop_or_default]
+    pub(crate) convention: Option<Convention>,
     pub(crate) dispatch: Dispatch,
 }
 
@@ -55,7 +63,7 @@ pub(crate) struct ScrubberProps {
 /// native slider is invisible and serves only the keyboard and screen readers.
 #[component]
 pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
-    let ScrubberProps { run, cursor, range, hides_future, dispatch } = props;
+    let ScrubberProps { run, cursor, range, hides_future, dispatch, .. } = props;
     let node = use_node_ref();
     let pressed_at = use_mut_ref(|| None::<i32>);
     let track = use_memo((run.clone(), *range), |(run, range)| Track::new(&run.beats, *range));
@@ -109,8 +117,28 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
             <div class="beats-done" style={format!("width:{}", percent(track.position(*cursor)))} />
             <Beats run={run.clone()} track={track.clone()} current={beat.map(|beat| beat.first_step)} {pixels}
                 hides_future={*hides_future} />
+            if run.capabilities().has_costs() && run.beats.len() <= MAX_BEATS {
+                <div aria-hidden="true">{ for run.beats.iter().filter_map(|beat| messages(props, beat, &track, pixels)) }</div>
+            }
         </div>
     }
+}
+
+/// Renders a dot for each message that a beat has sent, or else their number, if either fits.
+fn messages(props: &ScrubberProps, beat: &Beat, track: &Track, pixels: u32) -> Option<Html> {
+    let sent = sent_in(&props.run.trace, beat, props.cursor, props.convention?);
+    let room = track.room(beat, pixels);
+    if sent == 0 || text_width(&sent.to_string(), COUNT_FONT) > room {
+        return None;
+    }
+
+    let dots = if sent * DOT_WIDTH <= room { sent } else { 1 };
+    Some(html! {
+        <div class="beat-messages" style={track.span(beat.first_step - 1, beat.last_step)}>
+            if dots < sent { { sent } }
+            <i class="message-dots" style={format!("--dots:{dots}")} />
+        </div>
+    })
 }
 
 #[derive(PartialEq, Properties)]

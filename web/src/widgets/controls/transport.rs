@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::{
     field::SelectField,
     icon::{Icon, IconButton, icon},
-    scrubber::scrubber,
+    scrubber::Scrubber,
 };
 use crate::run::store::{Action, Dispatch, Speed, State};
 
@@ -46,7 +46,7 @@ pub(crate) fn beat_controls(state: &State, range: (u32, u32), dispatch: &Dispatc
     html! {
         <div class="transport-row">
             { buttons(state.is_playing(), (*cursor == range.0, *cursor == range.1), dispatch) }
-            { scrubber(run, *cursor, range, dispatch) }
+            <Scrubber run={run.clone()} cursor={*cursor} {range} convention={state.view.convention} dispatch={dispatch.clone()} />
         </div>
     }
 }

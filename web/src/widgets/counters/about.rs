@@ -1,30 +1,45 @@
-//! The explanation of Play's counters.
-
-use std::rc::Rc;
+//! The explanation of the counters.
 
 use coordinator_core::{
-    analysis::formulas,
+    analysis::{
+        costs::{ClosingWords, Split},
+        formulas,
+    },
     protocol::{Convention, ProtocolFamily},
 };
 use yew::prelude::*;
 
-use super::definition::{Measure, glossary_url};
+use super::{
+    CountersProps, closing_part,
+    definition::{Measure, glossary_url},
+    tally::SoFar,
+};
 use crate::{
     routes,
-    run::model::{initiator, run::Run, system::Family},
+    run::model::{initiator, system::Family},
 };
 
-/// Renders the definitions of a run's counters, how they count, and the link to the costs of other
-/// protocols.
-pub(crate) fn about_costs(run: &Rc<Run>, convention: Convention) -> Html {
+/// Renders the definitions of a run's counters, their two parts, and the link to the costs of
+/// other protocols.
+#[component]
+pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &CountersProps) -> Html {
+    let run = &at.run;
     let commits = run.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
     let is_comparable =
         Family::of(run.scenario()).is_some_and(|family| family != Family::Isolation);
     // The formulas for a commit that a database starts are Gray and Lamport's.
     let source =
-        if initiator::database(run).is_some() { Convention::GrayLamport } else { convention };
+        if initiator::database(run).is_some() { Convention::GrayLamport } else { *convention };
     let is_derived = is_comparable && formulas::are_derived(run.scenario(), source);
 
+    let now = SoFar::of(at, *convention);
+    let words = ClosingWords::of(&at.run.trace);
+    let parts = |measure: Measure, count: Split| {
+        let closing = closing_part(&words, measure, count)?;
+        Some(
+            html! { <p>{ measure.meaning().0 }{ " so far: " }<b>{ count.equation(|_| closing) }</b></p> },
+        )
+    };
     let define = |measure: Measure| {
         let (term, meaning) = measure.meaning();
         html! { <p><b><a href={glossary_url(measure)}>{ term }</a>{ ". " }</b>{ meaning }</p> }
@@ -32,6 +47,12 @@ pub(crate) fn about_costs(run: &Rc<Run>, convention: Convention) -> Html {
 
     html! {
         <>
+            { parts(Measure::Messages, now.messages) }
+            if !only_messages {
+                { parts(Measure::Hops, now.hops) }
+                { parts(Measure::Writes, now.writes) }
+            }
+            <p>{ "Under each counter is the cost of the whole run without faults. The timeline has a dot for each counted message." }</p>
             if is_comparable {
                 <p><a href={routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>
             }

@@ -8,6 +8,9 @@ use crate::{platform::page, routes};
 
 /// The name of [`Measure::Hops`] in every view.
 pub(crate) const HOPS: &str = "Hops in a row";
+/// The note for every view that compares the messages of Paxos Commit with those of other protocols.
+pub(crate) const NO_FINAL_ACKS: &str =
+    "The model of Paxos Commit sends no final ACKs, so compare the figures before the plus signs.";
 
 /// A cost of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +34,7 @@ impl Measure {
             Self::FinalAcks => (
                 "Final acknowledgements",
                 "Replies to the decision, which let the coordinator forget the transaction. The databases already know \
-                 the outcome, so these and their hop follow a plus sign. The model of Paxos Commit has none.",
+                 the outcome, so comparisons list these and their hop separately. The model of Paxos Commit has none.",
             ),
             Self::Retries => ("Retries", "Messages that are sent again because no answer came."),
             Self::Hops => (
@@ -45,8 +48,8 @@ impl Measure {
             ),
             Self::OutcomeRecords => (
                 "Records of the outcome",
-                "The commit or abort record that a database forces after it knows the outcome. These writes \
-                 follow a plus sign. The model of Paxos Commit does not force them.",
+                "The commit or abort record that a database forces after it knows the outcome. Comparisons \
+                 list these writes separately. The model of Paxos Commit does not force them.",
             ),
         }
     }

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use coordinator_core::{
     analysis::{
-        costs::{ClosingWords, MeasuredCosts, Split, SplitCosts},
+        costs::{MeasuredCosts, Split, SplitCosts},
         formulas,
     },
     event::Event,
     num::bounded,
     protocol::{Convention, Formula, Phase, ProtocolFamily},
+    story::Beat,
     trace::{MessageView, Trace},
 };
 
-use super::{definition::Measure, equation};
 use crate::run::model::at_cursor::AtCursor;
 
 /// The variables of formulas whose values appear nowhere near the counters.
@@ -22,38 +22,30 @@ const UNSEEN_VARIABLES: [char; 2] = ['k', 'r'];
 /// A value at the end of a run.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Total {
-    pub(super) value: Split,
+    value: u32,
     /// The protocol's formula, if the run matches it and the page shows all of its variables.
-    pub(super) formula: Option<&'static str>,
+    formula: Option<&'static str>,
 }
 
 impl Total {
-    /// Creates a total that has neither a closing part nor a formula.
-    pub(super) const fn plain(value: u32) -> Self {
-        Self { value: Split::whole(value), formula: None }
+    fn new(value: u32, formula: Option<&Formula>) -> Self {
+        let is_shown = |formula: &&Formula| {
+            formula.value == value
+                // A constant would only repeat the number beside it.
+                && formula.expression != value.to_string()
+                && !formula.expression.contains(UNSEEN_VARIABLES)
+        };
+        Self { value, formula: formula.filter(is_shown).map(|formula| formula.expression) }
     }
 
-    fn new(value: Split, formula: Option<&Formula>) -> Self {
-        let sum = value.sum();
-        if let Some(formula) = formula
-            && formula.value == sum
-            // A constant would only repeat the number beside it.
-            && formula.expression != sum.to_string()
-            && !formula.expression.contains(UNSEEN_VARIABLES)
-        {
-            return Self { value, formula: Some(formula.expression) };
-        }
-        Self { value, formula: None }
-    }
-
-    /// Formats both parts, their sum and its formula, as in `9 + 3 ACKs = 12 (4N)`.
-    pub(super) fn equation(&self, words: &ClosingWords, measure: Measure) -> String {
-        let parts = equation(words, measure, self.value);
+    /// Formats the value and its formula, as in `12 (4N)`.
+    pub(super) fn with_formula(&self) -> String {
+        let value = self.value;
         // The formulas of sagas call the number of steps `n`, which is the N above the picture.
         match self.formula.map(|formula| formula.replace('n', "N")) {
-            Some(formula) if formula.contains('(') => format!("{parts} = {formula}"),
-            Some(formula) => format!("{parts} ({formula})"),
-            None => parts,
+            Some(formula) if formula.contains('(') => format!("{value} = {formula}"),
+            Some(formula) => format!("{value} ({formula})"),
+            None => value.to_string(),
         }
     }
 }
@@ -63,7 +55,6 @@ pub(super) struct Totals {
     pub(super) messages: Total,
     pub(super) hops: Total,
     pub(super) writes: Total,
-    pub(super) words: ClosingWords,
 }
 
 impl Totals {
@@ -73,8 +64,8 @@ impl Totals {
             [total.messages, total.delays, total.forced_writes]
         };
         let measured = measure(chosen);
-        let SplitCosts { messages, writes, .. } = SplitCosts::of_run(trace, chosen);
-        let hops = hops(trace, trace.len(), chosen);
+        let [messages, _, writes] = measured;
+        let hops = hops(trace, trace.len(), chosen).sum();
 
         // Some formulas exist for one convention only. They still apply if both count this run the
         // same way.
@@ -90,7 +81,6 @@ impl Totals {
             messages: Total::new(messages, expected.messages.as_ref()),
             hops: Total::new(hops, expected.delays.as_ref()),
             writes: Total::new(writes, expected.forced_writes.as_ref()),
-            words: ClosingWords::of(trace),
         }
     }
 }
@@ -112,6 +102,13 @@ impl SoFar {
         let hops = hops(trace, cursor, convention);
         Self { messages, retries: retries(trace, cursor), hops, writes }
     }
+}
+
+/// Returns the number of counted messages that a beat has sent before `cursor`.
+pub(crate) fn sent_in(trace: &Trace, beat: &Beat, cursor: u32, convention: Convention) -> u32 {
+    let is_counted = |event: &&Event| matches!(event, Event::Sent { phase, again: false, local: false, .. } if convention.counts_messages(*phase));
+    let steps = beat.first_step - 1..beat.last_step.min(cursor);
+    bounded(steps.flat_map(|step| trace.events_of(step)).filter(is_counted).count())
 }
 
 /// Returns the number of messages that were sent again before `cursor`.
@@ -246,48 +243,51 @@ mod tests {
     #[test]
     fn paxos_commit_shows_its_formula_under_the_default_convention() {
         let messages = Totals::of(&library("paxos-commit-happy").trace, Convention::RStar).messages;
-        assert_eq!(messages.value, Split::whole(12));
+        assert_eq!(messages.value, 12);
         assert!(messages.formula.is_some_and(|formula| formula.contains('N')));
     }
 
     #[test]
     fn a_formula_is_shown_only_if_the_run_matches_it() {
         let formula = Formula::new("4N", "4·3".into(), 12);
-        let shown =
-            |value, formula: &Formula| Total::new(Split::whole(value), Some(formula)).formula;
+        let shown = |value, formula: &Formula| Total::new(value, Some(formula)).formula;
         assert_eq!(shown(12, &formula), Some("4N"));
         assert_eq!(shown(4, &Formula::constant(4)), None);
         assert_eq!(shown(9, &formula), None);
     }
 
     #[test]
-    fn an_equation_shows_both_parts_and_their_sum() {
-        let equations = |id, convention| {
-            let Totals { messages, writes, words, .. } = Totals::of(&library(id).trace, convention);
-            [messages.equation(&words, Measure::Messages), writes.equation(&words, Measure::Writes)]
+    fn a_baseline_is_one_number_with_its_formula() {
+        let baselines = |id, convention| {
+            let Totals { messages, writes, .. } = Totals::of(&library(id).trace, convention);
+            [messages.with_formula(), writes.with_formula()]
         };
 
+        assert_eq!(baselines("2pc-commit", Convention::RStar), ["12 (4N)", "7 (2N+1)"]);
+        assert_eq!(baselines("course-9-3", Convention::RStar), ["18 (6N)", "10 (3N+1)"]);
         assert_eq!(
-            equations("2pc-commit", Convention::RStar),
-            ["9 + 3 ACKs = 12 (4N)", "4 + 3 afterwards = 7 (2N+1)"]
-        );
-        assert_eq!(
-            equations("course-9-3", Convention::RStar),
-            ["15 + 3 DONEs = 18 (6N)", "7 + 3 afterwards = 10 (3N+1)"]
-        );
-        assert_eq!(
-            equations("paxos-commit-replicated-happy", Convention::RStar),
+            baselines("paxos-commit-replicated-happy", Convention::RStar),
             ["13 (4N+1)", "5 (N+2)"]
         );
-        assert_eq!(
-            equations("2pc-commit", Convention::Bernstein),
-            ["9 (3N)", "4 + 3 afterwards = 7"]
-        );
-        assert_eq!(
-            equations("2pc-abort", Convention::RStar),
-            ["8 + 2 ACKs = 10", "4 + 2 afterwards = 6"]
-        );
-        assert_eq!(equations("saga-refused", Convention::RStar)[0], "6");
-        assert_eq!(equations("saga-completed", Convention::RStar)[1], "7 = N + (N+1)");
+        assert_eq!(baselines("2pc-commit", Convention::Bernstein), ["9 (3N)", "7"]);
+        assert_eq!(baselines("2pc-abort", Convention::RStar), ["10", "6"]);
+        assert_eq!(baselines("saga-refused", Convention::RStar)[0], "6");
+        assert_eq!(baselines("saga-completed", Convention::RStar)[1], "7 = N + (N+1)");
+    }
+
+    #[test]
+    #[cfg_attr(playground, ignore)]
+    fn the_messages_of_the_beats_add_up_to_the_counter_at_every_stop() {
+        for (name, run) in samples::runs() {
+            for stop in run.timeline.stops() {
+                let at = AtCursor::new(&run, stop);
+                for convention in Convention::ALL {
+                    let counts =
+                        run.beats.iter().map(|beat| sent_in(&run.trace, beat, stop, convention));
+                    let counter = SoFar::of(&at, convention).messages.sum();
+                    assert_eq!(counts.sum::<u32>(), counter, "{name} at {stop}, {convention:?}");
+                }
+            }
+        }
     }
 }

@@ -5,14 +5,14 @@ use yew::prelude::*;
 use crate::{
     routes::compare::cost::{CostSettings, Count},
     run::model::commit_cost::CONTENDERS,
-    widgets::controls::term::term,
+    widgets::{controls::term::term, counters::definition::NO_FINAL_ACKS},
 };
 
 pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) -> Html {
     let (name, rules) = match settings.count() {
         Count::Outcome => (
             "as Play does",
-            "Checkout starts, and each figure is what it takes for the databases to learn the outcome.",
+            "Checkout starts, and each bold figure is what it takes for the databases to learn the outcome. Play shows the sum.",
         ),
         Count::GrayLamport => {
             ("as Gray and Lamport do", "a database starts, and the decision is not acknowledged.")
@@ -51,6 +51,7 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
             { button(outcome, settings.with_abort(!settings.aborts)) }
             { variants(settings, change) }
             <p class="cost-notes">
+                if settings.count() == Count::Outcome { { NO_FINAL_ACKS }{ " " } }
                 { "A saga counts its commands and replies, or its events without receipts. " }
                 { "We derived the formulas marked “ours”; the others follow from the papers’ figures." }
             </p>

@@ -23,7 +23,10 @@ use crate::{
         },
     },
     run::model::{commit_cost::Row, run::Run},
-    widgets::crash_map::{self, Bar},
+    widgets::{
+        counters::definition::NO_FINAL_ACKS,
+        crash_map::{self, Bar},
+    },
 };
 
 /// The number of protocols, from the first, that have a coordinator and votes.
@@ -55,6 +58,7 @@ pub(super) fn CrashMaps() -> Html {
             <p class="about">
                 { "Each bar is one run with three participants, coloured by the result of a crash at that moment; grey \
                    means abort. Widths are not probabilities. Messages are those of a commit. " }
+                { NO_FINAL_ACKS }{ " " }
                 <a href={cost_url(participants)}>{ cost::TITLE }</a>
             </p>
             for protocol in &PROTOCOLS[..COMMIT_PROTOCOLS] {
