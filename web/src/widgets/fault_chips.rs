@@ -95,7 +95,7 @@ pub(crate) fn rule_chip(rule: &ChangedRule, pane: Option<usize>, dispatch: &Disp
     };
 
     html! {
-        <li class="is-rule" title={label.clone()}>
+        <li class="is-rule" title={label.clone()} style={length(&label)}>
             if pane.is_none() {
                 <button type="button" {onclick}>{ &label }</button>
             } else {
@@ -104,6 +104,11 @@ pub(crate) fn rule_chip(rule: &ChangedRule, pane: Option<usize>, dispatch: &Disp
             { remove_button(&label, Action::revert_rule(rule), dispatch) }
         </li>
     }
+}
+
+/// Returns the style from which a chip's least width is computed.
+fn length(text: &str) -> String {
+    format!("--letters: {}", text.chars().count())
 }
 
 fn remove_button(label: &str, removal: Action, dispatch: &Dispatch) -> Html {
@@ -180,13 +185,15 @@ impl Chip {
             Some(_) if *is_repair => "is-repair",
             Some(_) => "is-fault",
         };
+        let text =
+            if step.is_some() { label.clone() } else { format!("{label} (does not happen)") };
 
         html! {
-            <li {class} title={title.clone()}>
+            <li {class} title={title.clone()} style={length(&text)}>
                 if let Some(step) = step {
-                    <button type="button" onclick={on_seek.on_click(Action::Seek(step + 1))}>{ label }</button>
+                    <button type="button" onclick={on_seek.on_click(Action::Seek(step + 1))}>{ &text }</button>
                 } else {
-                    <span>{ label }{ " (does not happen)" }</span>
+                    <span>{ &text }</span>
                 }
                 { remove_button(label, removal.clone(), on_remove) }
             </li>

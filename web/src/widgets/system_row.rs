@@ -54,15 +54,17 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
         change
     });
     let on_resize = on_change.reform(Change::Participants);
-    let variants = match acts {
-        Some(acts) => (acts.variants)(run, family),
+    let variants = if let Some(acts) = acts {
+        (acts.variants)(run, family)
+    } else {
         // Until the other variants have loaded, the list has only the current one.
-        None => Variants { entries: vec![(family.label(run.protocol()), None)], chosen: 0 },
+        let name = family.label(run.protocol());
+        Variants { entries: vec![(name.clone(), None)], chosen: 0, name }
     };
 
     html! {
         <fieldset class="system" disabled={acts.is_none()}>
-            { choice_button(family, &variants) }
+            { choice_button(family, &variants.name) }
             <div id={CHOICE} class="protocol-choice" popover="auto">
                 { families(family, &on_change) }
                 { variant(family, variants, &on_change) }
@@ -98,14 +100,14 @@ fn apply(props: &SystemRowProps) -> Callback<Change> {
     })
 }
 
-/// Renders the button that names the protocol in the narrow layout, and opens its choice.
-fn choice_button(family: Family, variants: &Variants) -> Html {
-    let variant = variants.entries.get(variants.chosen).map(|(label, _)| label);
+/// Renders the button that names the protocol in the narrow layout, and opens its choice. The
+/// chips name the changed rules.
+fn choice_button(family: Family, variant: &str) -> Html {
     html! {
         <button type="button" class="protocol-button" popovertarget={CHOICE}>
             <span>
                 <span class="visually-hidden">{ "Protocol: " }</span>{ family.name() }{ " " }
-                <small>{ variant.filter(|label| *label != "Standard").cloned() }</small>
+                <small>if variant != "Standard" { { variant } }</small>
             </span>
             { icon(Icon::Down) }
         </button>
@@ -124,7 +126,7 @@ fn families(chosen: Family, on_change: &Callback<Change>) -> Html {
 }
 
 fn variant(family: Family, variants: Variants, on_change: &Callback<Change>) -> Html {
-    let Variants { entries, chosen } = variants;
+    let Variants { entries, chosen, .. } = variants;
     let name = if family == Family::Isolation { "Isolation level" } else { "Variant" };
     let choices: Vec<AttrValue> = entries.iter().map(|(label, _)| label.clone().into()).collect();
 

@@ -134,6 +134,8 @@ pub(crate) struct Variants {
     pub(crate) entries: Vec<(String, Option<Change>)>,
     /// The index of the run's entry.
     pub(crate) chosen: usize,
+    /// The label of the run's variant or level, without its changes.
+    pub(crate) name: String,
 }
 
 impl Variants {
@@ -150,6 +152,7 @@ impl Variants {
             .map(|variant| (family.label(variant.name), Some(Change::Variant(variant.id))))
             .collect();
 
+        let name = family.label(own.name);
         let is_exact = scenario.info().options_of(own) == scenario.options;
         let exact = family.variants().position(|variant| is_exact && variant.id == own.id);
         let chosen = exact.unwrap_or(entries.len());
@@ -160,17 +163,18 @@ impl Variants {
                 (false, true) => "separate standby",
                 (false, false) => "modified",
             };
-            entries.push((format!("{}, {difference}", family.label(own.name)), None));
+            entries.push((format!("{name}, {difference}"), None));
         }
-        Self { entries, chosen }
+        Self { entries, chosen, name }
     }
 
     fn of_store(current: Level, shards: u8) -> Self {
         let levels = levels(current, shards);
         let chosen = levels.iter().position(|(level, _)| *level == current).unwrap_or(0);
+        let name = levels[chosen].1.into();
         let entries =
             levels.into_iter().map(|(level, label)| (label.into(), Some(Change::Level(level))));
-        Self { entries: entries.collect(), chosen }
+        Self { entries: entries.collect(), chosen, name }
     }
 }
 

@@ -1,0 +1,59 @@
+// The protocol's name, the chips and a saga's keys are not cut, in a narrow font or in a wide one.
+import assert from 'node:assert/strict';
+import { SIZES, clipped } from './harness/layout.mjs';
+import { lastStep, slider } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const FONTS = ['Roboto', 'DejaVu Sans'];
+const CHIPS = '.fault-chips, .fault-chips li, .fault-chips li > :first-child, .shared-faults';
+const NAME = '.protocol-button, .protocol-button > span, .protocol-button small, .fault-buttons > [popovertarget]';
+
+/**
+ * Checks that the elements hold all of their text, in each font and at each width of the window.
+ * @param {Page} page
+ * @param {string} selector
+ * @param {number[]} widths
+ */
+async function assertWhole(page, selector, widths = [390, 360]) {
+  await page.locator(selector).first().waitFor();
+  for (const width of widths) {
+    await page.setViewportSize({ width, height: 844 });
+    for (const font of FONTS) {
+      await page.evaluate((name) => document.documentElement.style.setProperty('--font', `"${name}", sans-serif`), font);
+      const cut = await clipped(page.locator(selector));
+      assert.deepEqual(cut, [], `${page.url()} in ${font} at ${width} cuts ${cut}`);
+    }
+  }
+}
+
+suite('nothing is cut', (test) => {
+  for (const variant of ['faster-paxos-commit', 'saga-choreographed-fan-out']) {
+    test(`from the name of ${variant} on a phone`, async ({ page, open }) => {
+      await open(`#/play/${variant}`);
+      await assertWhole(page, NAME);
+    }, SIZES.phone);
+  }
+
+  for (const run of ['paxos-commit-partition', 'm4-aborts-alone']) {
+    test(`from the chips of ${run} on a phone`, async ({ page, open }) => {
+      await open(`#/play/${run}`);
+      await page.locator('.fault-chips li').nth(1).waitFor();
+      await assertWhole(page, `${NAME}, ${CHIPS}`);
+    }, SIZES.phone);
+  }
+
+  test('from the chips of a comparison', async ({ page, open }) => {
+    await open('compare.html#/compare/m4-aborts-alone,2pc');
+    await page.locator('.fault-chips li').nth(1).waitFor();
+    await assertWhole(page, CHIPS, [1280, 390, 360]);
+  });
+
+  test('from the keys of a saga on a phone', async ({ page, open }) => {
+    await open('#/play/m14-refunded-twice');
+    await slider(page).fill(String(await lastStep(page)));
+    await page.getByText('none for Release').waitFor();
+    await assertWhole(page, '.saga-service .saga-chip', [360]);
+  }, { ...SIZES.phone, viewport: { width: 360, height: 844 } });
+});
