@@ -295,3 +295,15 @@ fn every_command_with_the_flag_reads_a_sentence() {
         assert_ne!(output(typed), say(command).out);
     }
 }
+
+#[test]
+fn a_key_is_logged_or_saved() {
+    let meant = "just after s1's 2nd log write: crash s1";
+    means(
+        "m16-key-after-effect",
+        &[
+            ("crash s1 after it logged the request's key", meant),
+            ("crash s1 after it saved the request's key", meant),
+        ],
+    );
+}

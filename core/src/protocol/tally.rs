@@ -24,10 +24,12 @@ pub struct Tally {
 pub enum TallyKind {
     /// The participants' votes.
     Votes,
-    /// Confirmations of a decision, or of PRE-COMMIT or PRE-ABORT.
+    /// The ACKs of a decision, or of PRE-COMMIT or PRE-ABORT.
     Acks,
     /// The states that an elected leader has asked for, or the replies of acceptors.
     Replies,
+    /// The DONE messages with which three-phase commit confirms a decision.
+    Done,
 }
 
 impl Tally {

@@ -70,7 +70,11 @@ impl Setup {
 /// Splits a name such as `1a(2)` into its kind and its arguments.
 fn split<'a>(setup: &Setup, name: &'a str) -> Option<(&'a str, &'a str)> {
     let parts = name.strip_suffix(')')?.split_once('(')?;
-    (setup.is_built_in() && !setup.acceptors().is_empty()).then_some(parts)
+    is_paxos_commit(setup).then_some(parts)
+}
+
+fn is_paxos_commit(setup: &Setup) -> bool {
+    setup.is_built_in() && !setup.acceptors().is_empty()
 }
 
 impl Votes {
@@ -112,6 +116,11 @@ impl PaxosMessage {
 
 /// Translates the name of a record.
 pub(super) fn record_name(setup: &Setup, name: &str) -> Option<String> {
+    // Every other protocol calls this record `prepare`.
+    if name == "prepared" && is_paxos_commit(setup) {
+        return Some("prepare".into());
+    }
+
     Some(match split(setup, name)? {
         ("accepted", arguments) => {
             let votes = Votes::parse(arguments)?;

@@ -15,6 +15,8 @@ mod node_model;
 mod part;
 mod pointer;
 mod switches;
+#[cfg(test)]
+mod tests;
 mod waiting;
 mod wires;
 mod wording;

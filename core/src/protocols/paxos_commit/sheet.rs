@@ -228,13 +228,13 @@ fn voting(config: Config) -> Vec<Line> {
             Clause::Initiate,
             "The order arrives at the first database, before it has aborted or restarted, and it \
              can commit",
-            format!("Log “prepared”, then send Checkout BEGIN-COMMIT, and {yes}"),
+            format!("Log “prepare”, then send Checkout BEGIN-COMMIT, and {yes}"),
         )
         .only_if(config.initiator == Initiator::Participant),
         line(
             Clause::VoteYes,
             "PREPARE before it has voted, aborted or restarted, and it can commit",
-            format!("Log “prepared”, then {yes}"),
+            format!("Log “prepare”, then {yes}"),
         ),
         line(
             Clause::VoteNo,

@@ -198,7 +198,7 @@ mistakes! {
         id: "M30",
         choice: "m30",
         name: "Do nothing after a restart",
-        about: "The orchestrator saves its log but does not resume the saga after a restart.",
+        about: "The orchestrator logs its progress but does not resume the saga after a restart.",
         breaks: "S5",
         scenario: "m30-log-not-resumed",
     }

@@ -137,7 +137,9 @@ impl RoleMachine<ThreePhase> for Coordinator {
             let tally = Tally::of(TallyKind::Votes, self.yes.union(self.no), awaited)?;
             return Some(Tally { no: self.no, ..tally });
         }
-        Tally::lacking(TallyKind::Acks, self.silent)
+
+        let has_decided = matches!(self.state, State::Decided(_));
+        Tally::lacking(if has_decided { TallyKind::Done } else { TallyKind::Acks }, self.silent)
     }
 }
 

@@ -126,7 +126,10 @@ impl<'a> Activity<'a> {
                 }
                 Verb::Logs => {
                     all.push(trace.setup.record_label(name).into());
-                    all.extend(record_clauses(trace, name));
+                    for clause in record_clauses(trace, name) {
+                        // Earlier releases printed “saved”, which scripts may quote.
+                        all.extend([clause.replace("logged ", "saved "), clause]);
+                    }
                 }
                 _ => {}
             }

@@ -283,9 +283,9 @@ impl<'a> Moment<'a> {
                 format!("sent {} to {}", message(trace, name), group(setup, to))
             }
             Self::Logged(name) => match setup.saga_record(name) {
-                Some((SagaRecord::Key, _)) => "saved the request's key".into(),
-                Some((SagaRecord::Refusal, _)) => "saved its refusal".into(),
-                Some((SagaRecord::Tombstone, _)) => "saved a tombstone".into(),
+                Some((SagaRecord::Key, _)) => "logged the request's key".into(),
+                Some((SagaRecord::Refusal, _)) => "logged its refusal".into(),
+                Some((SagaRecord::Tombstone, _)) => "logged a tombstone".into(),
                 Some((_, Call::Step(step))) => saga::done(trace, step, false),
                 Some((_, Call::Compensation(step))) => saga::done(trace, step, true),
                 _ => format!("logged “{}”", setup.record_label(name)),

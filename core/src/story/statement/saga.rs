@@ -313,8 +313,8 @@ fn nothing_to_undo(trace: &Trace, who: ProcessId, step: u8, guard: Guard) -> Str
     }
 
     let start = format!("{who} had no record of {step}, so it had nothing to undo");
-    let saved = if guard == Guard::Tombstone { "saved" } else { "did not save" };
-    format!("{start}. It {saved} a tombstone, a record that forbids the step")
+    let logged = if guard == Guard::Tombstone { "logged" } else { "did not log" };
+    format!("{start}. It {logged} a tombstone, a record that forbids the step")
 }
 
 fn ended(trace: &Trace, decision: Decision, event: Option<&str>) -> String {

@@ -191,13 +191,13 @@ impl Term {
     const fn definition(self) -> &'static str {
         match self {
             Self::Key => {
-                "A service can recognise a retry only if it has saved the request's key, a unique id."
+                "A service can recognise a retry only if it has logged the request's key, a unique id."
             }
             Self::Tombstone => {
                 "A tombstone records that a step was cancelled. Without one, a late request still runs."
             }
             Self::Outbox => {
-                "An unsent event survives a crash only in an outbox, which is saved together with the change."
+                "An unsent event survives a crash only in an outbox, which is logged together with the change."
             }
             Self::Acceptor => {
                 "Acceptors store the votes. A vote is chosen once a majority of them has it."

@@ -32,7 +32,7 @@ const TERMS: &[Term] = &[
         Saga,
         "outbox",
         "outbox",
-        "A table of events to publish, saved in the same transaction as the change.",
+        "A table of events to publish, logged in the same transaction as the change.",
     ),
     new(
         Saga,

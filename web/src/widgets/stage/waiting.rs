@@ -134,6 +134,7 @@ const fn title(tally: Tally) -> &'static str {
     match tally.kind {
         TallyKind::Votes => "Votes",
         TallyKind::Acks => "ACKs",
+        TallyKind::Done => "DONE",
         _ => "Replies",
     }
 }

@@ -40,12 +40,6 @@ pub(super) fn label<'a>(setup: &Setup, name: &'a str) -> Cow<'a, str> {
         (Some(SagaMessage::Reply(..)), _) | (_, Some(_)) if setup.is_shop() => {
             format!("“{label}”").into()
         }
-        _ if setup.is_shop()
-            && setup.is_built_in()
-            && Keyword::of(name) == Some(Keyword::Uncertain) =>
-        {
-            "“still in doubt”".into()
-        }
         _ => label,
     }
 }
@@ -73,7 +67,7 @@ impl Subject<'_> {
                 format!("{} to {verb} {object}", agree(self.who, one, many))
             }
             Action::Change { saga, step, change } => self.change(saga, step, change),
-            Action::SaveKey => format!("save{s} the request's key"),
+            Action::SaveKey => format!("log{s} the request's key"),
             Action::Confirm(name) => format!("only confirm{s} {}", label(setup, name)),
             Action::Log { record, forced } => {
                 let lazily = if forced { "" } else { " lazily" };
@@ -154,7 +148,7 @@ impl Subject<'_> {
                 self.work(work, WorkOutcome::Done) + &whose + if is_repeat { " again" } else { "" }
             }
             Change::Refusal => self.work(Work::Step(step), WorkOutcome::Refused) + &whose,
-            Change::Tombstone => format!("save{s} a tombstone"),
+            Change::Tombstone => format!("log{s} a tombstone"),
             Change::Nothing => format!("{undo}{s} nothing{whose}"),
         }
     }

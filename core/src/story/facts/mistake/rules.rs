@@ -20,13 +20,13 @@ const TWO_PHASE: &[Rules] = &[
     Rules {
         id: "M1",
         right: "Log “prepare”, then vote YES",
-        safeguard: "Participants save their vote to disk before they send YES.",
+        safeguard: "Participants log their vote on disk before they send YES.",
         question: "What if they sent YES first?",
     },
     Rules {
         id: "M2",
         right: "Log “commit”, then send COMMIT",
-        safeguard: "The coordinator saves its decision to disk before it sends COMMIT.",
+        safeguard: "The coordinator logs its decision on disk before it sends COMMIT.",
         question: "What if it sent COMMIT first?",
     },
     Rules {
@@ -50,8 +50,8 @@ const TWO_PHASE: &[Rules] = &[
     Rules {
         id: "M6",
         right: "Log the list of databases, then send VOTE-REQ",
-        safeguard: "The coordinator saves the list of participants before it asks for their votes.",
-        question: "What if it didn’t save the list?",
+        safeguard: "The coordinator logs the list of participants before it asks for their votes.",
+        question: "What if it didn’t log the list?",
     },
     Rules {
         id: "M7",
@@ -152,7 +152,7 @@ const PAXOS_COMMIT: &[Rules] = &[
     Rules {
         id: "M11",
         right: "Log each vote and promise, then answer",
-        safeguard: "Acceptors save each vote and promise to disk before they answer.",
+        safeguard: "Acceptors log each vote and promise on disk before they answer.",
         question: "What if they answered first?",
     },
     Rules {
@@ -173,7 +173,7 @@ const ORCHESTRATED: &[Rules] = &[
     Rules {
         id: "M14",
         right: "Log each request’s key, and skip a repeat",
-        safeguard: "Services save each request’s key, so a repeated request has no second effect.",
+        safeguard: "Services log each request’s key, so a repeated request has no second effect.",
         question: "What if there were no keys?",
     },
     Rules {
@@ -185,8 +185,8 @@ const ORCHESTRATED: &[Rules] = &[
     Rules {
         id: "M16",
         right: "Log the step and its key in one transaction",
-        safeguard: "Services save a change and its key in one transaction.",
-        question: "What if the key were saved later?",
+        safeguard: "Services log a change and its key in one transaction.",
+        question: "What if the key were logged later?",
     },
     Rules {
         id: "M17",
@@ -227,8 +227,8 @@ const ORCHESTRATED: &[Rules] = &[
     Rules {
         id: "X16",
         right: "Log the progress on disk before each request",
-        safeguard: "The orchestrator saves its progress to disk, and continues from there after a restart.",
-        question: "What if it saved nothing?",
+        safeguard: "The orchestrator logs its progress on disk, and continues from there after a restart.",
+        question: "What if it logged nothing?",
     },
     Rules {
         id: "M28",
@@ -253,7 +253,7 @@ const ORCHESTRATED: &[Rules] = &[
 const CHOREOGRAPHED: &[Rules] = &[Rules {
     id: "M21",
     right: "Log the event with its step (an outbox), and publish it from there",
-    safeguard: "Services save each event with its change (an outbox), and publish it until it is received.",
+    safeguard: "Services log each event with its change (an outbox), and publish it until it is received.",
     question: "What if there were no outbox?",
 }];
 

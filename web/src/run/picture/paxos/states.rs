@@ -106,7 +106,7 @@ pub(super) fn acceptor(
             room.choose(&["Not stored", "Unstored"])
         }
         Some(Custody::Received) => room.choose(&["Not stored yet", "Unstored"]),
-        Some(Custody::Unsaved) => room.choose(&["Confirmed, but not on disk", "Unsaved"]),
+        Some(Custody::Unsaved) => room.choose(&["Confirmed, but not on disk", "Unlogged"]),
         Some(_) if promised > ballot => room.choose(&[
             &format!("Ballot {ballot}; promised ballot {promised}"),
             &format!("Promised ballot {promised}"),

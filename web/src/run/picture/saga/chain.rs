@@ -165,7 +165,7 @@ impl<'a> Chain<'a> {
                 None => none("empty"),
             };
         row("Outbox", [value])
-            .hint("An outbox saves an event with its change, and resends it until it is confirmed.")
+            .hint("An outbox logs an event with its change, and resends it until it is confirmed.")
     }
 
     /// Returns the list of the events so far, and of those that a completed order would have.

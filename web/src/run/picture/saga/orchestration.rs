@@ -234,7 +234,7 @@ impl Picture for Orchestration {
             let text = if states.iter().any(is_tombstone) {
                 "A tombstone is a key that makes a service refuse a step that was cancelled."
             } else {
-                "A saved key lets a service recognise a request that it has already handled."
+                "A logged key lets a service recognise a request that it has already handled."
             };
             drawing.panels.push(Part::text("saga-legend", text).at(place));
         }

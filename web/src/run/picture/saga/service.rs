@@ -139,7 +139,7 @@ impl<'a> Service<'a> {
 
         match keys {
             _ if self.detail > Detail::Compact => body.truncate(2),
-            Some(keys) => body.push(row("Saved keys", self.key_chips(keys)).with("is-tall")),
+            Some(keys) => body.push(row("Logged keys", self.key_chips(keys)).with("is-tall")),
             None => body.push(log(self.at, self.id).with("is-tall")),
         }
 
@@ -326,12 +326,12 @@ impl<'a> Service<'a> {
 
             let label = &key.label;
             let (class, text) = match key.state {
-                KeyState::Saving => ("is-pending", format!("saving {label}")),
+                KeyState::Saving => ("is-pending", format!("logging {label}")),
                 KeyState::Unsaved if has_crashed || self.harm().is_some() => {
                     ("is-missing", format!("none for {label}"))
                 }
                 KeyState::Unsaved => ("is-pending", format!("none for {label}")),
-                KeyState::SavedLate => ("is-missing", "saved too late".into()),
+                KeyState::SavedLate => ("is-missing", "too late".into()),
                 KeyState::Tombstone => ("", "tombstone".into()),
                 KeyState::NoTombstone => ("is-missing", "no tombstone".into()),
                 KeyState::Shared => ("is-missing", format!("same for {label}")),

@@ -53,11 +53,11 @@ fn the_last_picture_shows_what_went_wrong() {
     for (id, process, expected) in [
         ("m16-key-after-effect", 0, "believes that all went well"),
         ("m16-key-after-effect", 0, "✓ Charge at attempt 2 to undo: Refund"),
-        ("m16-key-after-effect", 2, "Card $30 + $30 | Saved keys saved too late"),
-        ("m14-refunded-twice", 2, "$30 refunded ×2 | Saved keys none for Charge none for Refund"),
-        ("m15-no-direction", 2, "Saved keys Charge same for Refund"),
+        ("m16-key-after-effect", 2, "Card $30 + $30 | Logged keys too late"),
+        ("m14-refunded-twice", 2, "$30 refunded ×2 | Logged keys none for Charge none for Refund"),
+        ("m15-no-direction", 2, "Logged keys Charge same for Refund"),
         ("m17-no-tombstone", 1, "no tombstone"),
-        ("saga-late-step", 1, "not reserved | Saved keys tombstone"),
+        ("saga-late-step", 1, "not reserved | Logged keys tombstone"),
         ("saga-service-down-too-long", 0, "no reply, 3 attempts cancelled by Refund Ship"),
         ("m18-unknown-not-undone", 0, "never sent"),
         ("m20-gives-up", 0, "gave up on Refund ×3"),
@@ -125,7 +125,7 @@ fn a_cancellation_hides_only_the_forgotten_event_that_it_replaces() {
 fn each_customer_has_keys_of_its_own() {
     let crash = "sagas: 2; just after s2's 1st log write: crash s2; at tick 90: recover s2";
     let found = ending("saga-orchestrated", &format!("mistake: m16; {crash}"));
-    assert_says(&found, &["saved too late"], "none for");
+    assert_says(&found, &["too late"], "none for");
 }
 
 #[test]
