@@ -27,8 +27,9 @@ use crate::{
 const USUAL_SIZE: Size = Size { width: 640, height: 44 };
 /// The maximum number of beats to draw. A longer run shows only the current title.
 const MAX_BEATS: usize = 60;
-/// The width of a message's dot and the font size of a count, in pixels, as in the style sheets.
-const DOT_WIDTH: u32 = 9;
+/// The number of dots for messages that fill the bar, within the limits of their size.
+const DOTS_PER_BAR: u32 = 30;
+/// The font size of a beat's number of messages in pixels, as in `scrubber.css`.
 const COUNT_FONT: u32 = 11;
 /// The distance in pixels from which a press is a drag.
 const DRAG_DISTANCE: i32 = 4;
@@ -132,11 +133,14 @@ fn messages(props: &ScrubberProps, beat: &Beat, track: &Track, pixels: u32) -> O
         return None;
     }
 
-    let dots = if sent * DOT_WIDTH <= room { sent } else { 1 };
+    let dot = (pixels / DOTS_PER_BAR).clamp(6, 9);
     Some(html! {
         <div class="beat-messages" style={track.span(beat.first_step - 1, beat.last_step)}>
-            if dots < sent { { sent } }
-            <i class="message-dots" style={format!("--dots:{dots}")} />
+            if sent * dot <= room {
+                <i class="message-dots" style={format!("--dots:{sent};--dot:{dot}px")} />
+            } else {
+                { sent }
+            }
         </div>
     })
 }
