@@ -107,10 +107,11 @@ for (const [size, options] of Object.entries(SIZES)) {
 
     test('when the summary of Paxos Commit changes or is explained', async ({ page, open }) => {
       await open('#/play/paxos-commit-happy');
-      await page.locator('.quorum').waitFor();
+      await page.locator('.quorum').waitFor({ state: 'attached' });
       const before = await place(page);
       assert.ok(before.height >= PAXOS_HEIGHT, `the picture has ${before.height} px`);
 
+      await open('#/play/paxos-commit-majority-down@3');
       await page.locator('.quorum').click();
       await page.getByText(/^Acceptors are servers/).waitFor();
       assert.deepEqual(await place(page), before);

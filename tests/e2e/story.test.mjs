@@ -361,7 +361,8 @@ suite('the picture', (test) => {
 
   test('says whether the acceptors have a quorum', async ({ page, open }) => {
     await open('#/play/paxos-commit-majority-down');
-    await stage(page).getByText('Quorum: 3 of 3 acceptors up, 2 needed').waitFor();
+    await page.locator('.quorum').waitFor({ state: 'attached' });
+    assert.ok(await page.locator('.quorum').isHidden(), 'every acceptor is up');
     await seek(page, 3);
     await stage(page).getByText('No quorum: 1 of 3 acceptors up, 2 needed').click();
     await stage(page).getByText(/^Acceptors are servers .* A standby is/).waitFor();

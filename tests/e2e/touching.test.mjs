@@ -146,7 +146,7 @@ suite('the picture', (test) => {
 
   test('is partitioned by a drag that starts above the cards of Paxos Commit', async ({ page, open }) => {
     await open('#/play/paxos-commit-replicated-happy@0');
-    const summary = await page.locator('.quorum').boundingBox();
+    const summary = await page.locator('.scene-summary').boundingBox();
     const leader = await page.locator('.stage .machine').first().boundingBox();
     const picture = await page.locator('.stage').boundingBox();
     const x = leader.x + leader.width + 30;

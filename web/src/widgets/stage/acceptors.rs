@@ -31,7 +31,7 @@ pub(super) fn votes(at: &AtCursor, id: ProcessId) -> Option<String> {
 }
 
 /// Renders whether the acceptors have a quorum, if the run has any. It unfolds to explain the
-/// terms.
+/// terms. While all are available it is invisible, and keeps its room so that the picture stays still.
 pub(crate) fn quorum(at: &AtCursor) -> Html {
     let Some((has_quorum, words)) = reach(at) else { return html! {} };
     let terms = "Acceptors are servers that store the votes. A ballot is a numbered attempt to store them, and a \
@@ -39,11 +39,19 @@ pub(crate) fn quorum(at: &AtCursor) -> Html {
         is a spare leader, which finishes with a new ballot if the first seems to have failed.";
 
     html! {
-        <details class="quorum-help">
+        <details class={classes!("quorum-help", are_all_available(at).then_some("is-idle"))}>
             <summary class={if has_quorum { "tag quorum" } else { "tag quorum blocked" }}>{ words }</summary>
             <p>{ terms }</p>
         </details>
     }
+}
+
+/// Returns whether every acceptor is up, and every process can reach it.
+fn are_all_available(at: &AtCursor) -> bool {
+    acceptors(at).into_iter().all(|id| {
+        at.snapshot.processes[id.index()].up
+            && at.run.trace.setup.ids().all(|other| at.are_linked(other, id))
+    })
 }
 
 /// Returns whether a leader can reach a majority of the acceptors, and a sentence that says so.
@@ -110,6 +118,18 @@ mod tests {
         let scenario = Scenario::from_text(text).expect("it is valid");
         let words = "Quorum: Checkout reaches 3 of 3 acceptors, 2 needed";
         assert_eq!(at_end(&scenario).1, Some((true, words.into())));
+    }
+
+    #[test]
+    fn the_quorum_is_shown_only_while_an_acceptor_is_down_or_cut_off() {
+        for (fault, is_shown) in
+            [("crash a2", true), ("cut the network between a3 and L", true), ("crash p3", false)]
+        {
+            let text = format!("protocol: paxos-commit\nafter step 6: {fault}");
+            let run = Rc::new(Run::of(&Scenario::from_text(&text).expect("it is valid")));
+            let shown = [6, 7].map(|cursor| !are_all_available(&AtCursor::new(&run, cursor)));
+            assert_eq!(shown, [false, is_shown], "{fault}");
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use coordinator_core::{
     analysis::narrate,
     event::Event,
-    protocol::{ProcessId, Setup},
+    protocol::{OutcomeStatus, ProcessId, Role, Setup},
     trace::{Tally, TallyKind},
 };
 
@@ -24,10 +24,17 @@ pub(super) struct Ring {
 
 impl Ring {
     /// Returns the ring of a process. It remains, empty, for the frame in which its timer fires,
-    /// because the full ring of the next wait would contradict the caption.
+    /// because the full ring of the next wait would contradict the caption. A database that has
+    /// decided has no ring.
     pub(super) fn of(input: &Input<'_>, id: ProcessId) -> Option<Self> {
         let at = input.at;
         let trace = &at.run.trace;
+        let outcome = at.snapshot.processes[id.index()].status.outcome_status;
+        if trace.setup.processes[id.index()].role == Role::Participant
+            && matches!(outcome, OutcomeStatus::Decided(_))
+        {
+            return None;
+        }
 
         let (kind, left, length) = if let Some(kind) = fired_in_frame(at, id) {
             (kind, 0, 1)
@@ -55,10 +62,7 @@ fn fired_in_frame(at: &AtCursor, id: ProcessId) -> Option<u8> {
         return None;
     }
 
-    // The last caption of a beat tells all of it, including a timeout before an earlier stop.
-    let ended = at.beat().filter(|beat| beat.last_step == at.cursor);
-    let previous = at.run.timeline.previous_frame(at.cursor);
-    let frame = ended.map_or(previous, |beat| previous.min(beat.first_step - 1))..at.cursor;
+    let frame = at.run.timeline.previous_frame(at.cursor)..at.cursor;
     let with_ring = frame.rev().filter(|step| trace.waiting(id, *step).timer.is_some());
     with_ring.flat_map(|step| trace.events_of(step)).find_map(|event| match event {
         Event::TimedOut { process, timer } if *process == id => Some(timer.kind),

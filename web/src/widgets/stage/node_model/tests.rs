@@ -114,7 +114,11 @@ fn a_timer_that_fired_stays_empty_in_its_frame_and_idle_cards_have_none() {
                     |event| matches!(event, Event::TimedOut { process, .. } if *process == card.id),
                 );
                 let left = card.ring.as_ref().map(|ring| ring.percent);
+                let outcome =
+                    run.trace.snapshot(stop).processes[card.id.index()].status.outcome_status;
+                let is_settled = run.trace.setup.workers().contains(card.id) && !outcome.is_open();
                 match card.tone {
+                    _ if is_settled => assert_eq!(left, None, "{id}@{stop}: {}", card.name),
                     Tone::Idle | Tone::Down => assert_eq!(left, None, "{id}@{stop}"),
                     _ if has_fired => assert_eq!(left, Some(0), "{id}@{stop}: {}", card.name),
                     _ => {}
