@@ -61,6 +61,10 @@ pub struct Beat {
     /// The first cursor at which everything in the description has happened.
     #[serde(skip)]
     complete_at: u32,
+    /// The sentence about a violation, which follows the beat's first part and may be empty. It is `None` for a
+    /// statement or a design, whose description cannot be divided.
+    #[serde(skip)]
+    verdict: Option<String>,
 }
 
 /// The facts about the end of a run that its last beat states.
@@ -183,6 +187,7 @@ impl Beat {
             remark: None,
             closing: is_last.then(|| [own, remains.into()]),
             complete_at: steps.end,
+            verdict: Some(verdict.into()),
         }
     }
 
@@ -213,9 +218,6 @@ impl Beat {
     /// end of the beat on.
     #[doc(hidden)]
     pub fn description_until(&self, trace: &Trace, cursor: u32) -> String {
-        if cursor >= self.complete_at {
-            return self.description().into();
-        }
         self.description_of(trace, 0..cursor)
     }
 
@@ -224,10 +226,24 @@ impl Beat {
     pub fn description_of(&self, trace: &Trace, steps: Range<u32>) -> String {
         let own = self.steps();
         let steps = steps.start.max(own.start)..steps.end.min(own.end).min(trace.len());
+        let completes = steps.start < self.complete_at && self.complete_at <= steps.end;
+        if completes && (steps.start == own.start || self.verdict.is_none()) {
+            return self.description().into();
+        }
         if steps.is_empty() || trace.design_run().is_some() {
             return String::new();
         }
-        within_limit(&[&Caption::so_far(trace, steps).text()])
+
+        let verdict =
+            self.verdict.as_deref().filter(|_| steps.start == own.start).unwrap_or_default();
+        let room = MAX_WORDS.saturating_sub(word_count(verdict));
+        within_limit(&[&Caption::so_far(trace, steps, room).text(), verdict])
+    }
+
+    /// Returns whether a step, counted from 0, delivers a late or repeated message that a description mentions.
+    #[doc(hidden)]
+    pub fn tells_arrival(trace: &Trace, step: u32) -> bool {
+        caption::is_unusual_arrival(trace, step)
     }
 
     /// Returns whether an outline of the run should name this beat, as it does a fault, a vote or a decision.

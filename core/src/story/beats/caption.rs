@@ -5,6 +5,7 @@
 //! remains.
 
 mod action;
+mod arrival;
 mod clause;
 mod delivery;
 mod predicate;
@@ -28,7 +29,7 @@ use crate::{
     protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work},
     story::{
         facts::faults::fault,
-        words::{MAX_WORDS, agree, group, list, other_group, push_new, subject},
+        words::{agree, group, list, other_group, push_new, subject},
     },
     trace::{MessageView, Trace},
     vocabulary::saga::SagaMessage,
@@ -78,9 +79,9 @@ impl<'a> Caption<'a> {
         Self::new(trace, steps, room, Extent::Whole)
     }
 
-    /// Describes the first steps of a beat, whatever follows them. There may be no sentence.
-    pub(crate) fn so_far(trace: &'a Trace, steps: Range<u32>) -> Self {
-        let mut caption = Self::new(trace, steps, MAX_WORDS, Extent::Part);
+    /// Describes some steps of a beat, whatever follows them. There may be no sentence.
+    pub(crate) fn so_far(trace: &'a Trace, steps: Range<u32>, room: usize) -> Self {
+        let mut caption = Self::new(trace, steps, room, Extent::Part);
         caption.sentences.retain(|sentence| !matches!(sentence, Sentence::Nothing));
         caption
     }
@@ -321,7 +322,9 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
     let mut sentences: Vec<_> =
         clauses(trace, steps.clone(), detail, extent).into_iter().map(Sentence::Acts).collect();
     sentences.extend(events().filter(is_notable).filter_map(|event| narrated(trace, event)));
-    sentences.extend(losses(trace, events()));
+    let needs_loss = sentences.is_empty() && matches!(extent, Extent::Whole);
+    let news = events().filter(|event| needs_loss || !is_known_loss(trace, steps.start, event));
+    sentences.extend(losses(trace, news));
     if steps.end == trace.len() {
         return sentences;
     }
@@ -347,10 +350,30 @@ pub(crate) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
         !matches!(event, Event::Began | Event::Lost { .. } | Event::Wrote { forced: true, .. })
             && matches!(
                 action(trace, step, steps.end, event, Detail::NoLogs),
-                None | Some(Action::Confirm(_))
+                None | Some(Action::Confirm(_) | Action::ReceiveDelayed(_) | Action::Ignore { .. })
             )
     };
     steps.clone().all(|step| trace.events_of(step).iter().all(|event| is_quiet(step, event)))
+}
+
+/// Returns whether a step delivers a late or repeated message that a caption mentions.
+pub(crate) fn is_unusual_arrival(trace: &Trace, step: u32) -> bool {
+    arrival::unusual(trace, step).is_some()
+}
+
+/// Returns whether an event loses a message to a process whose crash has cost another one before
+/// `cursor`.
+fn is_known_loss(trace: &Trace, cursor: u32, event: &Event) -> bool {
+    let receiver = |event: &Event| match event {
+        Event::Lost { message, why: Loss::ReceiverDown } => {
+            Some(trace.messages[message.index()].to)
+        }
+        _ => None,
+    };
+    let Some(process) = receiver(event) else { return false };
+    let past = trace.events_until(cursor).iter().rev();
+    past.take_while(|earlier| **earlier != Event::Recovered { process })
+        .any(|earlier| receiver(earlier) == Some(process))
 }
 
 /// Returns a sentence for each cause of lost messages.

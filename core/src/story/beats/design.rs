@@ -56,6 +56,7 @@ impl DesignNarrator<'_> {
                     remark: Some(String::new()),
                     closing: None,
                     complete_at: step + 1,
+                    verdict: None,
                 });
             }
 

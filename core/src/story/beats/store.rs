@@ -76,6 +76,7 @@ fn of_acts(store: &Store<'_>, steps: Range<u32>, first: Act, all: &[Act], remain
         remark: Some(first.remark(store)),
         closing: is_last.then(|| [own, remains.into()]),
         complete_at: first.step + 1,
+        verdict: None,
     }
 }
 

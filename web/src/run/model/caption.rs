@@ -5,7 +5,7 @@ use std::ops::Range;
 use coordinator_core::{
     event::Event,
     fault::FaultKind,
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role},
+    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
     story::{Beat, BeatKind},
     trace::{End, Trace},
 };
@@ -52,69 +52,39 @@ impl Caption {
             return Self::new(at.sentence(), format!("Step {} of {}", at.cursor, at.run.end()));
         }
 
-        let mut caption = Self::of_beat(at, beat);
-        if timeline.is_stop(at.cursor) {
-            caption.text = news(at, beat, &caption.text);
-        }
+        let caption = Self::of_beat(at, beat);
         match at.run.firings().and_then(|firings| firings.reason(&at.run.trace, at.frame())) {
             Some(remark) => Self { remark, cites_rule: true, ..caption },
             None => caption,
         }
     }
 
-    /// Returns the steps that the caption describes, counted from 0: those of the frame, and the
-    /// earlier ones of its beat if the caption sums the beat up.
-    pub(crate) fn steps(at: &AtCursor) -> Range<u32> {
-        let frame = at.frame();
-        let Some(beat) = at.beat().filter(|beat| beat.first_step <= frame.start) else {
-            return frame;
-        };
-
-        let Self { text, remark, .. } = Self::of(at, Playback::starting(false));
-        let summary = beat.description_until(&at.run.trace, at.cursor);
-        let sums_up = !summary.is_empty() && (text.contains(&summary) || remark.contains(&summary));
-        if sums_up { beat.first_step - 1..frame.end } else { frame }
-    }
-
     fn of_beat(at: &AtCursor, beat: &Beat) -> Self {
-        if beat.last_step == at.cursor {
-            return Self::at_end_of(at, beat);
+        let trace = &at.run.trace;
+        let is_stop = at.run.timeline.is_stop(at.cursor);
+        let steps = if is_stop { at.frame() } else { beat.first_step - 1..at.cursor };
+        let text = beat.description_of(trace, steps.clone());
+
+        let is_over = beat.last_step == at.cursor;
+        if is_over && let Some(consequence) = beat.consequence() {
+            return Self::new(consequence, last_remark(trace, beat, &text));
         }
 
-        match beat.description_until(&at.run.trace, at.cursor) {
-            text if text.is_empty() => Self::new(at.sentence(), ""),
-            text => Self::new(text, remark(at, beat)),
-        }
-    }
-
-    fn at_end_of(at: &AtCursor, beat: &Beat) -> Self {
-        match beat.consequence() {
-            Some(consequence) => Self::new(consequence, last_remark(&at.run.trace, beat)),
-            None => {
-                Self::new(&beat.caption, beat.remark().map_or_else(|| remark(at, beat), Into::into))
-            }
+        let text = news(at, steps.start, &text);
+        match beat.remark() {
+            Some(own) if is_over => Self::new(text, own),
+            _ => Self::new(text, remark(at, beat, steps)),
         }
     }
 }
 
-/// Returns the sentences of a stop's caption that the previous stop has not said, or else the
+/// Returns the sentences of `text` that the stop `previous` does not have too, or else the
 /// description of the last step.
-fn news(at: &AtCursor, beat: &Beat, text: &str) -> String {
-    let previous = at.frame().start;
-    let said = at.run.beat_at(previous).map(|beat| beat.description_until(&at.run.trace, previous));
+fn news(at: &AtCursor, previous: u32, text: &str) -> String {
+    let run = &at.run;
+    let frame = run.timeline.previous_frame(previous)..previous;
+    let said = run.beat_at(previous).map(|beat| beat.description_of(&run.trace, frame));
     let said = said.unwrap_or_default();
-
-    // A caption that has grown leaves out details, so it would say the same in other words.
-    let is_reworded = sentences(&said).any(|old| sentences(text).all(|sentence| sentence != old));
-    let is_commit = at.run.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
-    let is_continued = previous >= beat.first_step && at.cursor < at.run.end();
-    let latest;
-    let text = if is_reworded && is_commit && is_continued && beat.kind() == BeatKind::Round {
-        latest = beat.description_of(&at.run.trace, at.frame());
-        &latest
-    } else {
-        text
-    };
 
     let is_new = |sentence: &&str| sentences(&said).all(|old| old != *sentence);
     let new: Vec<_> = sentences(text).filter(is_new).collect();
@@ -207,21 +177,19 @@ impl Term {
 }
 
 /// Returns the remark below the consequence, which says how the run ends.
-fn last_remark(trace: &Trace, beat: &Beat) -> String {
+fn last_remark(trace: &Trace, beat: &Beat, description: &str) -> String {
     match (beat.remark(), beat.kind(), trace.end) {
         (Some(own), ..) => own.into(),
         // The picture shows what becomes of the retries.
-        (_, BeatKind::Round, End::Patience) if !beat.description().is_empty() => {
-            format!("{}.", beat.heading())
-        }
-        _ => beat.description().into(),
+        (_, BeatKind::Round, End::Patience) => sentences(description).take(1).collect(),
+        _ => description.into(),
     }
 }
 
-/// Returns the fault just before a round, if no time has passed since. Such a fault has interrupted
-/// the round.
+/// Returns the fault just before a round, if no time and no stop have passed since. Such a fault
+/// has interrupted the round.
 fn simultaneous_fault<'a>(at: &'a AtCursor, beat: &Beat) -> Option<&'a Beat> {
-    if beat.kind() != BeatKind::Round {
+    if beat.kind() != BeatKind::Round || at.frame().start >= beat.first_step {
         return None;
     }
 
@@ -231,10 +199,9 @@ fn simultaneous_fault<'a>(at: &'a AtCursor, beat: &Beat) -> Option<&'a Beat> {
     if is_now && run.fault_of(before).is_some() { Some(before) } else { None }
 }
 
-/// Returns the most important consequence of a beat's steps before the cursor, or an empty string.
-fn remark(at: &AtCursor, beat: &Beat) -> String {
+/// Returns the most important consequence of the steps of a caption, or an empty string.
+fn remark(at: &AtCursor, beat: &Beat, steps: Range<u32>) -> String {
     let trace = &at.run.trace;
-    let steps = beat.first_step - 1..at.cursor;
     let promised = newly_in_doubt(at, steps.clone());
 
     if beat.kind() == BeatKind::Fault(FaultKind::Crash) {
@@ -410,11 +377,8 @@ mod tests {
             ("m21-no-outbox", Term::Outbox),
             ("paxos-commit-two-leaders", Term::Acceptor),
         ] {
-            let run = Rc::new(Run::of(&entry(id).expect("it is in the library").scenario()));
-            let remark = |it: &Beat| {
-                Caption::of(&AtCursor::new(&run, it.last_step), Playback::PLAYING).remark
-            };
-            let remarks = run.beats.iter().rev().skip(1).map(remark);
+            let all = captions(&entry(id).expect("it is in the library").scenario());
+            let remarks = all.into_iter().map(|it| it.remark);
             assert_eq!(remarks.filter(|it| it == term.definition()).count(), 1, "{id}");
         }
     }

@@ -3,14 +3,18 @@
 //! Playback stops before a message between machines is delivered, so that the user can still break
 //! it. The next frame begins with its arrival. It also stops at the end of a beat, unless only
 //! arrivals lead there. A message to a crashed machine gets no stop, because it is lost in any
-//! case. An exercise can add stops around the log writes and sends of some processes.
+//! case, and neither do further retries that are lost.
+//!
+//! An exercise can add stops around the log writes and sends of some processes.
+
+use std::ops::Range;
 
 use coordinator_core::{
     event::{Event, Loss},
     num::bounded,
     protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
     story::{Beat, BeatKind},
-    trace::{MessageView, Trace},
+    trace::{Fate, MessageView, Trace},
 };
 
 /// The time before the first frame.
@@ -42,23 +46,37 @@ impl Timeline {
 
     pub(super) fn of_beats(trace: &Trace, beats: &[Beat]) -> Self {
         let mut frames = vec![(0, START_MS)];
-        for beat in beats {
-            let previous = frames.last().map_or(0, |(cursor, _)| *cursor);
+        // Whether a stop since the last fault has shown that retries are lost.
+        let mut has_retried = false;
+        for (place, beat) in beats.iter().enumerate() {
+            let mut previous = frames.last().map_or(0, |(cursor, _)| *cursor);
             let mut stops = stops_in_flight(trace, beat, previous);
             if stops.is_empty() && is_futile_beat(trace, beat) {
                 continue;
             }
             let last = stops.pop_if(|stop| only_arrivals_follow(trace, beat, *stop));
+            let last = last.unwrap_or(beat.last_step);
 
-            // Each frame needs the time to read what it adds to the description.
-            let mut read = 0;
             for cursor in stops {
-                let reading = reading_ms(&beat.description_until(trace, cursor));
-                frames.push((cursor, reading.saturating_sub(read).max(EARLY_MS)));
-                read = read.max(reading);
+                let reading = reading_ms(&beat.description_of(trace, previous..cursor));
+                frames.push((cursor, reading.max(EARLY_MS)));
+                previous = cursor;
             }
-            let unread = reading_ms(&beat.caption).saturating_sub(read);
-            frames.push((last.unwrap_or(beat.last_step), TRAVEL_MS + unread.max(TRAVEL_MS)));
+
+            if beat.kind() != BeatKind::Round {
+                has_retried = false;
+            } else if only_loses_retries(trace, previous..last) {
+                // In the frame of a repair, earlier losses would seem to follow it.
+                let next = beats.get(place + 1).map(Beat::kind);
+                if has_retried && next == Some(BeatKind::Round) {
+                    continue;
+                }
+                has_retried = true;
+            }
+
+            let reading = reading_ms(&beat.description_of(trace, previous..last))
+                + beat.consequence().map_or(0, reading_ms);
+            frames.push((last, TRAVEL_MS + reading.max(TRAVEL_MS)));
         }
         Self { frames, single_steps: Vec::new() }
     }
@@ -184,12 +202,43 @@ fn ended_in(trace: &Trace, step: u32) -> Option<&MessageView> {
     })
 }
 
-/// Returns whether a step loses a message because its receiver is down.
+/// Returns whether a step loses a message because its receiver is down, or to a partition that has
+/// blocked the same message before.
 fn is_futile(trace: &Trace, step: u32) -> bool {
-    matches!(trace.events_of(step), [Event::Lost { why: Loss::ReceiverDown, .. }])
+    let [Event::Lost { message: id, why }] = trace.events_of(step) else { return false };
+    let message = &trace.messages[id.index()];
+    let is_blocked_too = |other: &MessageView| {
+        (other.from, other.to, &other.name) == (message.from, message.to, &message.name)
+            && matches!(other.fate, Fate::Lost(_, Loss::Cut))
+    };
+    *why == Loss::ReceiverDown
+        || (*why == Loss::Cut && trace.messages[..id.index()].iter().any(is_blocked_too))
 }
 
-/// Returns whether a beat has nothing to tell but that messages reach a crashed machine.
+/// Returns whether some steps lose a retry, and have nothing else to tell.
+fn only_loses_retries(trace: &Trace, mut steps: Range<u32>) -> bool {
+    let is_idle = |step| match trace.events_of(step) {
+        events if events.iter().any(is_decision) => false,
+        [Event::TimedOut { .. }, ..] => true,
+        [Event::Sent { message, again: true, .. }, ..] => {
+            let fate = trace.messages[message.index()].fate;
+            fate.step().is_some_and(|end| is_futile(trace, end))
+        }
+        _ => is_futile(trace, step) || is_plain_arrival(trace, step),
+    };
+    steps.clone().all(is_idle)
+        && steps.any(|step| matches!(trace.events_of(step), [Event::Sent { .. }, ..]))
+}
+
+/// Returns whether a step delivers a message, and needs no caption.
+fn is_plain_arrival(trace: &Trace, step: u32) -> bool {
+    let events = trace.events_of(step);
+    events.iter().any(|event| matches!(event, Event::Received { .. }))
+        && !events.iter().any(is_decision)
+        && !Beat::tells_arrival(trace, step)
+}
+
+/// Returns whether a beat has nothing to tell but the loss of [futile](is_futile) messages.
 fn is_futile_beat(trace: &Trace, beat: &Beat) -> bool {
     let start = beat.first_step - 1;
     only_arrivals_follow(trace, beat, start)
@@ -198,11 +247,6 @@ fn is_futile_beat(trace: &Trace, beat: &Beat) -> bool {
 
 /// Returns whether the rest of a beat only delivers messages, so that it can begin the next frame.
 fn only_arrivals_follow(trace: &Trace, beat: &Beat, cursor: u32) -> bool {
-    let is_arrival = |step| {
-        let events = trace.events_of(step);
-        events.iter().any(|event| matches!(event, Event::Received { .. }))
-            && !events.iter().any(is_decision)
-    };
     // A lazy write would otherwise give a loss beside it a stop.
     let has_loss = (cursor..beat.last_step).any(|step| is_futile(trace, step));
     let is_minor = |step| {
@@ -211,10 +255,12 @@ fn only_arrivals_follow(trace: &Trace, beat: &Beat, cursor: u32) -> bool {
                 if !rest.iter().any(is_decision))
     };
 
-    beat.kind() == BeatKind::Round
+    // A fault or a violation is the first step of its beat.
+    (beat.kind() == BeatKind::Round || cursor >= beat.first_step)
         && beat.last_step < trace.len()
         && trace.setup.design().is_none()
-        && (cursor..beat.last_step).all(|step| is_arrival(step) || (has_loss && is_minor(step)))
+        && (cursor..beat.last_step)
+            .all(|step| is_plain_arrival(trace, step) || (has_loss && is_minor(step)))
 }
 
 fn is_decision(event: &Event) -> bool {
@@ -227,7 +273,10 @@ mod tests {
     use coordinator_core::scenario::{LIBRARY, entry};
 
     use super::*;
-    use crate::run::model::{run::Run, samples};
+    use crate::run::{
+        model::{at_cursor::AtCursor, caption::Caption, run::Run, samples},
+        store::Playback,
+    };
 
     fn frames(id: &str) -> Vec<u32> {
         let run = Run::of(&entry(id).expect("it is in the library").scenario());
@@ -259,14 +308,13 @@ mod tests {
     #[cfg_attr(playground, ignore)]
     fn every_caption_stays_long_enough_to_be_read() {
         for entry in LIBRARY {
-            let run = Run::of(&entry.scenario());
+            let run = std::rc::Rc::new(Run::of(&entry.scenario()));
             assert!(run.timeline.frames.is_sorted_by(|a, b| a.0 < b.0), "{}", entry.id);
-            for beat in run.beats.iter().filter(|beat| !is_futile_beat(&run.trace, beat)) {
-                let steps = beat.first_step..=beat.last_step;
-                let shown: u32 = steps.map(|cursor| run.timeline.step_ms(cursor, 100)).sum();
+            for stop in run.timeline.stops().skip(1) {
+                let text = Caption::of(&AtCursor::new(&run, stop), Playback::PLAYING).text;
                 // 300 words a minute.
-                let needed = 200 * beat.caption.split_whitespace().count();
-                assert!(shown as usize >= needed, "{}: {}", entry.id, beat.caption);
+                let needed = 200 * text.split_whitespace().count();
+                assert!(run.timeline.step_ms(stop, 100) as usize >= needed, "{}: {text}", entry.id);
             }
         }
     }

@@ -30,6 +30,7 @@ mod rule_changes;
 #[cfg(not(playground))]
 mod rule_properties;
 mod stale;
+mod stops;
 
 fn open(name: &str) -> Rc<State> {
     let entry = entry(name).expect("it is in the library");

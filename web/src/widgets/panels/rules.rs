@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::{
     platform::{focus, pending_effects},
     run::{
-        model::{at_cursor::AtCursor, caption::Caption, panel::Column, run::Run},
+        model::{at_cursor::AtCursor, panel::Column, run::Run},
         store::{Action, Dispatch, State},
     },
     widgets::window::is_wide,
@@ -48,7 +48,7 @@ fn Rules(props: &RulesProps) -> Html {
     let changed = use_memo(at.run.clone(), |run| ChangedRule::all(run.scenario()));
     let shows_rare = use_state_eq(|| false);
 
-    let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, Caption::steps(at)));
+    let marks = at.run.firings().map(|firings| firings.marks(&at.run.trace, at.frame()));
     let marks = marks.unwrap_or_default();
     use_effect_with((marks.clone(), at.run.clone()), |_| keep_in_view());
 

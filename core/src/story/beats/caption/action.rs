@@ -2,6 +2,7 @@
 
 use core::ops::Range;
 
+use super::arrival;
 use crate::{
     event::Event,
     protocol::{
@@ -56,6 +57,13 @@ pub(super) enum Action<'a> {
     SaveKey,
     /// A service confirms an event without acting on it.
     Confirm(&'a str),
+    /// A message that a fault has delayed arrives, and causes a reaction.
+    ReceiveDelayed(&'a str),
+    /// A late or repeated message arrives, and changes nothing.
+    Ignore {
+        name: &'a str,
+        is_repeat: bool,
+    },
     Log {
         record: &'a str,
         forced: bool,
@@ -183,6 +191,7 @@ pub(super) fn action<'a>(
                 _ => Action::Log { record: name, forced },
             }
         }
+        Event::Received { .. } => return arrival::unusual(trace, step),
         Event::Sent { message, .. } => return send(trace, &trace.messages[message.index()]),
         _ => return None,
     })
@@ -194,7 +203,7 @@ fn is_plain_paxos(setup: &Setup) -> bool {
 }
 
 /// Returns the earlier events of a process, the latest first.
-fn past(trace: &Trace, step: u32, id: ProcessId) -> impl Iterator<Item = &Event> {
+pub(super) fn past(trace: &Trace, step: u32, id: ProcessId) -> impl Iterator<Item = &Event> {
     trace.events_until(step).iter().rev().filter(move |event| event.process() == Some(id))
 }
 

@@ -36,12 +36,19 @@ pub(super) fn clauses(
 ) -> Vec<Clause<'_>> {
     let mut all: Vec<Clause<'_>> = Vec::new();
     // The clauses that each process knows of, and those that the sender of each message knew of.
-    let (mut known, mut sent) = (vec![Vec::new(); trace.setup.processes.len()], Vec::new());
+    let mut known = vec![Vec::new(); trace.setup.processes.len()];
+    let mut sent: Vec<(_, Vec<usize>)> = Vec::new();
 
     for step in steps.clone() {
         for event in trace.events_of(step) {
             let Some(id) = event.process() else { continue };
             let known: &mut Vec<usize> = &mut known[id.index()];
+            if let Event::Received { message, .. } = event
+                && let Some((_, causes)) = sent.iter().rfind(|(other, _)| *other == message)
+            {
+                learn(known, causes);
+            }
+
             if let Some(action) = action(trace, step, steps.end, event, detail) {
                 let action = match extent {
                     Extent::Whole => action,
@@ -60,14 +67,8 @@ pub(super) fn clauses(
                 push_new(known, place);
             }
 
-            match event {
-                Event::Sent { message, .. } => sent.push((message, known.clone())),
-                Event::Received { message, .. } => {
-                    if let Some((_, causes)) = sent.iter().rfind(|(other, _)| *other == message) {
-                        learn(known, causes);
-                    }
-                }
-                _ => {}
+            if let Event::Sent { message, .. } = event {
+                sent.push((message, known.clone()));
             }
         }
     }

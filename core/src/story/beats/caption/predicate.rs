@@ -69,6 +69,12 @@ impl Subject<'_> {
             Action::Change { saga, step, change } => self.change(saga, step, change),
             Action::SaveKey => format!("log{s} the request's key"),
             Action::Confirm(name) => format!("only confirm{s} {}", label(setup, name)),
+            Action::ReceiveDelayed(name) => format!("receive{s} {} late", label(setup, name)),
+            Action::Ignore { name, is_repeat } => {
+                let label = label(setup, name);
+                let which = if is_repeat { "repeated" } else { "late" };
+                format!("ignore{s} the {which} {}", label.trim_start_matches("the "))
+            }
             Action::Log { record, forced } => {
                 let lazily = if forced { "" } else { " lazily" };
                 format!("log{s} “{}”{lazily}", setup.record_label(record))

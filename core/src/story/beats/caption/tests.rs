@@ -14,6 +14,7 @@ use crate::{
     story::{
         Explanation,
         beats::{Beat, BeatKind},
+        words::MAX_WORDS,
     },
     vocabulary::paxos::PaxosMessage,
 };

@@ -27,9 +27,7 @@ fn flaw(at: &AtCursor, firings: &[RuleFiring], marks: &[RuleMark]) -> Option<&'s
     let trace = &at.run.trace;
     let is_up = |id: ProcessId| at.snapshot.processes[id.index()].up;
     let has_event = |id| {
-        Caption::steps(at)
-            .flat_map(|step| trace.events_of(step))
-            .any(|event| event.process() == Some(id))
+        at.frame().flat_map(|step| trace.events_of(step)).any(|event| event.process() == Some(id))
     };
 
     for lit in marks.iter().filter(|mark| mark.kind == RuleMarkKind::Acts) {
@@ -69,7 +67,7 @@ fn the_lit_lines_are_those_that_running_processes_follow_in_the_caption() {
         let firings = run.firings().expect("the run has a sheet");
         for stop in run.timeline.stops() {
             let at = AtCursor::new(&run, stop);
-            let marks = firings.marks(&run.trace, Caption::steps(&at));
+            let marks = firings.marks(&run.trace, at.frame());
             if let Some(flaw) = flaw(&at, firings.all(), &marks) {
                 flaws.push(format!("{name} at {stop}: {flaw}"));
             }
