@@ -73,6 +73,10 @@ suite('the course', (test) => {
     await button(exercise, 'Reopen').click();
     await exercise.locator('.live-counters').getByText('4N').waitFor();
     assert.doesNotMatch(await exercise.innerText(), /The link points to step|forced writes/);
+
+    await button(exercise, 'About costs').click();
+    await exercise.getByRole('link', { name: 'Compare costs' }).click();
+    await page.locator('.cost-table').waitFor();
   }, STILL);
 
   test('counts progress that was saved without answers', async ({ page, open }) => {

@@ -156,7 +156,7 @@ suite('the stage', (test) => {
     await endsAs(page, 'Blocked');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['9', '2', '3'], expected]);
     await button(page, 'About costs').click();
-    assert.match(await link(page, 'Compare costs').getAttribute('href'), /^compare\.html#.*cost/);
+    assert.match(await link(page, 'Compare costs').getAttribute('href'), /^\.\/compare\.html#.*cost/);
   });
 
   for (const [way, press] of Object.entries({ keyboard: (label) => label.press('Enter'), touch: (label) => label.tap() })) {

@@ -15,6 +15,7 @@ use super::{
     tally::SoFar,
 };
 use crate::{
+    platform::page,
     routes,
     run::model::{initiator, system::Family},
 };
@@ -54,7 +55,7 @@ pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &Count
             }
             <p>{ "Under each counter is the cost of the whole run without faults. The timeline has a dot for each counted message." }</p>
             if is_comparable {
-                <p><a href={routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>
+                <p><a href={page::root() + &routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>
             }
             { for [Measure::Messages, Measure::Retries, Measure::Hops, Measure::Writes].map(define) }
             if commits {
