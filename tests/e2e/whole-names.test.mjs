@@ -29,9 +29,10 @@ async function assertWhole(page, selector, widths = [390, 360]) {
 }
 
 suite('nothing is cut', (test) => {
-  for (const variant of ['faster-paxos-commit', 'saga-choreographed-fan-out']) {
+  for (const [variant, word] of [['faster-paxos-commit', 'Faster'], ['saga-choreographed-fan-out', 'parallel']]) {
     test(`from the name of ${variant} on a phone`, async ({ page, open }) => {
       await open(`#/play/${variant}`);
+      await page.locator('.protocol-button').getByText(word).waitFor();
       await assertWhole(page, NAME);
     }, SIZES.phone);
   }

@@ -9,7 +9,8 @@ use super::meanings::record_kind;
 const NOT_FORCING: [&str; 7] = ["lazily", "never", "a", "the", "its", "empty", "order"];
 
 /// The sheets' words for each kind of record that they do not always call by its name.
-const SYNONYMS: [(&str, &[&str]); 10] = [
+const SYNONYMS: [(&str, &[&str]); 11] = [
+    ("prepared", &["prepare"]),
     ("commit", &["decision"]),
     ("abort", &["decision"]),
     ("pre-commit", &["side"]),
