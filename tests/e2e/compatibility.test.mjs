@@ -232,7 +232,7 @@ suite('data saved by 0.1.9', (test) => {
 
   test('the costs keep their count', async ({ page, url }) => {
     await page.goto(url + links.outcomeCost);
-    await shows(page, /^Counted as Play does/);
+    await shows(page, /^Counted up to the outcome/);
     await page.getByRole('slider', { name: 'Databases' }).fill('4');
     await becomes(() => page.url(), url + links.outcomeCost.replace('n=3', 'n=4'));
   }, STILL);

@@ -245,7 +245,7 @@ async function costs() {
 /** Shares the costs as Play counts them. */
 async function outcomeCosts() {
   await open('compare.html#/compare?table=cost&n=3');
-  await button(page, 'Count as Play does').click();
+  await button(page, 'Count up to the outcome').click();
   await page.waitForURL(/count=outcome/);
   links.outcomeCost = relative(page.url());
 }

@@ -133,14 +133,15 @@ fn list(
 /// Returns the label of the costs without faults. The page lists a refusal among the faults, but
 /// those costs include it.
 fn baseline_label(scenario: &Scenario) -> &'static str {
-    if scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
-        "Normally"
-    } else if !scenario.info().family.info().has_steps {
+    let has_votes = !scenario.info().family.info().has_steps;
+    if has_votes && scenario.votes.iter().any(|vote| *vote != WorkOutcome::Done) {
         "With these votes:"
     } else if scenario.votes.contains(&WorkOutcome::Refused) {
         "With this refusal:"
-    } else {
+    } else if scenario.votes.contains(&WorkOutcome::Failed) {
         "With this failure:"
+    } else {
+        "Normally"
     }
 }
 

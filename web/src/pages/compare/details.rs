@@ -1,11 +1,9 @@
-//! The folded section *All measures*: the final results, and each run's counters, first difference
-//! and faults.
+//! The folded section *All measures*: the final results, and each run's first difference and faults.
 
 use coordinator_core::{
     compare::{FaultFate, ListedFault, Parting},
     fault::Nature,
 };
-use coordinator_worker::messages::CONVENTION;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -16,16 +14,12 @@ use super::{
 };
 use crate::{
     platform::focus,
-    run::{
-        model::{at_cursor::AtCursor, labels},
-        store::Action as RunAction,
-    },
+    run::{model::labels, store::Action as RunAction},
     widgets::{
         controls::{
             icon::{Icon, icon},
             ordering::ordering,
         },
-        counters::Counters,
         parting,
     },
 };
@@ -96,14 +90,11 @@ impl DetailsProps {
 #[component]
 fn Details(props: &DetailsProps) -> Html {
     let state = &props.pane.state;
-    let at =
-        use_memo((state.run.clone(), state.cursor), |(run, cursor)| AtCursor::new(run, *cursor));
     let name = name_of(&props.pane);
 
     html! {
         <div role="group" aria-label={format!("Details of {name}")}>
             <header><h3>{ name }</h3><a href={state.address()}>{ "Open in Play" }</a></header>
-            <Counters {at} convention={CONVENTION} />
             { parted(props) }
             { faults(props) }
         </div>

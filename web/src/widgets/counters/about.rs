@@ -53,7 +53,8 @@ pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &Count
                 { parts(Measure::Hops, now.hops) }
                 { parts(Measure::Writes, now.writes) }
             }
-            <p>{ "Under each counter is the cost of the whole run without faults. The timeline has a dot for each counted message." }</p>
+            <p>{ "Under each counter is the cost of the whole run with the same votes or refusals, but no other fault. \
+                  The timeline has a dot for each counted message, or their number." }</p>
             if is_comparable {
                 <p><a href={page::root() + &routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>
             }

@@ -11,7 +11,7 @@ use crate::{
 pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) -> Html {
     let (name, rules) = match settings.count() {
         Count::Outcome => (
-            "as Play does",
+            "up to the outcome",
             "Checkout starts, and each bold figure is what it takes for the databases to learn the outcome. Play shows the sum.",
         ),
         Count::GrayLamport => {
@@ -23,7 +23,7 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
         ),
     };
     let recount = |count| match count {
-        Count::Outcome => "Count as Play does",
+        Count::Outcome => "Count up to the outcome",
         Count::GrayLamport if settings.has_presumption() => {
             "Count as Gray and Lamport do, without presumptions"
         }

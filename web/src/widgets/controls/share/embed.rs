@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// The frame's height until it reports its own, in CSS pixels.
-const USUAL_HEIGHT: u32 = 560;
+const USUAL_HEIGHT: u32 = 600;
 /// The height that the snippet of a run adds to that of its preview, in CSS pixels. The outcome
 /// appears only at the end of the run, and the player is taller on a wider page.
 const OUTCOME_HEIGHT: u32 = 80;
