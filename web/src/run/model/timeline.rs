@@ -46,7 +46,7 @@ impl Timeline {
 
     pub(super) fn of_beats(trace: &Trace, beats: &[Beat]) -> Self {
         let mut frames = vec![(0, START_MS)];
-        // Whether a stop since the last fault has shown that retries are lost.
+        // Whether a stop since the last fault or log write has shown that retries are lost.
         let mut has_retried = false;
         for (place, beat) in beats.iter().enumerate() {
             let mut previous = frames.last().map_or(0, |(cursor, _)| *cursor);
@@ -63,7 +63,9 @@ impl Timeline {
                 previous = cursor;
             }
 
-            if beat.kind() != BeatKind::Round {
+            let mut events = (beat.first_step - 1..last).flat_map(|step| trace.events_of(step));
+            let has_write = events.any(|event| matches!(event, Event::Wrote { .. }));
+            if has_write || beat.kind() != BeatKind::Round {
                 has_retried = false;
             } else if only_loses_retries(trace, previous..last) {
                 // In the frame of a repair, earlier losses would seem to follow it.
