@@ -7,6 +7,7 @@ import { suite } from './harness/suite.mjs';
 /** @typedef {import('playwright-core').Page} Page */
 
 const FONTS = ['Roboto', 'DejaVu Sans'];
+const LONG_VARIANTS = { 'paxos-commit-replicated-happy': 'Faster Paxos Commit', 'saga-completed': 'Choreographed, parallel compensation' };
 const CHIPS = '.fault-chips, .fault-chips li, .fault-chips li > :first-child, .shared-faults';
 const NAME = '.protocol-button, .protocol-button > span, .protocol-button small, .fault-buttons > [popovertarget]';
 
@@ -29,10 +30,12 @@ async function assertWhole(page, selector, widths = [390, 360]) {
 }
 
 suite('nothing is cut', (test) => {
-  for (const [variant, word] of [['faster-paxos-commit', 'Faster'], ['saga-choreographed-fan-out', 'parallel']]) {
+  for (const [run, variant] of Object.entries(LONG_VARIANTS)) {
     test(`from the name of ${variant} on a phone`, async ({ page, open }) => {
-      await open(`#/play/${variant}`);
-      await page.locator('.protocol-button').getByText(word).waitFor();
+      await open(`#/play/${run}`);
+      await page.locator('.protocol-button').click();
+      await page.locator('#variant').selectOption({ label: variant });
+      await page.locator('.protocol-button').getByText(variant).waitFor();
       await assertWhole(page, NAME);
     }, SIZES.phone);
   }
