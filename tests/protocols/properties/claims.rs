@@ -115,7 +115,11 @@ fn a_blocked_run_names_its_mistake_and_a_harmful_repair() {
 
 #[test]
 fn a_wait_for_a_timestamp_is_not_called_a_wait_for_votes() {
-    assert_told(&file("no-commit-timestamp"), "T2 timed out trying to commit", "for the votes");
+    assert_told(
+        &file("no-commit-timestamp"),
+        "T2 timed out waiting for a timestamp",
+        "for the votes",
+    );
 }
 
 #[test]

@@ -1,8 +1,10 @@
 //! The story of a store's run is true for generated scripts, orders, levels and faults.
 
+mod order_and_blame;
+
 use coordinator_core::{
     analysis::{
-        history::History,
+        history::{Failure, History},
         verdict::{ON_REQUEST, Occurrence, Verdict},
     },
     protocol::{Decision, Level},
@@ -123,6 +125,11 @@ fn assert_agrees_with_its_link(row: &Alternative, original: &Trace) {
         assert!(summary.contains(&anomaly.to_lowercase()), "{context}");
     }
     let history = History::at(&replay, replay.len()).expect("it is a store");
+    if row.is_fix {
+        let mut failures = history.transactions.iter().filter_map(|own| own.failure());
+        let deadlocks = failures.any(|(_, why)| why == Failure::Deadlock);
+        assert_eq!(summary.contains("deadlock"), deadlocks, "{context}");
+    }
     for it in &history.transactions {
         let is_named =
             row.summary.contains(replay.setup.name(it.client)) || summary.starts_with("both");

@@ -239,6 +239,7 @@ impl Alternative {
             !victims.is_empty() || (run.harm.is_none() && !replay.aborted().is_empty());
         let has_all_faults = faults(&trace) >= faults(run.trace)
             && open_repairs(&trace).len() <= open_repairs(run.trace).len();
+        let deadlock = after_deadlock(&replay);
         let summary = match (flaw, result) {
             (Some(flaw), _) => {
                 let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
@@ -247,8 +248,12 @@ impl Alternative {
             }
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             _ if !has_all_faults && run.harm.is_none() => "Cannot be compared".into(),
-            (_, Ending::Blocked) if prevents => "No anomaly, but waits for a repair".into(),
-            (_, Ending::Undecided) if prevents => "No anomaly, but does not finish".into(),
+            (_, Ending::Blocked) if prevents => {
+                format!("No anomaly{deadlock}, but waits for a repair")
+            }
+            (_, Ending::Undecided) if prevents => {
+                format!("No anomaly{deadlock}, but does not finish")
+            }
             (_, Ending::Blocked) => "Waits for a repair".into(),
             _ if result.is_settled() && run.harm.is_some() && !prevents => {
                 let reason =
@@ -335,7 +340,13 @@ fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
     // Without an anomaly the row compares outcomes, so a client that it leaves out would seem to
     // commit.
     let who = if run.harm.is_some() { victims } else { replay.aborted() };
-    format!("{} must retry{then}", replay.clients(who))
+    format!("{} must retry{}{then}", replay.clients(who), after_deadlock(replay))
+}
+
+/// Returns the words that report a replay's deadlock, or nothing if it has none.
+fn after_deadlock(replay: &Store<'_>) -> &'static str {
+    let mut failures = replay.history.transactions.iter().filter_map(|own| own.failure());
+    if failures.any(|(_, why)| why == Failure::Deadlock) { " after a deadlock" } else { "" }
 }
 
 /// Says who waits in a replay without harm, and gives the number that the original run is about.

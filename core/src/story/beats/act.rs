@@ -4,8 +4,10 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::history::{Failure, History, State, Verb},
-    protocol::{Level, ProcessId, ProcessSet},
+    event::Event,
+    protocol::{Decision, Level, Note, ProcessId, ProcessSet},
     story::{
+        facts::events::message_at,
         outcome::store::{Place, Store, harm::Shape},
         words::agree,
     },
@@ -61,6 +63,7 @@ impl Act {
                 all.push(Self { step, place, kind: Kind::Runs });
             }
             if let (State::Failed(failure), Some(step)) = (statement.state, statement.ended_in) {
+                let step = early_release(store, place, step).unwrap_or(step);
                 all.push(Self { step, place, kind: Kind::Fails(failure) });
             }
         }
@@ -268,6 +271,36 @@ impl Act {
     }
 }
 
+/// Returns the step in which a shard aborted a transaction, if a waiter got its lock before the
+/// client received the refusal in the step `heard`.
+fn early_release(store: &Store<'_>, place: Place, heard: u32) -> Option<u32> {
+    let refusal = message_at(store.trace, heard)?;
+    let ProcessId(transaction) = place.0;
+    let aborts =
+        [Note::Undid { transaction }, Note::Ended { transaction, decision: Decision::Abort }]
+            .map(|note| Event::Noted { process: refusal.from, note });
+    let step = (store.statement(place).sent_in?..heard)
+        .find(|step| store.trace.events_of(*step).iter().any(|event| aborts.contains(event)))?;
+
+    let mut statements = store.history.transactions.iter().flat_map(|other| &other.statements);
+    let frees_waiter = statements.any(|waiter| {
+        waiter.waited_for.contains(place.0)
+            && waiter.executed_in.is_some_and(|at| (step..heard).contains(&at))
+    });
+    frees_waiter.then_some(step)
+}
+
+/// Returns the timestamp service, if the request on which a statement timed out went to it.
+fn awaited_service(store: &Store<'_>, place: Place) -> Option<ProcessId> {
+    let end = store.statement(place).ended_in?;
+    let request = store
+        .trace
+        .messages
+        .iter()
+        .rfind(|sent| sent.from == place.0 && sent.copy == 0 && sent.sent_in < end)?;
+    store.trace.setup.timestamp_service().filter(|service| *service == request.to)
+}
+
 /// Returns the latest committed write that a read does not see because of its snapshot.
 pub(crate) fn hidden_write(store: &Store<'_>, read: Place) -> Option<Place> {
     let statement = store.statement(read);
@@ -319,6 +352,13 @@ pub(crate) fn abort(store: &Store<'_>, place: Place, failure: Failure, tense: Te
     let aborts = tense.of("aborts", "aborted");
     let is_commit = store.statement(place).verb == Verb::Commit;
     let timed_out = tense.of("times out", "timed out");
+
+    if failure == Failure::Timeout
+        && let Some(service) = awaited_service(store, place)
+    {
+        let service = store.name(service);
+        return format!("{who} {timed_out} waiting for a timestamp from {service}, and {aborts}");
+    }
 
     match failure {
         Failure::WaitDie => format!(

@@ -57,17 +57,17 @@ pub(super) fn add<'a>(run: Run<'a>, chosen: &mut [(Subject, Placed<'a>)]) {
     }
 }
 
-/// Returns the first request that a shard misses after its crash in a step. A store's own account
-/// mentions no messages.
-fn missed_request(trace: &Trace, shard: ProcessId, step: u32) -> Option<Statement<'_>> {
-    if Level::of(&trace.setup).is_none() || !trace.setup.workers().contains(shard) {
+/// Returns the first request that a shard or the timestamp service misses after its crash in a
+/// step. A store's own account mentions no messages.
+fn missed_request(trace: &Trace, server: ProcessId, step: u32) -> Option<Statement<'_>> {
+    if Level::of(&trace.setup).is_none() || trace.setup.leaders().contains(server) {
         return None;
     }
-    let restarts = |at: &u32| trace.events_of(*at).contains(&Event::Recovered { process: shard });
+    let restarts = |at: &u32| trace.events_of(*at).contains(&Event::Recovered { process: server });
     let outage = step..(step..trace.len()).find(restarts).unwrap_or(u32::MAX);
 
     let lost = trace.messages.iter().find(|message| {
-        message.to == shard
+        message.to == server
             && message.phase != Phase::Decision
             && matches!(message.fate, Fate::Lost(at, Loss::ReceiverDown) if outage.contains(&at))
     })?;

@@ -1,5 +1,7 @@
 //! Chooses the reasons for an anomaly, or for its absence.
 
+mod obstacles;
+
 use alloc::{vec, vec::Vec};
 
 use super::{Chain, Link, deviation::Deviation};
@@ -102,8 +104,9 @@ impl<'a> Store<'a> {
             ],
             (Shape::WriteSkew(sides), _) => {
                 let last = sides.iter().filter_map(|(read, _)| self.commit_step(read.0)).max();
-                let relied = sides
-                    .map(|(read, write)| (self.step(write), Reason::Relied(read, write), false));
+                let relied = sides.map(|(read, write)| {
+                    (self.step(read).max(self.step(write)), Reason::Relied(read, write), false)
+                });
                 let crossed = Reason::Crossed(sides.map(|(read, _)| read.0));
                 relied.into_iter().chain(last.map(|step| (step, crossed, true))).collect()
             }

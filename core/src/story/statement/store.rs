@@ -44,7 +44,7 @@ pub(crate) enum Reason {
         writer: ProcessId,
         is_after: bool,
     },
-    /// A read, and the write of another key that relies on it.
+    /// A read, and a write of another key by the same transaction, in either order.
     Relied(Place, Place),
     /// Two transactions each missed a write of the other.
     Crossed([ProcessId; 2]),
@@ -181,7 +181,19 @@ fn waited(store: &Store<'_>, place: Place, kind: Kind) -> String {
     if statement.value_read().is_none() || matches!(statement.state, State::Failed(_)) {
         return wait;
     }
-    format!("{wait}, and then read {}", store.value_read(place))
+
+    let value = store.value_read(place);
+    let has_freed = |act: &Act| {
+        matches!(act.kind, Kind::Fails(_))
+            && blockers.contains(act.place.0)
+            && act.step <= store.step(place)
+    };
+    match Act::all(store).into_iter().rfind(has_freed) {
+        Some(abort) => {
+            format!("{wait}, and read {value} after {} aborted", store.name(abort.place.0))
+        }
+        None => format!("{wait}, and then read {value}"),
+    }
 }
 
 fn crossed(store: &Store<'_>, clients: [ProcessId; 2]) -> &'static str {
@@ -204,6 +216,14 @@ fn snapshot(store: &Store<'_>, read: Place) -> Option<String> {
 
 fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
     let who = store.name(write.0);
+    if write.1 < read.1 {
+        return format!(
+            "{who} wrote {}, and then read {}",
+            store.equation(write),
+            store.reading(read)
+        );
+    }
+
     let statement = store.statement(write);
     let condition = store.formula(write).and_then(|formula| formula.condition());
     let condition = condition.filter(|condition| {
@@ -222,11 +242,10 @@ fn relied(store: &Store<'_>, read: Place, write: Place) -> String {
 
 fn committed(store: &Store<'_>, client: ProcessId) -> String {
     let last = |writes| {
-        let places = store
-            .history
-            .rows
-            .iter()
-            .filter_map(|row| store.accesses(client, row.key, writes).pop());
+        let places = store.places(client).filter(|place| {
+            let key = store.statement(*place).key;
+            key.is_some_and(|key| store.accesses(client, key, writes).last() == Some(place))
+        });
         places.map(|place| store.equation(place)).collect::<Vec<_>>()
     };
 

@@ -1,0 +1,102 @@
+//! A store's story keeps the order of events, and names what stopped an awaited message.
+
+use coordinator_core::{
+    scenario::Scenario,
+    simulate::simulate,
+    story::{Alternatives, Explanation},
+    trace::Trace,
+};
+
+use super::scripted;
+
+const WRITE_THEN_READ: &str = "left = 5; right = 5; T1: w(left = left - 1) r(right); \
+    T2: w(right = right - 1) r(left); order: T1 T2 T1 T2 T1 T2";
+
+#[track_caller]
+fn assert_told_in_order(trace: &Trace, phrases: &[&str]) {
+    let told = Explanation::of(trace).to_string();
+    let mut rest = told.as_str();
+    for phrase in phrases {
+        (_, rest) = rest.split_once(phrase).unwrap_or_else(|| panic!("no `{phrase}` in {told}"));
+    }
+}
+
+#[test]
+fn a_wait_for_a_timestamp_names_the_service_and_the_fault() {
+    let run = Scenario::from_json(include_str!("partition.json")).expect("it is valid");
+    let phrases = [
+        "A partition separated T2",
+        "ts missed TS-REQ start from T2.",
+        "While it was down, it missed TS-REQ commit from T1.",
+        "T2 timed out waiting for a timestamp from ts, and aborted.",
+        "T1 timed out waiting for a timestamp from ts, and aborted.",
+        "also included the delay of VOTE-REQ from T1 to s2.",
+        "T2 times out waiting for a timestamp from ts",
+    ];
+    assert_told_in_order(&simulate(&run), &phrases);
+}
+
+#[test]
+fn a_timeout_names_its_fault_even_if_an_earlier_one_would_have_caused_it_too() {
+    let request = "the 1st message from T1 to s1";
+    let cases = [
+        (format!("once {request} is in flight: drop {request}"), "The network lost READ x"),
+        (
+            format!("once {request} is in flight: delay {request} by 900 ticks"),
+            "The network delayed READ x",
+        ),
+    ];
+    for (fault, told) in cases {
+        let script = format!("T1: r(x)\nafter step 1: crash s1\n{fault}");
+        assert_told_in_order(&scripted("kv-read-committed", 1, &script), &[told, "T1 timed out"]);
+    }
+}
+
+#[test]
+fn a_wait_for_a_lock_names_the_fault_that_kept_it_held() {
+    let request = "the 2nd message from T1 to s1";
+    let commit = "the 3rd message from T1 to s1";
+    let script = format!(
+        "T1: w(x); T2: w(x); order: T1 T2 T1 T2\nonce {commit} is in flight: delay {commit} by 20 ticks\n\
+         once {request} is in flight: delay {request} by 5 ticks"
+    );
+    let phrases = ["T2 waited for T1's lock on x", "The network delayed COMMIT from T1 to s1"];
+    assert_told_in_order(&scripted("kv-read-committed", 1, &script), &phrases);
+}
+
+#[test]
+fn reads_and_writes_keep_the_order_of_their_transaction() {
+    let phrases = [
+        "21  T1 wrote left = 4, and then read right = 5.",
+        "25  T2 wrote right = 4, and then read left = 5.",
+    ];
+    assert_told_in_order(&scripted("kv-snapshot", 1, WRITE_THEN_READ), &phrases);
+
+    let backwards = scripted("kv", 1, "a = 0; b = 0; T1: w(b = 1) w(a = 2)");
+    assert_told_in_order(&backwards, &["T1 wrote b = 1 and a = 2, and committed."]);
+}
+
+#[test]
+fn an_abort_comes_before_the_statement_that_gets_its_lock() {
+    let phrases = [
+        "T1 waited for T2's lock on right, and read 5 after T2 aborted.",
+        "13  T2 aborted rather than wait",
+        "T2 aborts rather than wait",
+        "T1 stops waiting and reads right",
+    ];
+    assert_told_in_order(&scripted("kv", 1, WRITE_THEN_READ), &phrases);
+
+    let script = "T1: w(x); T2: w(y) w(x); T3: w(y); order: T2 T1 T1 T3 T2 T3 T2";
+    let phrases = ["T2 aborts, because T1 has changed x", "T3 stops waiting"];
+    assert_told_in_order(&scripted("kv-snapshot", 1, script), &phrases);
+}
+
+#[test]
+fn a_fix_that_deadlocks_says_so() {
+    let table = Alternatives::of(&scripted("kv-snapshot", 1, WRITE_THEN_READ)).expect("a store");
+    let fixes: Vec<_> = table.parts().0.iter().map(|row| (&*row.name, &*row.summary)).collect();
+    assert_eq!(
+        fixes,
+        [("Read FOR UPDATE", "T1 must retry after a deadlock"), ("Serialisable", "T2 must retry")]
+    );
+}
