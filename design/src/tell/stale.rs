@@ -53,12 +53,15 @@ impl Narrator<'_> {
         }
     }
 
-    /// Returns the latest stale read without which the rule would hold.
+    /// Returns the latest stale read without which the rule would hold, or the one that caused it.
     pub(super) fn stale_cause(&self, rule: usize) -> Option<Cause> {
         let targets = (0..self.replay.steps.len()).rev();
-        let stale = targets
+        let mut stale = targets
             .flat_map(|target| self.stale_reads(target))
             .find(|stale| self.is_decisive(stale, rule))?;
+        while let Some(earlier) = self.stale_write(&stale) {
+            stale = earlier;
+        }
 
         let Stale { read, target, newer, writer, .. } = &stale;
         let owner = &self.design.roles[read.role];
@@ -101,6 +104,19 @@ impl Narrator<'_> {
             },
             marks,
             remark: Some((target.act, self.stale_remark(&stale, Tense::Past))),
+        })
+    }
+
+    /// Returns a stale read behind the write that outdated `later`, if a fresh one would have left
+    /// the value as `later` read it.
+    fn stale_write(&self, later: &Stale<'_>) -> Option<Stale<'_>> {
+        let writer = later.writer?;
+        self.stale_reads(self.replay.step_of(writer.act)?).find(|earlier| {
+            let values = match &earlier.fate {
+                Imagined::Skipped => &writer.before,
+                Imagined::Ran(other) => &other.values,
+            };
+            earlier.writer.is_some() && values.get(later.read.variable) == Some(later.read.value)
         })
     }
 
