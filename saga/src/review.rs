@@ -5,6 +5,7 @@ mod checker;
 pub(crate) mod conclusion;
 mod decisions;
 mod groups;
+mod harm;
 mod lost_replies;
 mod questions;
 pub(crate) mod table;
@@ -228,7 +229,7 @@ pub struct Question {
     pub reason: String,
     /// The line of the state that the question is about.
     pub line: u32,
-    /// A defect that depends on the answer, such as `If not, ChargeCard stays applied: …`, if one
+    /// A harm that the other answer removes, such as `If not: ChargeCard stays applied: …`, if one
     /// was found.
     pub consequence: Option<String>,
 }

@@ -86,7 +86,7 @@ fn assess(
     let listed: Vec<_> = review.accepted.iter().map(|it| it.acceptance.clone()).collect();
     let outcomes = if listed.is_empty() { outcomes } else { outcomes_without(&listed) };
     review.questions = questions::open(answers, &outcomes, workflow.has_more_alternatives());
-    questions::add_refusals(&mut review.questions, workflow, &review.findings, answers);
+    questions::add_refusals(&mut review.questions, workflow, &review.findings, answers, &outcomes);
 
     review.services = services(workflow, &requirements);
     review.manual_checks = manual::list(workflow, &requirements);
@@ -120,17 +120,17 @@ fn accepted(
 }
 
 /// Returns the defects of each reading, except the accepted ones.
-fn outcomes(
+fn outcomes<'a>(
     importer: &dyn Importer,
-    machine: &Machine,
+    machine: &'a Machine,
     results: &[SearchResult],
     is_defect: impl Fn(&Finding) -> bool,
     accepted: &[Acceptance],
-) -> Vec<Outcome> {
-    let outcome = |(workflow, result): (&Workflow, &SearchResult)| {
+) -> Vec<Outcome<'a>> {
+    let outcome = |(workflow, result): (&'a Workflow, &SearchResult)| {
         let (_, mut defects) = refine(importer, workflow, &result.findings, accepted);
         defects.retain(&is_defect);
-        Outcome::new(workflow, &defects)
+        Outcome::new(workflow, defects)
     };
     readings(machine).zip(results).map(outcome).collect()
 }
@@ -161,7 +161,7 @@ fn judge<'a>(
     importer: &'a dyn Importer,
     review: &MachineReview,
     workflow: &Workflow,
-    outcomes: &[Outcome],
+    outcomes: &[Outcome<'_>],
     decisions: &'a Decisions,
     pass: Pass<'a>,
 ) -> Conclusion<'a> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use coordinator_workflow::{Finding, FindingKind, Workflow};
 
-use super::Question;
+use super::{Question, harm};
 use crate::{
     encoding::source_name,
     readings::{Answers, Doubt},
@@ -14,13 +14,9 @@ use crate::{
 type Place = (Option<String>, FindingKind);
 
 /// The defects of one reading.
-pub(super) struct Outcome {
-    defects: BTreeMap<Place, Vec<Defect>>,
-}
-
-struct Defect {
-    errors: Vec<String>,
-    message: String,
+pub(super) struct Outcome<'a> {
+    workflow: &'a Workflow,
+    defects: BTreeMap<Place, Vec<Finding>>,
 }
 
 /// Returns the key that identifies a defect in every reading. Kinds that differ only because of the
@@ -36,15 +32,13 @@ fn place(workflow: &Workflow, finding: &Finding) -> Place {
     (finding.state.map(|it| workflow.state(it).name.clone()), family)
 }
 
-impl Outcome {
-    pub(super) fn new(workflow: &Workflow, findings: &[Finding]) -> Self {
+impl<'a> Outcome<'a> {
+    pub(super) fn new(workflow: &'a Workflow, findings: Vec<Finding>) -> Self {
         let mut defects = BTreeMap::<_, Vec<_>>::new();
         for finding in findings {
-            let defect =
-                Defect { errors: finding.errors.clone(), message: finding.message.clone() };
-            defects.entry(place(workflow, finding)).or_default().push(defect);
+            defects.entry(place(workflow, &finding)).or_default().push(finding);
         }
-        Self { defects }
+        Self { workflow, defects }
     }
 
     /// Returns whether this reading has a defect at a place after one of some errors. Otherwise, a
@@ -57,12 +51,12 @@ impl Outcome {
         })
     }
 
-    /// Returns the kind and the message of each defect that another reading lacks.
-    fn beyond(&self, other: &Self) -> impl Iterator<Item = (FindingKind, &str)> {
-        self.defects.iter().filter_map(|(place, defects)| {
-            let own = defects.iter().find(|defect| !other.has_at(place, &defect.errors))?;
-            Some((place.1, &*own.message))
-        })
+    /// Returns the defects that another reading lacks.
+    fn beyond(&self, other: &Self) -> Vec<&Finding> {
+        let own = self.defects.iter().flat_map(|(place, defects)| {
+            defects.iter().filter(move |defect| !other.has_at(place, &defect.errors))
+        });
+        own.collect()
     }
 
     pub(super) fn is_sound(&self) -> bool {
@@ -101,41 +95,53 @@ fn difference<'a>(one: &'a Answers, other: &Answers) -> Option<&'a (Doubt, bool)
 
 /// Returns the questions whose answers change the defects. If readings were left out, any question
 /// may.
-pub(super) fn open(answers: &[Answers], outcomes: &[Outcome], has_more: bool) -> Vec<Question> {
+pub(super) fn open(answers: &[Answers], outcomes: &[Outcome<'_>], has_more: bool) -> Vec<Question> {
     let readings = || answers.iter().zip(outcomes);
-    let mut decisive: Vec<(&Doubt, String, bool)> = Vec::new();
+    let mut decisive: Vec<(&Doubt, Option<String>, bool)> = Vec::new();
     for ((own, worse), (others, better)) in
         readings().flat_map(|one| readings().map(move |other| (one, other)))
     {
         let Some((doubt, answer)) = difference(own, others) else { continue };
-        let Some((_, defect)) =
-            worse.beyond(better).min_by_key(|(kind, _)| *kind != FindingKind::NoCompensation)
-        else {
+        let defects = worse.beyond(better);
+        if defects.is_empty() {
             continue;
-        };
-        let consequence = format!("{}: {defect}", if *answer { "If so" } else { "If not" });
+        }
+
         // The clearest example is a defect without which the saga is sound.
+        let known = decisive.iter().position(|it| it.0.claim == doubt.claim);
+        if let Some((_, Some(_), is_clearest)) = known.map(|index| &decisive[index])
+            && (*is_clearest || !better.is_sound())
+        {
+            continue;
+        }
+
+        let consequence = defects
+            .into_iter()
+            .filter(|defect| {
+                better.is_sound() || harm::is_removed(defect, worse.workflow, better.workflow)
+            })
+            .min_by_key(|defect| defect.kind != FindingKind::NoCompensation)
+            .map(|defect| format!("If {}: {}", if *answer { "so" } else { "not" }, defect.message));
         let example = (doubt, consequence, better.is_sound());
-        match decisive.iter_mut().find(|it| it.0.claim == doubt.claim) {
+        match known {
+            Some(index) => decisive[index] = example,
             None => decisive.push(example),
-            Some(known) if example.2 && !known.2 => *known = example,
-            Some(_) => {}
         }
     }
 
-    let consequence =
-        |doubt: &Doubt| decisive.iter().find(|it| it.0.claim == doubt.claim).map(|it| it.1.clone());
+    let example = |claim: &str| decisive.iter().find(|it| it.0.claim == claim);
     let question = |doubt: &Doubt| Question {
         claim: doubt.claim.clone(),
         text: doubt.question.clone(),
         reason: doubt.reason.clone(),
         line: doubt.line,
-        consequence: consequence(doubt),
+        consequence: example(&doubt.claim).and_then(|it| it.1.clone()),
     };
 
     // A doubt that only another reading raises is asked once the answers lead there.
     let first = answers.first().into_iter().flatten().map(|(doubt, _)| question(doubt));
-    let first: Vec<Question> = first.filter(|it| has_more || it.consequence.is_some()).collect();
+    let first: Vec<Question> =
+        first.filter(|it| has_more || example(&it.claim).is_some()).collect();
     if first.is_empty() { decisive.iter().map(|it| question(it.0)).collect() } else { first }
 }
 
@@ -146,6 +152,7 @@ pub(super) fn add_refusals(
     workflow: &Workflow,
     defects: &[Finding],
     answers: &[Answers],
+    outcomes: &[Outcome<'_>],
 ) {
     for defect in defects {
         let Some(state) = defect.state else { continue };
@@ -154,12 +161,17 @@ pub(super) fn add_refusals(
             if let Some((doubt, _)) = answers.iter().flatten().find(|(it, _)| it.claim == claim)
                 && questions.iter().all(|it| it.claim != claim)
             {
+                let is_removed = answers.iter().zip(outcomes).any(|(others, outcome)| {
+                    difference(others, &answers[0])
+                        .is_some_and(|(it, yes)| *yes && it.claim == claim)
+                        && harm::is_removed(defect, workflow, outcome.workflow)
+                });
                 questions.push(Question {
                     claim,
                     text: doubt.question.clone(),
                     reason: doubt.reason.clone(),
                     line: doubt.line,
-                    consequence: Some(format!("If not: {}", defect.message)),
+                    consequence: is_removed.then(|| format!("If not: {}", defect.message)),
                 });
             }
         }
@@ -170,7 +182,7 @@ pub(super) fn add_refusals(
 pub(super) fn is_common(
     workflow: &Workflow,
     defect: &Finding,
-    outcomes: &[Outcome],
+    outcomes: &[Outcome<'_>],
     answers: &[Answers],
 ) -> bool {
     let hides = |own: &Answers| own.iter().any(|(doubt, yes)| *yes && doubt.hides_defects);
