@@ -145,6 +145,15 @@ fn is_symmetric(block: &Block) -> bool {
 }
 
 impl StatementKind {
+    /// Returns the blocks directly inside the statement.
+    pub(crate) fn blocks(&self) -> Vec<&Block> {
+        match self {
+            Self::If { then, otherwise, .. } => vec![then, otherwise],
+            Self::For { body, .. } => vec![body],
+            _ => vec![],
+        }
+    }
+
     /// Returns the statement's expressions, excluding those in nested blocks.
     pub(crate) fn expressions(&self) -> Vec<&Expression> {
         match self {

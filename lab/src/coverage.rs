@@ -3,8 +3,8 @@
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
 use crate::{
-    Context, Input, Node, Outbox, Position, Program, Record, Span,
-    code::{Block, RoleCode, StatementKind},
+    Context, Input, Node, Outbox, Position, Program, Record, Role, Span,
+    code::{Block, RoleCode},
 };
 
 /// The start positions of the handlers and statements that have run.
@@ -56,6 +56,62 @@ impl Program {
         unreached.sort_by_key(|span| span.start);
         unreached
     }
+
+    /// Returns the statements and handlers with a condition that the `size` alone decides, in source
+    /// order. Each comes with the nearest size up to `greatest` that reverses the condition.
+    #[doc(hidden)] // Only for coordinator-core.
+    pub fn size_conditions(
+        &self,
+        reached: &Reached,
+        size: u8,
+        greatest: u8,
+        context: &dyn Fn(u8) -> Context,
+    ) -> Vec<(Span, u8)> {
+        let mut found: Vec<(Span, u8)> = vec![];
+        for info in self.roles() {
+            let sides = |size| self.sides(info.role, context(size), reached);
+            let mut taken = sides(size);
+            let others =
+                (1..greatest).flat_map(|gap| [size.saturating_sub(gap), size.saturating_add(gap)]);
+            for other in others.filter(|other| (1..=greatest).contains(other)) {
+                if taken.iter().all(|(_, [no, yes])| no == yes) {
+                    break;
+                }
+                for ((span, [no, yes]), (_, there)) in taken.iter_mut().zip(sides(other)) {
+                    if no != yes && there[usize::from(!*yes)] {
+                        (*no, *yes) = (true, true);
+                        let place = found.partition_point(|(known, _)| known.start <= span.start);
+                        found.insert(place, (*span, other));
+                    }
+                }
+            }
+        }
+
+        found.dedup();
+        found
+    }
+
+    /// Returns whether each fixed condition is false for some process of a role, and whether it is
+    /// true for some.
+    fn sides(&self, role: Role, mut context: Context, reached: &Reached) -> Vec<(Span, [bool; 2])> {
+        let mut sides = vec![];
+        for me in context.with_role(role) {
+            context.me = me;
+            let mut out = Outbox::new();
+            let mut node = self.boot(&context, &[], &mut out);
+            let Some(run) = self.run(&context, &mut node, &[], &mut out) else { continue };
+
+            let conditions = run.fixed_conditions(reached);
+            sides.resize(conditions.len(), (Span::default(), [false; 2]));
+            for (side, (span, value)) in sides.iter_mut().zip(conditions) {
+                side.0 = span;
+                if let Some(value) = value {
+                    side.1[usize::from(value)] = true;
+                }
+            }
+        }
+        sides
+    }
 }
 
 /// Collects unreached spans. A block is unreached if its first statement is.
@@ -64,14 +120,7 @@ fn add_unreached(block: &Block, reached: &Reached, unreached: &mut Vec<Span>) {
         Some(first) if !reached.contains(&first.span.at) => return unreached.push(first.span),
         _ => {}
     }
-    for statement in block {
-        match &statement.kind {
-            StatementKind::If { then, otherwise, .. } => {
-                add_unreached(then, reached, unreached);
-                add_unreached(otherwise, reached, unreached);
-            }
-            StatementKind::For { body, .. } => add_unreached(body, reached, unreached),
-            _ => {}
-        }
+    for inner in block.iter().flat_map(|statement| statement.kind.blocks()) {
+        add_unreached(inner, reached, unreached);
     }
 }

@@ -1,6 +1,7 @@
 //! The interpreter, which runs the first handler that matches an input.
 
 mod expression;
+mod fixed;
 
 use alloc::{vec, vec::Vec};
 

@@ -51,6 +51,21 @@ impl Setup {
         })
     }
 
+    /// Returns the conditions of a Lab source that the number of participants alone decides, each
+    /// with the nearest number that reverses it.
+    #[doc(hidden)] // Only for the web worker.
+    pub fn size_conditions(&self, reached: &lab::Reached) -> Vec<(lab::Span, u8)> {
+        let Some(program) = self.program.as_ref().filter(|program| program.is_lab()) else {
+            return Vec::new();
+        };
+        let context = |size| {
+            Self { processes: program.lab_processes(size), ..self.clone() }
+                .lab_context(ProcessId(0))
+        };
+        let (_, greatest) = program.info().participants;
+        program.checked().size_conditions(reached, self.participants, greatest, &context)
+    }
+
     /// Returns the workflow that the processes run, if any.
     pub(crate) fn workflow(&self) -> Option<&Workflow> {
         self.program.as_ref()?.workflow()

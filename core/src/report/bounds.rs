@@ -320,7 +320,7 @@ fn timing(query: &Query) -> String {
     words
 }
 
-/// Returns the lines of a Lab program that no schedule ran, which is known only after a complete search.
+/// Returns the parts of a Lab program that no schedule ran, which is known only after a complete search.
 fn never_ran(check: &Check) -> Option<String> {
     if check.result != QueryResult::None {
         return None;
@@ -331,9 +331,19 @@ fn never_ran(check: &Check) -> Option<String> {
     let mut lines: Vec<String> = unreached.iter().map(|span| span.at.line.to_string()).collect();
     lines.dedup();
 
-    match &lines[..] {
+    let code = match &lines[..] {
         [] => None,
         [line] => Some(format!("the handler or branch on line {line}")),
         _ => Some(format!("the handlers or branches on lines {}", lines.join(", "))),
+    };
+
+    let mut parts: Vec<String> = code.into_iter().collect();
+    for (span, size) in check.query.scenario.setup().size_conditions(check.reached()) {
+        parts.push(format!(
+            "the other side of a condition on line {}, which the size alone decides (to try it, use --participants {size})",
+            span.at.line
+        ));
     }
+    parts.dedup();
+    (!parts.is_empty()).then(|| parts.join("; "))
 }

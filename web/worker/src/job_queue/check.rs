@@ -58,7 +58,11 @@ impl Checking {
 
         let is_exhaustive = report.search.result == SearchResult::None;
         let remarks = match query.scenario.user_program() {
-            Some(program) if is_exhaustive => programs::unreached(program, job.reached()),
+            Some(program) if is_exhaustive => {
+                let mut remarks = programs::unreached(program, job.reached());
+                remarks.extend(programs::size_conditions(&query.scenario.setup(), job.reached()));
+                remarks
+            }
             _ => Vec::new(),
         };
         Some(Reply::Checked(Checked {

@@ -7,7 +7,7 @@ use coordinator_core::{
     },
     lab::Span,
     num::bounded,
-    protocol::{Program, Reached},
+    protocol::{Program, Reached, Setup},
     report::WritesReport,
 };
 use coordinator_learn::{
@@ -26,6 +26,17 @@ fn remark(Span { at, start, end }: Span, words: String) -> Remark {
 pub(super) fn unreached(program: &Program, reached: &Reached) -> Vec<Remark> {
     let unreached = program.checked().unreached(reached).into_iter();
     unreached.map(|span| remark(span, "This code never ran during the check.".into())).collect()
+}
+
+/// Returns remarks for the conditions that the number of participants alone decided.
+pub(super) fn size_conditions(setup: &Setup, reached: &Reached) -> Vec<Remark> {
+    let advise = |(span, size)| {
+        let words = format!(
+            "The size alone decides a condition here. To try its other side, check with N = {size}."
+        );
+        remark(span, words)
+    };
+    setup.size_conditions(reached).into_iter().map(advise).collect()
 }
 
 /// A job that checks a program against a stage.

@@ -311,6 +311,17 @@ fn of_a_program_every_vote_is_searched_and_what_never_runs_is_told() {
 }
 
 #[test]
+fn a_condition_that_the_size_decides_gets_a_remark() {
+    let shortcut = "if count(participants) > 1 { force commit }";
+    let source = TEMPLATES[0].source.replacen("force commit", shortcut, 1);
+    let program = Program::parse(&source).expect("it is valid");
+    let settings = SearchSettings { goal: Goal::Violated, ..SearchSettings::default() };
+    let Checked { remarks, .. } = checked(link_to(&program), settings);
+    let remark = remarks.iter().find(|remark| remark.words.ends_with("check with N = 1."));
+    assert_eq!(remark.map(|remark| remark.start as usize), source.find(shortcut));
+}
+
+#[test]
 fn writes_that_nobody_misses_are_told() {
     let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::default() };
     let settings = SearchSettings { budget, ..SearchSettings::default() };
