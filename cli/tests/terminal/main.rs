@@ -1,5 +1,6 @@
 //! The command line as its users meet it: started, read, and judged by its exit status.
 
+mod advice;
 mod answers;
 mod bad_input;
 mod base_url;
