@@ -5,6 +5,7 @@
 
 mod design;
 mod limits;
+mod notice;
 mod participants;
 mod scenario;
 mod story;
@@ -23,6 +24,7 @@ use tsify::Tsify;
 use wasm_bindgen::prelude::*;
 
 pub use design::check_design;
+use notice::WithNotice;
 pub use story::{crash_map, explain};
 use verdict::VerdictFields;
 
@@ -34,7 +36,7 @@ const SLICE: u32 = 100_000;
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
 #[wasm_bindgen(
-    unchecked_return_type = "Run & { isolation?: Isolation; warnings?: ScriptWarning[]; one_shard?: OneShard }"
+    unchecked_return_type = "Run & { isolation?: Isolation; warnings?: ScriptWarning[]; one_shard?: OneShard; notice?: string }"
 )]
 pub fn simulate(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
@@ -47,13 +49,14 @@ pub fn simulate(
             .and_then(|size| size.for_run(link, scenario::is_file(scenario)))
             .map_err(|why| JsError::new(&why))?;
     }
-    let played = Played::new(link)?;
-    object(&Simulated {
+    let played = Played::new(link.clone())?;
+    let result = Simulated {
         run: report::Run::of(&played),
         isolation: IsolationReport::of(&played),
         warnings: ScriptWarning::of_run(&played.trace, played.cursor),
         one_shard: OneShard::at(&played.trace, played.cursor),
-    })
+    };
+    object(&WithNotice::new(result, &played.trace, &link))
 }
 
 /// A run, and the properties that its isolation level does not promise.

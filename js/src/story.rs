@@ -2,6 +2,7 @@
 
 use coordinator_core::{
     report::Played,
+    scenario::Link,
     story::{AdvisedExplanation, CrashMap},
     trace::Trace,
 };
@@ -9,7 +10,7 @@ use serde::Deserialize;
 use tsify::Tsify;
 use wasm_bindgen::prelude::*;
 
-use crate::{limits::settings, object, scenario};
+use crate::{limits::settings, notice::WithNotice, object, scenario};
 
 /// The crash to try after each step.
 #[derive(Default, Deserialize, Tsify)]
@@ -25,17 +26,18 @@ pub(crate) struct CrashOptions {
 /// Explains a whole run: its outcome, the cause, its beats, and its fix or its safeguards.
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
-#[wasm_bindgen(unchecked_return_type = "Explanation & Advice")]
+#[wasm_bindgen(unchecked_return_type = "Explanation & Advice & { notice?: string }")]
 pub fn explain(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
 ) -> Result<JsValue, JsError> {
-    object(&AdvisedExplanation::of(&play(scenario)?))
+    let (trace, link) = play(scenario)?;
+    object(&WithNotice::new(AdvisedExplanation::of(&trace), &trace, &link))
 }
 
 /// Replays a run with a crash of one process after each of its steps.
 ///
 /// Throws an `Error` if `scenario` or `options` is invalid.
-#[wasm_bindgen(unchecked_return_type = "CrashMap")]
+#[wasm_bindgen(unchecked_return_type = "CrashMap & { notice?: string }")]
 pub fn crash_map(
     #[wasm_bindgen(unchecked_param_type = "Scenario")] scenario: &JsValue,
     #[wasm_bindgen(unchecked_param_type = "CrashOptions")] options: &JsValue,
@@ -46,9 +48,11 @@ pub fn crash_map(
         .ok_or_else(|| JsError::new("the options must be an object, such as { process: 'C' }"))?;
     let CrashOptions { process, restart } =
         options.map_err(|why| JsError::new(&format!("invalid options: {why}")))?;
-    object(&CrashMap::of(&play(scenario)?, &process, restart)?)
+    let (trace, link) = play(scenario)?;
+    object(&WithNotice::new(CrashMap::of(&trace, &process, restart)?, &trace, &link))
 }
 
-fn play(scenario: &JsValue) -> Result<Trace, JsError> {
-    Ok(Played::whole(scenario::read(scenario)?)?.effective()?.trace)
+fn play(scenario: &JsValue) -> Result<(Trace, Link), JsError> {
+    let link = scenario::read(scenario)?;
+    Ok((Played::whole(link.clone())?.effective()?.trace, link))
 }

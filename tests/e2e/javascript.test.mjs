@@ -37,6 +37,17 @@ const evaluate = (page, expression) =>
 suite(
   'the engine for JavaScript',
   (test) => {
+    test('reports a checksum that it waives', async ({ page, open }) => {
+      await ready(page, open);
+      // Endless retries, as release 0.1.9 linked them: at step 200,000.
+      const released = '#/play/1VtdzpgYAEXNhZ2Etb3JjaGVzdHJhdGVkAQIDAQEKBQEAAQALAQALwJoMDtCBhosC';
+      const current = await evaluate(page, `simulate('${released}').link`);
+      for (const call of ['simulate', 'explain', "(link => crash_map(link, { process: 'O' }))"]) {
+        assert.match(await evaluate(page, `${call}('${released}').notice`), /repeat forever/);
+        assert.equal(await evaluate(page, `'notice' in ${call}('${current}')`), false);
+      }
+    });
+
     test('checks a service design, and replays its counterexample', async ({ page, open }) => {
       await ready(page, open);
       const checked = (/** @type {string} */ id) =>
