@@ -45,7 +45,7 @@ use crate::{
     scenario::{
         Draft, Environment, Fault, Intervention, MAX_INTERVENTIONS, MAX_TICK, Scenario, Trigger,
     },
-    simulate::{Random, continued, simulate, simulate_patiently, simulate_with_losses},
+    simulate::{EarlyStop, Random, early_stop, simulate, simulate_patiently, simulate_with_losses},
     trace::{Refused, Trace},
 };
 
@@ -124,6 +124,14 @@ pub struct Batch {
     length: u32,
 }
 
+/// The run for one seed.
+struct RandomRun {
+    trace: Trace,
+    /// Whether its true ending is unknown, because it had no room for more random faults, or
+    /// stopped early and cannot be continued.
+    is_at_limit: bool,
+}
+
 impl Batch {
     /// Creates a batch that adds random faults to the scenario's own interventions.
     pub fn new(
@@ -164,22 +172,29 @@ impl Batch {
 
     /// Simulates the run for a seed. Its scenario includes only the random faults that take effect,
     /// and that a design's assumptions allow. Its patience is lengthened if the run would stop
-    /// early, as by [`continued`].
+    /// early, as by [`continued`](crate::simulate::continued).
     pub fn run(&self, seed: u32) -> Trace {
+        self.play(seed).trace
+    }
+
+    fn play(&self, seed: u32) -> RandomRun {
         let mut draft = Draft { seed, ..self.scenario.draft() };
         self.crash(&mut draft);
         self.partition(&mut draft);
 
         // The later retries can be lost too, so the longer run may stop early again.
         loop {
-            let trace = self.with_losses(draft.clone());
-            let Some(longer) = continued(&trace) else { return trace };
-            draft.environment = longer.environment;
+            let run = self.with_losses(draft.clone());
+            match early_stop(&run.trace) {
+                Some(EarlyStop { longer: Some(longer) }) => draft.environment = longer.environment,
+                Some(_) => return RandomRun { is_at_limit: true, ..run },
+                None => return run,
+            }
         }
     }
 
     /// Simulates a draft with the random losses for its seed.
-    fn with_losses(&self, draft: Draft) -> Trace {
+    fn with_losses(&self, draft: Draft) -> RandomRun {
         let given = self.scenario.interventions.len();
         let seed = draft.seed;
         let is_lost = |message: MessageId| {
@@ -188,6 +203,8 @@ impl Batch {
             random.below(THOUSAND) < self.rates.lost.into()
         };
         let mut trace = simulate_with_losses(&valid(draft), &is_lost);
+        let is_at_limit = trace.scenario.interventions.len() == MAX_INTERVENTIONS
+            && self.budget() != Budget::NONE;
 
         // Remove the random faults that had no effect. The run may then end earlier and make others
         // ineffective, so repeat until none is left.
@@ -203,7 +220,7 @@ impl Batch {
             draft.interventions.retain(|_| !place.next().is_some_and(without_effect));
 
             if draft.interventions.len() == trace.scenario.interventions.len() {
-                return trace;
+                return RandomRun { trace, is_at_limit };
             }
             trace = simulate(&valid(draft));
         }
@@ -224,7 +241,7 @@ impl Batch {
     pub fn statistics(&self, seeds: Range<u32>) -> Statistics {
         let mut all = Statistics::default();
         for seed in seeds {
-            all.merge(Statistics::of_run(seed, &self.run(seed), self.convention));
+            all.merge(Statistics::of_run(seed, &self.play(seed), self.convention));
         }
         all
     }

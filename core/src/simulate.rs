@@ -32,7 +32,7 @@ pub use anchor::{anchored, anchored_at};
 pub(crate) use anchor::{played, step_of};
 use blocked::Scope;
 pub use continuation::continued;
-pub(crate) use continuation::simulate_patiently;
+pub(crate) use continuation::{EarlyStop, early_stop, simulate_patiently};
 pub use design::{design_scenario, witness_scenario};
 pub(crate) use edit::without_idle_interventions;
 pub use edit::{Edited, edited};

@@ -43,7 +43,7 @@ use serde::Serialize;
 use crate::{
     analysis::{script_warning::ScriptWarning, verdict::Verdict},
     compare::ModelLimit,
-    simulate::{continued, simulate_to_end},
+    simulate::{early_stop, simulate_to_end},
     trace::Trace,
 };
 pub use advice::{
@@ -156,15 +156,15 @@ impl Explanation {
     fn judged(trace: &Trace, verdict: &Verdict) -> Self {
         let store = Store::of(trace, verdict);
         let harm = store.as_ref().and_then(|store| Some((store, store.harm.as_ref()?)));
-        let longer = continued(trace);
-        let beats = Beat::judged(trace, verdict, store.as_ref(), longer.is_some());
+        let stop = early_stop(trace);
+        let beats = Beat::judged(trace, verdict, store.as_ref(), stop.is_some());
         let cause::Account { statements, marks, focus } =
             cause::of(trace, verdict, &beats, store.as_ref());
         let one_shard = store.as_ref().and_then(OneShard::of);
 
         Self {
             result: Ending::of(trace, verdict),
-            outcome: outcome::with_limit(trace, verdict, longer.is_some()),
+            outcome: outcome::with_limit(trace, verdict, stop.is_some()),
             anomaly: harm.map(|(_, harm)| harm.flaw.label()),
             allowed: harm.and_then(|(store, harm)| harm.allowance(store, one_shard.is_some())),
             one_shard,
@@ -172,7 +172,9 @@ impl Explanation {
             cause: statements,
             beats,
             marks,
-            continuation: longer.map(|longer| replay::link(&longer, &simulate_to_end(&longer).0)),
+            continuation: stop
+                .and_then(|stop| stop.longer)
+                .map(|longer| replay::link(&longer, &simulate_to_end(&longer).0)),
             focus,
             model_limit: if verdict.violated().is_none() { ModelLimit::of(trace) } else { None },
         }

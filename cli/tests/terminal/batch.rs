@@ -121,3 +121,41 @@ fn runs_with_different_faults_are_not_ranked() {
     let text = say(&["batch", "2pc-coordinator-crash", "3pc", "--seeds", "0..2"]).out;
     assert!(text.contains("not comparable") && !text.contains("most often"), "{text}");
 }
+
+/// Returns a link to a saga whose second compensation fails a number of times.
+fn failing_compensation(protocol: &str, times: u16) -> String {
+    let failure =
+        format!("just after s2's 1st log write: the next {times} pieces of local work of s2 fail");
+    let run = say(&["run", protocol, "--votes", "yes,yes,no", "--with", &failure, "--json"]).json();
+    run["link"].as_str().expect("a link").to_owned()
+}
+
+/// Asserts that all the runs of a batch have one fate, and returns their summary.
+#[track_caller]
+fn assert_fate(batch: &[&str], fate: &str) -> serde_json::Value {
+    let report = say(&[&["batch", "--seeds", "0..3", "--json"], batch].concat()).json();
+    let summary = report["runs"][0].clone();
+    assert_eq!(summary["fates"][0]["ending"], fate, "{batch:?}");
+    assert_eq!(summary["fates"][0]["runs"], 3, "{batch:?}");
+    summary
+}
+
+#[test]
+fn both_kinds_of_saga_outlast_counted_failures() {
+    for protocol in ["saga-orchestrated", "saga-choreographed"] {
+        assert_fate(&[&failing_compensation(protocol, 5)], "abort");
+    }
+}
+
+#[test]
+fn a_run_that_cannot_be_continued_is_at_a_limit() {
+    assert_fate(&[&failing_compensation("saga-choreographed", u16::MAX)], "limited");
+}
+
+#[test]
+fn a_run_that_exhausts_its_interventions_is_at_a_limit() {
+    for protocol in ["saga-orchestrated", "saga-choreographed"] {
+        let summary = assert_fate(&[protocol, "--loss", "1000"], "limited");
+        assert_eq!(summary["endings"], serde_json::json!([]));
+    }
+}

@@ -20,3 +20,34 @@ fn its_new_link_needs_no_notice() {
     let heard = say(&["run", report["link"].as_str().expect("a link")]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
 }
+
+/// Five failures of a choreographed compensation, which an earlier release said to "retry forever".
+const COUNTED: &str = "#/play/1LPbGnQUAEnNhZ2EtY2hvcmVvZ3JhcGhlZAMCAQkACgMCAQsCBQ6dh8wR";
+
+/// Explains a run, and returns the link that continues it, if there is one.
+#[track_caller]
+fn assert_stopped_early(run: &[&str]) -> Option<String> {
+    let heard = say(&[&["explain"], run].concat());
+    let told = heard.out;
+    assert!(told.contains("stopped early") && !told.contains("forever"), "{told}{}", heard.err);
+    told.lines().find_map(|line| line.trim().strip_prefix("Continue: ")).map(str::to_owned)
+}
+
+#[test]
+fn counted_failures_are_not_retried_forever() {
+    for (times, can_continue) in [(4, true), (5, true), (100, true), (65_535, false)] {
+        let failure = format!("C2 fails {times} times");
+        let run = ["saga-choreographed", "--with", "step 3 fails", "--with", &failure];
+        let link = assert_stopped_early(&run);
+
+        assert_eq!(link.is_some(), can_continue, "{times}");
+        if let Some(link) = link {
+            assert_eq!(say(&["explain", &link, "--json"]).json()["result"], "aborted");
+        }
+    }
+}
+
+#[test]
+fn a_released_link_with_counted_failures_says_that_it_stopped_early() {
+    assert!(assert_stopped_early(&[COUNTED]).is_some());
+}

@@ -4,12 +4,11 @@ use alloc::{collections::BTreeMap, format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Distribution, Fate, Group, Quantity, Tally, Waits, tally::merge};
+use super::{Distribution, Fate, Group, Quantity, RandomRun, Tally, Waits, tally::merge};
 use crate::{
     analysis::costs::{SplitCosts, closing_hops, closing_messages, closing_writes},
     compare::{Run, measures_of},
     protocol::Convention,
-    trace::Trace,
     words::list,
 };
 
@@ -31,7 +30,8 @@ pub struct Statistics {
 }
 
 impl Statistics {
-    pub(super) fn of_run(seed: u32, trace: &Trace, convention: Convention) -> Self {
+    pub(super) fn of_run(seed: u32, random: &RandomRun, convention: Convention) -> Self {
+        let trace = &random.trace;
         let run = Run::new(trace, convention);
         let mut one = Self::default();
         one.tally.count(seed, &run, &measures_of(core::slice::from_ref(&run)));
@@ -40,7 +40,11 @@ impl Statistics {
             one.waits.count(seed, trace);
         }
 
-        let fate = Fate::of(&run, one.waits);
+        let mut fate = Fate::of(&run, one.waits);
+        if random.is_at_limit && fate != Fate::Wrong {
+            fate = Fate::Limited;
+            one.tally.endings.clear();
+        }
         one.fates.insert(fate, Group { runs: 1, seed });
         if !fate.is_finished() {
             return one;
@@ -140,14 +144,18 @@ mod tests {
     };
 
     fn of(name: &str) -> Statistics {
-        let scenario = entry(name).expect("it is in the library").scenario();
-        Statistics::of_run(0, &simulate(&scenario), Convention::RStar)
+        of_scenario(&entry(name).expect("it is in the library").scenario())
+    }
+
+    fn of_scenario(scenario: &Scenario) -> Statistics {
+        let run = RandomRun { trace: simulate(scenario), is_at_limit: false };
+        Statistics::of_run(0, &run, Convention::RStar)
     }
 
     #[test]
     fn a_saga_without_its_orchestrator_is_left_waiting() {
         let run = Scenario::from_text("protocol: saga-orchestrated\nat tick 30: crash O").unwrap();
-        let fates = Statistics::of_run(0, &simulate(&run), Convention::RStar).fates;
+        let fates = of_scenario(&run).fates;
         assert!(fates.contains_key(&Fate::Waiting), "{fates:?}");
     }
 

@@ -17,7 +17,7 @@ pub struct Tally {
     /// The number of runs.
     pub runs: u32,
     /// The runs, grouped by outcome. A design has only [`Ending::Open`], for runs that leave a rule
-    /// undecided.
+    /// undecided. A run whose outcome a limit of the simulator hides is left out.
     pub endings: BTreeMap<Ending, Group>,
     /// Runs in which a process is blocked at the end.
     pub blocked: Option<Group>,

@@ -18,13 +18,19 @@ use crate::{
 /// The number of rounds without a visible change after which none is expected. It exceeds every
 /// built-in limit on retries.
 const MAX_IDLE_ROUNDS: u32 = 10;
-/// The maximum number of rounds. Processes that are still changing by then are taken to do so
-/// forever.
+/// The maximum number of rounds after the last counted failure. Processes that are still changing
+/// by then are taken to do so forever.
 const MAX_ROUNDS: usize = 64;
 /// The number of steps to look ahead, in addition to three times those of the run.
 const EXTRA_STEPS: u32 = 10_000;
 /// A lengthened patience is a multiple of this many ticks.
 const PATIENCE_UNIT: u32 = 100;
+
+/// A run's end before a retry that makes progress.
+pub(crate) struct EarlyStop {
+    /// The scenario with enough patience, unless that retry is beyond the limits of a replay.
+    pub(crate) longer: Option<Scenario>,
+}
 
 /// Returns the scenario of a run that stopped early, with enough patience to reach its end. The
 /// steps of `trace` are a prefix of the new run.
@@ -34,7 +40,7 @@ const PATIENCE_UNIT: u32 = 100;
 /// of them must be a decision.
 ///
 /// Returns `None` for all other runs, for designs, and for programs in other languages, whose
-/// recordings end with the run.
+/// recordings end with the run. Also returns `None` if that retry is too far away to replay.
 ///
 /// ```
 /// use coordinator_core::{scenario, simulate::{continued, simulate}};
@@ -43,6 +49,11 @@ const PATIENCE_UNIT: u32 = 100;
 /// assert_eq!(continued(&simulate(&blocks.scenario())), None, "no retry reaches the coordinator");
 /// ```
 pub fn continued(trace: &Trace) -> Option<Scenario> {
+    early_stop(trace)?.longer
+}
+
+/// Returns `Some` if a run stopped early, even if it cannot be [`continued`].
+pub(crate) fn early_stop(trace: &Trace) -> Option<EarlyStop> {
     if !may_continue(trace) {
         return None;
     }
@@ -50,6 +61,7 @@ pub fn continued(trace: &Trace) -> Option<Scenario> {
     let mut simulation = Simulation::new(&trace.scenario);
     simulation.play_agenda();
     let changed_at = simulation.changed_at;
+    let failures_left = simulation.scheduler.work.failures_left().to_vec();
     let settled = simulation.look_ahead();
 
     let longer = &simulation.trace;
@@ -63,14 +75,20 @@ pub fn continued(trace: &Trace) -> Option<Scenario> {
         _ => None,
     };
 
-    let needed = longest_pause(longer, trace.len()..=decision.max(change)?, changed_at);
+    let Some(last) = decision.max(change) else {
+        let is_counting_down =
+            settled.is_none() && simulation.scheduler.work.failures_left() != failures_left;
+        return is_counting_down.then_some(EarlyStop { longer: None });
+    };
+
+    let needed = longest_pause(longer, trace.len()..=last, changed_at);
     if needed > MAX_PATIENCE {
-        return None;
+        return Some(EarlyStop { longer: None });
     }
 
     let mut draft = trace.scenario.draft();
     draft.environment.patience_ticks = needed.next_multiple_of(PATIENCE_UNIT);
-    draft.build().ok()
+    Some(EarlyStop { longer: draft.build().ok() })
 }
 
 /// Like [`simulate_to_end`], but continues a run that stops early.
@@ -126,7 +144,7 @@ impl Simulation<'_> {
         let mut settled = self.trace.len();
         let mut idle_rounds = 0;
 
-        for round in 0..MAX_ROUNDS {
+        while seen.len() <= MAX_ROUNDS {
             let first = self.trace.events.len();
             let until = self.scheduler.now.0.saturating_add(self.scheduler.longest_wait());
             let failures_left = self.scheduler.work.failures_left().to_vec();
@@ -136,10 +154,15 @@ impl Simulation<'_> {
             }
 
             let states = self.states();
-            let mut pairs = states.iter().zip(&seen[round]);
-            if pairs.all(|(now, before)| now.status == before.status)
-                && self.scheduler.work.failures_left() == failures_left
-            {
+            if self.scheduler.work.failures_left() != failures_left {
+                // No earlier round can recur, because it had more failures left.
+                seen.clear();
+            }
+
+            let is_idle = seen.last().is_some_and(|last| {
+                states.iter().zip(last).all(|(now, before)| now.status == before.status)
+            });
+            if is_idle {
                 idle_rounds += 1;
             } else {
                 idle_rounds = 0;

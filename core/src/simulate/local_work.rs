@@ -51,12 +51,13 @@ impl LocalWork {
         &self.failing
     }
 
-    /// Returns how work would end if it began now.
-    pub(super) fn outcome_if_begun(&self, process: ProcessId, work: Work) -> WorkOutcome {
-        let is_failing = self.failing[process.index()].is_some();
-        let planned =
-            if is_failing { WorkOutcome::Failed } else { self.outcomes.of(process, work) };
-        self.outcome_now(process, planned)
+    /// Returns how future work ends, or `None` while that depends on a count of failures.
+    pub(super) fn future_outcome(&self, process: ProcessId, work: Work) -> Option<WorkOutcome> {
+        match (self.failing[process.index()], self.outcomes.of(process, work)) {
+            (Some(0), _) | (_, WorkOutcome::Failed) => Some(WorkOutcome::Failed),
+            (Some(_), _) => None,
+            (None, planned) => Some(self.outcome_now(process, planned)),
+        }
     }
 
     fn next_outcome(&mut self, process: ProcessId, work: Work) -> WorkOutcome {

@@ -19,7 +19,8 @@ use crate::{
 const MAX_REACTIONS: u32 = 5_000;
 
 /// Returns every change of state, note, vote and end of work that is still possible, or `None` if
-/// there are too many states. Adds the number of reactions that it tried to `spent`.
+/// there are too many states, or if retries may outlast a count of failures. Adds the number of
+/// reactions that it tried to `spent`.
 pub(super) fn outlook(
     setup: &Setup,
     world: &World<Erased>,
@@ -38,6 +39,7 @@ pub(super) fn outlook(
         states: vec![],
         inputs: vec![vec![]; setup.processes.len()],
         events: vec![],
+        is_known: true,
     };
     for id in setup.ids() {
         for begun in world.node(id).running.iter().flat_map(|running| &running.work) {
@@ -49,7 +51,7 @@ pub(super) fn outlook(
     for _ in 0..MAX_REACTIONS {
         *spent += 1;
         if !closure.react() {
-            return Some(closure.events);
+            return closure.is_known.then_some(closure.events);
         }
     }
     None
@@ -73,6 +75,9 @@ struct Closure<'a> {
     /// The possible inputs of each process.
     inputs: Vec<Vec<Input>>,
     events: Vec<Event>,
+    /// Whether the result of all work is known. Trying both results would need replies that a
+    /// recorded program lacks.
+    is_known: bool,
 }
 
 impl Closure<'_> {
@@ -122,9 +127,10 @@ impl Closure<'_> {
         let inputs = &mut self.inputs[id.index()];
         for event in events {
             match event {
-                Event::WorkBegan { work, .. } => {
-                    add(inputs, Input::Work(work, self.work.outcome_if_begun(id, work)));
-                }
+                Event::WorkBegan { work, .. } => match self.work.future_outcome(id, work) {
+                    Some(outcome) => add(inputs, Input::Work(work, outcome)),
+                    None => self.is_known = false,
+                },
                 Event::Changed { .. }
                 | Event::Noted { .. }
                 | Event::WorkEnded { .. }

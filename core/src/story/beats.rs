@@ -30,7 +30,7 @@ use crate::{
     event::Event,
     fault::FaultKind,
     protocol::{Phase, ProcessId, ProcessSet, Role},
-    simulate::continued,
+    simulate::early_stop,
     trace::{End, TallyKind, Trace},
 };
 
@@ -96,11 +96,11 @@ impl Beat {
         }
 
         let verdict = Verdict::at(trace, trace.len());
-        let is_early = continued(trace).is_some();
+        let is_early = early_stop(trace).is_some();
         Self::judged(trace, &verdict, Store::of(trace, &verdict).as_ref(), is_early)
     }
 
-    /// Returns the beats of a run that has this verdict at its end. `is_early` says whether it can be [`continued`].
+    /// Returns the beats of a run that has this verdict at its end. `is_early` says whether it stopped early.
     pub(super) fn judged(
         trace: &Trace,
         verdict: &Verdict,

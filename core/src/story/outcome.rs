@@ -33,7 +33,7 @@ use crate::{
     vocabulary::paxos::PaxosMessage,
 };
 
-/// The sentence about a run that can be [continued](crate::simulate::continued).
+/// The sentence about a run that [stopped early](crate::simulate::early_stop).
 pub(super) const STOPPED_EARLY: &str =
     "The simulation stopped early, before a retry that makes progress.";
 

@@ -19,6 +19,7 @@ mod isolation;
 mod kv;
 mod majority;
 mod must_wait;
+mod patience;
 mod paxos_commit;
 mod readers;
 mod repairs;

@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use crate::{
     analysis::verdict::Verdict,
     protocol::{Decision, ProtocolFamily},
-    simulate::continued,
+    simulate::early_stop,
     story::{
         beats::remains,
         facts::faults::{fault, last_crash},
@@ -37,7 +37,7 @@ impl<'a> Conclusion<'a> {
     pub(crate) fn of(trace: &'a Trace) -> Self {
         let verdict = Verdict::at(trace, trace.len());
         let headline = Headline::of(trace, &verdict);
-        Self { trace, verdict, headline, is_early: continued(trace).is_some() }
+        Self { trace, verdict, headline, is_early: early_stop(trace).is_some() }
     }
 
     pub(crate) const fn gist(&self) -> Gist {

@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::{
     analysis::verdict::Verdict,
     scenario::{Draft, Entry, Scenario, entry},
-    simulate::{continued, simulate_to_end},
+    simulate::{early_stop, simulate_to_end},
     story::{
         facts::{
             faults::{fault, open_repairs},
@@ -69,7 +69,7 @@ impl Safeguard {
             && mistake::enabled(run).next().is_none()
             && trace.steps.iter().any(|step| step.intervention.is_some())
             && ends_well(Ending::of_run(trace))
-            && continued(trace).is_none()
+            && early_stop(trace).is_none()
     }
 
     /// Returns a warning if a built-in protocol's run has faults and an enabled mistake, but has not gone wrong. Returns `None`
@@ -101,7 +101,7 @@ impl Safeguard {
         let harmed = repaired.iter().find(|(_, run)| is_safe_when_corrected(run));
         let effect = if let Some((repairs, _)) = harmed {
             &format!("if {repairs}, this run breaks a guarantee")
-        } else if may_break || is_open(trace, &verdict) || continued(trace).is_some() {
+        } else if may_break || is_open(trace, &verdict) || early_stop(trace).is_some() {
             "it can break a guarantee, and this run has not finished"
         } else {
             "it did no harm here, but breaks a guarantee in other runs"

@@ -10,7 +10,7 @@ use crate::{
     analysis::verdict::{Blocking, Verdict},
     protocol::{ProcessId, ProcessSet},
     scenario::Fault,
-    simulate::continued,
+    simulate::early_stop,
     story::{
         beats::act::Tense,
         facts::{
@@ -83,7 +83,7 @@ impl Standstill {
         }
 
         let is_known = Ending::of(trace, verdict) != Ending::Unknown;
-        let is_stuck = is_known && is_open(trace, verdict) && continued(trace).is_none();
+        let is_stuck = is_known && is_open(trace, verdict) && early_stop(trace).is_none();
         if !is_stuck {
             return None;
         }

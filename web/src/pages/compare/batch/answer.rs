@@ -118,6 +118,7 @@ fn meaning(fate: Fate, protocols: &[Counted]) -> Option<String> {
         }
         Fate::Waiting => Some("the order is never finished".into()),
         Fate::Undecided => Some("nothing began, or every process that could decide is down".into()),
+        Fate::Limited => Some("the run needs more than the simulator models".into()),
         Fate::Wrong => {
             let all: BTreeSet<_> = protocols.iter().flat_map(violations).collect();
             (!all.is_empty()).then(|| Vec::from_iter(all).join(", or "))
