@@ -53,7 +53,7 @@ macro_rules! clauses {
     ($($(#[$doc:meta])* $clause:ident),* $(,)?) => {
         /// A case of the protocol's rules. The sheet in this module words each one.
         #[derive(Clone, Copy)]
-        pub(super) enum Clause { $($(#[$doc])* $clause),* }
+        pub(crate) enum Clause { $($(#[$doc])* $clause),* }
 
         impl From<Clause> for u8 {
             fn from(clause: Clause) -> Self {

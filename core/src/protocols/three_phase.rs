@@ -56,7 +56,7 @@ pub(super) use info::role_states;
 pub use options::Config;
 pub(super) use options::unnamed_mistakes;
 use participant::Participant;
-use sheet::Clause;
+pub(crate) use sheet::Clause;
 pub(super) use sheet::wording;
 
 use crate::{

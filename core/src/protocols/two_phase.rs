@@ -59,7 +59,7 @@ pub(super) use costs::leading_costs;
 pub(super) use info::role_states;
 pub use options::Config;
 use participant::Participant;
-use sheet::Clause;
+pub(crate) use sheet::Clause;
 pub(super) use sheet::wording;
 
 use crate::protocol::{

@@ -358,3 +358,43 @@ fn an_abort_is_not_contrasted_with_a_blocked_run_that_has_aborted() {
 fn a_shard_that_is_down_is_said_to_miss_its_request() {
     assert_told(&file("request-while-down"), "While it was down, it missed VOTE-REQ", "network");
 }
+
+#[test]
+fn a_proposal_is_rejected_only_by_the_acceptors_that_answered_it() {
+    assert_told(&file("wrong-acceptor"), "a1 had promised to reject", "a2 had promised");
+}
+
+#[test]
+fn a_presumption_names_every_asker_and_a_short_block_names_the_whole_doubt() {
+    let run = file("presumed");
+    assert_told(&run, "answered INQUIRY from all three participants", "from p1 with");
+    assert_told(&run, "All three participants were in doubt for 84 ticks in all.", "at least");
+}
+
+#[test]
+fn a_retry_names_each_partition_that_stopped_a_reply() {
+    let run = file("two-partitions");
+    assert_told(&run, "It stopped ACK from p2 to C.", "also included");
+    assert_told(&run, "It stopped ACK from p1, p3 and p4 to C.", "did not need");
+}
+
+#[test]
+fn each_retry_of_a_step_has_its_fault() {
+    let run = file("saga-delay");
+    assert_told(&run, "The network delayed T1 from O to s1.", "also included");
+    assert_told(&run, "It stopped “T1 done” from s1 to O.", "did not need");
+}
+
+#[test]
+fn a_wait_names_the_crash_that_kept_the_decision_away() {
+    let run = file("3pc-restarted");
+    assert_told(&run, "While it was down, it missed COMMIT from C.", "also included");
+    assert_told(&run, "After a restart, p1 may only ask for the outcome", "took over");
+}
+
+#[test]
+fn a_refusal_that_is_retried_is_told() {
+    let run = text("protocol: saga-orchestrated / retriable-from: 2 / votes: yes, no, yes");
+    let wanted = "s2 refused to execute step 2 in 5 attempts. The step is retriable";
+    assert_told(&run, wanted, "no reply");
+}

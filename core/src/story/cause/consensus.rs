@@ -131,29 +131,25 @@ fn repeated(Run { trace, reactions, .. }: Run<'_>, index: usize, chosen: Votes) 
 
 /// Describes the rejection of an older ballot that proposed the opposite of the chosen votes,
 /// unless the run has a violation.
-fn rejected(Run { trace, verdict, .. }: Run<'_>, chosen: Votes) -> Option<Fact> {
+fn rejected(Run { trace, verdict, reactions }: Run<'_>, chosen: Votes) -> Option<Fact> {
     if verdict.violated().is_some() {
         return None;
     }
 
-    let (leader, proposal) =
-        trace.messages.iter().find_map(|sent| match trace.setup.paxos_message(&sent.name)? {
-            PaxosMessage::Store(other)
-                if (1..chosen.ballot).contains(&other.ballot)
-                    && other.are_yes != chosen.are_yes =>
-            {
-                Some((sent.from, other))
-            }
+    let kind = |message: &MessageView| trace.setup.paxos_message(&message.name);
+    let rejections = reactions.iter().filter_map(|reaction| {
+        let reply = reaction.sent(trace).next()?;
+        match (kind(reaction.message(trace)?)?, kind(reply)?) {
+            (PaxosMessage::Store(proposal), PaxosMessage::Rejected(_)) => Some((reply, proposal)),
             _ => None,
-        })?;
+        }
+    });
 
-    let rejects = |message: &&MessageView| {
-        trace.setup.paxos_message(&message.name) == Some(PaxosMessage::Rejected(chosen.ballot))
-            && message.to == leader
-    };
-    let by: ProcessSet =
-        trace.messages.iter().filter(rejects).map(|message| message.from).collect();
-    if by.is_empty() { None } else { Some(Fact::Rejected { by, leader, proposal }) }
+    let (first, proposal) = rejections
+        .clone()
+        .find(|(_, other)| other.ballot < chosen.ballot && other.are_yes != chosen.are_yes)?;
+    let by = rejections.filter(|(_, other)| *other == proposal).map(|(reply, _)| reply.from);
+    Some(Fact::Rejected { by: by.collect(), leader: first.to, proposal })
 }
 
 /// Describes what the leader of a ballot found and proposed, and where the votes were that it did

@@ -1,13 +1,13 @@
 //! Completes the statements about a built-in protocol that would mislead alone.
 
-use alloc::vec;
+use alloc::{vec, vec::Vec};
 
-use super::{Placed, Subject, suspects::Run};
+use super::{Placed, Subject, suspects::Run, waits::Hindrance};
 use crate::{
     analysis::shortage::{has_site_quorums, majority},
     event::{Event, Loss},
     fault::Fault,
-    protocol::{Decision, Level, Phase, ProcessId, ProcessSet},
+    protocol::{Decision, Level, OutcomeStatus, Phase, ProcessId, ProcessSet},
     story::{
         facts::faults::left_down,
         statement::{
@@ -17,13 +17,18 @@ use crate::{
             three_phase,
         },
     },
-    trace::{Fate, Trace},
+    trace::{Fate, MessageView, Trace},
     vocabulary::commit::Keyword,
 };
 
-/// Follows a crash or partition with its repair, if no statement mentions that, and a commit on
-/// only some acknowledgements with the reason why they suffice.
-pub(super) fn add<'a>(run: Run<'a>, chosen: &mut [(Subject, Placed<'a>)]) {
+/// Follows a crash or partition with the awaited message that it stopped and with its repair, if no
+/// statement mentions them. Also says why a commit needed only some acknowledgements, and how long
+/// briefly blocked processes were in doubt.
+pub(super) fn add<'a>(
+    run: Run<'a>,
+    hindrances: &[Hindrance<'a>],
+    chosen: &mut [(Subject, Placed<'a>)],
+) {
     if !run.trace.setup.is_built_in() {
         return;
     }
@@ -37,24 +42,74 @@ pub(super) fn add<'a>(run: Run<'a>, chosen: &mut [(Subject, Placed<'a>)]) {
 
     for (_, placed) in chosen {
         let mut parts = vec![placed.statement.clone()];
+        let own = hindrances.iter().filter(|found| found.step == placed.step);
+        let awaited: Vec<_> = own.filter_map(|found| found.message).collect();
         match &placed.statement {
             Statement::Crashed(crash) => {
+                // It goes without saying that a process that stays down misses its messages.
+                if let Some(lost) = awaited.iter().find(|lost| lost.to == crash.process)
+                    && !left_down(run.trace).contains(lost.to)
+                {
+                    parts.push(Statement::Missed(&lost.name, lost.from));
+                }
                 parts.extend(missed_request(run.trace, crash.process, placed.step));
                 parts.extend(restarted(ProcessSet::one(crash.process)));
             }
             Statement::CrashedTogether(who) => parts.extend(restarted(*who)),
-            Statement::Disturbed(Disturbance::Partition { from, to, .. }) if !is_heal_told => {
-                if has_healed(run.trace, *from, *to) {
+            Statement::Disturbed(Disturbance::Partition { from, to, missed, .. }) => {
+                if missed.is_none() {
+                    parts.extend(stopped(&awaited));
+                }
+                if !is_heal_told && has_healed(run.trace, *from, *to) {
                     parts.push(Statement::Healed);
                 }
             }
             Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
                 parts.push(Statement::ThreePhase(three_phase::Fact::Quorum(*who)));
             }
+            Statement::Unblocked { who, ticks, .. } => {
+                parts.extend(longer_doubt(run.trace, *who, *ticks))
+            }
             _ => continue,
         }
         placed.statement = Statement::Several(parts);
     }
+}
+
+/// Names the first of the awaited messages that a partition stopped, with the equal ones to the same
+/// receiver, or else from the same sender.
+fn stopped<'a>(awaited: &[&'a MessageView]) -> Option<Statement<'a>> {
+    let first = *awaited.iter().min_by_key(|lost| lost.sent_in)?;
+    let equal = awaited.iter().filter(|lost| lost.name == first.name);
+    let senders = |to| {
+        equal.clone().filter(|lost| lost.to == to).map(|lost| lost.from).collect::<ProcessSet>()
+    };
+    let from = senders(first.to);
+    let to = equal.clone().map(|lost| lost.to).filter(|to| senders(*to) == from).collect();
+    Some(Statement::Stopped { name: &first.name, from, to })
+}
+
+/// Says how long processes were in doubt, if they were `blocked` for at most half of that time. The
+/// status of a shard covers several transactions, so stores are left out.
+fn longer_doubt<'a>(trace: &Trace, who: ProcessSet, blocked: u32) -> Option<Statement<'a>> {
+    let duration = |id| {
+        let has_status = |step: &u32, in_doubt| {
+            trace.events_of(*step).iter().any(|event| {
+                matches!(event, Event::Changed { process, status, .. }
+                    if *process == id && (status.outcome_status == OutcomeStatus::InDoubt) == in_doubt)
+            })
+        };
+        let start = (0..trace.len()).find(|step| has_status(step, true))?;
+        let end = (start..trace.len()).find(|step| has_status(step, false))?;
+        Some(trace.at(end + 1).0 - trace.at(start + 1).0)
+    };
+
+    let ticks = who.into_iter().map(duration).min()??;
+    if ticks / 2 < blocked || Level::of(&trace.setup).is_some() {
+        return None;
+    }
+    let is_minimum = who.into_iter().any(|id| duration(id) != Some(ticks));
+    Some(Statement::InDoubt { who, ticks, is_minimum })
 }
 
 /// Returns the first request that a shard or the timestamp service misses after its crash in a

@@ -19,7 +19,6 @@ use crate::{
             saga::{is_built_in, notes, service},
         },
         outcome::{self, violating_step},
-        statement::predicate::presumed_answer,
     },
     trace::Trace,
 };
@@ -180,7 +179,7 @@ impl Run<'_> {
 
         let obeyed = reactions.iter().filter(|reaction| reaction.obeys(trace));
         let mut answers = obeyed.filter_map(|reaction| reaction.trigger).chain(self.indices());
-        answers.find(|index| presumed_answer(trace, &reactions[*index]).is_some())
+        answers.find(|index| reactions[*index].presumed(trace).is_some())
     }
 
     fn is_built_in_commit(self) -> bool {

@@ -6,6 +6,7 @@ use alloc::{collections::BTreeMap, vec, vec::Vec};
 use crate::{
     event::Event,
     protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
+    protocols::{kv, three_phase, two_phase},
     simulate::SourceLines,
     trace::{MessageView, Trace},
 };
@@ -133,6 +134,21 @@ impl<'a> Reaction<'a> {
     /// Returns the messages that the process sent, in order.
     pub(crate) fn sent<'t>(&self, trace: &'t Trace) -> impl Iterator<Item = &'t MessageView> {
         self.effects().filter_map(|(_, event)| trace.messages.get(event.message()?.index()))
+    }
+
+    /// Returns the outcome that a built-in coordinator sent under a rule that presumes it.
+    pub(crate) fn presumed<'t>(&self, trace: &'t Trace) -> Option<&'t MessageView> {
+        let answer = self.sent(trace).find(|sent| sent.phase == Phase::Decision)?;
+        let clauses: &[u8] = match trace.scenario.info().id {
+            "2pc" => &[two_phase::Clause::Presume as u8, two_phase::Clause::AskedEarly as u8],
+            "3pc" => &[three_phase::Clause::AnswerUnknown as u8],
+            "kv" => &[kv::Clause::Presume as u8],
+            _ => return None,
+        };
+
+        let first = trace.citations.partition_point(|(step, ..)| *step < self.step);
+        let mut own = trace.citations[first..].iter().take_while(|(step, ..)| *step == self.step);
+        own.any(|(.., citation)| clauses.contains(&citation.clause)).then_some(answer)
     }
 
     pub(crate) const fn is_restart(&self) -> bool {

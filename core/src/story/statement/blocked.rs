@@ -102,8 +102,11 @@ impl Standstill {
             return Vec::new();
         };
 
-        let crashes =
-            repairs.restarts.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
+        let crashed = match self {
+            Self::Blocked(.., missing) => repairs.restarts.union(missing.passive),
+            _ => repairs.restarts,
+        };
+        let crashes = crashed.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
         let mut causes: Vec<u32> = crashes.collect();
 
         let is_cut = |step: &u32| matches!(fault(trace, *step), Some(Fault::Cut { .. }));
@@ -134,6 +137,12 @@ impl Standstill {
                         let restarts = repairs.restarts.into_iter();
                         sentences.extend(restarts.filter_map(|id| shared_machine(trace, id)));
                     }
+                }
+                if !missing.passive.is_empty() {
+                    let who = group(setup, missing.passive);
+                    sentences.push(format!(
+                        "After a restart, {who} may only ask for the outcome, not take over"
+                    ));
                 }
                 sentences.extend(missing.help(trace));
                 sentences.join(". ")

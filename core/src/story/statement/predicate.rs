@@ -5,9 +5,7 @@ use alloc::{string::String, vec::Vec};
 use crate::{
     analysis::stored_votes::StoredVotes,
     event::{Event, Loss},
-    protocol::{
-        Decision, Level, Note, OutcomeStatus, Phase, ProcessSet, Purpose, Work, WorkOutcome,
-    },
+    protocol::{Decision, Level, Note, Phase, ProcessSet, Purpose, Work, WorkOutcome},
     story::{
         facts::{
             events::{crashed, inbox},
@@ -81,7 +79,7 @@ pub(crate) enum Response<'a> {
     /// A coordinator answered an inquiry with an outcome that it neither remembered nor had logged.
     Presumed {
         inquiry: &'a str,
-        asker: ProcessSet,
+        askers: ProcessSet,
         answer: &'a str,
         /// Whether it had ended the transaction, and so discarded its decision.
         has_forgotten: bool,
@@ -103,7 +101,7 @@ pub(crate) enum Action<'a> {
 impl<'a> Predicate<'a> {
     /// Describes a reaction. `senders` are the processes to name as the senders of its message.
     pub(crate) fn of(trace: &'a Trace, reaction: &Reaction<'a>, senders: ProcessSet) -> Self {
-        if let Some(response) = presumed_answer(trace, reaction) {
+        if let Some(response) = presumed_answer(trace, reaction, senders) {
             return Self { input: None, response };
         }
 
@@ -345,36 +343,18 @@ fn sent<'a>(trace: &Trace, reaction: &Reaction<'_>, name: &'a str) -> Action<'a>
     Action::Sent { name, to: all().map(|message| message.to).collect(), lost, is_retry }
 }
 
-pub(crate) fn presumed_answer<'a>(
+fn presumed_answer<'a>(
     trace: &'a Trace,
     reaction: &Reaction<'a>,
+    askers: ProcessSet,
 ) -> Option<Response<'a>> {
-    let setup = &trace.setup;
-    let id = reaction.process;
-    let inquiry = reaction.message(trace).filter(|message| message.phase == Phase::Recovery)?;
-    let mut effects = reaction.effects().map(|(_, event)| event);
-    let (Some(Event::Sent { name, to, phase: Phase::Decision, .. }), None) =
-        (effects.next(), effects.next())
-    else {
-        return None;
-    };
-    if setup.has_source() || !setup.leaders().contains(id) || *to != inquiry.from {
-        return None;
-    }
-
-    let before = trace.snapshot(reaction.step).processes.swap_remove(id.index());
-    let has_record = before.log.iter().any(|record| record.purpose == Purpose::Decision)
-        || matches!(before.status.outcome_status, OutcomeStatus::Decided(_));
-    let has_forgotten = trace.scenario.info().id == "2pc"
-        && before.log.iter().any(|record| record.purpose == Purpose::End);
-    if reaction.decision.is_some() || (has_record && !has_forgotten) {
-        return None;
-    }
-
+    let answer = &reaction.presumed(trace)?.name;
+    let log = trace.snapshot(reaction.step).processes.swap_remove(reaction.process.index()).log;
+    let has_forgotten = log.iter().any(|record| record.purpose == Purpose::End);
     Some(Response::Presumed {
-        inquiry: &inquiry.name,
-        asker: ProcessSet::one(*to),
-        answer: name,
+        inquiry: &reaction.message(trace)?.name,
+        askers,
+        answer,
         has_forgotten,
     })
 }

@@ -15,6 +15,8 @@ use crate::{
     trace::Trace,
 };
 
+const RETRIABLE: &str = ". The step is retriable, so a refusal counts as a temporary failure";
+
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Fact<'a> {
     /// Work took effect at these services.
@@ -26,6 +28,8 @@ pub(crate) enum Fact<'a> {
         deed: Deed,
         times: usize,
         event: Option<&'a str>,
+        /// Whether a step was refused although it must be retried until it succeeds.
+        is_retriable: bool,
     },
     Retried {
         who: ProcessId,
@@ -128,11 +132,12 @@ impl Fact<'_> {
         let label = |name| message(trace, name);
         match *self {
             Self::Effects(ref all) => effects(trace, all),
-            Self::Unsuccessful { who, saga, deed, times, event } => {
+            Self::Unsuccessful { who, saga, deed, times, event, is_retriable } => {
                 let event = event
                     .map_or_else(String::new, |event| format!(", and published {}", label(event)));
                 let (deed, saga, times) = (deed.words(trace), of(trace, saga), attempts(times));
-                format!("{} {deed}{saga}{times}{event}", actor(who))
+                let rule = if is_retriable { RETRIABLE } else { "" };
+                format!("{} {deed}{saga}{times}{event}{rule}", actor(who))
             }
             Self::Retried { who, name, had_reply, times } => {
                 retried(trace, who, name, had_reply, times)

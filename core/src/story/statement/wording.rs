@@ -30,16 +30,16 @@ impl Predicate<'_> {
             Response::Started(state) => return format!("started in state {state}"),
             Response::Noted => return input.unwrap_or_default() + ", but sent and logged nothing",
             Response::Ignored => return input.unwrap_or_default() + ", but did nothing",
-            Response::Presumed { inquiry, asker, answer, has_forgotten } => {
+            Response::Presumed { inquiry, askers, answer, has_forgotten } => {
                 let lack = if *has_forgotten {
                     "forgotten the transaction"
                 } else {
                     "no record of a decision"
                 };
-                let asker = trace.setup.display_names(*asker);
+                let askers = group(&trace.setup, *askers);
                 let presumed = answer.to_ascii_lowercase();
                 return format!(
-                    "had {lack}, so it presumed {presumed} and answered {inquiry} from {asker} with {answer}"
+                    "had {lack}, so it presumed {presumed} and answered {inquiry} from {askers} with {answer}"
                 );
             }
         };

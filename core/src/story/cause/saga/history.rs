@@ -83,18 +83,7 @@ impl<'a> History<'a> {
             Event::Recovered { .. } => Some(Fact::Restarted { who, retry: None }),
             Event::TimedOut { .. } => self.timeout(reaction, sent),
             Event::Received { .. } => self.repeat(reaction),
-            Event::WorkEnded { .. } => {
-                let failed = Deed::ended(reaction).filter(|deed| {
-                    deed.outcome == WorkOutcome::Failed
-                        || (deed.undoes && deed.outcome == WorkOutcome::Refused)
-                });
-                // A choreography has one saga. Otherwise the reply goes to the saga's orchestrator.
-                let saga = match sent {
-                    Some(reply) if !is_choreographed(trace) => reply.to.0,
-                    _ => 0,
-                };
-                failed.map(|deed| Fact::Unsuccessful { who, saga, deed, times: 1, event: None })
-            }
+            Event::WorkEnded { .. } => unsuccessful(trace, reaction, sent),
             _ => None,
         };
         if let Some(fact) = fact {
@@ -278,7 +267,7 @@ impl<'a> History<'a> {
                 let deed =
                     Deed { step, undoes: false, outcome: WorkOutcome::Refused, is_void: false };
                 let event = if is_choreographed(trace) { sent } else { None };
-                Some(Fact::Unsuccessful { who, saga, deed, times: 1, event })
+                Some(Fact::Unsuccessful { who, saga, deed, times: 1, event, is_retriable: false })
             }
             Note::Settled { saga, step } => {
                 Some(self.settle(reaction, Job { saga, step, undoes: false }))
@@ -368,6 +357,38 @@ impl<'a> History<'a> {
         })?;
         stock_in(status)
     }
+}
+
+/// Describes work that failed, or whose refusal is not final.
+fn unsuccessful<'a>(
+    trace: &Trace,
+    reaction: &Reaction<'_>,
+    sent: Option<&MessageView>,
+) -> Option<Fact<'a>> {
+    // A final refusal has a note. That of a retriable step is reported as a failure.
+    let reply = sent.and_then(|reply| trace.setup.saga_message(&reply.name));
+    let is_retriable = |deed: Deed| {
+        deed.outcome == WorkOutcome::Refused
+            && reply == Some(SagaMessage::Reply(Call::Step(deed.step), Answer::Failed))
+    };
+    let failed = Deed::ended(reaction).filter(|deed| {
+        deed.outcome == WorkOutcome::Failed
+            || (deed.undoes && deed.outcome == WorkOutcome::Refused)
+            || is_retriable(*deed)
+    });
+    // A choreography has one saga. Otherwise the reply goes to the saga's orchestrator.
+    let saga = match sent {
+        Some(reply) if !is_choreographed(trace) => reply.to.0,
+        _ => 0,
+    };
+    failed.map(|deed| Fact::Unsuccessful {
+        who: reaction.process,
+        saga,
+        deed,
+        times: 1,
+        event: None,
+        is_retriable: is_retriable(deed),
+    })
 }
 
 /// Returns whether a message reports that a call of a built-in saga succeeded.

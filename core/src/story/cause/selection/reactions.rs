@@ -118,11 +118,18 @@ impl<'a> Selection<'a> {
     }
 
     /// Returns the sender of a reaction's message, and those of equal messages that the process
-    /// collected before it acted.
+    /// collected before it acted, or answered with the same presumption.
     pub(super) fn senders(&self, index: usize) -> ProcessSet {
         let Run { trace, reactions, .. } = self.run;
         let reaction = &reactions[index];
         let Some(message) = reaction.message(trace) else { return ProcessSet::EMPTY };
+
+        if reaction.presumed(trace).is_some() {
+            let alike = reactions.iter().filter(|other| {
+                other.process == reaction.process && other.states == reaction.states
+            });
+            return alike.filter_map(|other| Some(other.presumed(trace)?.to)).collect();
+        }
 
         let mut senders = ProcessSet::one(message.from);
         if reaction.is_idle() {

@@ -9,8 +9,10 @@ use crate::{
     },
     compare::ModelLimit,
     protocol::{ProcessSet, Setup},
+    protocols::three_phase::Clause,
     story::words::{agree, group, subject},
     trace::Trace,
+    vocabulary::commit::three_phase,
 };
 
 /// The maximum number of groups to describe.
@@ -22,6 +24,8 @@ pub(crate) struct Missing {
     limit: Option<(ModelLimit, ProcessSet)>,
     shortages: Vec<(Shortage, ProcessSet)>,
     help: Vec<Help>,
+    /// The participants of 3PC that only ask for the outcome, because they have restarted.
+    pub(super) passive: ProcessSet,
 }
 
 impl Missing {
@@ -41,7 +45,12 @@ impl Missing {
         let mut help = Help::all(trace, trace.len(), blocked);
         // The sentence about the limit says what the published protocol would do.
         help.retain(|help| limit.is_none() || !help.is_beyond_model());
-        Self { limit, shortages, help }
+
+        let is_3pc = trace.scenario.info().id == three_phase::ID;
+        let asks = trace.citations.iter().filter(|(_, id, citation)| {
+            is_3pc && citation.clause == Clause::AskAgain as u8 && blocked.contains(*id)
+        });
+        Self { limit, shortages, help, passive: asks.map(|(_, id, _)| *id).collect() }
     }
 
     /// Returns whether only a repair can end the wait, in the published protocol too.

@@ -1,0 +1,124 @@
+//! Finds the faults behind the timeouts, retries and waits that a cause tells of.
+
+use alloc::vec::Vec;
+
+use super::{Placed, Subject, faults::MAX_TOLD, suspects::Run};
+use crate::{
+    event::{Event, Loss},
+    fault::Fault,
+    protocol::{Level, Phase, ProcessId},
+    story::{
+        facts::{
+            events::message_at,
+            faults::{fault, is_cut_off, last_crash, unblocked},
+            reaction::Reaction,
+        },
+        statement::{Statement, saga::Fact},
+    },
+    trace::{Fate, MessageView, Trace},
+};
+
+/// A fault that kept a process waiting.
+pub(super) struct Hindrance<'a> {
+    pub(super) step: u32,
+    /// The request or reply that it stopped. There is none if a process crashed before replying.
+    pub(super) message: Option<&'a MessageView>,
+}
+
+/// Returns the faults behind the chosen timeouts of a built-in commit protocol or saga, and those
+/// that kept the decision from a blocked process. `told` has the steps of the faults told so far.
+pub(super) fn hindrances<'a>(
+    run @ Run { trace, verdict, .. }: Run<'a>,
+    chosen: &[(Subject, Placed<'a>)],
+    told: &[u32],
+) -> Vec<Hindrance<'a>> {
+    let mut all = Vec::new();
+    if !trace.setup.is_built_in() || Level::of(&trace.setup).is_some() {
+        return all;
+    }
+
+    let freed = unblocked(trace).map(|(who, ..)| who).unwrap_or_default();
+    for id in verdict.blocked.union(freed).into_iter().filter(|_| verdict.violated().is_none()) {
+        let decision =
+            trace.messages.iter().find(|sent| sent.to == id && sent.phase == Phase::Decision);
+        all.extend(decision.and_then(|sent| stopper(trace, sent, trace.len(), told)));
+    }
+
+    for (subject, placed) in chosen {
+        let Subject::Reaction(index) = *subject else { continue };
+        for timeout in timeouts(run, index, placed) {
+            for peer in trace.waiting(timeout.process, timeout.step).awaits {
+                all.extend(silencer(trace, timeout, peer, told));
+            }
+        }
+    }
+    all
+}
+
+/// Returns the timeouts that the statement about a reaction stands for.
+fn timeouts<'a>(run: Run<'a>, index: usize, placed: &Placed<'_>) -> Vec<&'a Reaction<'a>> {
+    let is_told = |at: usize, other: &Reaction<'_>| match placed.statement {
+        Statement::Saga(Fact::Retried { who, name, .. }) => {
+            other.process == who
+                && other.sent(run.trace).any(|sent| sent.again && sent.name == name)
+        }
+        Statement::Reacted { who, .. } if run.reactions[index].is_timeout() => {
+            let mut later =
+                run.reactions[at + 1..].iter().take_while(|next| next.step <= placed.step);
+            who.contains(other.process)
+                && other.step <= placed.step
+                && !later.any(|next| next.process == other.process && next.is_timeout())
+        }
+        Statement::Recovered(recovery) => recovery.start.is_some_and(|(start, _)| start == at),
+        _ => at == index,
+    };
+    let all = run.reactions.iter().enumerate();
+    let told = all.filter(|(at, other)| other.is_timeout() && is_told(*at, other));
+    told.map(|(_, timeout)| timeout).take(MAX_TOLD).collect()
+}
+
+/// Returns the fault that broke off the exchange with a peer before a timeout: one that stopped its
+/// last message, or a crash of the peer after that message.
+fn silencer<'a>(
+    trace: &'a Trace,
+    timeout: &Reaction<'_>,
+    peer: ProcessId,
+    told: &[u32],
+) -> Option<Hindrance<'a>> {
+    let links = [(timeout.process, peer), (peer, timeout.process)];
+    let last = trace.messages.iter().rfind(|sent| {
+        sent.sent_in < timeout.step && sent.copy == 0 && links.contains(&(sent.from, sent.to))
+    })?;
+    if !matches!(last.fate, Fate::Received(at) if at < timeout.step) {
+        return stopper(trace, last, timeout.step, told);
+    }
+
+    let step = last_crash(trace, peer, timeout.step).filter(|step| *step > last.sent_in)?;
+    Some(Hindrance { step, message: None })
+}
+
+/// Returns the fault that kept a message from arriving before the step `end`. Among overlapping
+/// partitions, it prefers one that is `told`, and then the first.
+fn stopper<'a>(
+    trace: &Trace,
+    message: &'a MessageView,
+    end: u32,
+    told: &[u32],
+) -> Option<Hindrance<'a>> {
+    let crosses = |event: &Event| matches!(event, Event::Cut { from, to } if from.contains(message.from) && to.contains(message.to));
+    let step = match message.fate {
+        Fate::Received(at) if at < end => return None,
+        Fate::Lost(at, Loss::Dropped) if at < end => at,
+        Fate::Lost(at, Loss::Cut) if at < end && is_cut_off(trace, message) => (0..at)
+            .rev()
+            .take_while(|step| !trace.events_of(*step).contains(&Event::Healed))
+            .filter(|step| trace.events_of(*step).iter().any(crosses))
+            .min_by_key(|step| (!told.contains(step), *step))?,
+        Fate::Lost(at, _) if at < end => last_crash(trace, message.to, at)?,
+        _ => (message.sent_in..end).find(|step| {
+            matches!(fault(trace, *step), Some(Fault::Delay { .. }))
+                && message_at(trace, *step).is_some_and(|held| core::ptr::eq(held, message))
+        })?,
+    };
+    Some(Hindrance { step, message: Some(message) })
+}
