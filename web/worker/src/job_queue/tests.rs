@@ -317,7 +317,7 @@ fn a_condition_that_the_size_decides_gets_a_remark() {
     let program = Program::parse(&source).expect("it is valid");
     let settings = SearchSettings { goal: Goal::Violated, ..SearchSettings::default() };
     let Checked { remarks, .. } = checked(link_to(&program), settings);
-    let remark = remarks.iter().find(|remark| remark.words.ends_with("check with N = 1."));
+    let remark = remarks.iter().find(|remark| remark.words.contains("Participants to 1,"));
     assert_eq!(remark.map(|remark| remark.start as usize), source.find(shortcut));
 }
 
