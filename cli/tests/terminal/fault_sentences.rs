@@ -5,6 +5,7 @@ mod claims;
 mod every_word;
 mod families;
 mod round_trip;
+mod siblings;
 
 use coordinator_core::{
     event::Event,

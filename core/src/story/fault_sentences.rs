@@ -6,6 +6,7 @@
 mod activity;
 mod ambiguity;
 mod claims;
+mod duration;
 mod event;
 mod examples;
 mod grammar;
@@ -26,7 +27,7 @@ use alloc::{
 
 use activity::Activity;
 use grammar::{Request, When};
-use placement::{Placed, place};
+use placement::{Placed, lacks_target, place};
 
 use crate::{
     analysis::narrate,
@@ -93,13 +94,13 @@ pub fn with_faults_noting(
 
     let mut faults = Vec::new();
     for line in &sentences {
-        match read(&base, line)? {
+        match read(&base, &faults, line)? {
             Some(more) => faults.extend(more),
             None => base = base.with_lines(&[line])?,
         }
     }
 
-    let (changed, notes) = resolve(&base, faults)?;
+    let (changed, notes) = resolve(&base, faults, examples::of_same_kind)?;
     for remark in &notes {
         note(remark);
     }
@@ -107,7 +108,7 @@ pub fn with_faults_noting(
 }
 
 /// Returns whether one of the interventions from index `first` on is due at tick 0, before there is
-/// a message or a crash for it to act on. That is the case if its line has no trigger.
+/// a message or a fault for it to act on. That is the case if its line has no trigger.
 fn has_premature_fault(scenario: &Scenario, first: usize) -> bool {
     let is_suspect = |intervention: &Intervention| {
         intervention.trigger == Trigger::Tick(0) && has_own_moment(&intervention.fault)
@@ -121,11 +122,15 @@ fn has_premature_fault(scenario: &Scenario, first: usize) -> bool {
     indexes.any(|index| index >= first && is_suspect(&scenario.interventions[index]))
 }
 
-/// Returns whether a fault implies its moment: the sending of its message, or the crash it repairs.
+/// Returns whether a fault implies its moment: the sending of its message, or the fault it repairs.
 const fn has_own_moment<M>(fault: &Fault<ProcessId, ProcessSet, M>) -> bool {
-    fault.message().is_some() || matches!(fault, Fault::Recover(_))
+    fault.message().is_some() || matches!(fault, Fault::Recover(_) | Fault::Heal)
 }
 
+/// Completes the error of a line, given the run to which the line could not be added.
+type Advise = fn(why: &str, line: &str, run: &Scenario) -> Option<String>;
+
+#[derive(Clone)]
 enum Added<'a> {
     Resolved(Intervention),
     Pending { line: &'a str, request: Box<Request> },
@@ -136,18 +141,25 @@ fn pending(line: &str, requests: Vec<Request>) -> Vec<Added<'_>> {
 }
 
 /// Returns the faults of a line, or `None` if it is a note or a comment.
-fn read<'a>(base: &Scenario, line: &'a str) -> Result<Option<Vec<Added<'a>>>, String> {
+fn read<'a>(
+    base: &Scenario,
+    earlier: &[Added<'_>],
+    line: &'a str,
+) -> Result<Option<Vec<Added<'a>>>, String> {
     let setup = base.setup();
     let sentence = grammar::read(line, Names { setup: &setup, info: base.info() });
+    let with_examples = |why: &str| {
+        let run = resolved(base, earlier.to_vec());
+        examples::of_same_kind(why, line, run.as_ref().unwrap_or(base))
+            .unwrap_or_else(|| examples::append(why, base))
+    };
 
     let changed = match (base.with_lines(&[line]), &sentence) {
         (Ok(changed), _) => changed,
         (Err(_), Ok(requests)) => return Ok(Some(pending(line, requests.clone()))),
-        (Err(_), Err(Some(why))) => {
-            return Err(examples::append(&format!("`{line}`: {why}"), base));
-        }
+        (Err(_), Err(Some(why))) => return Err(with_examples(&format!("`{line}`: {why}"))),
         (Err(why), Err(None)) if why.len() > MAX_BRIEF_ERROR => return Err(why),
-        (Err(why), Err(None)) => return Err(examples::append(&why, base)),
+        (Err(why), Err(None)) => return Err(with_examples(&why)),
     };
 
     let Some(added) = changed.interventions.get(base.interventions.len()) else { return Ok(None) };
@@ -160,48 +172,110 @@ fn read<'a>(base: &Scenario, line: &'a str) -> Result<Option<Vec<Added<'a>>>, St
     })
 }
 
+/// Returns the run with some faults, if all of them take effect.
+fn resolved(base: &Scenario, faults: Vec<Added<'_>>) -> Option<Scenario> {
+    let (run, _) = resolve(base, faults, |_, _, _| None).ok()?;
+    let refused = simulate_to_end(&run).0.refused;
+    refused
+        .iter()
+        .all(|refusal| usize::from(refusal.intervention) < base.interventions.len())
+        .then_some(run)
+}
+
 /// Resolves the earliest request first, since a fault changes the events after it. Also returns the
 /// notes on the moments.
-fn resolve(base: &Scenario, mut faults: Vec<Added<'_>>) -> Result<(Scenario, Vec<String>), String> {
+fn resolve(
+    base: &Scenario,
+    mut faults: Vec<Added<'_>>,
+    advise: Advise,
+) -> Result<(Scenario, Vec<String>), String> {
     if faults.iter().filter(|fault| matches!(fault, Added::Pending { .. })).count() > MAX_REQUESTS {
         return Err(format!(
             "sentences can add at most {MAX_REQUESTS} faults; write the others as `trigger: fault`"
         ));
     }
 
-    let mut claimants = Vec::new();
-    for (index, fault) in (base.interventions.len()..).zip(&faults) {
-        if let Added::Pending { line, request } = fault
-            && !request.claims.is_empty()
-        {
-            claimants.push((index, *line, request.claims.clone()));
-        }
-    }
-
+    let asked = faults.clone();
     let mut trace = replay(base, &faults)?;
     let mut floor = 0;
     let mut notes = Vec::new();
-    while let Some((index, line, placed)) = earliest(&trace, &faults, floor)? {
-        let earlier =
-            faults[..index].iter().filter(|fault| matches!(fault, Added::Resolved(_))).count();
+    while let Some((index, line, placed)) = earliest(base, &trace, &faults, floor, advise)? {
         faults[index] = Added::Resolved(placed.intervention.clone());
 
         let changed = replay(base, &faults)?;
-        if placed.is_derived {
-            confirm(&trace, &changed, base.interventions.len() + earlier, &placed)
+        let is_spared =
+            is_optional(&asked[index]) && step_at(base, &changed, &faults, index).is_none();
+        if placed.is_derived && !is_spared {
+            confirm(&trace, &changed, position(base, &faults, index), &placed)
                 .map_err(|why| format!("`{line}`: {why}"))?;
         }
         (trace, floor) = (changed, placed.cursor);
         notes.extend(placed.note.filter(|note| !notes.contains(note)));
     }
 
-    for (index, line, claims) in claimants {
-        let activity = Activity::of(&trace);
-        for claim in claims {
-            claim.check(&activity, index).map_err(|why| format!("`{line}`: {why}"))?;
+    Ok((checked(base, &trace, &asked, &faults)?, notes))
+}
+
+fn is_optional(fault: &Added<'_>) -> bool {
+    matches!(fault, Added::Pending { request, .. } if request.is_optional)
+}
+
+/// Checks the claims of the requests that were `asked`, and returns the run without the faults that
+/// `everyone` spares.
+fn checked(
+    base: &Scenario,
+    trace: &Trace,
+    asked: &[Added<'_>],
+    faults: &[Added<'_>],
+) -> Result<Scenario, String> {
+    let happens = |index| step_at(base, trace, faults, index).is_some();
+    let (activity, mut kept) = (Activity::of(trace), Vec::new());
+    for (index, fault) in asked.iter().enumerate() {
+        if let Added::Pending { line, request } = fault {
+            if request.is_optional && !happens(index) {
+                let is_sibling = |at: &usize| {
+                    matches!(&asked[*at], Added::Pending { line: own, request: other }
+                        if own == line && other.is_optional && other.fault.kind() == request.fault.kind())
+                };
+                if (0..asked.len()).filter(is_sibling).any(happens) {
+                    continue;
+                }
+                let why = place(&activity, request, 0, None).err();
+                let why =
+                    why.as_deref().unwrap_or("it affects no process at that moment; name another");
+                return Err(format!("`{line}`: {why}"));
+            }
+            for claim in &request.claims {
+                claim
+                    .check(&activity, position(base, faults, index))
+                    .map_err(|why| format!("`{line}`: {why}"))?;
+            }
         }
+        kept.push(faults[index].clone());
     }
-    Ok((trace.scenario, notes))
+    Ok(if kept.len() < faults.len() {
+        replay(base, &kept)?.scenario
+    } else {
+        trace.scenario.clone()
+    })
+}
+
+/// Returns the index of a resolved fault among the interventions of a replay.
+fn position(base: &Scenario, faults: &[Added<'_>], index: usize) -> usize {
+    let earlier = faults[..index].iter().filter(|fault| matches!(fault, Added::Resolved(_)));
+    base.interventions.len() + earlier.count()
+}
+
+/// Returns the step of a replay in which one of the added faults happens.
+fn step_at(base: &Scenario, trace: &Trace, faults: &[Added<'_>], index: usize) -> Option<u32> {
+    let Added::Resolved(_) = faults[index] else { return None };
+    step_of(trace, position(base, faults, index))
+}
+
+/// Returns the step in which the intervention at `index` happens.
+fn step_of(trace: &Trace, index: usize) -> Option<u32> {
+    (0..trace.len())
+        .find(|step| trace.steps[*step as usize].intervention.map(usize::from) == Some(index))
 }
 
 fn replay(base: &Scenario, faults: &[Added<'_>]) -> Result<Trace, String> {
@@ -216,25 +290,29 @@ fn replay(base: &Scenario, faults: &[Added<'_>]) -> Result<Trace, String> {
 /// Places the pending request that comes first in the run. It is an error if some are pending and
 /// none can be placed.
 fn earliest<'a>(
+    base: &Scenario,
     trace: &Trace,
     faults: &[Added<'a>],
     floor: u32,
+    advise: Advise,
 ) -> Result<Option<(usize, &'a str, Placed)>, String> {
     let activity = Activity::of(trace);
     let (mut placed, mut problems) = (Vec::new(), Vec::new());
     for (index, fault) in faults.iter().enumerate() {
         let Added::Pending { line, request } = fault else { continue };
-        match place(&activity, request, floor) {
+        let previous = index.checked_sub(1).and_then(|at| step_at(base, trace, faults, at));
+        match place(&activity, request, floor, previous) {
             Ok(placement) => placed.push((index, *line, placement)),
-            Err(why) => problems.push((request, format!("`{line}`: {why}"))),
+            Err(_) if request.is_optional && lacks_target(&activity, request) => {}
+            Err(why) => problems.push((request, line, format!("`{line}`: {why}"))),
         }
     }
 
-    // A restart usually lacks its crash because the sentence of that crash is wrong.
-    let is_restart = |request: &Request| matches!(request.fault, Fault::Recover(_));
-    let problem = problems.into_iter().min_by_key(|(request, _)| is_restart(request));
+    // A repair usually lacks its fault because the sentence of that fault is wrong.
+    let is_repair = |request: &Request| matches!(request.fault, Fault::Recover(_) | Fault::Heal);
+    let problem = problems.into_iter().min_by_key(|(request, ..)| is_repair(request));
     match (placed.into_iter().min_by_key(|(.., placement)| placement.cursor), problem) {
-        (None, Some((_, problem))) => Err(problem),
+        (None, Some((_, line, why))) => Err(advise(&why, line, &trace.scenario).unwrap_or(why)),
         (first, _) => Ok(first),
     }
 }

@@ -10,7 +10,7 @@ use crate::heard::say;
 
 /// Asserts that each row's lines, separated by ` & `, get an error with the row's words.
 #[track_caller]
-fn refuses(name: &str, rows: &[(&str, &str)]) {
+pub(super) fn refuses(name: &str, rows: &[(&str, &str)]) {
     let (base, mut wrong) = (run(name), Vec::new());
     for (typed, words) in rows {
         match with_faults(&base, &typed.split(" & ").collect::<Vec<_>>()) {

@@ -4,16 +4,18 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::{
     activity::{Act, Activity},
+    duration,
     event::{self, Object, Quantity, Verb},
-    processes, saga,
+    processes, saga, step_of,
     template::{Words, capture, cardinal, joined},
 };
 use crate::{
     event::Event,
-    protocol::{ProcessId, ProcessSet, Setup},
+    protocol::{ProcessId, ProcessSet, Setup, Work},
     scenario::Fault,
     story::facts::{events::crashed, faults::stopped},
     trace::Trace,
+    vocabulary::saga::Call,
 };
 
 /// The advice that follows a false consequence.
@@ -26,8 +28,10 @@ pub(super) enum Claim {
     Crash(Consequence),
     /// The partition stops this message.
     Missed(Missed),
-    /// The compensation of this step begins.
-    Compensates(u8),
+    /// This step or compensation begins.
+    Begins(Call),
+    /// The fault, of which its clause has `faults`, is repaired after this many ticks.
+    Lasts { ticks: u32, faults: usize },
     /// No other failure of local work replaces this one, or is replaced by it.
     SoleFailure,
     /// This process has nothing in its log when it restarts.
@@ -107,15 +111,17 @@ impl Claim {
     pub(super) fn check(&self, activity: &Activity<'_>, index: usize) -> Result<(), String> {
         let trace = activity.trace;
         let fault = trace.scenario.interventions[index].fault;
-        let step = (0..trace.len())
-            .find(|step| trace.steps[*step as usize].intervention.map(usize::from) == Some(index));
+        let step = step_of(trace, index);
 
         match (self, step) {
-            (Self::Compensates(undone), _) => saga::expect_compensation(activity, *undone),
+            (Self::Begins(call), _) => saga::expect_begun(activity, *call),
             (Self::SoleFailure, _) => expect_sole_failure(trace, step, fault),
             (_, None) => Err(format!("the fault does not happen in this run; {LEAVE_OUT}")),
             (Self::Crash(consequence), Some(step)) => consequence.check(activity, step, fault),
             (Self::Missed(missed), Some(step)) => missed.check(activity, step, fault),
+            (&Self::Lasts { ticks, faults }, Some(step)) => {
+                duration::check(trace, step, fault, ticks, faults)
+            }
             (Self::EmptyLog(id), Some(step)) => expect_empty_log(trace, step, *id),
         }
     }
@@ -250,9 +256,16 @@ fn expect_sole_failure(trace: &Trace, step: Option<u32>, fault: Fault) -> Result
     }
 
     let name = trace.setup.name(process);
-    let mut services = trace.setup.workers().into_iter();
-    let example = match services.position(|id| id == process) {
-        Some(index) if trace.setup.is_built_in_saga() => format!("C{} fails twice", index + 1),
+    let next =
+        (step..trace.len()).flat_map(|later| trace.events_of(later)).find_map(
+            |event| match *event {
+                Event::WorkBegan { process: id, work } if id == process => Some(work),
+                _ => None,
+            },
+        );
+    let example = match next.filter(|_| trace.setup.is_built_in_saga()) {
+        Some(Work::Step(index)) => format!("step {} fails twice", index + 1),
+        Some(Work::Compensate(index)) => format!("C{} fails twice", index + 1),
         _ => format!("the next 2 pieces of local work of {name} fail"),
     };
     Err(format!(

@@ -199,7 +199,9 @@ fn by_verb(words: Words<'_>, setup: &Setup, it: Option<ProcessId>) -> Result<Des
             who = before;
         }
         let Some(found) = predicate(rest, setup, ProcessId(0)) else { continue };
-        let group = processes::read(who, setup, ProcessSet::EMPTY).unwrap_or_default();
+        let is_fault = matches!(found.verb, Some(Verb::Crashes | Verb::Restarts));
+        let read = if is_fault { processes::targets } else { processes::read };
+        let group = read(who, setup, ProcessSet::EMPTY).unwrap_or_default();
         match group.into_iter().next().map_or_else(|| subject(who), Ok) {
             Ok(process) => {
                 let others = group.without(ProcessSet::one(process));

@@ -1,13 +1,108 @@
 //! Suggests sentences that work in a run.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
 
-use super::{activity::Activity, event::Verb, grammar, pending, resolve, saga};
+use super::{
+    activity::Activity,
+    event::Verb,
+    grammar, pending, processes, resolved, saga,
+    template::{Words, cardinal, has_any, is_any, joined, spaced},
+};
 use crate::{
     protocol::{ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Scenario, phrases::Names},
     simulate::simulate_to_end,
 };
+
+/// The words that suggest a kind of fault, and a sentence of that kind. `{p}` and `{q}` are processes,
+/// `{m}` is a message, and `{n}` is a number.
+const KINDS: &[(&str, &str)] = &[
+    ("delay|delays|delayed|late", "delay {m} by {n} ticks"),
+    ("drop|drops|dropped|lose|lost", "drop {m}"),
+    ("heal|heals|healed|reconnect|reconnects", "heal the network"),
+    (
+        "partition|partitioned|isolate|isolated|disconnect|disconnected|cut",
+        "partition {p} from {q}",
+    ),
+    ("restart|restarts|recover|recovers|reboot|reboots", "restart {p}"),
+    ("crash|crashes|crashed|kill|dies", "crash {p}"),
+    ("duplicate|duplicates|duplicated|twice", "duplicate {m}"),
+];
+
+fn works(phrase: &str, run: &Scenario) -> bool {
+    let requests = grammar::read(phrase, Names { setup: &run.setup(), info: run.info() });
+    requests.is_ok_and(|all| resolved(run, pending(phrase, all)).is_some())
+}
+
+/// Appends a sentence for the kind of fault that a line suggests to its error. The sentence keeps the
+/// processes of the line, and its moment if that works.
+pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<String> {
+    let (text, setup) = (spaced(line), run.setup());
+    let all: Vec<&str> = text.split_whitespace().take(grammar::MAX_WORDS).collect();
+    let clauses = || all.split(|word| is_any(word, "then"));
+    let is_unread = |words: &Words<'_>| {
+        grammar::read(&joined(words), Names { setup: &setup, info: run.info() }).is_err()
+    };
+    let words = clauses().find(is_unread).or_else(|| clauses().next_back())?;
+
+    let start = (0..words.len()).find(|at| grammar::begins_moment(words, *at));
+    let (fault, moment) = words.split_at(start.unwrap_or(words.len()));
+    // `twice` also counts failed work, which the general examples cover.
+    let (_, form) =
+        KINDS.iter().find(|(signs, _)| has_any(fault, signs) && !has_any(fault, "fails|failed"))?;
+    let mut named =
+        fault.chunks(1).filter_map(|word| processes::one(word, &setup, ProcessSet::EMPTY).ok());
+    let (first, second) =
+        (named.next().or_else(|| setup.workers().into_iter().next())?, named.next());
+    let number = words
+        .windows(2)
+        .filter(|pair| is_any(pair[0], "by|for|after"))
+        .find_map(|pair| cardinal(pair[1]));
+
+    let mut example = form.replace("{n}", &number.unwrap_or(100).to_string());
+    if example.contains("{m}") {
+        let is_receiver = second.is_none() && has_any(fault, "to");
+        let (from, to) = if is_receiver { (None, Some(first)) } else { (Some(first), second) };
+        example = example.replace("{m}", &message(fault, from, to, run)?);
+    }
+    let example = example
+        .replace("{p}", setup.name(first))
+        .replace("{q}", second.map_or("the others", |id| setup.name(id)));
+
+    let own = joined(moment.split(|word| is_any(word, ",|and")).next()?);
+    let tick = format!("at tick {}", number.unwrap_or(20));
+    let usual = if number.is_some() { tick.as_str() } else { "after it votes" };
+    let mut sentences =
+        [own.as_str(), usual, &tick].into_iter().map(|moment| format!("{example} {moment}"));
+    let sentence = sentences.find(|sentence| works(sentence, run))?;
+    let stop = if why.ends_with('?') { "" } else { "." };
+    Some(format!("{why}{stop} One fault of this kind that works is `{}`", sentence.trim_end()))
+}
+
+/// Names a message between two ends, and prefers one whose name is among the words.
+fn message(
+    words: Words<'_>,
+    from: Option<ProcessId>,
+    to: Option<ProcessId>,
+    run: &Scenario,
+) -> Option<String> {
+    let trace = simulate_to_end(run).0;
+    let between = trace
+        .messages
+        .iter()
+        .filter(|it| from.is_none_or(|id| id == it.from) && to.is_none_or(|id| id == it.to));
+    let found = between.min_by_key(|it| !has_any(words, &it.name))?;
+    Some(format!(
+        "{} from {} to {}",
+        found.name,
+        trace.setup.name(found.from),
+        trace.setup.name(found.to)
+    ))
+}
 
 /// Appends examples with the processes, messages and records of a run to an error.
 pub(super) fn append(why: &str, base: &Scenario) -> String {
@@ -33,16 +128,14 @@ pub(super) fn append(why: &str, base: &Scenario) -> String {
     {
         phrases.push(format!("drop {} to {}", send.name, setup.name(peer)));
     }
-    phrases.retain(|phrase| {
-        let requests = grammar::read(phrase, Names { setup, info: base.info() });
-        requests.is_ok_and(|all| resolve(base, pending(phrase, all)).is_ok())
-    });
+    phrases.retain(|phrase| works(phrase, base));
     phrases.push(format!("crash {worker} after step 5, then restart it"));
 
     let mut advice = String::new();
     if setup.is_built_in_saga() {
         phrases.push(format!("step {} fails", setup.participants));
-        advice = " A compensation fails with `C1 fails`.".into();
+        advice =
+            " A compensation fails with `C1 fails`, where 1 is the step that it undoes.".into();
         if base.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
             advice = format!("{advice} {}.", saga::how_to_fail(setup));
         }

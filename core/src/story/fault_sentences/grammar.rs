@@ -4,12 +4,15 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{
     claims::{self, Claim, Consequence},
+    duration,
     event::{self, Description, Object, Quantity},
     has_own_moment,
     peers::Extent,
     processes,
     saga::{self, Milestone},
-    template::{Words, capture, cardinal, fits, is_any, joined, spaced, stripped, trimmed},
+    template::{
+        Words, capture, cardinal, fits, has_any, is_any, joined, spaced, stripped, trimmed,
+    },
 };
 use crate::{
     protocol::{ProcessId, ProcessSet, Setup},
@@ -33,6 +36,8 @@ pub(super) struct Request {
     pub(super) when: When,
     /// Whether the crash is caused by an error in the nearest forced write.
     pub(super) is_disk_error: bool,
+    /// Whether the fault is one of those on `everyone`, which spare a process that they cannot affect.
+    pub(super) is_optional: bool,
     /// The other things that the sentence says about the run.
     pub(super) claims: Vec<Claim>,
 }
@@ -56,10 +61,12 @@ pub(super) enum Message {
 pub(super) enum When {
     Unstated,
     Trigger(Trigger),
-    /// This many ticks after the crash that a restart repairs.
+    /// This many ticks after the crash or partition that is repaired.
     TicksLater(u32),
-    /// A few timeouts after the crash that a restart repairs.
+    /// A few timeouts after the crash or partition that is repaired.
     Later,
+    /// This many ticks after the fault of the previous request.
+    Ending(u32),
     /// Just after the first event, which must precede the second.
     After(Description, Option<Description>),
     Before(Description),
@@ -80,7 +87,8 @@ enum Kind {
     Heal,
 }
 
-const RESTARTS: &str = "restart|restarts|restarted|recover|recovers|recovered|comes|came";
+const REPAIRS: &str =
+    "restart|restarts|restarted|recover|recovers|recovered|comes|came|heal|heals|healed";
 
 /// The wordings of faults besides those of a scenario file.
 const FAULTS: &[(&str, Kind)] = &[
@@ -98,8 +106,8 @@ const FAULTS: &[(&str, Kind)] = &[
     ("* is|was|gets? lost|dropped", Kind::Drop),
     ("the? network? duplicate|duplicates|duplicated *", Kind::Duplicate),
     ("* is|was|gets? duplicated", Kind::Duplicate),
-    ("the? network? delay|delays|delayed * by * ticks", Kind::Delay),
-    ("* is|was|gets? delayed by * ticks", Kind::Delay),
+    ("the? network? delay|delays|delayed * by|for * ticks", Kind::Delay),
+    ("* is|was|gets? delayed by|for * ticks", Kind::Delay),
     ("the? network? delay|delays|delayed *", Kind::Delay),
     ("* is|was|gets? delayed", Kind::Delay),
     ("* is|are? cut off from *", Kind::Cut { both_ways: true }),
@@ -110,7 +118,10 @@ const FAULTS: &[(&str, Kind)] = &[
     ("partition *", Kind::Partition),
     ("a partition blocks|blocked messages from * to *", Kind::Cut { both_ways: false }),
     ("the? link from * to * is? cut", Kind::Cut { both_ways: false }),
-    ("the? network|partition heals|healed", Kind::Heal),
+    ("the? network|partition is? heals|healed", Kind::Heal),
+    ("heal the? network|partition", Kind::Heal),
+    ("heal it?", Kind::Heal),
+    ("it? heals|healed", Kind::Heal),
 ];
 
 const MOMENT_WORDS: &str =
@@ -130,7 +141,10 @@ pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<
     let mut last_clause = 0;
     while !rest.is_empty() {
         let (first, others) = split_clause(rest);
-        let more = clause(first, names, it)?;
+        let more = match duration::split_off(first) {
+            Some((fault, ticks)) => duration::with_repairs(clause(&fault, names, it)?, ticks)?,
+            None => clause(first, names, it)?,
+        };
         if !requests.is_empty() && more.iter().any(Request::lacks_moment) {
             return Err(Some(format!("`{}` needs a moment", joined(first))));
         }
@@ -165,12 +179,13 @@ fn follow_lost_record(request: &mut Request, setup: &Setup) -> Result<(), String
     Ok(())
 }
 
-/// Splits a sentence at `then`, or before its next crash or restart.
+/// Splits a sentence at `then`, or before its next crash or repair.
 fn split_clause(words: Words<'_>) -> (Words<'_>, Words<'_>) {
     for at in 1..words.len() {
         let (first, rest) = words.split_at(at);
         let next = stripped(&[",? and? then? *"], rest);
-        let starts_with = |verbs| next.iter().take(2).any(|word| is_any(word, verbs));
+        let start = stripped(&["the network|partition *"], next);
+        let starts_with = |verbs| start.iter().take(2).any(|word| is_any(word, verbs));
 
         // Before a fault has its moment, `and` and commas join the processes of a group.
         let is_timed =
@@ -178,9 +193,9 @@ fn split_clause(words: Words<'_>) -> (Words<'_>, Words<'_>) {
         let is_next = fits(",? and? then *", rest)
             || is_timed
                 && next.len() < rest.len()
-                && (starts_with(RESTARTS) || starts_with("crash|crashes"))
+                && (starts_with(REPAIRS) || starts_with("crash|crashes"))
             || is_any(rest[0], "and")
-                && stripped(&["it *"], next).first().is_some_and(|verb| is_any(verb, RESTARTS));
+                && stripped(&["it *"], next).first().is_some_and(|verb| is_any(verb, REPAIRS));
         if is_next {
             return (trimmed(first), next);
         }
@@ -194,10 +209,10 @@ fn clause(
     names: Names<'_>,
     it: ProcessSet,
 ) -> Result<Vec<Request>, Option<String>> {
-    if let Some((step, sentence)) = saga::compensation_failure(words, names.setup) {
+    if let Some((call, sentence)) = saga::failed_attempts(words, names.setup) {
         let mut requests = read(&sentence, names)?;
         for request in &mut requests {
-            request.claims.push(Claim::Compensates(step));
+            request.claims.push(Claim::Begins(call));
         }
         return Ok(requests);
     }
@@ -205,11 +220,7 @@ fn clause(
     let cause = capture("* , because its disk reported an error", words);
     let (words, is_disk_error) = cause.map_or((words, false), |holes| (holes[0], true));
 
-    let begins_moment = |at: &usize| {
-        is_any(words[*at], MOMENT_WORDS)
-            || fits("* ticks later", &words[*at..]) && words.len() - at == 3
-    };
-    let (faults, moment) = match (0..words.len()).find(begins_moment) {
+    let (faults, moment) = match (0..words.len()).find(|at| begins_moment(words, *at)) {
         Some(0) => {
             if let Some(mark) = words.iter().rposition(|word| is_any(word, ":|,")) {
                 saga::refuse_moment(&words[mark + 1..], names.setup)?;
@@ -230,6 +241,9 @@ fn clause(
         }
     };
 
+    let mentions =
+        |part: Words<'_>| part.iter().filter(|word| is_any(word, processes::EVERYONE)).count();
+    let is_optional = faults.len() > 1 && mentions(words) > mentions(moment);
     let has_empty_log = words.windows(4).any(|phrase| fits("with an empty log", phrase));
     let request = |fault: Fault<ProcessId, ProcessSet, Message>| {
         let when = when(trimmed(moment), names, antecedent(&fault, moment))?;
@@ -238,9 +252,20 @@ fn clause(
             Fault::Recover(id) if has_empty_log => vec![Claim::EmptyLog(id)],
             _ => Vec::new(),
         };
-        Ok(Request { fault, when, is_disk_error, claims })
+        Ok(Request { fault, when, is_disk_error, is_optional, claims })
     };
     faults.into_iter().map(request).collect()
+}
+
+/// Returns whether a moment begins at a word. Unless an event follows it, `once` is a count.
+pub(super) fn begins_moment(words: Words<'_>, at: usize) -> bool {
+    match words[at..] {
+        [word, ref rest @ ..] if is_any(word, "once") => {
+            rest.first().is_some_and(|next| !is_any(next, MOMENT_WORDS) && !is_any(next, ",|and"))
+        }
+        [_, unit, last] if fits("ticks later", &[unit, last]) => true,
+        _ => is_any(words[at], MOMENT_WORDS),
+    }
 }
 
 /// Returns the error in the fault of `MOMENT: FAULT` or `MOMENT, FAULT`. The reader of scenario
@@ -259,7 +284,7 @@ fn antecedent(
     fault: &Fault<ProcessId, ProcessSet, Message>,
     moment: Words<'_>,
 ) -> Option<ProcessId> {
-    let has_pronoun = moment.iter().any(|word| is_any(word, "it|its"));
+    let has_pronoun = has_any(moment, "it|its");
     match *fault {
         Fault::Cut { from, .. } if has_pronoun && from.len() == 1 => from.into_iter().next(),
         _ => fault.process().copied(),
@@ -296,13 +321,8 @@ fn of_kind(
     it: ProcessSet,
 ) -> Result<Faults, String> {
     let first = holes.first().copied().unwrap_or(&["it"]);
-    let machines = || {
-        let all = processes::read(first, setup, it)?;
-        let is_first = move |id: &ProcessId| {
-            setup.on_host_of(*id).intersection(all).into_iter().next() == Some(*id)
-        };
-        Ok::<_, String>(all.into_iter().filter(is_first))
-    };
+    let machines =
+        || processes::targets(first, setup, it).map(|all| processes::machines(all, setup));
 
     Ok(match kind {
         Kind::Crash => machines()?.map(Fault::Crash).collect(),
@@ -319,17 +339,13 @@ fn of_kind(
             messages(first, setup)?.into_iter().map(delay).collect()
         }
         Kind::Cut { both_ways } => {
-            let (from, to) = if let Some(others) = holes.get(1) {
-                processes::sides(first, others, setup, it)?
-            } else {
-                let named = processes::read(first, setup, it)?;
-                let from: ProcessSet =
-                    named.into_iter().flat_map(|id| setup.on_host_of(id)).collect();
-                (from, setup.ids().collect::<ProcessSet>().without(from))
+            let sides = match holes.get(1) {
+                Some(others) => processes::sides(first, others, setup, it)?,
+                None => processes::isolated(first, setup, it)?,
             };
-            vec![Fault::Cut { from, to, both_ways }]
+            sides.into_iter().map(|(from, to)| Fault::Cut { from, to, both_ways }).collect()
         }
-        Kind::Partition if machines()?.count() > 1 => {
+        Kind::Partition if machines()?.count() > 1 && !processes::is_each(first) => {
             return Err(format!(
                 "the sides of the partition are ambiguous; write `partition A from B`, or `isolate {}` to keep those together",
                 joined(first)
@@ -350,7 +366,7 @@ fn messages(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {
 
     let (mut from, mut receivers) = (None, vec![None]);
     if let Some(at) = name.iter().rposition(|word| is_any(word, "to")) {
-        let group = processes::read(&name[at + 1..], setup, ProcessSet::EMPTY)?;
+        let group = processes::targets(&name[at + 1..], setup, ProcessSet::EMPTY)?;
         (name, receivers) = (&name[..at], group.into_iter().map(Some).collect());
     }
     if let Some(at) = name.iter().rposition(|word| is_any(word, "from|of"))

@@ -6,6 +6,7 @@ use core::cmp::max_by_key;
 use super::{
     activity::{Act, Activity, key},
     ambiguity,
+    duration::has_event,
     event::{Description, Object, Quantity, Side, Verb},
     grammar::{Message, ONE_MESSAGE, Request, When},
     saga, totals,
@@ -38,10 +39,12 @@ impl Placed {
 }
 
 /// Places a request no earlier than `floor`, the cursor of the latest fault placed so far.
+/// `previous` is the step of the previous request's fault, if it has happened.
 pub(super) fn place(
     activity: &Activity<'_>,
     request: &Request,
     floor: u32,
+    previous: Option<u32>,
 ) -> Result<Placed, String> {
     let trace = activity.trace;
     let fault = request.fault.try_map_message(|described| message(activity, described))?;
@@ -54,20 +57,20 @@ pub(super) fn place(
         let cursor = trace.cursor_of(&trigger).unwrap_or_else(|| trace.len()).max(floor);
         Ok(Placed { is_derived: false, ..Placed::derived(trigger, fault, cursor) })
     };
-    let after_crash = |ticks: u32| {
-        let crashed = trace.at(unrepaired_crash(activity, fault)? + 1);
-        given(Trigger::Tick(crashed.0.saturating_add(ticks)))
-    };
+    let later = |step: u32, ticks| given(Trigger::Tick(trace.at(step + 1).0.saturating_add(ticks)));
 
     let mut trigger = None;
     let cursor = match (&request.when, fault) {
         (When::Trigger(trigger), _) => return given(trigger.clone()),
-        (When::TicksLater(ticks), _) => return after_crash(*ticks),
+        (When::TicksLater(ticks), _) => return later(unrepaired(activity, fault)?, *ticks),
+        (When::Ending(ticks), _) => {
+            return later(previous.ok_or("the fault does not happen in this run")?, *ticks);
+        }
         (When::Later, _) => {
             let timeout = u32::from(trace.scenario.environment.timeout_ticks);
-            return after_crash(TIMEOUTS_UNTIL_LATER * timeout);
+            return later(unrepaired(activity, fault)?, TIMEOUTS_UNTIL_LATER * timeout);
         }
-        (When::Unstated, Fault::Recover(_)) => unrepaired_crash(activity, fault)? + 1,
+        (When::Unstated, Fault::Recover(_) | Fault::Heal) => unrepaired(activity, fault)? + 1,
         (When::Unstated, _) => match fault.message().and_then(|message| trace.message(*message)) {
             Some(id) => trace.messages[id.index()].sent_in + 1,
             None => return given(Trigger::Tick(0)),
@@ -127,11 +130,33 @@ fn disk_error(
     Ok(Placed::derived(trigger, fault, cursor))
 }
 
-/// Returns the step of the crash that a restart repairs.
-fn unrepaired_crash(activity: &Activity<'_>, fault: Fault) -> Result<u32, String> {
+/// Returns whether a request has no message to act on, or no crash to repair.
+pub(super) fn lacks_target(activity: &Activity<'_>, request: &Request) -> bool {
+    match (&request.fault, request.fault.message()) {
+        (Fault::Recover(id), _) => {
+            matches!(request.when, When::Ending(_))
+                || unrepaired(activity, Fault::Recover(*id)).is_err()
+        }
+        (_, Some(Message::Described { object, from, to, .. })) => {
+            sent(activity, object, *from, *to).is_empty()
+        }
+        _ => false,
+    }
+}
+
+/// Returns the step of the crash that a restart repairs, or of the last partition that a heal does.
+fn unrepaired(activity: &Activity<'_>, fault: Fault) -> Result<u32, String> {
+    let trace = activity.trace;
+    if fault == Fault::Heal {
+        return (0..trace.len())
+            .rev()
+            .take_while(|step| !trace.events_of(*step).contains(&Event::Healed))
+            .find(|step| has_event(trace, *step, |event| matches!(event, Event::Cut { .. })))
+            .ok_or_else(|| "this run has no partition to heal; add one".into());
+    }
     let Fault::Recover(process) = fault else {
         return Err(
-            "only a restart can happen some ticks later; name a moment, such as `at tick 200`"
+            "only a restart or a heal can happen some ticks later; name an event, or a tick counted from the start"
                 .into(),
         );
     };
@@ -366,6 +391,20 @@ pub(super) fn expected_senders(activity: &Activity<'_>, first: &Act<'_>) -> Proc
     sends().filter(|act| act.name == request.name).filter_map(|act| act.peer).collect()
 }
 
+/// Returns the sends of a message. An end that is `None` matches any process.
+fn sent<'a>(
+    activity: &Activity<'a>,
+    object: &Object,
+    from: Option<ProcessId>,
+    to: Option<ProcessId>,
+) -> Vec<Act<'a>> {
+    let is_between = |act: &Act<'_>| {
+        from.is_none_or(|sender| sender == act.process) && (to.is_none() || to == act.peer)
+    };
+    let sends = activity.all().filter(|act| act.verb == Verb::Sends);
+    activity.named(sends.filter(is_between).collect(), object, "")
+}
+
 fn message(activity: &Activity<'_>, message: &Message) -> Result<MessageRef, String> {
     let trace = activity.trace;
     let sends = || activity.all().filter(|act| act.verb == Verb::Sends);
@@ -375,10 +414,7 @@ fn message(activity: &Activity<'_>, message: &Message) -> Result<MessageRef, Str
         Message::Described { object, from, to, is_copy } => (object, *from, *to, *is_copy),
     };
 
-    let is_between = |act: &Act<'_>| {
-        from.is_none_or(|sender| sender == act.process) && (to.is_none() || to == act.peer)
-    };
-    let mut acts = activity.named(sends().filter(is_between).collect(), object, "");
+    let mut acts = sent(activity, object, from, to);
 
     // The site leaves out a sole leader when it names the other end.
     let leaders = trace.setup.leaders();

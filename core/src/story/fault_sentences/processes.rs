@@ -1,12 +1,14 @@
 //! Reads the name of a process or a group, such as `the coordinator` or `all three participants`.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{format, string::String, vec, vec::Vec};
 
-use super::template::{Words, capture, cardinal, fits, is_any, joined, stripped};
+use super::template::{Words, capture, cardinal, fits, has_any, is_any, joined, stripped};
 use crate::{
     protocol::{ProcessId, ProcessSet, Setup},
     scenario::phrases,
 };
+
+pub(super) const EVERYONE: &str = "everyone|everybody";
 
 /// Reads a list of processes and groups. A pronoun stands for `it`.
 pub(super) fn read(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<ProcessSet, String> {
@@ -56,13 +58,59 @@ fn counted_role(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
     }
 }
 
+/// Reads the processes that a fault acts on. Here `everyone` is more than the participants.
+pub(super) fn targets(
+    words: Words<'_>,
+    setup: &Setup,
+    it: ProcessSet,
+) -> Result<ProcessSet, String> {
+    let named = read(words, setup, it)?;
+    Ok(if has_any(words, EVERYONE) { setup.ids().collect() } else { named })
+}
+
+/// Returns the first of the processes on each machine.
+pub(super) fn machines(all: ProcessSet, setup: &Setup) -> impl Iterator<Item = ProcessId> {
+    all.into_iter()
+        .filter(move |id| setup.on_host_of(*id).intersection(all).into_iter().next() == Some(*id))
+}
+
+/// Returns whether the words take the members of a group one by one.
+pub(super) fn is_each(words: Words<'_>) -> bool {
+    has_any(words, "each|every") || has_any(words, EVERYONE)
+}
+
+/// The two sides of each of some partitions.
+type Sides = Vec<(ProcessSet, ProcessSet)>;
+
+/// Reads the machines that are cut off from all others, together or one by one.
+pub(super) fn isolated(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<Sides, String> {
+    let hosts = machines(targets(words, setup, it)?, setup).map(|id| setup.on_host_of(id));
+    let apart = |side| (side, setup.ids().collect::<ProcessSet>().without(side));
+    Ok(if is_each(words) {
+        hosts.map(apart).collect()
+    } else {
+        vec![apart(hosts.flatten().collect())]
+    })
+}
+
+/// Reads a side such as `the others`, and returns the group of which it is the rest.
+fn rest_of(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
+    match words {
+        [_, _, noun] if fits("the other *", words) && noun.ends_with(['s', 'S']) => {
+            role(noun, setup)
+        }
+        _ if fits(EVERYONE, words) || fits("the others", words) => Some(setup.ids().collect()),
+        _ => None,
+    }
+}
+
 /// Reads the two sides of a partition, which must say who is on each.
 pub(super) fn sides(
     first: Words<'_>,
     second: Words<'_>,
     setup: &Setup,
     it: ProcessSet,
-) -> Result<(ProcessSet, ProcessSet), String> {
+) -> Result<Sides, String> {
     for side in [first, second] {
         let mut items = side.split(|word| is_any(word, ",|and"));
         if let Some(count) = items.find(|item| is_partial_count(item, setup)) {
@@ -73,17 +121,19 @@ pub(super) fn sides(
         }
     }
 
-    // Elsewhere, `everyone` means the participants. Here it includes the coordinator.
-    let is_everyone = |side| fits("everyone|everybody", side);
-    let rest = |side| setup.ids().collect::<ProcessSet>().without(side);
-    let (from, to) = (read(first, setup, it)?, read(second, setup, it)?);
-    if is_everyone(second) {
-        Ok((from, rest(from)))
-    } else if is_everyone(first) {
-        Ok((rest(to), to))
+    let groups = |words| {
+        if is_each(words) {
+            return Ok(isolated(words, setup, it)?.into_iter().map(|(side, _)| side).collect());
+        }
+        read(words, setup, it).map(|side| vec![side])
+    };
+    Ok(if let Some(all) = rest_of(second, setup) {
+        groups(first)?.into_iter().map(|from| (from, all.without(from))).collect()
+    } else if let Some(all) = rest_of(first, setup) {
+        groups(second)?.into_iter().map(|to| (all.without(to), to)).collect()
     } else {
-        Ok((from, to))
-    }
+        vec![(targets(first, setup, it)?, targets(second, setup, it)?)]
+    })
 }
 
 /// Returns whether the words count only some of a role, as `4 participants` and `the other 4` may.
@@ -125,7 +175,7 @@ fn group(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
         return nth(setup.leaders(), "1");
     }
 
-    if fits("everyone|everybody", words) {
+    if fits(EVERYONE, words) {
         return Some(setup.workers());
     }
 

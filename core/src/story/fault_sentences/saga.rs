@@ -249,9 +249,15 @@ fn failure(words: Words<'_>, setup: &Setup) -> Option<(Call, Option<u16>)> {
     }
 }
 
-/// Reads the failure of a compensation. Returns the step, and the sentence that means the same.
-pub(super) fn compensation_failure(words: Words<'_>, setup: &Setup) -> Option<(u8, String)> {
-    let (Call::Compensation(step), times) = failure(words, setup)? else { return None };
+/// Reads failed attempts at a step or a compensation. Returns the call, and the sentence that means
+/// the same. Without a count, the failure of a step is a vote instead.
+pub(super) fn failed_attempts(words: Words<'_>, setup: &Setup) -> Option<(Call, String)> {
+    let (call, times) = failure(words, setup)?;
+    let step = match call {
+        Call::Step(step) if fits("* once|twice|time|times", words) => step,
+        Call::Compensation(step) => step,
+        _ => return None,
+    };
     if step >= setup.participants {
         return None;
     }
@@ -262,28 +268,40 @@ pub(super) fn compensation_failure(words: Words<'_>, setup: &Setup) -> Option<(u
         Some(1) => format!("the next local work of s{number} fails"),
         Some(times) => format!("the next {times} pieces of local work of s{number} fail"),
     };
-    Some((step, format!("{fault} after step {number} completes")))
+    Some(match call {
+        Call::Step(_) => (call, format!("{fault} at tick 0")),
+        _ => (call, format!("{fault} after step {number} completes")),
+    })
 }
 
 /// Returns an error if a fault that has been given a moment is the failure of a call.
 pub(super) fn refuse_moment(fault: Words<'_>, setup: &Setup) -> Result<(), String> {
-    if failure(fault, setup).is_none() {
-        return Ok(());
-    }
+    let Some((call, _)) = failure(fault, setup) else { return Ok(()) };
+    let text = joined(fault);
+    let advice = if matches!(call, Call::Step(_)) && fits("* fails|failed", fault) {
+        format!("write `{text}` for a refusal, or `{text} once` for a failure that is retried")
+    } else {
+        "say only how often it fails".into()
+    };
     Err(format!(
-        "`{}` takes no moment, because it happens when the service does that work; remove the moment",
-        joined(fault)
+        "`{text}` takes no moment, because it happens when the service does that work; {advice}"
     ))
 }
 
-/// Returns an error unless the compensation of a step begins in a run.
-pub(super) fn expect_compensation(activity: &Activity<'_>, step: u8) -> Result<(), String> {
-    let begun = Some((Call::Compensation(step), Stage::Begun));
+/// Returns an error unless a step or a compensation begins in a run.
+pub(super) fn expect_begun(activity: &Activity<'_>, call: Call) -> Result<(), String> {
+    let begun = Some((call, Stage::Begun));
     let setup = &activity.trace.setup;
     if activity.all().any(|act| is_service(setup, act.process) && progress(activity, &act) == begun)
     {
         return Ok(());
     }
+    let Call::Compensation(step) = call else {
+        return Err(
+            "that step never begins in this run; remove the fault that ends the saga before it"
+                .into(),
+        );
+    };
     let number = u16::from(step) + 1;
     Err(format!("step {number} is never compensated in this run. {}", how_to_fail(setup)))
 }

@@ -31,6 +31,11 @@ pub(super) fn is_any(word: &str, alternatives: &str) -> bool {
     alternatives.split('|').any(|alternative| alternative.eq_ignore_ascii_case(word))
 }
 
+/// Returns whether any of the words is one of the alternatives.
+pub(super) fn has_any(words: Words<'_>, alternatives: &str) -> bool {
+    words.iter().any(|word| is_any(word, alternatives))
+}
+
 /// Matches words against a template, and returns those that each `*` stands for.
 ///
 /// `*` is one or more words, as few as possible. `a|b` is either word, and a final `?` makes it
