@@ -38,7 +38,7 @@ use thiserror::Error;
 pub use waits::Waits;
 
 use crate::{
-    event::MessageId,
+    event::{Event, MessageId},
     fault::Budget,
     num::bounded,
     protocol::{Convention, ProcessId, ProcessSet},
@@ -196,6 +196,7 @@ impl Batch {
     /// Simulates a draft with the random losses for its seed.
     fn with_losses(&self, draft: Draft) -> RandomRun {
         let given = self.scenario.interventions.len();
+        let planned = draft.interventions.len();
         let seed = draft.seed;
         let is_lost = |message: MessageId| {
             let place = bounded::<u32>(message.index());
@@ -203,8 +204,7 @@ impl Batch {
             random.below(THOUSAND) < self.rates.lost.into()
         };
         let mut trace = simulate_with_losses(&valid(draft), &is_lost);
-        let is_at_limit = trace.scenario.interventions.len() == MAX_INTERVENTIONS
-            && self.budget() != Budget::NONE;
+        let is_at_limit = self.budget() != Budget::NONE && outlasts_faults(&trace, planned);
 
         // Remove the random faults that had no effect. The run may then end earlier and make others
         // ineffective, so repeat until none is left.
@@ -295,6 +295,20 @@ impl Batch {
             }
         }
     }
+}
+
+/// Returns whether a process changed after the run had no room for more interventions, of which
+/// the first `planned` are not random losses. Futile retries also use up the room, given enough
+/// patience, but that hides no outcome.
+fn outlasts_faults(trace: &Trace, planned: usize) -> bool {
+    if trace.scenario.interventions.len() < MAX_INTERVENTIONS {
+        return false;
+    }
+
+    let is_loss = |place: u16| usize::from(place) >= planned;
+    let last_loss = trace.steps.iter().rposition(|step| step.intervention.is_some_and(is_loss));
+    let earlier = trace.events_until(bounded(last_loss.unwrap_or(0))).len();
+    trace.events[earlier..].iter().any(|event| matches!(event, Event::Changed { .. }))
 }
 
 /// Returns the index of the last fault before a design's run contradicts its assumptions.

@@ -22,8 +22,8 @@ pub enum Fate {
     Mixed,
     /// No process decided, and either none that has to decide is running, or no saga began.
     Undecided,
-    /// A process waits only because of a [`ModelLimit`](crate::compare::ModelLimit), or the run has
-    /// used up its interventions, or it stopped early and cannot be continued.
+    /// A process waits only because of a [`ModelLimit`](crate::compare::ModelLimit), or the run made
+    /// progress after using up its interventions, or it stopped early and cannot be continued.
     Limited,
     /// A running process is blocked or has yet to decide, or a saga has not ended.
     Waiting,
