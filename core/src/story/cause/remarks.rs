@@ -68,7 +68,7 @@ pub(super) fn add<'a>(
                 parts.push(Statement::ThreePhase(three_phase::Fact::Quorum(*who)));
             }
             Statement::Unblocked { who, ticks, .. } => {
-                parts.extend(longer_doubt(run.trace, *who, *ticks))
+                parts.extend(longer_doubt(run.trace, *who, *ticks));
             }
             _ => continue,
         }

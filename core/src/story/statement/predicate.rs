@@ -350,7 +350,8 @@ fn presumed_answer<'a>(
 ) -> Option<Response<'a>> {
     let answer = &reaction.presumed(trace)?.name;
     let log = trace.snapshot(reaction.step).processes.swap_remove(reaction.process.index()).log;
-    let has_forgotten = log.iter().any(|record| record.purpose == Purpose::End);
+    let has_forgotten =
+        log.iter().any(|record| matches!(record.purpose, Purpose::Decision | Purpose::End));
     Some(Response::Presumed {
         inquiry: &reaction.message(trace)?.name,
         askers,
