@@ -51,8 +51,9 @@ pub(super) fn add<'a>(
                     && !left_down(run.trace).contains(lost.to)
                 {
                     parts.push(Statement::Missed(&lost.name, lost.from));
+                } else {
+                    parts.extend(missed_request(run.trace, crash.process, placed.step));
                 }
-                parts.extend(missed_request(run.trace, crash.process, placed.step));
                 parts.extend(restarted(ProcessSet::one(crash.process)));
             }
             Statement::CrashedTogether(who) => parts.extend(restarted(*who)),

@@ -1,7 +1,5 @@
 //! Chooses the reasons for an anomaly, or for its absence.
 
-mod obstacles;
-
 use alloc::{vec, vec::Vec};
 
 use super::{Chain, Link, deviation::Deviation};

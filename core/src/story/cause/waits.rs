@@ -4,16 +4,19 @@ use alloc::vec::Vec;
 
 use super::{Placed, Subject, faults::MAX_TOLD, suspects::Run};
 use crate::{
+    analysis::history::Failure,
     event::{Event, Loss},
     fault::Fault,
     protocol::{Level, Phase, ProcessId},
     story::{
+        beats::act::{Act, Kind},
         facts::{
-            events::message_at,
+            events::{inbox, message_at},
             faults::{fault, is_cut_off, last_crash, unblocked},
             reaction::Reaction,
         },
-        statement::{Statement, saga::Fact},
+        outcome::store::Store,
+        statement::{Statement, saga::Fact, store::Reason},
     },
     trace::{Fate, MessageView, Trace},
 };
@@ -25,7 +28,7 @@ pub(super) struct Hindrance<'a> {
     pub(super) message: Option<&'a MessageView>,
 }
 
-/// Returns the faults behind the chosen timeouts of a built-in commit protocol or saga, and those
+/// Returns the faults behind the chosen timeouts of a built-in protocol, and those
 /// that kept the decision from a blocked process. `told` has the steps of the faults told so far.
 pub(super) fn hindrances<'a>(
     run @ Run { trace, verdict, .. }: Run<'a>,
@@ -33,19 +36,28 @@ pub(super) fn hindrances<'a>(
     told: &[u32],
 ) -> Vec<Hindrance<'a>> {
     let mut all = Vec::new();
-    if !trace.setup.is_built_in() || Level::of(&trace.setup).is_some() {
+    if !trace.setup.is_built_in() {
         return all;
     }
 
     let freed = unblocked(trace).map(|(who, ..)| who).unwrap_or_default();
     for id in verdict.blocked.union(freed).into_iter().filter(|_| verdict.violated().is_none()) {
-        let decision =
-            trace.messages.iter().find(|sent| sent.to == id && sent.phase == Phase::Decision);
-        all.extend(decision.and_then(|sent| stopper(trace, sent, trace.len(), told)));
+        all.extend(
+            awaited_decision(trace, id).and_then(|sent| stopper(trace, sent, trace.len(), told)),
+        );
     }
 
     for (subject, placed) in chosen {
-        let Subject::Reaction(index) = *subject else { continue };
+        let index = match (*subject, &placed.statement) {
+            (Subject::Reaction(index), _) => Some(index),
+            (_, Statement::Store(fact)) => {
+                let Reason::Act(act) = fact.reason else { continue };
+                all.extend(unreleased(fact.store, act, told));
+                run.at(act.step).filter(|_| act.kind == Kind::Fails(Failure::Timeout))
+            }
+            _ => None,
+        };
+        let Some(index) = index else { continue };
         for timeout in timeouts(run, index, placed) {
             for peer in trace.waiting(timeout.process, timeout.step).awaits {
                 all.extend(silencer(trace, timeout, peer, told));
@@ -53,6 +65,43 @@ pub(super) fn hindrances<'a>(
         }
     }
     all
+}
+
+/// Returns the first decision sent to a blocked process. A shard serves several clients, and does
+/// not wait for those whose decision it has.
+fn awaited_decision(trace: &Trace, id: ProcessId) -> Option<&MessageView> {
+    let end = unblocked(trace).map_or_else(|| trace.len(), |(.., repair)| repair);
+    let is_known = |client| {
+        Level::of(&trace.setup).is_some()
+            && inbox(trace, id, end)
+                .any(|sent| sent.from == client && sent.phase == Phase::Decision)
+    };
+    trace
+        .messages
+        .iter()
+        .find(|sent| sent.to == id && sent.phase == Phase::Decision && !is_known(sent.from))
+}
+
+/// Returns the fault that kept a lock from a statement by stopping its holder's decision.
+fn unreleased<'a>(store: &Store<'a>, act: Act, told: &[u32]) -> Option<Hindrance<'a>> {
+    if !matches!(act.kind, Kind::Waits { is_deadlock: false, .. } | Kind::Fails(Failure::Timeout)) {
+        return None;
+    }
+
+    let trace = store.trace;
+    let statement = store.statement(act.place);
+    let shard = store.history.row(statement.key?)?.shard;
+    let end = statement.ended_in.unwrap_or_else(|| trace.len());
+    let mut decisions = trace.messages.iter().filter(|sent| {
+        sent.phase == Phase::Decision
+            && sent.to == shard
+            && statement.waited_for.contains(sent.from)
+    });
+    decisions.find_map(|sent| match sent.fate {
+        // A delay prolongs the wait, although the decision arrives.
+        Fate::Received(at) => stopper(trace, sent, end.min(at), told),
+        _ => stopper(trace, sent, end, told),
+    })
 }
 
 /// Returns the timeouts that the statement about a reaction stands for.
@@ -86,7 +135,11 @@ fn silencer<'a>(
     told: &[u32],
 ) -> Option<Hindrance<'a>> {
     let links = [(timeout.process, peer), (peer, timeout.process)];
-    let last = trace.messages.iter().rfind(|sent| {
+    // A shard's inquiry does not replace its lost vote.
+    let is_inquiry = |sent: &MessageView| {
+        Level::of(&trace.setup).is_some() && sent.from == peer && sent.phase == Phase::Recovery
+    };
+    let last = trace.messages.iter().filter(|sent| !is_inquiry(sent)).rfind(|sent| {
         sent.sent_in < timeout.step && sent.copy == 0 && links.contains(&(sent.from, sent.to))
     })?;
     if !matches!(last.fate, Fate::Received(at) if at < timeout.step) {

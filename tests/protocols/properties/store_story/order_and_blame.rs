@@ -53,6 +53,17 @@ fn a_timeout_names_its_fault_even_if_an_earlier_one_would_have_caused_it_too() {
 }
 
 #[test]
+fn a_timeout_names_each_lost_vote() {
+    let lose = |shard| {
+        let vote = format!("the 2nd message from {shard} to T1");
+        format!("once {vote} is in flight: drop {vote}")
+    };
+    let script = format!("T1: w(x) w(y)\n{}\n{}", lose("s1"), lose("s2"));
+    let phrases = ["lost YES from s1", "lost YES from s2", "T1 timed out trying to commit"];
+    assert_told_in_order(&scripted("kv", 2, &script), &phrases);
+}
+
+#[test]
 fn a_wait_for_a_lock_names_the_fault_that_kept_it_held() {
     let request = "the 2nd message from T1 to s1";
     let commit = "the 3rd message from T1 to s1";
