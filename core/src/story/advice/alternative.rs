@@ -241,11 +241,7 @@ impl Alternative {
             && open_repairs(&trace).len() <= open_repairs(run.trace).len();
         let deadlock = after_deadlock(&replay);
         let summary = match (flaw, result) {
-            (Some(flaw), _) => {
-                let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
-                let same = flaw.anomaly().filter(|anomaly| own == Some(*anomaly));
-                same.map_or_else(|| flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
-            }
+            (Some(flaw), _) => flaw_summary(run, &flaw),
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
             _ if !has_all_faults && run.harm.is_none() => "Cannot be compared".into(),
             (_, Ending::Blocked) if prevents => {
@@ -324,6 +320,13 @@ fn victims(run: &Store<'_>, replay: &Store<'_>) -> ProcessSet {
         all.filter(|transaction| transaction.failure().is_some_and(|(_, why)| is_fault(why)));
     let doomed: ProcessSet = doomed.map(|transaction| transaction.client).collect();
     replay.aborted().without(doomed.intersection(run.aborted()))
+}
+
+/// Names the flaw of a replay, and says whether the run has the same one.
+fn flaw_summary(run: &Store<'_>, flaw: &Flaw) -> String {
+    let own = run.harm.as_ref().and_then(|harm| harm.flaw.anomaly());
+    let same = flaw.anomaly().filter(|anomaly| own == Some(*anomaly));
+    same.map_or_else(|| flaw.label(), |anomaly| format!("Same {}", anomaly.name()))
 }
 
 /// Says who must retry in a replay, and gives the correct value if every serial order agrees on it.
