@@ -70,11 +70,6 @@ use crate::{
     vocabulary::store::StoreMessage,
 };
 
-crate::protocol::clauses! {
-    /// A client without a record answers an inquiry. Only explanations read this, as the store has no sheet.
-    Presume,
-}
-
 /// The transactional key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct KeyValue;

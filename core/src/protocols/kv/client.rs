@@ -3,7 +3,7 @@
 use alloc::{format, vec, vec::Vec};
 
 use super::{
-    Clause, Cx, Message, Out, Record, Request, Wait, operations,
+    Cx, Message, Out, Record, Request, Wait, operations,
     options::Deadlock,
     shard_of,
     wire::{Entry, Packet, Timestamp},
@@ -204,10 +204,7 @@ impl Client {
             (State::Commit | State::End(Decision::Commit), Message::Inquiry) => {
                 out.send(from, self.commit_message());
             }
-            (State::Unknown, Message::Inquiry) => {
-                out.cite(Clause::Presume).send(from, Message::Abort.into());
-            }
-            (State::End(Decision::Abort), Message::Inquiry) => {
+            (State::Unknown | State::End(Decision::Abort), Message::Inquiry) => {
                 out.send(from, Message::Abort.into());
             }
             _ => {}

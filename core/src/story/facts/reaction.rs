@@ -6,7 +6,7 @@ use alloc::{collections::BTreeMap, vec, vec::Vec};
 use crate::{
     event::Event,
     protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
-    protocols::{kv, three_phase, two_phase},
+    protocols::{three_phase, two_phase},
     simulate::SourceLines,
     trace::{MessageView, Trace},
 };
@@ -142,7 +142,6 @@ impl<'a> Reaction<'a> {
         let clauses: &[u8] = match trace.scenario.info().id {
             "2pc" => &[two_phase::Clause::Presume as u8, two_phase::Clause::AskedEarly as u8],
             "3pc" => &[three_phase::Clause::AnswerUnknown as u8],
-            "kv" => &[kv::Clause::Presume as u8],
             _ => return None,
         };
 
