@@ -10,6 +10,7 @@ mod duration;
 mod event;
 mod examples;
 mod grammar;
+mod messages;
 mod peers;
 mod placement;
 mod processes;

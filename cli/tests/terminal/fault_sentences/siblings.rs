@@ -127,6 +127,7 @@ fn a_fault_lasts_as_long_as_it_says() {
         &[
             ("isolate p2 & isolate p1 for 50 ticks", "another partition"),
             ("crash C for 50 ticks & restart C at tick 9", "does not last 50 ticks"),
+            ("crash C & crash p1 after C has crashed for 50 ticks", "unknown event"),
             ("drop p1's vote for 50 ticks", "only a crash, a partition or a delay"),
         ],
     );
@@ -155,6 +156,14 @@ fn a_step_takes_the_counts_of_a_compensation() {
     );
 }
 
+#[test]
+fn no_example_reverses_a_negation_or_splits_a_group() {
+    for line in ["C does not crash", "isolate p1 and p2 after it votes"] {
+        let why = with_faults(&run("2pc"), &[line]).unwrap_err();
+        assert!(!why.contains("of this kind"), "{why}");
+    }
+}
+
 /// The protocol, the earlier line, the refused sentence, and the example in its error.
 const REFUSED: &str = "\
 2pc||delay p1's vote by 100|delay YES from p1 to C by 100 ticks
@@ -162,6 +171,8 @@ const REFUSED: &str = "\
 2pc||crash C after 30 ticks|crash C at tick 30
 2pc||C crashes after it logs commit and never comes back|crash C after it logs commit
 2pc||disconnect p1 after it votes|partition p1 from the others after it votes
+2pc||disconnect p1 for 50 ticks|partition p1 from the others for 50 ticks
+2pc||drop COMMIT|drop COMMIT from C to p1
 2pc||p1 is partitioned after it votes|partition p1 from the others after it votes
 2pc||cut the link between C and p2 at tick 20|partition C from p2 at tick 20
 2pc|crash p1 after it votes & |reboot p1|restart p1

@@ -13,7 +13,12 @@ use crate::{event::Event, scenario::Fault, trace::Trace};
 pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, u32)> {
     let at = words.windows(3).position(|phrase| fits("for * tick|ticks", phrase))?;
     let (before, after) = (trimmed(&words[..at]), trimmed(&words[at + 3..]));
-    if has_any(before, "delay|delays|delayed") || !after.is_empty() && !begins_moment(after, 0) {
+    // In `after C has crashed for 50 ticks`, the duration belongs to the moment.
+    let is_of_moment = fits("* has|have|had crashed", before);
+    if is_of_moment
+        || has_any(before, "delay|delays|delayed")
+        || !after.is_empty() && !begins_moment(after, 0)
+    {
         return None;
     }
     Some(([before, after].concat(), words[at + 1].parse().ok().filter(|ticks| *ticks > 0)?))

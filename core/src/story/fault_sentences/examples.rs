@@ -8,6 +8,7 @@ use alloc::{
 
 use super::{
     activity::Activity,
+    duration,
     event::Verb,
     grammar, pending, processes, resolved, saga,
     template::{Words, cardinal, has_any, is_any, joined, spaced},
@@ -48,16 +49,25 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
         grammar::read(&joined(words), Names { setup: &setup, info: run.info() }).is_err()
     };
     let words = clauses().find(is_unread).or_else(|| clauses().next_back())?;
+    let lasting = duration::split_off(words);
+    let (words, length) = match &lasting {
+        Some((rest, ticks)) => (rest.as_slice(), format!(" for {ticks} ticks")),
+        None => (words, String::new()),
+    };
 
     let start = (0..words.len()).find(|at| grammar::begins_moment(words, *at));
     let (fault, moment) = words.split_at(start.unwrap_or(words.len()));
-    // `twice` also counts failed work, which the general examples cover.
-    let (_, form) =
-        KINDS.iter().find(|(signs, _)| has_any(fault, signs) && !has_any(fault, "fails|failed"))?;
+    // The forms cannot express failed work, a negation or a group.
+    if has_any(fault, "fails|failed|not|never|doesn't|don't|didn't|won't")
+        || has_any(fault, ",|and") && !has_any(fault, "between")
+        || processes::is_each(fault)
+    {
+        return None;
+    }
+    let (_, form) = KINDS.iter().find(|(signs, _)| has_any(fault, signs))?;
     let mut named =
         fault.chunks(1).filter_map(|word| processes::one(word, &setup, ProcessSet::EMPTY).ok());
-    let (first, second) =
-        (named.next().or_else(|| setup.workers().into_iter().next())?, named.next());
+    let (first, second) = (named.next(), named.next());
     let number = words
         .windows(2)
         .filter(|pair| is_any(pair[0], "by|for|after"))
@@ -66,9 +76,10 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
     let mut example = form.replace("{n}", &number.unwrap_or(100).to_string());
     if example.contains("{m}") {
         let is_receiver = second.is_none() && has_any(fault, "to");
-        let (from, to) = if is_receiver { (None, Some(first)) } else { (Some(first), second) };
+        let (from, to) = if is_receiver { (None, first) } else { (first, second) };
         example = example.replace("{m}", &message(fault, from, to, run)?);
     }
+    let first = first.or_else(|| setup.workers().into_iter().next())?;
     let example = example
         .replace("{p}", setup.name(first))
         .replace("{q}", second.map_or("the others", |id| setup.name(id)));
@@ -76,8 +87,9 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
     let own = joined(moment.split(|word| is_any(word, ",|and")).next()?);
     let tick = format!("at tick {}", number.unwrap_or(20));
     let usual = if number.is_some() { tick.as_str() } else { "after it votes" };
-    let mut sentences =
-        [own.as_str(), usual, &tick].into_iter().map(|moment| format!("{example} {moment}"));
+    let mut sentences = [own.as_str(), usual, &tick]
+        .into_iter()
+        .map(|moment| format!("{example}{length} {moment}"));
     let sentence = sentences.find(|sentence| works(sentence, run))?;
     let stop = if why.ends_with('?') { "" } else { "." };
     Some(format!("{why}{stop} One fault of this kind that works is `{}`", sentence.trim_end()))

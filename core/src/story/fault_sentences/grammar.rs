@@ -6,13 +6,11 @@ use super::{
     claims::{self, Claim, Consequence},
     duration,
     event::{self, Description, Object, Quantity},
-    has_own_moment,
+    has_own_moment, messages,
     peers::Extent,
     processes,
     saga::{self, Milestone},
-    template::{
-        Words, capture, cardinal, fits, has_any, is_any, joined, spaced, stripped, trimmed,
-    },
+    template::{Words, capture, fits, has_any, is_any, joined, spaced, stripped, trimmed},
 };
 use crate::{
     protocol::{ProcessId, ProcessSet, Setup},
@@ -327,8 +325,10 @@ fn of_kind(
     Ok(match kind {
         Kind::Crash => machines()?.map(Fault::Crash).collect(),
         Kind::Restart => machines()?.map(Fault::Recover).collect(),
-        Kind::Drop => messages(first, setup)?.into_iter().map(Fault::Drop).collect(),
-        Kind::Duplicate => messages(first, setup)?.into_iter().map(Fault::Duplicate).collect(),
+        Kind::Drop => messages::read(first, setup)?.into_iter().map(Fault::Drop).collect(),
+        Kind::Duplicate => {
+            messages::read(first, setup)?.into_iter().map(Fault::Duplicate).collect()
+        }
         Kind::Delay => {
             let length = holes.get(1).ok_or("a delay needs a length, such as `by 100 ticks`")?;
             let length = joined(length);
@@ -336,7 +336,7 @@ fn of_kind(
                 format!("`{length}` is not a whole number of ticks from 1 to {MAX_TICK}")
             })?;
             let delay = |message| Fault::Delay { message, ticks };
-            messages(first, setup)?.into_iter().map(delay).collect()
+            messages::read(first, setup)?.into_iter().map(delay).collect()
         }
         Kind::Cut { both_ways } => {
             let sides = match holes.get(1) {
@@ -354,47 +354,6 @@ fn of_kind(
         Kind::Partition => of_kind(Kind::Cut { both_ways: true }, holes, setup, it)?,
         Kind::Heal => vec![Fault::Heal],
     })
-}
-
-/// Reads `[copy of] NAME [no. N] [from P] [to GROUP]` or `P's NAME`, as one message per receiver.
-fn messages(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {
-    let mut name = stripped(&["the|a? copy of *"], words);
-    let is_copy = name.len() < words.len();
-    if fits("* are|were", name) {
-        return Err(ONE_MESSAGE.into());
-    }
-
-    let (mut from, mut receivers) = (None, vec![None]);
-    if let Some(at) = name.iter().rposition(|word| is_any(word, "to")) {
-        let group = processes::targets(&name[at + 1..], setup, ProcessSet::EMPTY)?;
-        (name, receivers) = (&name[..at], group.into_iter().map(Some).collect());
-    }
-    if let Some(at) = name.iter().rposition(|word| is_any(word, "from|of"))
-        && let Ok(sender) = processes::one(&name[at + 1..], setup, ProcessSet::EMPTY)
-    {
-        (name, from) = (&name[..at], Some(sender));
-    } else if let Some(at) = name.iter().position(|word| word.ends_with("'s")) {
-        from = Some(processes::one(&name[..=at], setup, ProcessSet::EMPTY)?);
-        name = &name[at + 1..];
-    }
-
-    if let [count, _, ..] = stripped(&["the? first|last? *"], name)
-        && (is_any(count, "all|every|both") || cardinal(count).is_some_and(|count| count > 1))
-    {
-        return Err(ONE_MESSAGE.into());
-    }
-
-    let mut object = if let [name @ .., "no.", number] = name
-        && let Some(nth) = cardinal(number)
-    {
-        Object { quantity: Quantity::Nth(nth), ..event::object(name) }
-    } else {
-        event::object(name)
-    };
-    // Each of several receivers gets one of the messages.
-    object.is_plural &= receivers.len() == 1;
-    let message = |to| Message::Described { object: object.clone(), from, to, is_copy };
-    Ok(receivers.into_iter().map(message).collect())
 }
 
 /// Reads a moment. `it` is the process that the fault acts on.
