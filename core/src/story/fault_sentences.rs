@@ -217,6 +217,10 @@ fn resolve(
     Ok((checked(base, &trace, &asked, &faults)?, notes))
 }
 
+fn is_pending_cut(fault: &Added<'_>) -> bool {
+    matches!(fault, Added::Pending { request, .. } if matches!(request.fault, Fault::Cut { .. }))
+}
+
 fn is_optional(fault: &Added<'_>) -> bool {
     matches!(fault, Added::Pending { request, .. } if request.is_optional)
 }
@@ -301,10 +305,22 @@ fn earliest<'a>(
     let (mut placed, mut problems) = (Vec::new(), Vec::new());
     for (index, fault) in faults.iter().enumerate() {
         let Added::Pending { line, request } = fault else { continue };
+        // A heal without a moment of its own follows every partition that is written before it.
+        if matches!(request.fault, Fault::Heal)
+            && matches!(request.when, When::Unstated | When::Later | When::TicksLater(_))
+            && faults[..index].iter().any(is_pending_cut)
+        {
+            continue;
+        }
+
         let previous = index.checked_sub(1).and_then(|at| step_at(base, trace, faults, at));
         match place(&activity, request, floor, previous) {
             Ok(placement) => placed.push((index, *line, placement)),
             Err(_) if request.is_optional && lacks_target(&activity, request) => {}
+            Err(why) if request.is_optional => {
+                let hint = "`everyone` is every process, unlike `all participants`";
+                problems.push((request, line, format!("`{line}`: {why}; {hint}")));
+            }
             Err(why) => problems.push((request, line, format!("`{line}`: {why}"))),
         }
     }

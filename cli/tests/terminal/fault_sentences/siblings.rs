@@ -21,6 +21,7 @@ fn the_outcome_is_that_of_the_fault_as_it_was_meant() {
         ("2pc", "C, p1, p2 and p3 crash at tick 35 & restart everyone at tick 200", "committed"),
         ("e3pc", "isolate each participant at tick 20", "all three participants are blocked"),
         ("2pc", "isolate p1 after it votes & heal the partition later", "aborted"),
+        ("2pc", "isolate each participant after it votes & heal the network", "committed"),
         ("saga-orchestrated", "step 2 fails once", "completed"),
         ("saga-choreographed", "T2 fails twice", "completed"),
     ] {
@@ -67,9 +68,16 @@ fn everyone_is_each_process_that_the_fault_can_affect() {
             ("restart everyone", "is not down"),
             ("restart everyone at tick 9", "affects no process"),
             ("drop ABORT to everyone", "no such message"),
-            ("everyone crashes after it votes", "C has no event"),
+            ("everyone crashes after it votes", "`all participants`"),
+            ("isolate C and every participant", "who stays together"),
         ],
     );
+}
+
+#[test]
+fn the_others_are_on_other_machines() {
+    let text = |line| with_faults(&run("paxos-commit"), &[line]).unwrap().to_text();
+    assert_eq!(text("partition L from the others"), text("isolate L"));
 }
 
 #[test]
@@ -158,7 +166,11 @@ fn a_step_takes_the_counts_of_a_compensation() {
 
 #[test]
 fn no_example_reverses_a_negation_or_splits_a_group() {
-    for line in ["C does not crash", "isolate p1 and p2 after it votes"] {
+    for line in [
+        "C does not crash",
+        "everyone except C crashes at tick 30",
+        "isolate p1 and p2 after it votes",
+    ] {
         let why = with_faults(&run("2pc"), &[line]).unwrap_err();
         assert!(!why.contains("of this kind"), "{why}");
     }

@@ -7,7 +7,11 @@ use super::{
     grammar::{Request, When, begins_moment},
     template::{Words, fits, has_any, trimmed},
 };
-use crate::{event::Event, scenario::Fault, trace::Trace};
+use crate::{
+    event::Event,
+    scenario::{Fault, MAX_TICK},
+    trace::Trace,
+};
 
 /// Returns a clause without its duration, and the number of ticks. A delay reads its own length.
 pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, u32)> {
@@ -21,7 +25,10 @@ pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, u32)> {
     {
         return None;
     }
-    Some(([before, after].concat(), words[at + 1].parse().ok().filter(|ticks| *ticks > 0)?))
+    Some((
+        [before, after].concat(),
+        words[at + 1].parse().ok().filter(|ticks| (1..=MAX_TICK).contains(ticks))?,
+    ))
 }
 
 /// Adds a restart after each crash, or one heal after the last partition.

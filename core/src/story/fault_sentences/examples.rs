@@ -58,7 +58,7 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
     let start = (0..words.len()).find(|at| grammar::begins_moment(words, *at));
     let (fault, moment) = words.split_at(start.unwrap_or(words.len()));
     // The forms cannot express failed work, a negation or a group.
-    if has_any(fault, "fails|failed|not|never|doesn't|don't|didn't|won't")
+    if has_any(fault, "fails|failed|except|but|not|never|doesn't|don't|didn't|won't")
         || has_any(fault, ",|and") && !has_any(fault, "between")
         || processes::is_each(fault)
     {

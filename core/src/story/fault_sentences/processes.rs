@@ -84,6 +84,13 @@ type Sides = Vec<(ProcessSet, ProcessSet)>;
 
 /// Reads the machines that are cut off from all others, together or one by one.
 pub(super) fn isolated(words: Words<'_>, setup: &Setup, it: ProcessSet) -> Result<Sides, String> {
+    if is_each(words) && has_any(words, ",|and") {
+        return Err(format!(
+            "`{}` does not say who stays together; write a sentence for each group",
+            joined(words)
+        ));
+    }
+
     let hosts = machines(targets(words, setup, it)?, setup).map(|id| setup.on_host_of(id));
     let apart = |side| (side, setup.ids().collect::<ProcessSet>().without(side));
     Ok(if is_each(words) {
@@ -119,6 +126,10 @@ pub(super) fn sides(
                 joined(count)
             ));
         }
+    }
+
+    if fits("the others", second) {
+        return isolated(first, setup, it);
     }
 
     let groups = |words| {
