@@ -55,7 +55,7 @@ impl Fate {
             Self::Aborted => ended.abort,
             Self::Mixed => "some transactions succeeded",
             Self::Undecided => ended.open,
-            Self::Limited => "waiting at a model limit",
+            Self::Limited => "at a model limit",
             Self::Waiting => "left waiting",
             Self::Wrong => "went wrong",
         }
