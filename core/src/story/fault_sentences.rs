@@ -11,6 +11,7 @@ mod event;
 mod examples;
 mod grammar;
 mod messages;
+mod moment;
 mod peers;
 mod placement;
 mod processes;
