@@ -164,6 +164,7 @@ pub(super) fn add_refusals(
                 let is_removed = answers.iter().zip(outcomes).any(|(others, outcome)| {
                     difference(others, &answers[0])
                         .is_some_and(|(it, yes)| *yes && it.claim == claim)
+                        && !outcome.has(workflow, defect)
                         && harm::is_removed(defect, workflow, outcome.workflow)
                 });
                 questions.push(Question {
