@@ -102,11 +102,11 @@ impl Standstill {
             return Vec::new();
         };
 
-        let crashed = match self {
+        let down = match self {
             Self::Blocked(.., missing) => repairs.restarts.union(missing.passive),
             _ => repairs.restarts,
         };
-        let crashes = crashed.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
+        let crashes = down.into_iter().filter_map(|id| last_crash(trace, id, trace.len()));
         let mut causes: Vec<u32> = crashes.collect();
 
         let is_cut = |step: &u32| matches!(fault(trace, *step), Some(Fault::Cut { .. }));
