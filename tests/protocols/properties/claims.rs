@@ -398,3 +398,27 @@ fn a_refusal_that_is_retried_is_told() {
     let wanted = "s2 refused to execute step 2 in 5 attempts. The step is retriable";
     assert_told(&run, wanted, "no reply");
 }
+
+#[test]
+fn doubt_lasts_through_a_restart() {
+    let run = text(
+        "protocol: 2pc / once the 1st COMMIT from C to p1 is in flight: drop the 1st COMMIT from C to p1 \
+         / at tick 50: crash C / at tick 100: recover C / at tick 105: crash p1 / at tick 400: recover p1",
+    );
+    assert_told(&run, "p1 was in doubt for 408 ticks", "384");
+}
+
+#[test]
+fn a_timeout_is_blamed_on_the_first_crash_after_the_request() {
+    let run = text(
+        "protocol: 2pc / at tick 12: crash p1 / at tick 30: recover p1 / at tick 50: crash p1 \
+         / once the 1st YES from p2 to C is in flight: drop the 1st YES from p2 to C",
+    );
+    assert_told(&run, "timed out", "p1 crashed after it restarted");
+}
+
+#[test]
+fn a_missed_message_names_every_sender() {
+    let run = text("protocol: kv-snapshot / at tick 0: crash ts / at tick 300: recover ts");
+    assert_told(&run, "missed TS-REQ start from T1 and T2", "from T1.");
+}

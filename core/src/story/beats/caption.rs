@@ -322,7 +322,12 @@ fn describe(trace: &Trace, steps: Range<u32>, detail: Detail, extent: Extent) ->
     let mut sentences: Vec<_> =
         clauses(trace, steps.clone(), detail, extent).into_iter().map(Sentence::Acts).collect();
     sentences.extend(events().filter(is_notable).filter_map(|event| narrated(trace, event)));
-    let needs_loss = sentences.is_empty() && matches!(extent, Extent::Whole);
+    // Naming only some of the receivers would imply that the others got their messages.
+    let has_new_loss = events().any(|event| {
+        matches!(event, Event::Lost { why: Loss::ReceiverDown, .. })
+            && !is_known_loss(trace, steps.start, event)
+    });
+    let needs_loss = has_new_loss || (sentences.is_empty() && matches!(extent, Extent::Whole));
     let news = events().filter(|event| needs_loss || !is_known_loss(trace, steps.start, event));
     sentences.extend(losses(trace, news));
     if steps.end == trace.len() {

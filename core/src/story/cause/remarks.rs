@@ -50,7 +50,7 @@ pub(super) fn add<'a>(
                 if let Some(lost) = awaited.iter().find(|lost| lost.to == crash.process)
                     && !left_down(run.trace).contains(lost.to)
                 {
-                    parts.push(Statement::Missed(&lost.name, lost.from));
+                    parts.push(missed(run.trace, lost, placed.step));
                 } else {
                     parts.extend(missed_request(run.trace, crash.process, placed.step));
                 }
@@ -101,7 +101,9 @@ fn longer_doubt<'a>(trace: &Trace, who: ProcessSet, blocked: u32) -> Option<Stat
             })
         };
         let start = (0..trace.len()).find(|step| has_status(step, true))?;
-        let end = (start..trace.len()).find(|step| has_status(step, false))?;
+        // A restart passes through another status before it reads the log.
+        let end =
+            (start..trace.len()).find(|step| has_status(step, false) && !has_status(step, true))?;
         Some(trace.at(end + 1).0 - trace.at(start + 1).0)
     };
 
@@ -119,15 +121,29 @@ fn missed_request(trace: &Trace, server: ProcessId, step: u32) -> Option<Stateme
     if Level::of(&trace.setup).is_none() || trace.setup.leaders().contains(server) {
         return None;
     }
-    let restarts = |at: &u32| trace.events_of(*at).contains(&Event::Recovered { process: server });
-    let outage = step..(step..trace.len()).find(restarts).unwrap_or(u32::MAX);
+    let lost = lost_in_outage(trace, server, step).find(|lost| lost.phase != Phase::Decision)?;
+    Some(missed(trace, lost, step))
+}
 
-    let lost = trace.messages.iter().find(|message| {
-        message.to == server
-            && message.phase != Phase::Decision
+/// Names a message that its receiver missed after the step `crash`, with every sender of an equal one.
+fn missed<'a>(trace: &Trace, lost: &'a MessageView, crash: u32) -> Statement<'a> {
+    let equal = lost_in_outage(trace, lost.to, crash).filter(|other| other.name == lost.name);
+    Statement::Missed(&lost.name, equal.map(|other| other.from).chain([lost.from]).collect())
+}
+
+/// Returns the messages that reach a process between the step `crash` and its next restart.
+fn lost_in_outage(
+    trace: &Trace,
+    process: ProcessId,
+    crash: u32,
+) -> impl Iterator<Item = &MessageView> {
+    let restarts = |at: &u32| trace.events_of(*at).contains(&Event::Recovered { process });
+    let outage = crash..(crash..trace.len()).find(restarts).unwrap_or(u32::MAX);
+
+    trace.messages.iter().filter(move |message| {
+        message.to == process
             && matches!(message.fate, Fate::Lost(at, Loss::ReceiverDown) if outage.contains(&at))
-    })?;
-    Some(Statement::Missed(&lost.name, lost.from))
+    })
 }
 
 const fn is_heal(statement: &Statement<'_>) -> bool {

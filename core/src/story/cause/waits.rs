@@ -11,7 +11,7 @@ use crate::{
     story::{
         beats::act::{Act, Kind},
         facts::{
-            events::{inbox, message_at},
+            events::{crashed, inbox, message_at},
             faults::{fault, is_cut_off, last_crash, unblocked},
             reaction::Reaction,
         },
@@ -127,7 +127,7 @@ fn timeouts<'a>(run: Run<'a>, index: usize, placed: &Placed<'_>) -> Vec<&'a Reac
 }
 
 /// Returns the fault that broke off the exchange with a peer before a timeout: one that stopped its
-/// last message, or a crash of the peer after that message.
+/// last message, or the first crash of the peer after that message.
 fn silencer<'a>(
     trace: &'a Trace,
     timeout: &Reaction<'_>,
@@ -146,7 +146,11 @@ fn silencer<'a>(
         return stopper(trace, last, timeout.step, told);
     }
 
-    let step = last_crash(trace, peer, timeout.step).filter(|step| *step > last.sent_in)?;
+    let start = match last.fate {
+        Fate::Received(at) if last.to == peer => at,
+        _ => last.sent_in,
+    };
+    let step = (start..timeout.step).find(|step| crashed(trace.events_of(*step)).contains(peer))?;
     Some(Hindrance { step, message: None })
 }
 
