@@ -40,7 +40,7 @@ fn a_tall_figure_saves_rows_by_drawing_marks_as_symbols() {
     let trace = run("paxos-commit-majority-down");
     let height = number_after(&svg(&trace), " height=\"");
     assert!(height <= 1_100, "{height}");
-    assert!(!svg(&trace).contains(">prepared<") && told(&trace).contains(">prepared<"));
+    assert!(!svg(&trace).contains(">prepare<") && told(&trace).contains(">prepare<"));
 }
 
 #[test]
