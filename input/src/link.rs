@@ -2,6 +2,9 @@
 //!
 //! A repair removes only additions, and leaves everything else for the strict readers to accept or
 //! reject. Each step passes over the text a bounded number of times.
+//!
+//! A repair undoes up to three layers of encoding, including a mail filter's redirection. The title
+//! of a comparison may be any text, so punctuation after it becomes part of it.
 
 mod address;
 mod closing;

@@ -2,6 +2,8 @@
 //!
 //! A playground URL is `#/<screen>/<run>?<query>`. The run is whatever [`Link::parse`] reads: a
 //! code, or a name of the library. Nothing here touches the browser.
+//!
+//! In `#/check/NAME`, a name that is both a protocol and a library run means the run.
 
 pub mod compare;
 pub mod design;

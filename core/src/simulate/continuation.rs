@@ -2,6 +2,9 @@
 //!
 //! The run is replayed, and then extended round by round. In each round, every armed timer fires at
 //! least once.
+//!
+//! Work can be set to fail more often than the replay has steps for. Such a run is reported as
+//! having stopped early, but is not continued.
 
 use alloc::{vec, vec::Vec};
 

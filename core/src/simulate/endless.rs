@@ -8,6 +8,12 @@
 //! the run depends, including the pending events and the counts of failures, attempts and triggers.
 //! If one recurs, so does everything that followed it. This therefore never shortens a run that
 //! would have ended by itself, whichever retries are sampled.
+//!
+//! Endless retries still reach the limit on steps if a log or a queue grows, if more than
+//! `MAX_PENDING` events are pending, if a store has an order of statements, or if the protocol is a
+//! user's code in Rust or another language. With random latency, they are recognised only in a
+//! built-in saga whose retries do not overlap, and whose longest timeout is within the patience. No
+//! run ends this way while an intervention is still to come.
 
 use alloc::{collections::VecDeque, vec::Vec};
 

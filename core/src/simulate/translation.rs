@@ -5,6 +5,11 @@
 //! crash, a partition or a repair needs no particular event, so between commit protocols and sagas
 //! it falls back on the same [`progress`] of its process, and then on the same delay. A replay
 //! confirms each choice.
+//!
+//! A restart or a heal is timed so that the outage lasts equally long, and it does not overtake a
+//! fault. However, any trigger that names a tick keeps that tick between two commit protocols, and
+//! between two sagas. If an earlier fault prevents the matching moment, a fault keeps its tick, or
+//! its delay after the previous fault.
 
 mod processes;
 mod progress;

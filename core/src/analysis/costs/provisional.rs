@@ -1,4 +1,8 @@
 //! Measures how long a saga's effects are visible while they can still be undone.
+//!
+//! The time runs from a step's effect to the release of its semantic lock. Without a lock, it runs
+//! until the step is compensated or the saga's outcome is first known. A saga that was handed to an
+//! operator has not ended.
 
 use alloc::vec::Vec;
 

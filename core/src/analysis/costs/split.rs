@@ -2,6 +2,10 @@
 //!
 //! Paxos Commit is modelled without final acknowledgements, and its participants do not force the
 //! outcome. Only the rest of a cost is therefore comparable between commit protocols.
+//!
+//! Only what the run's convention counts is split. The leading writes include the abort record of a
+//! participant that votes NO, and the decision of one that replaces the coordinator. After a fault,
+//! the acknowledgements can add several hops.
 
 use alloc::{
     format,

@@ -1,4 +1,7 @@
 //! The acceptor, which durably records its promises and the votes it accepts.
+//!
+//! A repeated promise reports everything accepted, even in the promised ballot itself. The TLA+
+//! module has no such message, but the leader has already proposed by then, and ignores it.
 
 use alloc::vec;
 

@@ -1,4 +1,9 @@
 //! Finds the processes that a fault affects in another run.
+//!
+//! A partition of all processes stays complete, provided that each side has a counterpart. A
+//! machine that was cut off alone stays alone. Otherwise a new process joins the side of its
+//! machine, or else the coordinator's side, or else the larger one. A cut of individual links
+//! affects only the corresponding links.
 
 use alloc::format;
 

@@ -1,5 +1,15 @@
 //! Matches the moments of protocols that share no events, by the progress of the process that a
 //! fault affects.
+//!
+//! | The coordinator's moment | The orchestrator's moment |
+//! | --- | --- |
+//! | Some participant has yet to send its vote | The first command |
+//! | Between the votes and the decision | The middle command |
+//! | After the decision | The last command |
+//!
+//! A participant and a service pass through the same stages: the request arrives, the work is done
+//! and logged, the answer is sent, and the answer arrives. Between two sagas, a compensation is
+//! matched by its own stages. A fault before the first request, or after the end, stays there.
 
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;

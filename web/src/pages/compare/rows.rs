@@ -1,4 +1,7 @@
 //! The four measures below the picture of a pane, up to its cursor.
+//!
+//! The lock time is that of the row that was locked longest. Recorded programs show only messages
+//! and forced writes, as do stores other than a locking one with a single transaction.
 
 use coordinator_core::{
     analysis::costs::{ClosingWords, Split, SplitCosts},

@@ -3,6 +3,14 @@
 //!
 //! `outcome=abort` selects an abort, and `count` a [way of counting](Count). A network's own
 //! key holds its milliseconds for a hop and for a disk write. An invalid setting gets its default.
+//!
+//! | Key | Values |
+//! | --- | --- |
+//! | `n` | 2 to 32 databases |
+//! | `network` | `centre`, `region`, or by default `regions` |
+//! | `centre`, `region`, `regions` | Two times of up to 1,000 ms, in tenths |
+//! | `count` | `outcome` as in Play, `rstar`, or by default `gl06` |
+//! | `add` | Any of `2pc-pa`, `2pc-pc`, `faster-paxos-commit` and `saga-choreographed` |
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,5 +1,8 @@
 //! The cost of a commit or an abort in each protocol, measured on simulated runs under one counting
 //! convention.
+//!
+//! Timeouts grow with the network's latencies. The time includes every write before its end, even
+//! one that the convention does not count.
 
 mod growth;
 mod headline;

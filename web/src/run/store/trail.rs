@@ -2,6 +2,9 @@
 //!
 //! A replay ties each fault to an event of the new rules, so a replay of a replay can move a crash.
 //! The undo history has the originals, which therefore survive Undo and a reload.
+//!
+//! A mistake may change other options or votes as well. A run that was opened from a link has no
+//! history, so those changes remain when its mistake is removed.
 
 use coordinator_core::{
     rule_sheet::{RuleChange, RuleChoice, RuleSheet},

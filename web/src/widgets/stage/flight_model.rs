@@ -3,6 +3,9 @@
 //! A wire has at most one label in each direction, and a label stays on its wire. Where there
 //! is no room, wires with messages of one name share a count, and then the text gets shorter. No
 //! label covers the wall of a partition, and one of a stopped message stays on its sender's side.
+//!
+//! Lost messages whose name has no room are drawn as a cross. If a wall leaves no room even for
+//! that, only the sequence diagram shows them.
 
 #[cfg(test)]
 mod tests;

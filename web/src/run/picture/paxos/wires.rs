@@ -1,4 +1,6 @@
 //! The wires between the machines of Paxos Commit.
+//!
+//! Only the wires in use are drawn. The others appear under the pointer, and can be cut too.
 
 use coordinator_core::protocol::ProcessId;
 
