@@ -5,6 +5,15 @@
 //! [`Query`] is a scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is
 //! reachable, the result is a [`Witness`] that replays a shortest run to it. The searches are built
 //! on [`coordinator_checker`].
+//!
+//! A reduction applies only where its conditions are established. The search verifies symmetry, and
+//! uses a table of a process's transitions only if it is complete. It trusts
+//! `Machine::forget_display` only for built-in protocols. If a program does not answer a request
+//! that only a reduction makes, the search discards the reductions.
+//!
+//! The simulator and the search restart a process from the same log, which is compacted unless a
+//! program asks for full logs. A search that caps the copies of a record says so, and gives no
+//! proof for any number of faults.
 
 mod allowed_anomalies;
 mod check;

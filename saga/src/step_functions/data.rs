@@ -4,6 +4,9 @@
 //! `routes` follows each route with its own data, and `evaluator` records every read on it. `groups`
 //! combines those visits into the states of the model. A step has one group. A state of the
 //! recovery is copied where two inputs lead it to different continuations.
+//!
+//! A read that certainly fails becomes part of the workflow, so the search decides whether it does
+//! harm. Any other read that is not known to succeed becomes a caveat or an assumed field.
 
 mod conditions;
 mod evaluator;

@@ -2,6 +2,14 @@
 //! library run.
 //!
 //! The playground provides the function that renders them as a context, once its code is loaded.
+//!
+//! The linker puts everything that the main module can reach into the first load. Its code must
+//! therefore not refer to `ProtocolId::all`, `LIBRARY`, `Link::parse`, `simulate`,
+//! `RuleFirings::of`, `Beat::all`, `Verdict::at` or `Run::of`, and renders the views of later
+//! chunks only through `lazy`.
+//!
+//! Likewise, Play and embeds parse links with `routes::link`, which leaves designs in their own
+//! chunk. No page calls the worker's code for JSON files, searches, or exports other than SQL.
 
 use std::rc::Rc;
 
