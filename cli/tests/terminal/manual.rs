@@ -5,7 +5,9 @@ mod sessions;
 #[cfg(unix)]
 mod workflow;
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, process::Command};
+
+use serde_json::Value;
 
 use crate::heard::program;
 
@@ -43,4 +45,16 @@ fn documented_commands_are_accepted() {
             fs::write(folder.join(file), output.stdout).unwrap();
         }
     }
+}
+
+/// Among several programs, `cargo run` chooses one only if exactly one package names a default.
+#[test]
+fn cargo_run_starts_the_command_line() {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]);
+    let metadata: Value = serde_json::from_slice(&cargo.output().unwrap().stdout).unwrap();
+
+    let packages = metadata["packages"].as_array().unwrap().iter();
+    let defaults: Vec<_> = packages.filter_map(|package| package["default_run"].as_str()).collect();
+    assert_eq!(defaults, ["coordinator"]);
 }
