@@ -24,3 +24,10 @@ mod compat;
 #[cfg(feature = "course")]
 #[doc(hidden)]
 pub use compat::*;
+
+// The browser's test runner ignores `#[test]`, and reports success when it finds nothing to run.
+#[cfg(all(test, target_arch = "wasm32"))]
+compile_error!(
+    "the tests in `web` are native, so a browser would run none of them. In the repository's root, run \
+     `wasm-pack test --headless --chrome tests/browser`, or `cargo test -p coordinator-web`."
+);
