@@ -276,13 +276,16 @@ fn the_component_tests_use_firefox_only_without_chrome_or_its_driver() {
 }
 
 #[test]
-fn the_readme_calls_wasm_pack_as_the_step_does() {
+fn the_documentation_calls_wasm_pack_as_the_step_does() {
     let calls = with_wasm_pack("readme").with_browser().run("test browser").calls;
     let (_, arguments) = calls.lines().last().unwrap().split_once(" tests/browser ").unwrap();
-    let readme = include_str!("../../README.md").replace('"', "");
+    let readme = include_str!("../../README.md");
+    let contributing = include_str!("../../CONTRIBUTING.md").replace('"', "");
+    let command = "wasm-pack test --headless --chrome tests/browser";
 
     assert!(arguments.contains(".runner="), "{arguments}");
-    assert!(readme.contains(&format!("--chrome tests/browser {arguments}\n")), "{arguments}");
+    assert!(readme.lines().any(|line| line == command));
+    assert!(contributing.contains(&format!("{command} {arguments}\n")), "{arguments}");
 }
 
 #[test]
