@@ -293,7 +293,8 @@ describe('hosting', () => {
     await assertVersion(tab, 'v1');
   });
 
-  for (const [name, path, otherPath] of [['parent', '', 'preview/'], ['nested', 'preview/', '']]) {
+  // One sibling's name starts with the other's.
+  for (const [name, path, otherPath] of [['parent', '', 'preview/'], ['nested', 'preview/', ''], ['sibling', 'b/', 'beta/']]) {
     test(`installing, updating and retiring a ${name} deployment leaves the other alone`, async (site) => {
       const other = await site.install('other', { path: otherPath });
       const tab = await site.install('v1', { path });
@@ -311,7 +312,9 @@ describe('hosting', () => {
       await other.reload();
       await assertVersion(other, 'other');
     });
+  }
 
+  for (const name of ['parent', 'nested']) {
     test(`a legacy ${name} deployment coexists with a current one`, async ({ install }) => {
       // The parent comes last, because a worker deletes caches when it is installed.
       await install('nested', { path: 'preview/', legacy: name === 'nested' });

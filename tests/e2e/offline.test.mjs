@@ -1,6 +1,8 @@
 // The real site without a network. `hosting.test.mjs` covers updates and other hosts on a mock site.
 import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
@@ -74,5 +76,26 @@ test('the site is downloaded on request, has the stated size, and then works off
   for (const [language, source] of Object.entries(EXAMPLES)) {
     const { error } = await page.evaluate(executeInPage, { language, source, request: RUN });
     assert.equal(error, undefined);
+  }
+});
+
+// A manifest's `id` is resolved against the origin, so any value would make all copies one app.
+test('each copy on a host is its own app, whichever link it is installed from', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const server = await serve(folder, '/');
+  t.after(() => server.close());
+  const context = await browser.newContext({ javaScriptEnabled: false });
+  t.after(() => context.close());
+  const page = await context.newPage();
+  const devtools = await context.newCDPSession(page);
+
+  for (const path of ['', 'a/', 'b/', 'a/preview/']) {
+    for (const file of ['index.html', 'manifest.webmanifest']) await cp(join(DIST, file), join(folder, path, file));
+    const root = server.url + path;
+    await page.goto(`${root}index.html?from=mail#/play/2pc-abort`);
+
+    const { id, startUrl, scope } = (await devtools.send('Page.getAppManifest')).manifest;
+    assert.deepEqual({ id, startUrl, scope }, { id: root, startUrl: root, scope: root });
   }
 });
