@@ -59,12 +59,20 @@ jobs:
             ~/.npm
           key: tools-${{ runner.os }}-${{ matrix.name }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', 'tests/*/*/package-lock.json', '*/*/requirements.txt', 'tests/*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-${{ matrix.name }}-
+      # The `engines` step downloads the oldest supported Firefox with micromamba.
+      - if: matrix.name == 'site'
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       # GitHub sets CI, so a step that would be skipped fails instead.
       - run: cargo xtask test --yes ${{ matrix.checks }}
       - if: matrix.name == 'site' && github.ref == 'refs/heads/main'
         uses: actions/upload-pages-artifact@v5
         with:
           path: dist
+          # pages.yml explains both settings.
+          name: site-${{ github.run_attempt }}
+          retention-days: 30
 
   # Tests the commands that `cargo xtask test --all` does not run. It does not block a deployment.
   serve-and-package:
@@ -95,6 +103,7 @@ jobs:
     if: github.ref == 'refs/heads/main'
     # The called workflow's skipped build also needs its permission.
     permissions:
+      actions: read
       contents: read
       pages: write
       id-token: write

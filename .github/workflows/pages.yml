@@ -48,6 +48,10 @@ jobs:
       - uses: actions/upload-pages-artifact@v5
         with:
           path: dist
+          # A rerun can keep earlier uploads, and deploy-pages fails if two have the same name.
+          name: site-${{ github.run_attempt }}
+          # A job can be rerun for 30 days. The default is one day.
+          retention-days: 30
 
   deploy:
     needs: build
@@ -57,11 +61,23 @@ jobs:
     timeout-minutes: 15
     concurrency: pages
     permissions:
+      actions: read
       pages: write
       id-token: write
     environment:
       name: github-pages
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
+      # If only some jobs were rerun, the site may come from an earlier attempt.
+      - id: site
+        name: Find this run's latest upload
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          name=$(gh api "repos/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID/artifacts?per_page=100" \
+            --jq '.artifacts | map(select(.name | startswith("site-"))) | max_by(.created_at) | .name // empty')
+          echo "name=${name:?this run has no uploaded site, so rerun all its jobs}" >> "$GITHUB_OUTPUT"
       - id: deployment
         uses: actions/deploy-pages@v5
+        with:
+          artifact_name: ${{ steps.site.outputs.name }}
