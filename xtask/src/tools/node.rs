@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn the_workflows_pin_the_same_version() {
-        for name in ["ci.yml", "pages.yml", "stable.yml"] {
+        for name in ["advisories.yml", "ci.yml", "pages.yml", "stable.yml"] {
             let text = fs::read_to_string(files::root().join(".github/workflows").join(name));
             assert!(text.unwrap().contains(&format!("NODE_VERSION: {VERSION}")), "{name}");
         }
