@@ -207,6 +207,28 @@ suite('recordings', (test) => {
     await showsSource(reader, '// my own work');
   }, STILL);
 
+  test('a copied Python program shares no worker with the work that it replaced', async ({ page, open }) => {
+    const visitor = (name) => `import js\njs.seen = getattr(js, "seen", "seen:") + " ${name}"\nprint(js.seen)\n${EXAMPLES.python}`;
+    const printed = async (pattern) => {
+      await run(page);
+      await eventually(async () => assert.match(await page.locator('.program-output').innerText(), pattern));
+    };
+    await open('lab.html#/program/python');
+    await page.getByRole('button', { name: /^Download Python/ }).click();
+    await setSource(page, visitor('stranger'));
+    await run(page);
+    const shared = await share(page);
+    await page.keyboard.press('Escape');
+    await setSource(page, visitor('mine'));
+    await printed(/seen:( stranger)+ mine/);
+
+    await page.evaluate((hash) => (location.hash = hash), new URL(shared).hash);
+    await button(page, 'Edit a copy').click();
+    await printed(/seen:( stranger)+$/m);
+    await restoreBackup(page);
+    await printed(/seen: mine$/m);
+  }, STILL);
+
   test('a recording opens from every page and from a file', async ({ page, open }) => {
     const shared = await recording(page, open);
     const code = shared.split('#/lab/')[1];

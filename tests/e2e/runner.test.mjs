@@ -1,5 +1,6 @@
 // The runner of Python and JavaScript programs, through `runner/client.js`. `offline.test.mjs` runs both offline.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { setTimeLimits } from './harness/patience.mjs';
 import { watch } from './harness/problems.mjs';
@@ -143,6 +144,16 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
           };`;
         assert.match((await run(atTop(forge).source)).error.message, /interfered with the runner/);
       });
+
+      test('is told to declare the `fetch` of a saga, although the sandbox withholds the real one', async () => {
+        const saga = readFileSync(new URL('../../program/kits/javascript/saga.mjs', import.meta.url), 'utf8');
+        const { source } = insert(saga, 'await ship(order)', "await fetch('data:,');");
+        const [output] = await page.evaluate(async (source) => {
+          const { record } = await import(new URL('runner/client.js', location.href));
+          return record({ language: 'javascript', source, request: { stepFailures: 1, compensationFailures: 0 } });
+        }, source);
+        assert.match(output, /the function starts real I\/O/);
+      });
     } else {
       test('does not inherit files, or the modules imported from them', async () => {
         const { source } = atTop(`import os, sys
@@ -158,6 +169,14 @@ os.chdir("logs")`);
       test('gets no outcome if it depends on the order of a set', async () => {
         const { error } = await run(inHandler('self.order = list(set(self.participants))').source);
         assert.match(error.message, /not deterministic.*the variable `order`/);
+      });
+
+      test('shares its engines only with programs of the same owner', async () => {
+        await assertRuns(atTop('import js\njs.resident = True').source);
+        const { source } = atTop('import js\nassert not hasattr(js, "resident"), "shared"');
+        assert.match((await run(source)).error.message, /shared/);
+        const { error } = await page.evaluate(executeInPage, { language, source, owner: 7, request: RUN });
+        assert.equal(error, undefined);
       });
     }
 

@@ -15,13 +15,14 @@ export { downloadPython, pythonStatus } from './python-cache.js';
  * @typedef {object} Options
  * @property {Language} language
  * @property {string} source
+ * @property {number} [owner] Programs with different owners never share an engine.
  * @property {object} request A `Request` or `CrashMapRequest` of `coordinator-program`.
  * @property {(progress: Progress) => void} [onProgress]
  * @property {(line: string) => void} [onPrint] Receives each printed line, without its line break.
  * @property {(outcome: object) => void} [onFailure] Receives the outcome of a failed task before all of its lines are marked.
  * @property {AbortSignal} [signal]
  *
- * @typedef {Pick<Options, 'language' | 'source' | 'signal'>} Program
+ * @typedef {Pick<Options, 'language' | 'source' | 'owner' | 'signal'>} Program
  * @typedef {{ stepFailures: number, compensationFailures: number }} Bounds
  */
 
@@ -44,6 +45,9 @@ const pools = {
   javascript: { engines: /** @type {Engine[]} */ ([]), queue: Promise.resolve() },
 };
 
+/** The owner of the programs that each engine has been given. */
+const owners = /** @type {WeakMap<Engine, Options['owner']>} */ (new WeakMap());
+
 /**
  * Starts the engines of a language in the background, so that the first run is quick. Never downloads Python.
  * @param {Language} language
@@ -52,6 +56,28 @@ export function prepare(language) {
   const { engines } = pools[language];
   for (const [index, seed] of HASH_SEEDS.entries()) {
     if (!engines[index] || engines[index].hasEnded) engines[index] = new Engine(language, seed);
+  }
+}
+
+/**
+ * Replaces the Python engines that another owner has used, once they are free, so that this owner's first run is quick.
+ * @param {number} owner
+ */
+export function preparePythonFor(owner) {
+  pools.python.queue = pools.python.queue.then(() => {
+    endForeignEngines('python', owner);
+    prepare('python');
+  });
+}
+
+/**
+ * Ends the engines that another owner has used. A program can leave code behind that `release` does not remove.
+ * @param {Language} language
+ * @param {Options['owner']} owner
+ */
+function endForeignEngines(language, owner) {
+  for (const engine of pools[language].engines) {
+    if (owners.has(engine) && owners.get(engine) !== owner) engine.end();
   }
 }
 
@@ -135,9 +161,9 @@ async function recordTwice(options) {
  * @param {number[]} indices
  * @param {object} job
  */
-async function runSaga({ language, source, signal }, method, indices, job) {
+async function runSaga({ language, source, owner, signal }, method, indices, job) {
   signal?.throwIfAborted();
-  const engines = await Promise.all(indices.map((index) => responsiveEngine(language, index)));
+  const engines = await Promise.all(indices.map((index) => responsiveEngine(language, index, owner)));
   await Promise.all(engines.map((engine) => engine.started));
   signal?.throwIfAborted();
   // A recording is a single call, so only the end of its engine can stop it.
@@ -156,7 +182,7 @@ async function runSaga({ language, source, signal }, method, indices, job) {
 }
 
 /** @param {Options} options */
-async function run({ language, source, request, onProgress, onPrint, onFailure, signal }) {
+async function run({ language, source, owner, request, onProgress, onPrint, onFailure, signal }) {
   /** @type {Progress} */
   let progress = { phase: 'starting', states: 0, check: null };
   /** @param {Partial<Progress>} change */
@@ -168,7 +194,7 @@ async function run({ language, source, request, onProgress, onPrint, onFailure, 
   const print = limitOutput((line) => signal?.aborted || onPrint?.(line));
 
   report({});
-  const searcher = await responsiveEngine(language, 0);
+  const searcher = await responsiveEngine(language, 0, owner);
   signal?.throwIfAborted();
   await searcher.load(source, print);
   await searcher.call('begin', { name: FILE_NAMES[language], source, request: JSON.stringify(request) }, print);
@@ -177,7 +203,7 @@ async function run({ language, source, request, onProgress, onPrint, onFailure, 
   const finish = async () => {
     report({ phase: 'verifying' });
     const questions = readLines(await searcher.call('questions'));
-    const verifier = await responsiveEngine(language, 1);
+    const verifier = await responsiveEngine(language, 1, owner);
     await verifier.load(source);
     const replies = readLines(await verifier.call('answer', questions));
     return { replies, outcome: readOutcome(await searcher.call('finish', replies, print), request) };
@@ -199,14 +225,17 @@ async function run({ language, source, request, onProgress, onPrint, onFailure, 
 }
 
 /**
- * Returns an engine, after replacing it if a background task of an earlier program has blocked it.
+ * Returns an engine, after replacing it if another owner has used it, or a background task of a program has blocked it.
  * @param {Language} language
  * @param {number} index
+ * @param {Options['owner']} owner
  */
-async function responsiveEngine(language, index) {
+async function responsiveEngine(language, index, owner) {
+  endForeignEngines(language, owner);
   const { engines } = pools[language];
   if (engines[index]) await release(engines[index]);
   prepare(language);
+  owners.set(engines[index], owner);
   return engines[index];
 }
 
@@ -220,7 +249,7 @@ async function release(engine) {
 }
 
 /**
- * Gets the engines ready for the next run. Python takes seconds to start, so its engines are reused. JavaScript's are
+ * Gets the engines ready for the next run. Python takes seconds to start, so an owner reuses its engines. JavaScript's are
  * replaced, because only that unloads a module and clears its timers and globals.
  * @param {Language} language
  */

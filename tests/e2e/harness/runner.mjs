@@ -16,7 +16,7 @@ export const LOOP = "console.info('looping'); for (;;);";
  * Runs in the page. Returns the outcome or the error, together with everything that was reported on the way.
  * The time limits in `onceLooping` apply after the program has printed `looping`.
  */
-export async function executeInPage({ language, source, request, abortIn, onceLooping }) {
+export async function executeInPage({ language, source, owner, request, abortIn, onceLooping }) {
   const { execute } = await import(new URL('runner/client.js', location.href));
   const [printed, phases, controller] = [[], new Set(), new AbortController()];
   const onProgress = ({ phase }) => {
@@ -28,7 +28,7 @@ export async function executeInPage({ language, source, request, abortIn, onceLo
     printed.push(line);
     if (line === 'looping') globalThis.coordinatorTimeLimits = { ...limits, ...onceLooping };
   };
-  const result = await execute({ language, source, request, onProgress, onPrint, signal: controller.signal }).then(
+  const result = await execute({ language, source, owner, request, onProgress, onPrint, signal: controller.signal }).then(
     (outcome) => ({ outcome }),
     ({ name, message, line }) => ({ error: { name, message, line } }),
   );

@@ -1,5 +1,7 @@
 //! Calls `runner/client.js`, which runs Python and JavaScript programs in a sandbox.
 
+use std::sync::atomic::{AtomicU32, Ordering};
+
 use coordinator_learn::solution::Language;
 use js_sys::{Array, Function, JSON, Object, Promise, Reflect};
 use serde::{Deserialize, de::DeserializeOwned};
@@ -41,6 +43,24 @@ impl From<JsValue> for Error {
             line: decode(&field(&thrown, "line")).ok(),
             needs_python: field(&thrown, "name") == "PythonMissing",
         }
+    }
+}
+
+/// Identifies the sources that may share Python's workers. A program can leave code behind in a
+/// worker, which could read later programs and forge their results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Owner(u32);
+
+impl Owner {
+    /// The solutions of tasks, which never come from a link, and serve as each other's baselines.
+    pub(crate) const TASKS: Self = Self(0);
+    /// The code of sagas, which never comes from a link.
+    const SAGAS: Self = Self(1);
+
+    /// Returns an owner that differs from every other.
+    pub(crate) fn unique() -> Self {
+        static NEXT: AtomicU32 = AtomicU32::new(Owner::SAGAS.0 + 1);
+        Self(NEXT.fetch_add(1, Ordering::Relaxed))
     }
 }
 
@@ -115,11 +135,12 @@ impl Monitor {
 /// Runs a request, given as JSON, and returns its outcome.
 pub(crate) async fn execute<T: DeserializeOwned>(
     language: Language,
+    owner: Owner,
     source: &str,
     request: &str,
     monitor: &Monitor,
 ) -> Result<T, Error> {
-    decode(&call("execute", &[options(language, source, request, monitor)?]).await?)
+    decode(&call("execute", &[options(language, owner, source, request, monitor)?]).await?)
 }
 
 /// Records a saga in two workers, with bounds on its failing steps and compensations. Returns both outputs.
@@ -130,7 +151,8 @@ pub(crate) async fn record(
     monitor: &Monitor,
 ) -> Result<[String; 2], Error> {
     let bounds = format!(r#"{{"stepFailures":{steps},"compensationFailures":{compensations}}}"#);
-    decode(&call("record", &[options(language, source, &bounds, monitor)?]).await?)
+    let options = options(language, Owner::SAGAS, source, &bounds, monitor)?;
+    decode(&call("record", &[options]).await?)
 }
 
 /// Runs a function against stand-ins, and returns its survey as JSON.
@@ -140,13 +162,14 @@ pub(crate) async fn survey(
     function: Option<&str>,
     monitor: &Monitor,
 ) -> Result<String, Error> {
-    let options = options(language, source, "null", monitor)?;
+    let options = options(language, Owner::SAGAS, source, "null", monitor)?;
     Reflect::set(&options, &"function".into(), &function.map_or(JsValue::NULL, JsValue::from))?;
     decode(&call("survey", &[options]).await?)
 }
 
 fn options(
     language: Language,
+    owner: Owner,
     source: &str,
     request: &str,
     monitor: &Monitor,
@@ -158,6 +181,7 @@ fn options(
     let options = Object::new();
     for (name, value) in [
         ("language", language.id().into()),
+        ("owner", owner.0.into()),
         ("source", source.into()),
         ("request", JSON::parse(request)?),
         ("signal", field(&controller, "signal")),
@@ -173,6 +197,11 @@ fn options(
 /// Starts a language's engine in the background. A failure is reported by the first request instead.
 pub(crate) async fn prepare(language: Language) {
     let _ = call("prepare", &[language.id().into()]).await;
+}
+
+/// Restarts Python in the background if another owner has used it, so that a request need not.
+pub(crate) async fn prepare_python_for(owner: Owner) {
+    let _ = call("preparePythonFor", &[owner.0.into()]).await;
 }
 
 /// Returns whether Python has been downloaded, and its size.

@@ -20,7 +20,7 @@ use serde_json::json;
 use crate::{
     editor::defaults::PARTICIPANTS,
     hooks::use_crash_map::MapQuery,
-    platform::runner::{self, Error, Monitor},
+    platform::runner::{self, Error, Monitor, Owner},
 };
 
 /// A selection of a task's checks.
@@ -43,6 +43,7 @@ pub(super) struct TaskReply {
 #[derive(Clone)]
 pub(super) struct Program {
     pub(super) language: Language,
+    pub(super) owner: Owner,
     pub(super) source: Rc<str>,
     pub(super) monitor: Monitor,
 }
@@ -83,7 +84,8 @@ impl Program {
         let name = query.run.trace.setup.name(query.process);
         let request = CrashMapRequest::new(query.run.scenario(), name, query.restart).to_json();
         let reply: CrashMapReply =
-            runner::execute(self.language, &self.source, &request, &self.monitor).await?;
+            runner::execute(self.language, self.owner, &self.source, &request, &self.monitor)
+                .await?;
         Ok(reply.crash_map)
     }
 
@@ -92,7 +94,7 @@ impl Program {
             return Err(Error::new("The program is larger than 64 KiB. Shorten it to run it."));
         }
         let request = serde_json::to_string(&request).expect("a request serialises");
-        runner::execute(self.language, &self.source, &request, &self.monitor).await
+        runner::execute(self.language, self.owner, &self.source, &request, &self.monitor).await
     }
 }
 

@@ -94,7 +94,8 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
 fn use_maps(state: &State) -> Option<MapSource> {
     let running = use_mut_ref(|| None::<Monitor>);
     let language = if state.can_run() { state.slot().map(|slot| slot.language) } else { None };
-    let program = language.zip(state.played.as_ref().map(|it| it.source.clone()));
+    let played = state.played.as_ref().map(|it| (state.owner_of(&it.source), it.source.clone()));
+    let program = language.zip(played);
 
     // The runner takes one request at a time, and the user's own must not wait for a map.
     let stopped = running.clone();
@@ -110,11 +111,11 @@ fn use_maps(state: &State) -> Option<MapSource> {
             if *is_busy {
                 return;
             }
-            let Some((language, source)) = program.clone() else { return };
+            let Some((language, (owner, source))) = program.clone() else { return };
             let monitor = Monitor::new(Callback::noop(), Callback::noop());
             running.replace(Some(monitor.clone())).inspect(Monitor::abort);
             spawn_local(async move {
-                let program = Program { language, source, monitor };
+                let program = Program { language, owner, source, monitor };
                 let result = program.crash_map(&query).await;
                 if !program.monitor.is_aborted() {
                     done.emit(result.map(Rc::new).map_err(|error| error.message));

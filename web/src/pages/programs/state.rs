@@ -30,11 +30,13 @@ use crate::{
     run::store::State as RunState,
 };
 use failure::Failure;
+use owners::Owners;
 pub(super) use played::{Played, parse};
 pub(super) use tab::Tab;
 
 mod failure;
 mod grade;
+mod owners;
 mod played;
 mod tab;
 #[cfg(test)]
@@ -48,6 +50,7 @@ pub(super) const MAX_OUTPUT: usize = 500;
 pub(super) struct State {
     /// The user's program, or `None` if a recording is open.
     pub(super) document: Option<SavedDocument>,
+    owners: Owners,
     /// The task or example, or `None` while it loads.
     pub(super) material: Option<Result<Material, String>>,
     /// Whether the editor shows the model answer. The user's program is unaffected.
@@ -179,6 +182,7 @@ impl State {
 
         let mut state = Self {
             document,
+            owners: Owners::new(),
             material: None,
             shows_answer: false,
             uses_own_baseline: true,
@@ -381,6 +385,7 @@ impl Reducible for State {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = (*self).clone();
+        let is_edit = matches!(action, Action::Type(_));
         match action {
             Action::Loaded(material) => next.load(material),
             Action::Type(_) if next.is_read_only() => {}
@@ -428,6 +433,7 @@ impl Reducible for State {
             }
         }
 
+        next.update_owners(&self, is_edit);
         let notice = next.document.as_mut().and_then(|it| it.notice.take());
         next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }

@@ -53,6 +53,40 @@ fn a_conflict_is_reported_once() {
 }
 
 #[test]
+fn only_an_edit_keeps_the_owner_of_a_program() {
+    let storage = Memory::new();
+    let first = after(storage, [Action::Type("first".into())]);
+    let owner_after = |action| first.clone().reduce(action).owner();
+    assert_eq!(owner_after(Action::Type("edited".into())), first.owner());
+    assert_ne!(owner_after(Action::Replace("other".into())), first.owner());
+    // Storage now holds the other text, as if another tab had copied a link.
+    assert_ne!(owner_after(Command::Refresh.into()), first.owner());
+    assert_ne!(after(storage, []).owner(), after(storage, []).owner());
+}
+
+#[test]
+fn the_run_of_a_replaced_program_keeps_its_owner() {
+    let mut state = State::new(Memory::new(), &CONTENT);
+    let recorded = Played::recorded(&Link::parse("2pc-coordinator-crash").unwrap());
+    state.played = Some(Played { source: "copied".into(), ..recorded });
+    let copied = Rc::new(state).reduce(Action::Replace("copied".into()));
+
+    let restored = copied.clone().reduce(Action::Replace("mine".into()));
+    assert_eq!(restored.owner_of("copied"), copied.owner());
+    assert_ne!(restored.owner_of("mine"), copied.owner());
+}
+
+#[test]
+fn tasks_share_an_owner_only_with_each_other() {
+    let owner = |task| {
+        let slot = Slot { task, language: Language::Python };
+        State::new(Memory::new(), &Content::Saved(slot)).owner()
+    };
+    assert_eq!(owner(Some(2)), owner(Some(7)));
+    assert_ne!(owner(Some(2)), owner(None));
+}
+
+#[test]
 fn missing_python_is_looked_up_again() {
     let error = Error { needs_python: true, ..Error::new("Download Python.") };
     let state = after(
