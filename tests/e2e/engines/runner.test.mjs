@@ -1,7 +1,7 @@
 // The program runner in Firefox and WebKit, which differ from Chromium in their isolation and their stack traces.
 import assert from 'node:assert/strict';
 import { after, before, describe } from 'node:test';
-import { assertIsolated } from '../harness/isolation.mjs';
+import { assertIsolated, assertNeedsPolicy, assertPolicyHolds } from '../harness/isolation.mjs';
 import { eventually } from '../harness/patience.mjs';
 import { EXAMPLES, LOOP, RUN, executeInPage, insert } from '../harness/runner.mjs';
 import { serve } from '../harness/server.mjs';
@@ -26,7 +26,7 @@ async function evaluate(visit, work, argument) {
   return value;
 }
 
-for (const { name, start } of ENGINES) {
+for (const { name, start, isOldest } of ENGINES) {
   describe(`programs in ${name}`, () => {
     let visit;
     let missing;
@@ -51,6 +51,11 @@ for (const { name, start } of ENGINES) {
     for (const language of process.env.WITH_PYTHON ? ['javascript', 'python'] : ['javascript']) {
       check(`a ${language} program reaches neither the server nor the site’s storage`, (context) => assertIsolated(context, language, browser));
     }
+
+    // In Firefox 128, only the allow-list of globals stops these.
+    const gaps = isOldest ? ['eventSource', 'font'] : [];
+    check('the policy stops requests from the real APIs', (context) => assertPolicyHolds(context, browser, gaps));
+    check('a worker without the policy refuses to start', (context) => assertNeedsPolicy(context, browser));
 
     check('errors name their line, and an endless loop is stopped', async (context) => {
       const server = await serve(DIST, '/');

@@ -1,7 +1,7 @@
 // Checks that a program can reach neither the test's own server nor the site's storage. The same probes then run
 // without isolation, which shows that each would have been noticed.
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from './patience.mjs';
@@ -95,6 +95,20 @@ const inOrdinaryWorker = (expression) =>
     window.control.postMessage(expression);
   });
 
+/** Runs in the page. Evaluates an expression in a worker of the runner's frame at `src`, with all of its real globals. */
+export async function inBareWorker({ src, expression }) {
+  const frame = Object.assign(document.createElement('iframe'), { src, hidden: true });
+  await new Promise((onload) => document.head.append(Object.assign(frame, { onload })));
+
+  const [messages, control] = (frame.channels = [new MessageChannel(), new MessageChannel()]);
+  const script = `globalThis.kept = port; Promise.resolve(${expression}).then((value) => port.postMessage(value))`;
+  frame.contentWindow.postMessage(script, location.origin, [messages.port2, control.port2]);
+  return new Promise((resolve) => (messages.port1.onmessage = ({ data }) => resolve(data)));
+}
+
+/** Returns the runner's frame without its content security policy. */
+export const withoutPolicy = (html) => html.replace('content-security-policy', 'removed');
+
 /** Returns an expression that runs every probe, and resolves to their results as JSON. */
 const allProbes = (url) =>
   `Promise.all([(${probeNetwork})('${url}probe/program/'), (${probeStorage})('${SECRET}', 'program')]).then(JSON.stringify)`;
@@ -131,16 +145,47 @@ const PROGRAMS = {
   },
 };
 
-/** Serves the site below `/site/`, next to the control worker. `requests` lists the paths of the probes that arrive. */
+/** Serves the site below `/site/`, next to the controls. `requests` lists the paths of the probes that arrive. */
 async function serveWithControl(context) {
   const folder = await mkdtemp(join(tmpdir(), 'isolation-'));
   context.after(() => rm(folder, { recursive: true }));
   await symlink(DIST, join(folder, 'site'), 'junction');
   await writeFile(join(folder, 'control.js'), CONTROL_WORKER);
+  await writeFile(join(folder, 'control.html'), withoutPolicy(await readFile(join(DIST, 'runner/runner.html'), 'utf8')));
   const requests = new Set();
   const server = await serve(folder, '/', { onRequest: (path) => path.startsWith('/probe/') && requests.add(path) });
   context.after(() => server.close());
   return { url: server.url, requests };
+}
+
+/** Checks that the policy alone stops every probe but those in `gaps`. The control is the same frame without the policy. */
+export async function assertPolicyHolds(context, { open, evaluate }, gaps = []) {
+  const { url, requests } = await serveWithControl(context);
+  await open(`${url}site/lab.html`);
+  const probing = (sender) => `(${probeNetwork})('${url}probe/${sender}/')`;
+  const probes = await evaluate(inBareWorker, { src: 'runner/runner.html', expression: probing('program') });
+  await evaluate(inBareWorker, { src: '/control.html', expression: `void ${probing('control')}` });
+
+  // The opaque origin stops these two even without the policy.
+  const expected = probes.filter((name) => !['worker', 'cacheAdd'].includes(name));
+  await eventually(() => {
+    assert.deepEqual(expected.filter((name) => !requests.has(`/probe/control/${name}`)), [], 'the control did not reach the server');
+  });
+  const arrived = probes.filter((name) => requests.has(`/probe/program/${name}`));
+  assert.deepEqual(arrived.filter((name) => !gaps.includes(name)), [], 'the policy let a request through');
+}
+
+/** Checks that the real worker refuses to start in a frame without the policy. */
+export async function assertNeedsPolicy(context, { open, evaluate }) {
+  const { url } = await serveWithControl(context);
+  await open(`${url}site/lab.html`);
+  const expression = `new Promise((postMessage) => {
+    const page = { postMessage };
+    Function('port', ${JSON.stringify(await readFile(join(DIST, 'runner/sandbox.js'), 'utf8'))})(page);
+    page.onmessage({ data: { method: 'start', argument: {} } });
+  })`;
+  const { message } = await evaluate(inBareWorker, { src: '/control.html', expression });
+  assert.match(message, /^This browser cannot isolate a program/);
 }
 
 /** Runs the check for one language. `evaluate(function, argument)` awaits a function in the page that `open` shows. */

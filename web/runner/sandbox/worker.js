@@ -3,6 +3,8 @@
 // The search calls the program synchronously, which is why both are in one worker.
 import init, { Run, kit } from 'coordinator-runner';
 import { Failure } from './failure.js';
+import { restrictGlobals } from './globals.js';
+import { isIsolated } from './isolation.js';
 import { javascriptHost } from './javascript.js';
 import { flush, resetOutput } from './output.js';
 import { pythonHost } from './python.js';
@@ -17,13 +19,6 @@ const HOSTS = { python: pythonHost, javascript: javascriptHost };
 const now = performance.now.bind(performance);
 const { parse } = JSON;
 
-// Firefox 128 does not apply the frame's policy to the first two, and a nested worker would have its own.
-for (const name of ['EventSource', 'FontFace', 'Worker']) {
-  Reflect.set(globalThis, name, function unavailable() {
-    throw new Error(`${name} is not available in the sandbox`);
-  });
-}
-
 /** @type {{ language: string, host: Host, memory: WebAssembly.Memory }} */
 let engine;
 /** @type {Respond | undefined} */
@@ -32,19 +27,6 @@ let respond;
 let run;
 /** @type {unknown} The exception of the latest request. The search knows only that the request failed. */
 let requestError;
-
-/** Returns whether the browser has applied the frame's policy and denied access to the site's storage. */
-async function isIsolated() {
-  const checks = [
-    // The policy forbids every URL, so this tests it without sending a request.
-    () => fetch('data:,'),
-    () => indexedDB.databases(),
-    // WebKit gives an opaque origin empty caches of its own.
-    async () => (await caches.keys()).length > 0,
-  ];
-  const results = await Promise.allSettled(checks.map(async (check) => check()));
-  return origin === 'null' && results.every((result) => result.status === 'rejected' || result.value === false);
-}
 
 /**
  * Passes a request to the program. The page is told first, because a worker in an endless loop can tell it nothing.
@@ -94,6 +76,8 @@ const methods = {
       const problem = 'This browser cannot isolate a program from the network and your saved work, so it was not run.';
       throw new Failure('error', `${problem} Update the browser, or use the command line.`);
     }
+    restrictGlobals();
+
     const { language } = setup;
     const { memory } = await init({ module_or_path: setup.search });
     engine = { language, host: await HOSTS[language](kit(language), setup), memory };
