@@ -26,6 +26,7 @@ pub struct RuleChange {
     /// explanation states it, what the customer gets, and the difference in cost between correct rules.
     pub details: Vec<String>,
     /// Whether `details` tell of a fault that is missing from one run, or strikes at another point.
+    #[doc(hidden)] // Only for the web app.
     pub faults_differ: bool,
 }
 
@@ -97,6 +98,7 @@ impl RuleChange {
     }
 
     /// Returns the run that [`Self::of_mistake`] compares with, unless it is too long to replay.
+    #[doc(hidden)] // Only for the web app.
     pub fn corrected(trace: &Trace) -> Option<Scenario> {
         let options = RuleSheet::corrected(&trace.scenario)?;
         let correct = Variation::of(trace, &Draft { options, ..trace.scenario.draft() })?;
@@ -104,6 +106,7 @@ impl RuleChange {
     }
 
     /// Like [`Self::of_mistake`], for a caller that has the run under the correct rules.
+    #[doc(hidden)] // Only for the web app.
     pub fn against_correct(correct: &Trace, trace: &Trace) -> Self {
         Self::compared(correct, trace, Baseline::Corrected)
     }
