@@ -123,6 +123,17 @@ pub fn legible(text: &str) -> String {
     words
 }
 
+/// Checks that every intervention takes effect before a cursor, or may do so later.
+pub(crate) fn check_effects(trace: &Trace, cursor: u32) -> Result<(), Unplayable> {
+    let sentences: Vec<String> = trace
+        .refused
+        .iter()
+        .filter(|refused| refused.step.is_none_or(|step| step < cursor))
+        .map(|refused| narrate::refused(trace, refused))
+        .collect();
+    if sentences.is_empty() { Ok(()) } else { Err(Unplayable::Refused(sentences)) }
+}
+
 impl Played {
     /// Simulates a run and analyses it at the link's cursor. A cursor of 0 means the end of the run.
     /// A link that gets a [`Trace::shortening_notice`] is accepted despite its checksum and cursor.
@@ -193,14 +204,8 @@ impl Played {
     /// # Errors
     /// Returns an explanation for each intervention that has no effect.
     pub fn effective(self) -> Result<Self, Unplayable> {
-        let sentences: Vec<String> = self
-            .trace
-            .refused
-            .iter()
-            .filter(|refused| refused.step.is_none_or(|step| step < self.cursor))
-            .map(|refused| narrate::refused(&self.trace, refused))
-            .collect();
-        if sentences.is_empty() { Ok(self) } else { Err(Unplayable::Refused(sentences)) }
+        check_effects(&self.trace, self.cursor)?;
+        Ok(self)
     }
 
     /// Returns the name and one-word decision of each process, in setup order. A design has none.

@@ -8,10 +8,10 @@ use alloc::{
 use serde::Serialize;
 
 use crate::{
-    analysis::{costs::MeasuredCosts, narrate, verdict::Verdict},
+    analysis::{costs::MeasuredCosts, verdict::Verdict},
     checker::Progress,
     explore::{QueryResult, Witness},
-    report::{Played, Unplayable, interventions},
+    report::{Played, Unplayable, check_effects, interventions},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
@@ -42,13 +42,7 @@ pub fn has_step(trace: &Trace, cursor: u32) -> Result<(), Unplayable> {
 
 #[deprecated(note = "use `Played::effective`")]
 pub fn all_took_effect(trace: &Trace, cursor: u32) -> Result<(), Unplayable> {
-    let sentences: Vec<String> = trace
-        .refused
-        .iter()
-        .filter(|refused| refused.step.is_none_or(|step| step < cursor))
-        .map(|refused| narrate::refused(trace, refused))
-        .collect();
-    if sentences.is_empty() { Ok(()) } else { Err(Unplayable::Refused(sentences)) }
+    check_effects(trace, cursor)
 }
 
 #[doc(hidden)]

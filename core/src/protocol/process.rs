@@ -1,6 +1,6 @@
 //! The processes of a run.
 
-use alloc::borrow::Cow;
+use alloc::{borrow::Cow, format, vec::Vec};
 
 /// The index of a process in [`Setup::processes`](super::Setup::processes).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -68,6 +68,20 @@ pub struct Process {
     /// The machine that runs the process. Processes on one machine communicate at no cost and crash
     /// together.
     pub host: u8,
+}
+
+impl Process {
+    /// Returns the coordinator `C` on machine `host`, followed by `p1` on machine 1, and so on.
+    pub(crate) fn coordinator_and_participants(host: u8, participants: u8) -> Vec<Self> {
+        let coordinator = Self { name: "C".into(), role: Role::Coordinator, host };
+        let participant = |place: u8| Self {
+            name: format!("p{place}").into(),
+            role: Role::Participant,
+            host: place,
+        };
+
+        core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
+    }
 }
 
 /// A set of processes, iterated lowest first.

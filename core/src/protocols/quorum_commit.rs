@@ -54,7 +54,7 @@ mod poll;
 mod sheet;
 mod site;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, vec::Vec};
 
 pub(super) use costs::leading_costs;
 pub(super) use info::role_states;
@@ -66,7 +66,7 @@ pub use site::Site;
 use crate::{
     protocol::{
         Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-        ProtocolInfo, Purpose, RecordInfo, Role, WorkOutcome, roles, timers,
+        ProtocolInfo, Purpose, RecordInfo, WorkOutcome, roles, timers,
     },
     vocabulary::commit::three_phase,
 };
@@ -172,14 +172,7 @@ impl Protocol for QuorumCommit {
     const INFO: ProtocolInfo = info::INFO;
 
     fn processes(_config: &Config, participants: u8) -> Vec<Process> {
-        let coordinator = Process { name: "C".into(), role: Role::Coordinator, host: 0 };
-        let participant = |place: u8| Process {
-            name: format!("p{place}").into(),
-            role: Role::Participant,
-            host: place,
-        };
-
-        core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
+        Process::coordinator_and_participants(0, participants)
     }
 }
 

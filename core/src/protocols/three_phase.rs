@@ -48,7 +48,7 @@ mod participant;
 mod sheet;
 mod termination;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, vec::Vec};
 
 use coordinator::Coordinator;
 pub(super) use costs::leading_costs;
@@ -62,7 +62,7 @@ pub(super) use sheet::wording;
 use crate::{
     protocol::{
         Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,
-        ProtocolInfo, Purpose, RecordInfo, Role, Setup, Timer, WorkOutcome, roles, timers,
+        ProtocolInfo, Purpose, RecordInfo, Setup, Timer, WorkOutcome, roles, timers,
     },
     vocabulary::commit::three_phase,
 };
@@ -161,14 +161,7 @@ impl Protocol for ThreePhase {
 
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let host = if config.colocated { INITIATOR } else { COORDINATOR }.0;
-        let coordinator = Process { name: "C".into(), role: Role::Coordinator, host };
-        let participant = |place: u8| Process {
-            name: format!("p{place}").into(),
-            role: Role::Participant,
-            host: place,
-        };
-
-        core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
+        Process::coordinator_and_participants(host, participants)
     }
 }
 

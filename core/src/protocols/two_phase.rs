@@ -52,7 +52,7 @@ mod options;
 mod participant;
 mod sheet;
 
-use alloc::{borrow::Cow, format, vec::Vec};
+use alloc::{borrow::Cow, vec::Vec};
 
 use coordinator::Coordinator;
 pub(super) use costs::leading_costs;
@@ -64,8 +64,7 @@ pub(super) use sheet::wording;
 
 use crate::protocol::{
     Context, Decision, Initiator, Machine, MessageInfo, Names, Outbox, Phase, Process, ProcessId,
-    ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Role, Setup, WorkOutcome, roles,
-    timers,
+    ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, WorkOutcome, roles, timers,
 };
 
 /// Two-phase commit.
@@ -154,14 +153,7 @@ impl Protocol for TwoPhase {
 
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let host = if config.colocated { INITIATOR } else { COORDINATOR }.0;
-        let coordinator = Process { name: "C".into(), role: Role::Coordinator, host };
-        let participant = |place: u8| Process {
-            name: format!("p{place}").into(),
-            role: Role::Participant,
-            host: place,
-        };
-
-        core::iter::once(coordinator).chain((1..=participants).map(participant)).collect()
+        Process::coordinator_and_participants(host, participants)
     }
 
     /// Returns `true` unless a participant initiates or shares the coordinator's machine.
