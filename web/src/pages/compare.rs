@@ -42,7 +42,6 @@ use crate::{
     widgets::{
         conclusion::outcome_tag,
         controls::{footer::footer, help::Help, notices::notice_with},
-        counters::definition::NO_FINAL_ACKS,
         elsewhere::lab_link,
         parting,
     },
@@ -134,7 +133,7 @@ fn SideBySide() -> Html {
                     }
                     <div class="panes">{ for state.panes.iter().enumerate().map(pane) }</div>
                     if has(Family::PaxosCommit) && (has(Family::TwoPhase) || has(Family::ThreePhase)) {
-                        <p class="about">{ NO_FINAL_ACKS }</p>
+                        <p class="about">{ "The model of Paxos Commit sends no final ACKs, so other protocols count theirs separately." }</p>
                     }
                 </div>
                 <AllMeasures state={state.clone()} />

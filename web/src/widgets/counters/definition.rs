@@ -8,7 +8,7 @@ use crate::{platform::page, routes};
 
 /// The name of [`Measure::Hops`] in every view.
 pub(crate) const HOPS: &str = "Hops in a row";
-/// The note for every view that compares the messages of Paxos Commit with those of other protocols.
+/// The note for views that compare complete runs of Paxos Commit and other protocols.
 pub(crate) const NO_FINAL_ACKS: &str =
     "The model of Paxos Commit sends no final ACKs, so compare the figures before the plus signs.";
 
