@@ -10,6 +10,7 @@ use coordinator_core::{
     lab::Diagnostic,
     story::{SourceMark, SourceMarkKind},
 };
+use gloo_timers::callback::Timeout;
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use web_sys::Element;
@@ -207,6 +208,11 @@ pub(crate) fn select(text: &str, range: Range<usize>) {
 /// Focuses the editor, selects a line and scrolls to it.
 pub(crate) fn show_line(line: u32) {
     with_editor(|editor| editor.select_line(line));
+}
+
+/// Calls [`show_line`] after the pending render, because a hidden editor cannot take the focus.
+pub(crate) fn show_line_after_render(line: u32) {
+    Timeout::new(0, move || show_line(line)).forget();
 }
 
 /// Centres a line and puts the caret at its end, without taking the focus. Returns `false` if the

@@ -63,8 +63,7 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
 
     let on_line = use_callback(state.dispatcher(), |line, state| {
         state.dispatch(Action::Front(Part::Editor));
-        // The editor can take the focus only after its pane has been rendered.
-        Timeout::new(0, move || code_editor::show_line(line)).forget();
+        code_editor::show_line_after_render(line);
     });
 
     let shared = state.clone();

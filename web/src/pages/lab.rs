@@ -21,7 +21,6 @@ use std::rc::Rc;
 
 use coordinator_core::lab::TEMPLATES;
 use coordinator_worker::input::Destination;
-use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
@@ -207,8 +206,7 @@ fn on_line(state: &Store) -> Option<Callback<u32>> {
     state.is_followed().then(|| {
         Callback::from(move |line: u32| {
             dispatch.dispatch(Action::Front(Part::Editor));
-            // The editor can take the focus only after its pane has been rendered.
-            Timeout::new(0, move || code_editor::show_line(line)).forget();
+            code_editor::show_line_after_render(line);
         })
     })
 }

@@ -1,7 +1,6 @@
 //! The sentence of a task's specification that a solution breaks.
 
 use coordinator_program::BrokenRule;
-use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use super::{
@@ -94,7 +93,6 @@ pub(super) fn show_line(state: &Store) -> Callback<u32> {
     let dispatch = state.dispatcher();
     Callback::from(move |line| {
         dispatch.dispatch(Action::Front(Part::Editor));
-        // The editor can take the focus only after its pane has been rendered.
-        Timeout::new(0, move || code_editor::show_line(line)).forget();
+        code_editor::show_line_after_render(line);
     })
 }
