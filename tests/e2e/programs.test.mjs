@@ -208,7 +208,7 @@ suite('recordings', (test) => {
   }, STILL);
 
   test('a copied Python program shares no worker with the work that it replaced', async ({ page, open }) => {
-    const visitor = (name) => `import js\njs.seen = getattr(js, "seen", "seen:") + " ${name}"\nprint(js.seen)\n${EXAMPLES.python}`;
+    const visitor = (name) => `${EXAMPLES.python}\nimport js\njs.seen = getattr(js, "seen", "seen:") + " ${name}"\nprint(js.seen)\n`;
     const printed = async (pattern) => {
       await run(page);
       await eventually(async () => assert.match(await page.locator('.program-output').innerText(), pattern));
