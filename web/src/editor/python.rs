@@ -25,6 +25,7 @@ pub(crate) enum Python {
 #[hook]
 pub(crate) fn use_engine(
     language: Option<Language>,
+    owner: runner::Owner,
     python: &Python,
     set: Callback<Python>,
     next: &'static str,
@@ -42,6 +43,12 @@ pub(crate) fn use_engine(
             }
             runner::prepare(language).await;
         });
+    });
+
+    use_effect_with((owner, *python == Python::Ready), |&(owner, has_python)| {
+        if has_python {
+            spawn_local(runner::prepare_python_for(owner));
+        }
     });
 
     // The button that was pressed has been removed, so move the focus to whatever replaced it.

@@ -86,7 +86,7 @@ pub(crate) fn Programs(props: &ProgramsProps) -> Html {
     let set_python = dispatching(&state, Action::Python);
     let language = state.slot().map(|slot| slot.language);
     let main_button = ".run-button:enabled, .task-head .primary:enabled";
-    python::use_engine(language, &state.python, set_python.clone(), main_button);
+    python::use_engine(language, state.owner(), &state.python, set_python.clone(), main_button);
     use_pasted_link(follow);
 
     let on_change =

@@ -55,7 +55,7 @@ impl Owner {
     /// The solutions of tasks, which never come from a link, and serve as each other's baselines.
     pub(crate) const TASKS: Self = Self(0);
     /// The code of sagas, which never comes from a link.
-    const SAGAS: Self = Self(1);
+    pub(crate) const SAGAS: Self = Self(1);
 
     /// Returns an owner that differs from every other.
     pub(crate) fn unique() -> Self {

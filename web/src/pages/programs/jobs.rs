@@ -12,10 +12,7 @@ use super::{
     requests::{Checks, Program, TaskReply},
     state::{Action, Finished, Of, State, Work},
 };
-use crate::{
-    editor::python::Python,
-    platform::runner::{self, Error, Monitor},
-};
+use crate::platform::runner::{Error, Monitor};
 
 /// Starts and stops requests.
 #[derive(Clone)]
@@ -37,12 +34,6 @@ pub(super) fn use_jobs(state: &Store) -> Jobs {
 
     let unmounted = jobs.clone();
     use_effect_with((), move |()| move || unmounted.abort());
-
-    use_effect_with((state.owner(), state.python == Python::Ready), |&(owner, has_python)| {
-        if has_python {
-            spawn_local(runner::prepare_python_for(owner));
-        }
-    });
 
     let (editing, now) = (jobs.clone(), state.clone());
     use_effect_with(state.wanted.clone(), move |wanted| {

@@ -369,6 +369,7 @@ impl State {
     }
 
     fn start(&mut self, work: Work) {
+        self.remember_owner(work);
         self.running = Some((work, Progress::default()));
         (self.error, self.unfinished, self.notice) = (None, None, None);
         self.output = Rc::default();
@@ -385,7 +386,7 @@ impl Reducible for State {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = (*self).clone();
-        let is_edit = matches!(action, Action::Type(_));
+        let is_typed = matches!(action, Action::Type(_));
         match action {
             Action::Loaded(material) => next.load(material),
             Action::Type(_) if next.is_read_only() => {}
@@ -433,7 +434,7 @@ impl Reducible for State {
             }
         }
 
-        next.update_owners(&self, is_edit);
+        next.update_owners(&self, is_typed);
         let notice = next.document.as_mut().and_then(|it| it.notice.take());
         next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }

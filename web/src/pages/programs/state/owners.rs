@@ -3,20 +3,32 @@
 //! A link is only ever copied into the program that belongs to no task. Storage does not record
 //! where a text came from, so every text that is opened there counts as a stranger's.
 
-use super::State;
+use std::rc::Rc;
+
+use super::{State, Work};
 use crate::platform::runner::Owner;
 
-/// The owners of the two sources that a view can run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The owners of the sources that a view can run.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Owners {
     editor: Owner,
     /// A run stays on screen after its source is replaced, and a new fault runs that source again.
     played: Owner,
+    /// The editor's source at the start of the latest run, whose result may arrive after an edit.
+    run: Option<(Rc<str>, Owner)>,
+    /// The same for the latest check, whose findings can be played at any time.
+    check: Option<(Rc<str>, Owner)>,
 }
 
 impl Owners {
     pub(super) fn new() -> Self {
-        Self { editor: Owner::unique(), played: Owner::unique() }
+        Self { editor: Owner::unique(), played: Owner::unique(), run: None, check: None }
+    }
+
+    /// Returns the owner under which a source was sent, or a new one if that is unknown.
+    fn of_request(&self, source: &Rc<str>) -> Owner {
+        let request = self.run.iter().chain(&self.check).find(|(sent, _)| sent == source);
+        request.map_or_else(Owner::unique, |(_, owner)| *owner)
     }
 }
 
@@ -31,8 +43,20 @@ impl State {
         if self.is_task() || self.is_current(source) { self.owner() } else { self.owners.played }
     }
 
+    /// Records the owner of a request that is starting.
+    pub(super) fn remember_owner(&mut self, work: Work) {
+        let request = self.source().map(|source| (source, self.owners.editor));
+        match work {
+            Work::Run => self.owners.run = request,
+            Work::Check => self.owners.check = request,
+        }
+    }
+
     /// Updates the owners after an action. Any change of the text but an edit opens a new document.
-    pub(super) fn update_owners(&mut self, before: &Self, is_edit: bool) {
+    pub(super) fn update_owners(&mut self, before: &Self, is_typed: bool) {
+        // Pasting another program over this one arrives as typing, but makes a backup.
+        let backups = |state: &Self| state.document.as_ref().map(|it| it.versions.clone());
+        let is_edit = is_typed && backups(self) == backups(before);
         if !is_edit && self.source() != before.source() {
             self.owners.editor = Owner::unique();
         }
@@ -41,7 +65,7 @@ impl State {
         if self.is_current(&played.source) {
             self.owners.played = self.owners.editor;
         } else if before.played.as_ref().is_none_or(|it| it.source != played.source) {
-            self.owners.played = Owner::unique();
+            self.owners.played = self.owners.of_request(&played.source);
         }
     }
 }

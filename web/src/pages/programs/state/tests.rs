@@ -77,6 +77,26 @@ fn the_run_of_a_replaced_program_keeps_its_owner() {
 }
 
 #[test]
+fn pasting_over_a_program_changes_its_owner() {
+    let copied = after(Memory::new(), [Action::Replace("copied\n".repeat(50).into())]);
+    assert_ne!(copied.clone().reduce(Action::Type("mine\n".repeat(50))).owner(), copied.owner());
+}
+
+#[test]
+fn a_late_result_has_the_owner_of_its_request() {
+    for change in [Action::Type("edited".into()), Action::Replace("other".into())] {
+        let sent = after(Memory::new(), [Action::Type("sent".into()), Action::Start(Work::Check)]);
+        let changed = sent.clone().reduce(change).reduce(Action::Start(Work::Run));
+
+        let recorded = Played::recorded(&Link::parse("2pc-coordinator-crash").unwrap());
+        let mut shown = (*changed).clone();
+        shown.played = Some(Played { source: "sent".into(), ..recorded });
+        shown.update_owners(&changed, false);
+        assert_eq!(shown.owner_of("sent"), sent.owner());
+    }
+}
+
+#[test]
 fn tasks_share_an_owner_only_with_each_other() {
     let owner = |task| {
         let slot = Slot { task, language: Language::Python };
