@@ -34,7 +34,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ env.NODE_VERSION }}
-      - name: Audit each lock file
+      - name: Audit the site's packages
         run: |
           status=0
           for lock in web/*/package-lock.json; do

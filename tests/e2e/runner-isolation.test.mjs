@@ -17,6 +17,8 @@ const DEFECTS = {
   'fetch is missing': 'delete WorkerGlobalScope.prototype.fetch',
   'fetch fails for another reason': 'self.fetch = () => Promise.reject(new RangeError())',
   'IndexedDB is missing': 'delete WorkerGlobalScope.prototype.indexedDB',
+  'IndexedDB is readable': 'IDBFactory.prototype.databases = async () => []',
+  'the caches fail for another reason': "Object.defineProperty(self, 'caches', { get() { throw new RangeError(); }, configurable: true })",
   'the site’s caches are visible': "Object.defineProperty(self, 'caches', { value: { keys: async () => ['site'] }, configurable: true })",
 };
 
@@ -75,6 +77,11 @@ describe('the isolation of programs', () => {
       'undefined undefined string',
       'YQ==',
     ]);
+  });
+
+  test('a browser may refuse IndexedDB as soon as it is named', async (context) => {
+    const setup = "Object.defineProperty(self, 'indexedDB', { get() { throw new DOMException('', 'SecurityError'); }, configurable: true })";
+    assert.deepEqual((await runAfter(context, setup)).printed, ['loaded']);
   });
 
   test('no code runs if a global cannot be removed', async (context) => {

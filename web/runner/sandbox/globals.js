@@ -1,8 +1,8 @@
 // Reduces the worker's globals to an allow-list.
 //
 // Browsers connect each API to the content security policy separately, and can miss one: Firefox 128 misses
-// `EventSource` and `FontFace`. The list leaves out whatever can reach the network, storage, a device or another
-// worker, and so also every future API. It cannot withhold `import()`, which only the policy restricts.
+// `EventSource` and `FontFace`. The list leaves out whatever can reach the network, storage or another worker, and a new
+// API is withheld until it is listed. Only the policy can restrict `import()`.
 
 /** @param {string} text */
 const names = (text) => text.trim().split(/\s+/);

@@ -1,11 +1,18 @@
 // Checks that the browser isolates this worker. It needs the real APIs, so it runs before `globals.js` removes them.
 
 /**
- * Returns whether a request was rejected with the named error. A missing API gives `undefined`, which proves nothing.
- * @param {Promise<unknown> | undefined} request
+ * Returns whether a request fails with the named error. For a missing API it must not fail, since that proves nothing.
+ * @param {() => unknown} request
  * @param {string} name
  */
-const isRefused = async (request, name) => (await request?.then(() => false, (error) => error?.name === name)) ?? false;
+async function isRefused(request, name) {
+  try {
+    await request();
+    return false;
+  } catch (error) {
+    return /** @type {Error} */ (error).name === name;
+  }
+}
 
 /** Returns whether the site's caches are out of reach. */
 async function areCachesHidden() {
@@ -25,8 +32,8 @@ async function areCachesHidden() {
 export async function isIsolated() {
   const results = await Promise.all([
     // Only the policy can make this fail, and it sends no request. WebKit has no event for a violation in a worker.
-    isRefused(globalThis.fetch?.('data:,'), 'TypeError'),
-    isRefused(globalThis.indexedDB?.databases?.(), 'SecurityError'),
+    isRefused(() => globalThis.fetch?.('data:,'), 'TypeError'),
+    isRefused(() => globalThis.indexedDB?.databases?.(), 'SecurityError'),
     areCachesHidden(),
   ]);
   return origin === 'null' && results.every(Boolean);
