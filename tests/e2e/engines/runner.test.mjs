@@ -54,7 +54,9 @@ for (const { name, start, isOldest } of ENGINES) {
 
     // In Firefox 128, only the allow-list of globals stops these.
     const gaps = isOldest ? ['eventSource', 'font'] : [];
-    check('the policy stops requests from the real APIs', (context) => assertPolicyHolds(context, browser, gaps));
+    // WebKit requests no font from this worker even without the policy.
+    const inert = name === 'WebKit' ? ['font'] : [];
+    check('the policy stops requests from the real APIs', (context) => assertPolicyHolds(context, browser, { gaps, inert }));
     check('a worker without the policy refuses to start', (context) => assertNeedsPolicy(context, browser));
 
     check('errors name their line, and an endless loop is stopped', async (context) => {

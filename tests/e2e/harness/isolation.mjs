@@ -158,8 +158,11 @@ async function serveWithControl(context) {
   return { url: server.url, requests };
 }
 
-/** Checks that the policy alone stops every probe but those in `gaps`. The control is the same frame without the policy. */
-export async function assertPolicyHolds(context, { open, evaluate }, gaps = []) {
+/**
+ * Checks that the policy alone stops every probe but those in `gaps`. The control is the same frame without the policy,
+ * from which the probes in `inert` need not arrive.
+ */
+export async function assertPolicyHolds(context, { open, evaluate }, { gaps = [], inert = [] } = {}) {
   const { url, requests } = await serveWithControl(context);
   await open(`${url}site/lab.html`);
   const probing = (sender) => `(${probeNetwork})('${url}probe/${sender}/')`;
@@ -167,7 +170,7 @@ export async function assertPolicyHolds(context, { open, evaluate }, gaps = []) 
   await evaluate(inBareWorker, { src: '/control.html', expression: `void ${probing('control')}` });
 
   // The opaque origin stops these two even without the policy.
-  const expected = probes.filter((name) => !['worker', 'cacheAdd'].includes(name));
+  const expected = probes.filter((name) => !['worker', 'cacheAdd', ...inert].includes(name));
   await eventually(() => {
     assert.deepEqual(expected.filter((name) => !requests.has(`/probe/control/${name}`)), [], 'the control did not reach the server');
   });
