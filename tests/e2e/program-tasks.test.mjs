@@ -50,6 +50,7 @@ suite('programming tasks', (test) => {
     await open(task(2));
     await button(page, 'Start from my solution of task 1').click();
     await showsSource(page, own(1));
+    await page.getByText('This is your solution of task 1, in place of').waitFor();
   }, STILL);
 
   for (const viewport of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {

@@ -34,15 +34,23 @@ impl Earlier {
     }
 }
 
-/// Offers the earlier solution until the user has written something.
+/// Offers the earlier solution until the user has written something, and says what a copy of it lacks.
 pub(super) fn welcome(state: &Store, earlier: &Earlier) -> Html {
+    let number = earlier.task;
+    if state.is_current(&earlier.source) && !state.shows_answer {
+        let words = format!(
+            "This is your solution of task {number}, in place of this task's starter. The tab \
+             “API” says what to add to it, and Files can restore the starter."
+        );
+        return html! { <p class="welcome">{ words }</p> };
+    }
+
     let has_begun =
         state.document.as_ref().is_some_and(|it| it.has_text() && !it.text().is_empty());
     if has_begun || state.shows_answer {
         return html! {};
     }
 
-    let number = earlier.task;
     let name = earlier.language.name();
     html! {
         <p class="welcome">

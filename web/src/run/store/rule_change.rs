@@ -72,7 +72,7 @@ impl State {
             self.add_notice(Notice::that_goes(change.sentence));
             if choice.is_mistake {
                 self.add_notice(Notice::that_goes(
-                    "The rule is a mistake: tap its chip to see why.",
+                    "The rule is a mistake. To see why, tap “Mistake” above the picture.",
                 ));
             }
         }
