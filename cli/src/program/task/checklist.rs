@@ -114,7 +114,7 @@ fn row<'a>(report: &TaskReport, marked: &'a MarkedLine) -> Row<'a> {
     let awaited = report.lines.iter().find(|it| Some(&it.line.id) == waits_for.as_ref());
     let advice = match broken.and_then(place) {
         Some(place) => Some(format!("See line {place}.")),
-        None => awaited.map(|it| format!("First fix “{}”.", it.line.when)),
+        None => awaited.map(|it| format!("To reach it, fix “{}”.", it.line.when)),
     };
     Row { status: *status, mark, text: format!("{} → {}.", line.when, line.then), advice, broken }
 }

@@ -19,7 +19,7 @@ fn the_list_follows_the_failure() {
         "  holds so far  It starts → Enter WAIT",
         "  BROKEN        NO arrives in WAIT → ",
         &format!("See line {line}, in `on_message`."),
-        "  not reached   A vote arrives after the decision → Ignore it.\n                First fix “",
+        "  not reached   A vote arrives after the decision → Ignore it.\n                To reach it, fix “",
         "\nWhole runs\n  FAILED  ",
     ];
     let offsets = parts.map(|part| out.find(part).unwrap_or_else(|| panic!("no {part} in {out}")));
