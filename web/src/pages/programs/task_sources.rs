@@ -40,7 +40,7 @@ pub(super) fn welcome(state: &Store, earlier: &Earlier) -> Html {
     if state.is_current(&earlier.source) && !state.shows_answer {
         let words = format!(
             "This is your solution of task {number}, in place of this task's starter. The tab \
-             “API” says what to add to it, and Files can restore the starter."
+             “API” lists any declarations to add, and “Files” can restore the starter."
         );
         return html! { <p class="welcome">{ words }</p> };
     }
