@@ -5,7 +5,6 @@ mod markers;
 use std::ffi::OsString;
 use std::fs;
 use std::process::Command;
-use std::sync::Mutex;
 
 use anyhow::{Error, Result, ensure};
 
@@ -114,13 +113,11 @@ fn generated(extensions: &[&str]) -> Result<Vec<(String, String)>> {
 /// also has each starter and answer, so that all share one build of serde. Rustfmt checks all of
 /// them, and Clippy the example and those whose names are selected.
 fn lint_rust(environment: &Environment, is_selected: fn(&str) -> bool) -> Result<()> {
-    // Two steps call this, and may run at once.
-    static PACKAGE: Mutex<()> = Mutex::new(());
-    let _lock = PACKAGE.lock();
-
     let (kit, package) = (root().join("program/kits/rust"), built().join("xtask/rust-kit"));
+    // Two steps call this, each from its own process.
+    let _lock = files::lock(&package, "another step is checking the Rust kit")?;
+
     files::remove(&package.join("src"))?;
-    fs::create_dir_all(&package)?;
     fs::copy(kit.join("2pc.rs"), package.join("main.rs"))?;
     fs::copy(kit.join("coordinator.rs"), package.join("coordinator.rs"))?;
     fs::copy(kit.join("Cargo.toml.txt"), package.join("Cargo.toml"))?;
