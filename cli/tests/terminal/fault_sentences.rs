@@ -240,6 +240,8 @@ fn a_moment_that_is_absent_or_ambiguous_is_refused_with_the_choices() {
         ("2pc", "crash C after sending COMMIT to p2 but not p1", ["not come before", "to p1"]),
         ("2pc", "restart C", ["C is not down", "add a crash"]),
         ("2pc", "drop COMMIT", ["ambiguous", "`COMMIT from C to p2`"]),
+        ("2pc", "crash C for 0 ticks", ["`0` is not a duration", "from 1 to"]),
+        ("2pc", "isolate p1 for 99999999999 ticks", ["is not a duration", "from 1 to"]),
         ("2pc", "COMMIT to p1 delayed", ["needs a length", "by 100 ticks"]),
         ("kv-lost-update", "crash s1 after it votes", ["ambiguous", "`sends YES to T2`"]),
         ("paxos-commit", "crash L after it logs commit", ["no event", "`decides commit`"]),

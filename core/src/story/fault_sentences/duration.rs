@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Returns a clause without its duration, and the number of ticks. A delay reads its own length.
-pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, u32)> {
+pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, Result<u32, String>)> {
     let at = words.windows(3).position(|phrase| fits("for * tick|ticks", phrase))?;
     let (before, after) = (trimmed(&words[..at]), trimmed(&words[at + 3..]));
     // In `after C has crashed for 50 ticks`, the duration belongs to the moment.
@@ -25,10 +25,12 @@ pub(super) fn split_off(words: Words<'_>) -> Option<(Vec<&str>, u32)> {
     {
         return None;
     }
-    Some((
-        [before, after].concat(),
-        words[at + 1].parse().ok().filter(|ticks| (1..=MAX_TICK).contains(ticks))?,
-    ))
+    Some(([before, after].concat(), read_ticks(words[at + 1])))
+}
+
+fn read_ticks(word: &str) -> Result<u32, String> {
+    let ticks = word.parse().ok().filter(|ticks| (1..=MAX_TICK).contains(ticks));
+    ticks.ok_or_else(|| format!("`{word}` is not a duration; write a number from 1 to {MAX_TICK}"))
 }
 
 /// Adds a restart after each crash, or one heal after the last partition.

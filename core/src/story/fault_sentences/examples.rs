@@ -51,7 +51,8 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
     let words = clauses().find(is_unread).or_else(|| clauses().next_back())?;
     let lasting = duration::split_off(words);
     let (words, length) = match &lasting {
-        Some((rest, ticks)) => (rest.as_slice(), format!(" for {ticks} ticks")),
+        Some((rest, Ok(ticks))) => (rest.as_slice(), format!(" for {ticks} ticks")),
+        Some((_, Err(_))) => return None,
         None => (words, String::new()),
     };
 

@@ -139,7 +139,7 @@ pub(super) fn read(line: &str, names: Names<'_>) -> Result<Vec<Request>, Option<
     while !rest.is_empty() {
         let (first, others) = split_clause(rest);
         let more = match duration::split_off(first) {
-            Some((fault, ticks)) => duration::with_repairs(clause(&fault, names, it)?, ticks)?,
+            Some((fault, ticks)) => duration::with_repairs(clause(&fault, names, it)?, ticks?)?,
             None => clause(first, names, it)?,
         };
         if !requests.is_empty() && more.iter().any(Request::lacks_moment) {
