@@ -45,7 +45,7 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct RuleSheet {
-    /// One sentence that states what the rules assume about the network, timers and disks.
+    /// The assumptions of the rules about the network, timers and disks.
     pub assumption: String,
     /// The lines of each role.
     pub roles: Vec<RuleGroup>,

@@ -8,7 +8,7 @@ use crate::protocol::{Role, Setup};
 /// The assumption of the rule sheets of both kinds of saga.
 pub(crate) const ASSUMPTION: &str = "These rules assume that an order arrives once (a crash before its first record drops it), \
      that logs survive crashes, that crashed processes restart, and that whatever is retried \
-     forever succeeds in the end; messages may be lost, repeated or late, and others can see a \
+     forever succeeds in the end. Messages may be lost, repeated or late, and others can see a \
      half-done order.";
 
 /// The names of each step and its compensation in a checkout, which has them in place of `T1` and

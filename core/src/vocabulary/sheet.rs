@@ -17,7 +17,7 @@ pub(crate) const INITIATORS: [Initiator; 2] = [Initiator::Coordinator, Initiator
 pub(crate) struct Wording {
     /// The heading of each role, and its lines.
     pub(crate) roles: Vec<(String, Vec<Line>)>,
-    /// One sentence that states what the rules assume.
+    /// The assumptions of the rules.
     pub(crate) assumption: String,
 }
 

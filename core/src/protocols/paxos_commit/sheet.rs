@@ -73,7 +73,7 @@ clauses! {
 pub(crate) fn wording(config: Config) -> Wording {
     let assumption = format!(
         "These rules assume that one order arrives once, that logs survive crashes, and that a \
-         row’s change reaches the disk together with the outcome’s record; messages may be lost, \
+         row’s change reaches the disk together with the outcome’s record. Messages may be lost, \
          repeated or late, but an outcome needs a leader that has a high enough ballot left and \
          reaches a majority of the acceptors ({} of {}).",
         config.faults + 1,

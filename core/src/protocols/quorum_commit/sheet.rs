@@ -81,8 +81,8 @@ pub(crate) fn wording(config: Config, participants: usize) -> Wording {
     };
     let assumption = format!(
         "These rules assume that one order arrives once, that logs survive crashes, and \
-                 that a row’s change reaches the disk together with the decision’s record; \
-                 messages may be lost, repeated or late, but a decision may have to wait for a \
+                 that a row’s change reaches the disk together with the decision’s record. \
+                 Messages may be lost, repeated or late, but a decision may have to wait for a \
                  majority and the last election’s leader{deadlock}."
     );
 

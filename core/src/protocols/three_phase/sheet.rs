@@ -84,16 +84,16 @@ clauses! {
 
 pub(crate) fn wording(config: Config) -> Wording {
     let network = if config.on_timeout().is_the_courses() {
-        "messages may be lost, late, reordered or repeated, and timers may fire early"
+        "Messages may be lost, late, reordered or repeated, and timers may fire early"
     } else {
-        "they also need a network that never partitions or loses a message to a running process, and \
-         accurate timeouts: no message that is still coming is overdue, nor is a leader that has neither \
+        "The network must never partition or lose a message to a running process. Timeouts must be \
+         accurate: no message that is still coming is overdue, nor is a leader that has neither \
          crashed nor decided"
     };
     let assumption = format!(
-        "These rules assume that logs survive crashes, that each process gets the order once, before \
-         any message about it, and that a database logs a decision, applies it and unlocks in one \
-         atomic step; {network}."
+        "These rules assume that logs survive crashes, and that a database logs a decision, \
+         applies it and unlocks in one atomic step. Each process must get the order once, before \
+         any message about it. {network}."
     );
 
     let participant =
@@ -116,7 +116,7 @@ fn deciding(config: Config) -> Vec<Line> {
         ),
     };
     let ask = format!(
-        "Send VOTE-REQ to {whom}. Count one vote and one ACK from each database, until it decides or crashes"
+        "Send VOTE-REQ to {whom}. Count one vote and one ACK from each database. Stop counting if Checkout decides or crashes"
     );
     let pre_commit = if config.on_timeout().is_the_courses() {
         "Log “pre-commit”, then send PRE-COMMIT"
@@ -203,7 +203,7 @@ fn voting(config: Config) -> Vec<Line> {
         .rare(),
         line(
             Clause::VoteYes,
-            "VOTE-REQ before any vote, abort or restart, and it can commit",
+            "VOTE-REQ, if it can commit and has not voted, aborted or restarted",
             "Log “prepare” with its changes, then vote YES. It is in doubt, and keeps the row \
              locked, until it logs a decision",
         ),
@@ -215,7 +215,7 @@ fn voting(config: Config) -> Vec<Line> {
         .because("could not commit, and had promised nothing yet"),
         line(
             Clause::GiveUp,
-            "VOTE-REQ is overdue, before any vote, abort or restart",
+            "VOTE-REQ is overdue, and the database has not voted, aborted or restarted",
             "Log “abort”, and unlock",
         )
         .because("timed out before voting, and had promised nothing yet")
@@ -237,7 +237,7 @@ fn obeying(config: Config) -> Vec<Line> {
         ),
         line(
             Clause::Obey,
-            "A decision from anyone while in doubt, or ABORT before any vote, abort or restart",
+            "A decision from anyone while in doubt, or ABORT if it has not voted, aborted or restarted",
             "Log the decision, apply it, unlock and drop any unsent vote, then send DONE if it \
              came from Checkout",
         ),
@@ -323,7 +323,7 @@ fn answering(config: Config) -> Vec<Line> {
         line(Clause::AnswerPeer, "INQUIRY, after a vote or an abort", answer),
         line(
             Clause::AbortForPeer,
-            format!("{question}, before any vote, abort or restart"),
+            format!("{question}, if it has not voted, aborted or restarted"),
             "Log “abort” and unlock, replace any vote that it was preparing with NO, then answer ABORT",
         )
         .because("had not voted yet, and so could still abort"),

@@ -81,10 +81,10 @@ clauses! {
     AckAgain,
 }
 
-const ASSUMPTION: &str = "These rules assume that logs survive crashes, that each process gets \
-    the order once, before any message about it, and that a row’s changes reach the disk together \
-    with its “commit” record, but messages may be lost, late, reordered or repeated, and timers \
-    may fire early.";
+const ASSUMPTION: &str = "These rules assume that logs survive crashes, and that a row’s changes \
+    reach the disk together with its “commit” record. Each process must get the order once, before \
+    any message about it. Messages may be lost, late, reordered or repeated, and timers may fire \
+    early.";
 
 pub(crate) fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
     let sheet = Sheet { config, has_reader: votes.contains(&WorkOutcome::ReadOnly) };
@@ -201,7 +201,8 @@ impl Sheet {
         } else {
             format!("Send VOTE-REQ to {whom}")
         };
-        let count = "Count each database’s first vote, until it decides or crashes";
+        let count =
+            "Count each database’s first vote. Stop counting if Checkout decides or crashes";
         let ask = line(Clause::Ask, when, format!("{then}. {count}")).or_wrongly(
             self.wrong(Mistake::NoCollectingRecord),
             format!("Send VOTE-REQ without logging the list of databases. {count}"),

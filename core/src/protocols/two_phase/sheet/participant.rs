@@ -29,7 +29,7 @@ impl Sheet {
                 .rare(),
             line(
                 Clause::VoteYes,
-                "VOTE-REQ before any vote, abort or restart, and it can commit",
+                "VOTE-REQ, if it can commit and has not voted, aborted or restarted",
                 "Log “prepare” with its changes, then vote YES. Keep the row locked",
             )
             .or_wrongly(
@@ -50,7 +50,7 @@ impl Sheet {
             .rare(),
             line(
                 Clause::GiveUp,
-                "VOTE-REQ is overdue, before any vote, abort or restart",
+                "VOTE-REQ is overdue, and the database has not voted, aborted or restarted",
                 format!("{log} “abort”, and unlock"),
             )
             .because("timed out before voting, and had promised nothing yet")
@@ -199,7 +199,7 @@ impl Sheet {
             .only_if(is_cooperative),
             line(
                 Clause::AbortForPeer,
-                "INQUIRY, before any vote, abort or restart",
+                "INQUIRY, if it has not voted, aborted or restarted",
                 format!(
                     "{log} “abort” and unlock, replace any vote that it was preparing \
                      with NO, then answer ABORT"

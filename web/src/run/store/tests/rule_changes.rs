@@ -79,7 +79,7 @@ fn a_line_is_lit_by_its_effects_and_for_those_who_follow_it() {
     assert_eq!(
         marks(&votes, RuleMarkKind::Acts),
         [
-            "VOTE-REQ before any vote, abort or restart, and it can commit. Now: Inventory and Payment",
+            "VOTE-REQ, if it can commit and has not voted, aborted or restarted. Now: Inventory and Payment",
             "The same, but it cannot commit. Now: Shipping"
         ]
     );
