@@ -214,7 +214,9 @@ impl Explanation {
     }
 
     fn reasons(&self) -> String {
-        let row = |Cause { sentence, step, line, .. }: &Cause| {
+        let row = |cause: &Cause| {
+            let Cause { sentence, step, line, .. } = cause;
+            let step = if cause.is_counterfactual() { String::new() } else { format!("{step}") };
             let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
             format!("  {step:>7}  {sentence}{line}\n")
         };

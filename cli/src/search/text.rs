@@ -136,7 +136,15 @@ impl Report {
         if self.is_model_limit {
             return lines;
         }
-        why.iter().cloned().chain(lines).collect()
+        why.iter().map(|why| self.without_repetition(why)).chain(lines).collect()
+    }
+
+    /// Removes the last of several sentences if the cause already has it.
+    fn without_repetition(&self, why: &str) -> String {
+        match (why.rsplit_once(". "), &self.summary) {
+            (Some((rest, last)), Some(summary)) if summary.contains(last) => format!("{rest}."),
+            _ => why.into(),
+        }
     }
 
     fn links(&self) -> Vec<String> {

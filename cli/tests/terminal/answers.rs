@@ -80,6 +80,13 @@ fn the_cause_and_the_fix_come_before_the_bounds_and_the_links() {
 }
 
 #[test]
+fn the_cause_of_a_blocked_run_is_told_once_and_in_order() {
+    let out = command("check 2pc --participants 2 --crashes 1 --goal blocked").out;
+    assert_eq!(out.matches("p2 knows the outcome").count(), 1, "{out}");
+    assert!(out.lines().any(|line| line.trim_start().starts_with("Without the crash")), "{out}");
+}
+
+#[test]
 fn only_a_link_without_a_site_needs_advice() {
     let advice = |flags: &str| command(&format!("{BROKEN} {flags}")).out.matches("To open").count();
     assert_eq!(["", "--links", "--links always"].map(advice), [1; 3]);

@@ -268,7 +268,7 @@ fn a_twin_tells_what_makes_the_difference() {
             "protocol: 3pc-course\nparticipants: 2\nafter step 10: cut the network between p1 and C, p2",
             [
                 "C timed out waiting for votes",
-                "PRE-COMMIT, which says that every vote was YES, had reached p2",
+                "PRE-COMMIT, which says that every vote was YES, reached p2",
             ],
         ),
         (

@@ -30,7 +30,7 @@ impl Fact {
             }
             Self::Informed(who) if who == setup.workers() => {
                 format!(
-                    "{} had received PRE-COMMIT, so {} knew that every vote was YES",
+                    "{} received PRE-COMMIT, so {} knew that every vote was YES",
                     subject(setup, who),
                     agree(who, "it", "they")
                 )
@@ -39,7 +39,7 @@ impl Fact {
                 let others = other_group(setup, setup.workers().without(who), who);
                 let who = group(setup, who);
                 format!(
-                    "PRE-COMMIT, which says that every vote was YES, had reached {who}, but not {others}"
+                    "PRE-COMMIT, which says that every vote was YES, reached {who} in time, but not {others}"
                 )
             }
             Self::Quorum(who) => {
