@@ -2,7 +2,7 @@
 //: version answer-1 = two-phase-votes
 //: version starter-2 = two-phase-without-log
 //: version answer-2 = two-phase-recovery
-//: in starter-1 | // Two-phase commit. Complete the coordinator; the participant is finished.
+//: in starter-1 | // Two-phase commit. In task 1, you write only the coordinator.
 //: in answer-1 | // Two-phase commit, for a world in which nothing fails.
 //: in starter-2 | // Two-phase commit that forgets everything in a crash. Add the log and the timeouts.
 // Two-phase commit that recovers from crashes and lost messages. //: from answer-2

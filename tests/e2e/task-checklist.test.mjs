@@ -66,7 +66,7 @@ suite('the checklist of a task', (test) => {
     await assertAccessible(page);
 
     await checkSolution(page);
-    assert.deepEqual(await marks(page), [...Array(5).fill('Holds so far'), 'Passed']);
+    assert.deepEqual(await marks(page), [...Array(5).fill('Holds'), 'Passed']);
     await check(page).getByText(/^Pass:/).waitFor();
     await setSource(page, '// changed');
     await check(page).getByText(/^Pass:/).waitFor({ state: 'detached' });

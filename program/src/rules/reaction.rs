@@ -8,7 +8,7 @@ use super::{
     process::Process,
     sheet::Difference,
 };
-use crate::task::checklist_of;
+use crate::{task::checklist_of, words::listed};
 
 /// The name of a process.
 pub(super) type Name = &'static str;
@@ -290,7 +290,12 @@ impl<'a> Reaction<'a> {
         to: impl IntoIterator<Item = Name>,
         kind: &str,
     ) -> &mut Self {
-        to.into_iter().fold(self, |it, to| it.sends(to, kind))
+        let missed: Vec<_> = to.into_iter().filter(|to| !self.has_sent(to, kind)).collect();
+        if !missed.is_empty() {
+            let effect = self.find(|it| kind_of(&it["body"]) == kind);
+            self.breaks(effect, format!("send {kind} to {}", listed(&missed, "and")));
+        }
+        self
     }
 
     pub(super) fn never_sends(&mut self, kinds: &[&str]) -> &mut Self {

@@ -48,7 +48,7 @@ impl<'a> Checklist<'a> {
         };
         let groups = report.lines.chunk_by(same_group).map(|lines| group(report, lines));
         Some(Self {
-            title: format!("Rules: {}", tally(&report.lines)),
+            title: format!("Rules: {}", tally(report, &report.lines)),
             groups: groups.chain([whole_runs(&report.outcome)]).collect(),
         })
     }
@@ -82,20 +82,21 @@ impl Row<'_> {
     }
 }
 
-fn tally(lines: &[MarkedLine]) -> String {
+fn tally(report: &TaskReport, lines: &[MarkedLine]) -> String {
     let total = lines.iter().filter(|it| it.line.id != CLOSING).count();
     let holding = lines.iter().filter(|it| it.status == LineStatus::Holds).count();
     let verb = if holding == 1 { "holds" } else { "hold" };
     let closing =
         if total < lines.len() { ", and the rule for every process is broken" } else { "" };
-    format!("{holding} of {total} {verb} so far{closing}")
+    let doubt = if report.outcome.passed { "" } else { " so far" };
+    format!("{holding} of {total} {verb}{doubt}{closing}")
 }
 
 fn group<'a>(report: &TaskReport, lines: &'a [MarkedLine]) -> Group<'a> {
     let first = &lines[0].line;
     let is_inherited = first.task != report.outcome.number && first.id != CLOSING;
     let heading = if is_inherited {
-        format!("{}, as in task {}: {}", first.heading, first.task, tally(lines))
+        format!("{}, as in task {}: {}", first.heading, first.task, tally(report, lines))
     } else {
         first.heading.clone()
     };
@@ -105,6 +106,7 @@ fn group<'a>(report: &TaskReport, lines: &'a [MarkedLine]) -> Group<'a> {
 fn row<'a>(report: &TaskReport, marked: &'a MarkedLine) -> Row<'a> {
     let MarkedLine { line, status, waits_for, broken_rule, .. } = marked;
     let mark = match status {
+        LineStatus::Holds if report.outcome.passed => "holds",
         LineStatus::Holds => "holds so far",
         LineStatus::Broken => "BROKEN",
         _ => "not reached",

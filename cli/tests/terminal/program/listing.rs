@@ -15,6 +15,7 @@ fn the_list_follows_the_failure() {
     let line = project.line("pass  # Abort.");
     let parts = [
         "Broken rule: “When all have voted YES: enter COMMIT",
+        "send COMMIT to p1 and p2.",
         "\nRules: 1 of 5 holds so far\n\nThe coordinator\n",
         "  holds so far  It starts → Enter WAIT",
         "  BROKEN        NO arrives in WAIT → ",
@@ -30,6 +31,7 @@ fn the_list_follows_the_failure() {
 fn a_pass_ticks_every_line_and_the_whole_runs() {
     let out = solution("listing-pass", 1, &[]).run("check --task 1").exits(0).out;
     assert!(out.contains("Rules: 5 of 5 hold") && out.contains("Whole runs\n  passed"), "{out}");
+    assert!(!out.contains("so far"), "{out}");
 }
 
 #[test]

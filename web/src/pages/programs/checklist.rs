@@ -114,7 +114,9 @@ fn by_role(state: &Store, lines: &[&RuleLine], hints: &Html) -> Html {
 fn row(state: &Store, line: &RuleLine, hints: &Html) -> Html {
     let mark = mark_of(state, line);
     let status = mark.map(|mark| mark.status);
+    let has_passed = state.report().is_some_and(|report| report.passed());
     let (class, shape, word) = match status {
+        Some(LineStatus::Holds) if has_passed => ("holds", Icon::Check, "Holds"),
         Some(LineStatus::Holds) => ("holds", Icon::Check, "Holds so far"),
         Some(LineStatus::Broken) => ("fails", Icon::Cross, "Broken"),
         Some(_) => ("is-unreached", Icon::Open, "Not reached"),
