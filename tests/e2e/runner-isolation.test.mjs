@@ -79,6 +79,18 @@ describe('the isolation of programs', () => {
     ]);
   });
 
+  test('a program keeps every harmless global that it also has in Node.js', async (context) => {
+    const withheld = ['BroadcastChannel', 'EventSource', 'WebSocket', 'Worker', 'fetch'];
+    const names = Object.getOwnPropertyNames(globalThis).filter((name) => !withheld.includes(name));
+    const setup = `Object.before = ${JSON.stringify(names)}.map((name) => [name, self[name]])`;
+    const code = `
+      const changed = Object.before.filter(([name, value]) => !Object.is(self[name], value));
+      console.info(JSON.stringify(changed.map(([name]) => name)));`;
+    const { error, printed } = await runAfter(context, setup, code);
+    assert.equal(error, undefined);
+    assert.deepEqual(printed, ['[]']);
+  });
+
   test('a browser may refuse IndexedDB as soon as it is named', async (context) => {
     const setup = "Object.defineProperty(self, 'indexedDB', { get() { throw new DOMException('', 'SecurityError'); }, configurable: true })";
     assert.deepEqual((await runAfter(context, setup)).printed, ['loaded']);
