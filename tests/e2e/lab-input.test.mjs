@@ -1,6 +1,6 @@
 // Text that is pasted or opened in the wrong place, or with a Markdown fence or invisible characters.
 import assert from 'node:assert/strict';
-import { editor, select, setSource, source } from './harness/editor.mjs';
+import { editor, paste, select, setSource, source } from './harness/editor.mjs';
 import { importRun, sharedLink } from './harness/header.mjs';
 import { button, link, problem } from './harness/play.mjs';
 import { STILL, showsSource } from './harness/programs.mjs';
@@ -14,17 +14,6 @@ const FUNCTION = `async function checkout(order) {
 }`;
 /** @param {string} text */
 const fenced = (text) => `\`\`\`\n${text}\n\`\`\``;
-
-/**
- * @param {import('playwright-core').Locator} target
- * @param {string} text
- */
-const paste = (target, text) =>
-  target.evaluate((element, text) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData('text/plain', text);
-    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
-  }, text);
 
 suite('input in the wrong place or form', (test) => {
   test('a design that is pasted into the Lab replaces nothing, and opens as a design', async ({ page, open }) => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
-import { editor, setSource, source } from './harness/editor.mjs';
+import { editor, paste, setSource, source } from './harness/editor.mjs';
 import { downloadAs } from './harness/header.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
@@ -13,12 +13,6 @@ const STILL = { reducedMotion: 'reduce' };
 const STAGES = ['collect-votes', 'survive-a-participant'];
 const THREE_PHASE = new URL('../../lab/templates/3pc.lab', import.meta.url);
 const hasSource = (page, pattern) => eventually(async () => assert.match(await source(page), pattern));
-const paste = (target, text) =>
-  target.evaluate((element, text) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData('text/plain', text);
-    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
-  }, text);
 
 async function openStage(page, open, number) {
   await open(`lab.html#/stage/${STAGES[number - 1]}`);

@@ -1,7 +1,7 @@
 // Python and JavaScript programs in the Lab: editing, running, checking and recordings.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { editor, selection, setSource } from './harness/editor.mjs';
+import { editor, paste, select, selection, setSource } from './harness/editor.mjs';
 import { downloadAs } from './harness/header.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -17,12 +17,6 @@ const FORGETFUL = EXAMPLE.replace("this.force('commit')", "this.append('commit')
 const ON_START = "this.state = 'WAIT'";
 
 const error = (page) => page.getByRole('region', { name: 'Editor' }).getByRole('alert');
-const paste = (page, text) =>
-  page.evaluate((text) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData('text/plain', text);
-    document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
-  }, text);
 
 /** Returns a link to the fault-free run of the example. */
 async function recording(page, open) {
@@ -227,6 +221,10 @@ suite('recordings', (test) => {
     await printed(/seen:( stranger)+$/m);
     await restoreBackup(page);
     await printed(/seen: mine$/m);
+
+    await select(page, 0, visitor('mine').length);
+    await paste(editor(page), visitor('pasted'));
+    await printed(/seen: pasted$/m);
   }, STILL);
 
   test('a recording opens from every page and from a file', async ({ page, open }) => {
@@ -243,7 +241,7 @@ suite('recordings', (test) => {
     for (const [url, pasted] of [['lab.html', shared], ['compare.html', shared], ['#/play/2pc-commit', text]]) {
       await open(url);
       await eventually(async () => {
-        if (!(await fragment(page)).startsWith('#/lab/1')) await paste(page, pasted);
+        if (!(await fragment(page)).startsWith('#/lab/1')) await paste(page.locator('body'), pasted);
         assert.match(await fragment(page), /^#\/lab\/1/);
       });
       await isOpen();

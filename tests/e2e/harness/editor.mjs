@@ -71,3 +71,15 @@ export const markedLines = (page, name) =>
     }
     return lines;
   }, name);
+
+/**
+ * Pastes a text into an element.
+ * @param {import('playwright-core').Locator} target
+ * @param {string} text
+ */
+export const paste = (target, text) =>
+  target.evaluate((element, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', text);
+    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  }, text);

@@ -46,6 +46,9 @@ pub(crate) struct IntakeProps {
     /// Opens a file name, which may be empty, and a clean text. Only the first render's callback is
     /// used.
     pub(crate) on_open: Callback<(String, String)>,
+    /// Announces that a paste is about to replace the editor's whole text.
+    #[prop_or_default]
+    pub(crate) on_paste_over: Callback<()>,
     pub(crate) send: Callback<Command>,
 }
 
@@ -58,6 +61,7 @@ pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let receiver = Receiver {
         home: props.home,
         on_open: props.on_open.clone(),
+        on_paste_over: props.on_paste_over.clone(),
         send: props.send.clone(),
         set_found: found.setter(),
         set_ignored: ignored.setter(),
@@ -166,6 +170,7 @@ pub(crate) fn open_file(file: File) {
 struct Receiver {
     home: Option<Destination>,
     on_open: Callback<(String, String)>,
+    on_paste_over: Callback<()>,
     send: Callback<Command>,
     set_found: UseStateSetter<Option<Misplaced>>,
     /// Sets the notice about the lines that cleaning has removed from the last text.
@@ -285,6 +290,9 @@ impl Receiver {
         let is_whole = !is_drop && code_editor::is_all_selected();
         let extent = if is_whole { Extent::Whole } else { Extent::Fragment };
         let Some(clean) = self.admit("", text, extent) else { return true };
+        if is_whole {
+            self.on_paste_over.emit(());
+        }
         // A single line may be pasted into a string, where every character counts.
         let is_cleaned = !is_drop && clean != text && (is_whole || text.contains('\n'));
         if is_cleaned || is_whole {

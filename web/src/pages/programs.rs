@@ -191,7 +191,8 @@ fn intake(state: &Store, has_error: bool, send: &Callback<Command>) -> Html {
     let on_open = dispatching(state, move |(name, text): (String, String)| {
         toolbar::opened(slot, &name, &text)
     });
-    html! { <Intake {home} {invalid} {on_open} {send} /> }
+    let on_paste_over = dispatching(state, |()| Action::PasteOver);
+    html! { <Intake {home} {invalid} {on_open} {on_paste_over} {send} /> }
 }
 
 /// Returns the line to underline, and its message. A broken rule takes precedence over an exception

@@ -124,6 +124,8 @@ pub(super) enum Action {
     Loaded(Result<Material, String>),
     /// Updates the source after an edit.
     Type(String),
+    /// Announces that the next edit replaces the whole source.
+    PasteOver,
     /// Replaces the source, and backs up the previous one.
     Replace(Rc<str>),
     ShowAnswer(bool),
@@ -391,6 +393,7 @@ impl Reducible for State {
             Action::Loaded(material) => next.load(material),
             Action::Type(_) if next.is_read_only() => {}
             Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text, it.now())),
+            Action::PasteOver => next.owners.is_pasting_over = true,
             Action::Replace(source) => next.replace(&source),
             Action::ShowAnswer(shown) => next.show_answer(shown),
             Action::ShowRule(link) => next.watch_rule(&link),

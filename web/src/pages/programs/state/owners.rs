@@ -18,11 +18,19 @@ pub(super) struct Owners {
     run: Option<(Rc<str>, Owner)>,
     /// The same for the latest check, whose findings can be played at any time.
     check: Option<(Rc<str>, Owner)>,
+    /// Whether the next change of the text is another program, however similar it is.
+    pub(super) is_pasting_over: bool,
 }
 
 impl Owners {
     pub(super) fn new() -> Self {
-        Self { editor: Owner::unique(), played: Owner::unique(), run: None, check: None }
+        Self {
+            editor: Owner::unique(),
+            played: Owner::unique(),
+            run: None,
+            check: None,
+            is_pasting_over: false,
+        }
     }
 
     /// Returns the owner under which a source was sent, or a new one if that is unknown.
@@ -54,11 +62,12 @@ impl State {
 
     /// Updates the owners after an action. Any change of the text but an edit opens a new document.
     pub(super) fn update_owners(&mut self, before: &Self, is_typed: bool) {
-        // Pasting another program over this one arrives as typing, but makes a backup.
+        // A deletion that makes a backup may also make room for another program.
         let backups = |state: &Self| state.document.as_ref().map(|it| it.versions.clone());
-        let is_edit = is_typed && backups(self) == backups(before);
+        let is_edit = is_typed && !self.owners.is_pasting_over && backups(self) == backups(before);
         if !is_edit && self.source() != before.source() {
             self.owners.editor = Owner::unique();
+            self.owners.is_pasting_over = false;
         }
 
         let Some(played) = &self.played else { return };

@@ -83,6 +83,14 @@ fn pasting_over_a_program_changes_its_owner() {
 }
 
 #[test]
+fn pasting_a_similar_program_changes_the_owner_once() {
+    let copied = after(Memory::new(), [Action::Replace("copied".into())]);
+    let pasted = copied.clone().reduce(Action::PasteOver).reduce(Action::Type("copies".into()));
+    assert_ne!(pasted.owner(), copied.owner());
+    assert_eq!(pasted.clone().reduce(Action::Type("edited".into())).owner(), pasted.owner());
+}
+
+#[test]
 fn a_late_result_has_the_owner_of_its_request() {
     for change in [Action::Type("edited".into()), Action::Replace("other".into())] {
         let sent = after(Memory::new(), [Action::Type("sent".into()), Action::Start(Work::Check)]);
