@@ -9,7 +9,8 @@ use crate::run::diagram::{nodes::Density, text_width};
 /// The records on a card.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Log {
-    /// The words before the records. A small card may have no room for them.
+    /// The words before the records. On a full card, an ellipsis stands for older records. A small
+    /// card may have no room for any words.
     title: &'static str,
     /// The name of each record, oldest first, and whether it is on disk.
     pub(super) records: Vec<(String, bool)>,
@@ -50,20 +51,24 @@ impl Log {
             Density::Compact => 1,
             Density::Dense | Density::Micro => 0,
         };
-        let mut records = Vec::new();
+        let (mut records, mut spare, mut is_cut) = (Vec::new(), free, false);
         for (age, nth) in (0..all.len()).rev().enumerate() {
             if Some(nth) != essential {
                 free -= width(nth);
                 let is_only = age == 0 && essential.is_none();
                 if age >= most || (free < 0 && !is_only) {
+                    is_cut = is_full && nth == 0;
                     continue;
                 }
+                spare = free;
             }
             records.insert(0, (name(nth), all[nth].stable));
         }
 
         let title = match (all.is_empty(), has_title) {
             (true, _) => "Log empty",
+            (false, true) if is_cut && spare >= font => "Log …",
+            (false, true) if is_cut => "…",
             (false, true) => "Log",
             (false, false) => "",
         };

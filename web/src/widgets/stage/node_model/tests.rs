@@ -88,6 +88,15 @@ fn every_size_shows_the_logged_decision_and_who_had_pre_commit() {
 }
 
 #[test]
+fn an_ellipsis_stands_for_the_records_that_do_not_fit() {
+    for (id, is_cut) in [("2pc-commit", false), ("3pc-commit", true)] {
+        let card = &content(&run(id), u32::MAX, (800, 380)).cards[1];
+        assert_eq!(shows(card, "prepare"), !is_cut, "{id}");
+        assert_eq!(card.label().contains('…'), is_cut, "{id}");
+    }
+}
+
+#[test]
 fn a_database_that_takes_over_says_so() {
     for protocol in ["3pc", "3pc-quorum"] {
         let run = written(&format!("protocol: {protocol}\njust after C's 4th message: crash C"));
