@@ -92,7 +92,7 @@ pub(crate) fn wording(config: Config) -> Wording {
     };
     let assumption = format!(
         "These rules assume that logs survive crashes, and that a database logs a decision, \
-         applies it and unlocks in one atomic step. Each process must get the order once, before \
+         applies it and unlocks in one atomic step. An order must reach each process once, before \
          any message about it. {network}."
     );
 

@@ -82,7 +82,7 @@ clauses! {
 }
 
 const ASSUMPTION: &str = "These rules assume that logs survive crashes, and that a row’s changes \
-    reach the disk together with its “commit” record. Each process must get the order once, before \
+    reach the disk together with its “commit” record. An order must reach each process once, before \
     any message about it. Messages may be lost, late, reordered or repeated, and timers may fire \
     early.";
 
@@ -257,11 +257,11 @@ impl Sheet {
         let when = if logs_start { "Any other restart" } else { "It restarts" };
         let then = match presumption {
             Presumption::Nothing => {
-                "Resend a logged decision that has no “end” to its recipients, which are logged with it, \
+                "If a logged decision has no “end”, resend it to the recipients logged with it, \
                  and await their ACKs. Otherwise the order is unknown"
             }
             Presumption::Abort => {
-                "Resend a logged COMMIT that has no “end” to its recipients, which are logged with it, \
+                "If a logged COMMIT has no “end”, resend it to the recipients logged with it, \
                  and await their ACKs. Otherwise the order is unknown"
             }
             Presumption::Commit => "Send nothing: the order is unknown",
