@@ -27,6 +27,7 @@
 
 mod absence;
 mod alignment;
+mod customer_wait;
 mod divergence;
 mod effects;
 mod fault_list;
@@ -35,6 +36,7 @@ mod model_limit;
 mod script;
 
 pub use alignment::{Cursors, Lock, aligned};
+pub use customer_wait::CustomerWait;
 pub use divergence::{Parting, divergence};
 pub use effects::first_other_effect;
 pub use fault_list::FaultList;

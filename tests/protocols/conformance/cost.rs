@@ -1,4 +1,5 @@
 //! Measured costs against the published formulas and numbers.
 
 mod atomic_commit;
+mod customer_wait;
 mod split;
