@@ -122,6 +122,29 @@ suite('the costs in Compare', (test) => {
     await assertAccessible(page);
   });
 
+  test('end the customer’s wait at a named process, in the bars and the headline', async ({ page, open }) => {
+    const query = `${COST}&n=2&regions=20,16&add=faster-paxos-commit,saga-choreographed`;
+    const chart = page.getByRole('region', { name: 'How long does this customer wait?' });
+    const blocks = () => chart.locator('.cost-hops').evaluateAll((bars) => bars.map((bar) => Number(bar.style.getPropertyValue('--hops'))));
+
+    await open(`${query}&count=outcome`);
+    await shows(chart.getByRole('definition').first(), '72 ms');
+    assert.deepEqual(await blocks(), [2, 4, 3, 3, 4, 2]);
+    await chart.getByText(/^Until Checkout knows .* Faster Paxos Commit, until the first database does; .* until the order log does\./).waitFor();
+    await chart.getByText('saved hop does not show').waitFor();
+
+    await button(page, 'Count as Gray and Lamport do').click();
+    await chart.getByText(/^Until the first database knows .* orchestrated saga, until Checkout does;/).waitFor();
+    assert.deepEqual(await blocks(), [4, 6, 5, 4, 4, 2]);
+    assert.equal(await chart.getByText('saved hop').count(), 0);
+    await button(page, 'Show an abort').click();
+    await chart.getByText('saves no hop in an abort').waitFor();
+
+    // Presumed commit saves the acknowledgements, for which no customer waits, and forces one more record first.
+    await open(`${COST}&add=2pc-pc`);
+    await page.getByText('presumed commit commits with 5 fewer messages than 2PC, and 1 ms later.').waitFor();
+  });
+
   test('show how long an item is locked, the price of a short lock, and a queue', async ({ page, open }) => {
     await open(`${COST}&n=3`);
     const locks = page.getByRole('region', { name: /^How long is the item locked/ }).getByRole('definition');

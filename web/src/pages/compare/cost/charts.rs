@@ -1,4 +1,4 @@
-//! The charts of messages by participants, and of time.
+//! The chart of messages by participants.
 
 use std::rc::Rc;
 
@@ -7,10 +7,10 @@ use yew::prelude::*;
 use super::colour;
 use crate::{
     hooks::use_element_size::use_element_size,
-    routes::compare::cost::{CostSettings, Count, FEWEST, MOST, Time},
+    routes::compare::cost::{FEWEST, MOST},
     run::{
         diagram::{Rect, Size},
-        model::commit_cost::{Cost, Growth, Row},
+        model::commit_cost::{Growth, Row},
     },
     widgets::panels::cost_chart::lines::{self, Chart, Line, Marker},
 };
@@ -84,43 +84,5 @@ fn dashes(curve: &Growth) -> &'static str {
         "2pc-pc" => "2 4",
         _ if curve.contender.is_optional() => "8 5",
         _ => "",
-    }
-}
-
-/// Renders a bar for the time of each comparable row.
-pub(super) fn times(settings: CostSettings, rows: &[Row]) -> Html {
-    let costs = || rows.iter().filter_map(|row| Some((row.contender, row.cost?)));
-    let longest = costs().map(|(_, cost)| cost.time).max().unwrap_or(Time(0));
-    let until = if settings.count() == Count::RStar {
-        "Until the outcome is known, and acknowledged if required. "
-    } else {
-        "Until the outcome is known. "
-    };
-
-    html! {
-        <section aria-labelledby="cost-time">
-            <h3 id="cost-time">{ "How long does this customer wait?" }</h3>
-            <dl class="cost-times">
-                for (contender, cost) in costs() {
-                    <div key={contender.variant} class={colour(contender)}>
-                        <dt>{ contender.name }</dt>
-                        <dd>{ bar(cost, settings.latencies().hop, longest) }{ format!("{} ms", cost.time) }</dd>
-                    </div>
-                }
-            </dl>
-            <p class="about">{ until }{ "Each block is one hop, and the pale end is disk writes. Simulated, without queues or local work." }</p>
-        </section>
-    }
-}
-
-fn bar(cost: Cost, hop: Time, longest: Time) -> Html {
-    let hops = cost.hops.leading;
-    let travel = (hops * hop.0).min(cost.time.0);
-    let part = |time: u32| format!("--share:calc({time}/{})", longest.0.max(1));
-    html! {
-        <>
-            <span class="cost-hops" style={format!("{};--hops:{}", part(travel), hops.max(1))} />
-            <span class="cost-writes" style={part(cost.time.0 - travel)} />
-        </>
     }
 }
