@@ -1,6 +1,7 @@
 //! The content of a process's card as plain data, so that an unchanged card is not rendered again.
 
 use coordinator_core::{
+    analysis::verdict::Ruling,
     event::Planned,
     protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily, Role},
     snapshot::Rival,
@@ -345,17 +346,22 @@ fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
         return Some(consequence.text.clone());
     }
 
-    let decisions = &at.failed_verdict()?.decisions;
+    let verdict = at.failed_verdict()?;
     if at.run.scenario().info().family != ProtocolFamily::AtomicCommit {
         return None;
     }
 
-    // In a disagreement, those who abort are marked, because they leave the order incomplete.
-    let is_split = decisions.contains(&Some(Decision::Commit));
-    if is_split && stake::decision(at, id) == Some(Decision::Abort) {
-        return Some("aborted, disagrees".into());
-    }
-    None
+    // In a disagreement, a commit is marked if the votes did not allow it. Otherwise an abort is,
+    // because it leaves the order incomplete.
+    let lacks_votes = verdict.property("AC3").is_some_and(|ac3| ac3.ruling == Ruling::Violated);
+    let (marked, opposite, words) = if lacks_votes {
+        (Decision::Commit, Decision::Abort, "committed, disagrees")
+    } else {
+        (Decision::Abort, Decision::Commit, "aborted, disagrees")
+    };
+
+    let is_split = verdict.decisions.contains(&Some(opposite));
+    (is_split && stake::decision(at, id) == Some(marked)).then(|| words.into())
 }
 
 fn note(at: &AtCursor, id: ProcessId) -> Option<String> {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     event::Event,
-    scenario::{Scenario, entry},
+    scenario::{Link, Scenario, entry},
 };
 
 use super::*;
@@ -54,6 +54,18 @@ fn states_are_in_words_and_harm_is_red() {
         states("course-19-3-4-as-taught", u32::MAX)[2],
         (Tone::Wrong, "Charged, never refunded".into())
     );
+}
+
+#[test]
+fn a_commit_without_every_yes_is_red_and_the_abort_is_not() {
+    // Payment votes NO, Checkout crashes, and the others commit alone.
+    let link =
+        Link::parse("165hoqwYCBQwDAQEQBQMAAQAEAAEDWUVTAAsbDQoOo5Hj3wU").expect("it is a link");
+    let cards = content(&Rc::new(Run::of(&link.scenario)), u32::MAX, DESKTOP).cards;
+    let states: Vec<_> = cards[1..].iter().map(|card| (card.tone, &*card.state)).collect();
+
+    let wrong = (Tone::Wrong, "Committed, disagrees");
+    assert_eq!(states, [wrong, (Tone::Aborted, "Aborted"), wrong]);
 }
 
 #[test]
