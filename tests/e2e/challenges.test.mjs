@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { settled } from './harness/patience.mjs';
-import { button, cardsShow, choose, endsAs, family, faultButton, link, playToEnd, revealFault, stage } from './harness/play.mjs';
+import { button, cardsShow, choose, endsAs, family, faultButton, link, playToEnd, revealFault, seek, stage, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -143,6 +143,20 @@ suite('the challenges', (test) => {
 
     await list(page).getByText('assumes that the network never splits').waitFor();
     assert.equal(await marks(page), undefined);
+  });
+
+  test('say that a changed rule does not count', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    await abortTheOrder(page);
+    await seek(page, 19);
+    await button(stage(page), 'Crash Checkout').click();
+    await page.keyboard.press('End');
+    await button(page, 'Change the waiting rule').click();
+    await page.getByRole('button', { name: /^Commit alone/ }).click();
+    await tab(page, 'Story').click();
+
+    const disagree = list(page).getByRole('listitem').filter({ hasText: 'Make two of them disagree' });
+    await disagree.getByText('This run does not count: you changed a rule.').waitFor();
   });
 
   test('credit an earlier run while the one on the stage does not count', async ({ page, open }) => {

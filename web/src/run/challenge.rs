@@ -18,6 +18,7 @@ use coordinator_core::{
     goal::{Expression, TraceCursor},
     protocol::{Convention, WorkOutcome},
     report::SearchResult,
+    rule_sheet::ChangedRule,
     scenario::{Draft, Scenario},
     simulate::simulate,
     trace::Trace,
@@ -93,6 +94,10 @@ pub(crate) enum Attempt {
     OutsideRules(Breach),
     /// The run waits, as the goal asks, but the published protocol would not.
     AtModelLimit,
+    /// The user's faults reach the goal, but under a rule that the user has changed.
+    ChangedRule,
+    /// The user has changed a rule, and the goal needs none of their faults.
+    RuleAlone,
 }
 
 impl Challenge {
@@ -102,11 +107,15 @@ impl Challenge {
             return Attempt::Open;
         }
 
+        let scenario = run.scenario();
+        let has_new_rule = earlier.iter().any(|start| start.scenario().options != scenario.options)
+            && !ChangedRule::all(scenario).is_empty();
         if !earlier.iter().any(|start| self.needs_user(start, run)) {
-            return Attempt::Open;
+            return if has_new_rule { Attempt::RuleAlone } else { Attempt::Open };
         }
 
-        match self.breach(run.scenario()) {
+        match self.breach(scenario) {
+            Some(Breach::Protocol) if has_new_rule => Attempt::ChangedRule,
             Some(breach) => Attempt::OutsideRules(breach),
             None if self.rests_on_limit(&run.trace) => Attempt::AtModelLimit,
             None => Attempt::Solved,

@@ -254,8 +254,11 @@ fn credit(model: &ListModel) {
         match attempt {
             _ if model.mark(index) == Some(Mark::Solved) => continue,
             Attempt::Solved => model.marks.set(model.challenges[index], Mark::Solved),
-            Attempt::OutsideRules(Breach::Fault(_)) | Attempt::AtModelLimit if !is_busy => {}
-            Attempt::OutsideRules(_) | Attempt::AtModelLimit | Attempt::Open => continue,
+            Attempt::OutsideRules(Breach::Fault(_))
+            | Attempt::AtModelLimit
+            | Attempt::ChangedRule
+                if !is_busy => {}
+            _ => continue,
         }
 
         if !is_busy || index == model.current() {

@@ -1,6 +1,7 @@
 use coordinator_core::{
     job::JobBuilder,
     protocol::{Level, ProcessId},
+    rule_sheet::RuleSheet,
     scenario::{Fault, LIBRARY, Link, MessageRef, entry},
     simulate::Turns,
     story::{Fix, Safeguard},
@@ -68,6 +69,14 @@ impl User {
     fn asks_what_if(self) -> Self {
         let scenario = what_if(&self.0.run).unwrap();
         self.follows(scenario)
+    }
+
+    /// Chooses the rule whose text begins with `then`.
+    fn chooses_rule(self, then: &str) -> Self {
+        let sheet = RuleSheet::of(self.0.run.scenario()).unwrap();
+        let mut choices = sheet.lines().flat_map(|line| &line.choices);
+        let choice = choices.find(|choice| choice.text.then.starts_with(then)).unwrap();
+        self.does(Action::choose_rule(choice))
     }
 
     fn ends(self) -> Self {
@@ -272,6 +281,19 @@ fn another_initiator_counts_and_another_variant_says_why_it_does_not() {
 }
 
 #[test]
+fn a_changed_rule_earns_a_challenge_or_has_a_reason() {
+    let crashed = User::at_example("2pc-commit").refuses("p2").does(Action::Home).steps(2);
+    let user = crashed.crashes("C").ends().chooses_rule("Commit alone").ends();
+    assert_eq!(user.attempt("2pc/disagree"), Attempt::ChangedRule);
+
+    let user = User::at_example("2pc-commit").steps(3).drops().chooses_rule("Abort alone").ends();
+    assert_eq!(user.attempt("2pc/disagree/m4"), Attempt::Solved);
+
+    let user = User::at_example("2pc-coordinator-crash").chooses_rule("Abort alone").ends();
+    assert_eq!(user.attempt("2pc/abort"), Attempt::RuleAlone);
+}
+
+#[test]
 fn a_crash_from_the_map_is_the_users_own() {
     let link = Box::new(Link::new(entry("2pc-coordinator-crash").unwrap().scenario()));
     let user = User::at_example("2pc-commit").does(Action::OpenOwn { link, play: false });
@@ -307,11 +329,11 @@ fn an_own_fault_counts_after_a_mistake_is_enabled() {
     assert_eq!(duplicated().asks_what_if().ends().attempt("saga/twice/m14"), Attempt::Solved);
 
     let shared = || User::at(duplicated().0.run.scenario().clone());
-    assert_eq!(shared().asks_what_if().ends().attempt("saga/twice/m14"), Attempt::Open);
+    assert_eq!(shared().asks_what_if().ends().attempt("saga/twice/m14"), Attempt::RuleAlone);
 
     let mistaken = what_if(&shared().0.run).unwrap();
     let needless = shared().ends().injects(Fault::Flush, "s1").follows(mistaken);
-    assert_eq!(needless.ends().attempt("saga/twice/m14"), Attempt::Open);
+    assert_eq!(needless.ends().attempt("saga/twice/m14"), Attempt::RuleAlone);
 }
 
 #[test]
@@ -351,8 +373,8 @@ fn no_follow_up_makes_an_example_the_users_own() {
             let scenario = user.0.run.scenario();
             let listed = Family::of(scenario).map(|family| Track::of(family).listed(scenario));
             for Challenge { id, .. } in listed.into_iter().flatten() {
-                let result = (user.attempt(id), user.has_missed(id));
-                assert_eq!(result, (Attempt::Open, false), "{}: {id}", example.id);
+                let is_open = matches!(user.attempt(id), Attempt::Open | Attempt::RuleAlone);
+                assert!(is_open && !user.has_missed(id), "{}: {id}", example.id);
             }
         }
     }

@@ -42,7 +42,8 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
         toggle_hint(model, index);
     });
 
-    let warning = if is_current { warning(challenge, model.attempts[index]) } else { None };
+    let is_wanted = is_current || mark.is_none();
+    let warning = if is_wanted { warning(challenge, model.attempts[index]) } else { None };
     let (class, sign, words) = look(mark);
     let is_earlier = warning.is_some() && mark == Some(Mark::Solved);
     let words = if is_earlier { "Solved by you in an earlier run" } else { words };
@@ -76,13 +77,14 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
 
 /// Says why a run that shows the goal does not count.
 fn warning(challenge: &Challenge, attempt: Attempt) -> Option<String> {
-    match attempt {
-        Attempt::OutsideRules(breach) => Some(broken_assumption(challenge, breach)),
-        Attempt::AtModelLimit => Some(
-            "This run does not count: it waits only at a limit of this model. Choose the challenge to start again.".into(),
-        ),
-        Attempt::Open | Attempt::Solved => None,
-    }
+    let reason = match attempt {
+        Attempt::Open | Attempt::Solved => return None,
+        Attempt::OutsideRules(breach) => return Some(broken_assumption(challenge, breach)),
+        Attempt::AtModelLimit => "it waits only at a limit of this model",
+        Attempt::ChangedRule => "you changed a rule",
+        Attempt::RuleAlone => "you changed a rule, but the goal must need your own faults",
+    };
+    Some(format!("This run does not count: {reason}. Choose the challenge to start again."))
 }
 
 /// Returns the class, the sign and the words of a mark.
