@@ -91,7 +91,10 @@ impl Wording {
             _ => history(input, wire),
         };
         if total > alike {
-            mark = format!("{mark} +{}", total - alike);
+            // Beside a count of retries, a second number would read as a sum.
+            if !is_lost {
+                mark = format!("{mark} +{}", total - alike);
+            }
             remark = format!("{remark}, and {} more", total - alike);
         }
 

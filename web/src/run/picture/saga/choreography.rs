@@ -305,6 +305,20 @@ impl Choreography {
         add_panel(drawing, label(event, remark).with(line).at(Rect::around(center, size)));
     }
 
+    /// Names an event in flight above its wire, if the cards leave room for only a dot on it.
+    fn name_in_flight(&self, event: &SagaEvent, drawing: &mut Drawing) {
+        let route = self.route(event.source, event.target);
+        let font = self.layout.font;
+        let size = Size { width: (route.to.x - route.from.x).abs(), height: font };
+        let is_tight = size.width < text_width(&event.label, font) + 2 * font;
+
+        if self.is_spaced && is_tight && event.target != self.bus {
+            let center = Point { y: route.from.y - tenths(font, 12), ..route.point(50) };
+            let name = label(event, String::new()).with("is-asked");
+            add_panel(drawing, name.at(Rect::around(center, size)));
+        }
+    }
+
     /// Draws an event between two services as one arrow down to the bus, and another up to its
     /// receiver.
     fn relay(&self, chain: &Chain<'_>, event: &SagaEvent, drawing: &mut Drawing) {
@@ -384,6 +398,8 @@ impl Picture for Choreography {
         for event in chain.story.events.iter().filter(is_latest) {
             if is_relayed && event.target != self.bus {
                 self.relay(&chain, event, &mut drawing);
+            } else if event.delivery == Delivery::Sent {
+                self.name_in_flight(event, &mut drawing);
             } else {
                 self.arrow(at, event, is_relayed, &mut drawing);
             }

@@ -233,6 +233,24 @@ fn a_count_of_lost_retries_includes_the_first_attempt() {
 }
 
 #[test]
+fn a_lost_message_does_not_count_those_of_another_name() {
+    // Each YES is lost on the same wire as the inquiries.
+    let link = Link::parse("1RJegTAMQBQMAAQAEAAEDWUVTAAsyDrHdmJcK").expect("it is a link");
+    assert_eq!(texts(&Rc::new(Run::of(&link.scenario)), u32::MAX, ROOMS[1]), ["INQUIRY ×3"; 3]);
+}
+
+#[test]
+fn an_event_in_flight_is_named_once_even_if_its_label_has_no_room() {
+    let run = named("saga-events-completed");
+    for room in [ROOMS[0], ROOMS[1], (1_400, 700)] {
+        let (arrangement, at) = (arrange(&run, room), AtCursor::new(&run, 11));
+        let panels = Content::new(&arrangement.input(&at), &Rules::default()).drawing.panels;
+        let names = panels.iter().map(|panel| panel.words()).chain(texts(&run, 11, room));
+        assert_eq!(names.filter(|name| name.starts_with("CardCharged")).count(), 1, "{room:?}");
+    }
+}
+
+#[test]
 fn messages_between_databases_travel_below_their_cards() {
     for run in ["3pc-coordinator-crash", "2pc-cooperative"].map(named) {
         for room in ROOMS {
