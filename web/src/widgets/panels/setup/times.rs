@@ -29,10 +29,8 @@ pub(crate) fn times(props: &Choices) -> Html {
                 |environment, ticks| environment.work_ticks = short(ticks)) }
             { number(props, "timeout-ticks", "Timeout", environment.timeout_ticks.into(), 1, 10_000,
                 |environment, ticks| environment.timeout_ticks = short(ticks)) }
-            if let Some(ticks) = slower_answer(&environment) {
-                <p class="remark">
-                    { format!("A reply can take up to {ticks} ticks, so a timeout can occur even when nothing has failed.") }
-                </p>
+            if environment.timeout_ticks == usual_timeout(environment.latency) {
+                <p class="remark">{ "The timeout follows the latency until you change it." }</p>
             }
             { number(props, "patience-ticks", "Ticks without progress before the run ends",
                 environment.patience_ticks, 1, 1_000_000, |environment, ticks| environment.patience_ticks = ticks) }
@@ -46,26 +44,39 @@ pub(crate) fn times(props: &Choices) -> Html {
     }
 }
 
-/// Returns the worst-case response time if it is at least the first timeout. A response takes two
-/// messages, local work and a forced write. Unbounded random durations use their mean.
-fn slower_answer(environment: &Environment) -> Option<u32> {
-    let latency = match environment.latency {
+/// Returns the default timeout, in proportion to a latency that is longer than the default. A
+/// shorter latency keeps the default, because writes and local work take as long as before.
+fn usual_timeout(latency: Latency) -> u16 {
+    let longest = |latency| match latency {
         Latency::Constant(ticks) | Latency::Uniform(_, ticks) | Latency::Exponential(ticks) => {
             ticks
         }
     };
 
-    let times = environment.slow.map_or(1, |slow| u32::from(slow.times));
-    let answer = 2 * u32::from(latency)
-        + u32::from(environment.work_ticks)
-        + u32::from(environment.force_ticks);
-    let slowest = answer * times;
-    if slowest >= u32::from(environment.timeout_ticks) { Some(slowest) } else { None }
+    let default = Environment::default();
+    let hops = default.timeout_ticks / longest(default.latency);
+    longest(latency).saturating_mul(hops).max(default.timeout_ticks)
+}
+
+/// Sets the latency. An untouched timeout follows it, and so does an untouched patience, or the run
+/// could end before its first timeout.
+fn set_latency(environment: &mut Environment, latency: Latency) {
+    let default = Environment::default();
+    let timeouts = default.patience_ticks / u32::from(default.timeout_ticks);
+    let [old, new] = [environment.latency, latency].map(usual_timeout);
+
+    environment.latency = latency;
+    if environment.timeout_ticks == old {
+        environment.timeout_ticks = new;
+        if environment.patience_ticks == timeouts * u32::from(old) {
+            environment.patience_ticks = timeouts * u32::from(new);
+        }
+    }
 }
 
 fn latency(props: &Choices, latency: Latency) -> Html {
     latency_fields(latency, &|id| props.error_at(id), &|id| {
-        props.try_edit(id, |draft, latency| draft.environment.latency = latency)
+        props.try_edit(id, |draft, latency| set_latency(&mut draft.environment, latency))
     })
 }
 
@@ -97,15 +108,41 @@ fn short(ticks: u32) -> u16 {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_core::{event::Event, scenario::Scenario, simulate::simulate};
+
     use super::*;
 
+    fn with_latency(mut environment: Environment, ticks: u16) -> Environment {
+        set_latency(&mut environment, Latency::Constant(ticks));
+        environment
+    }
+
     #[test]
-    fn a_timer_that_fires_before_an_answer_can_come_is_told() {
-        let usual = Environment::default();
-        assert_eq!(slower_answer(&usual), None);
-        let far = Environment { latency: Latency::Uniform(5, 40), ..usual };
-        assert_eq!(slower_answer(&far), Some(86));
-        let slow = Some(Slow { participant: 2, times: 3 });
-        assert_eq!(slower_answer(&Environment { slow, ..usual }), Some(78));
+    fn only_an_untouched_timeout_follows_the_latency() {
+        let default = Environment::default();
+        let far = with_latency(default, 30);
+        assert_eq!((far.timeout_ticks, far.patience_ticks), (180, 1_800));
+        assert_eq!(with_latency(far, 10), default);
+        assert_eq!(with_latency(far, 1).timeout_ticks, 60);
+
+        let touched = with_latency(Environment { timeout_ticks: 60, ..far }, 40);
+        assert_eq!((touched.timeout_ticks, touched.patience_ticks), (60, 1_800));
+        assert_eq!(with_latency(Environment { patience_ticks: 99, ..far }, 40).patience_ticks, 99);
+    }
+
+    #[test]
+    fn no_constant_latency_makes_a_run_without_faults_time_out() {
+        let commits = ["2pc", "3pc", "3pc-quorum", "paxos-commit"];
+        for protocol in commits.into_iter().chain(["saga-orchestrated", "saga-choreographed"]) {
+            for ticks in [1, 11, 30, 1_000] {
+                let scenario = Scenario::from_text(&format!("protocol: {protocol}")).unwrap();
+                let mut draft = scenario.draft();
+                draft.environment = with_latency(draft.environment, ticks);
+
+                let events = simulate(&draft.build().unwrap()).events;
+                let times_out = events.iter().any(|event| matches!(event, Event::TimedOut { .. }));
+                assert!(!times_out, "{protocol} with a latency of {ticks}");
+            }
+        }
     }
 }
