@@ -33,7 +33,7 @@ suite('the Play screen', (test) => {
     await counters(page).getByText('6 retries').waitFor();
   }, STILL);
 
-  test('draws a dot for each message as it is sent, or their number in a narrow beat', async ({ page, open }) => {
+  test('draws a dot for each message as it is sent, or only numbers if a beat is narrow', async ({ page, open }) => {
     const beats = page.locator('.beat-messages');
     const dots = () => beats.locator('i').evaluateAll((all) => all.map((row) => row.offsetWidth / row.offsetHeight));
     await open('#/play/2pc-commit');
@@ -47,6 +47,10 @@ suite('the Play screen', (test) => {
     await becomes(dots, [6, 6, 6, 6]);
     await page.setViewportSize({ width: 390, height: 844 });
     await becomes(() => beats.allTextContents(), ['6', '6', '6', '6']);
+
+    // Only some beats of this run have room for their dots.
+    await open('#/play/2pc-lost-vote@999');
+    await eventually(async () => assert.match((await beats.allTextContents()).join(), /^(\d+,)+\d+$/));
   }, STILL);
 
   test('injects a fault by keyboard, resumes playback and restores the focus', async ({ page, open }) => {
@@ -112,10 +116,29 @@ suite('the Play screen', (test) => {
   }, STILL);
 
   test('says that the costs without faults include a refusal', async ({ page, open }) => {
-    for (const [id, label] of [['2pc-abort', /^With these votes: 10$/], ['saga-refused', /^With this refusal: 6$/]]) {
+    for (const [id, label] of [['2pc-abort', /^Normally 10 with a NO$/], ['saga-refused', /^Normally 6 with a refusal$/]]) {
       await open(`#/play/${id}`);
       await counters(page).getByText(label).first().waitFor();
     }
+  }, STILL);
+
+  test('says that the receipts of a choreography are not counted', async ({ page, open }) => {
+    await open('#/play/saga-events-completed@11');
+    await button(page, 'About costs').click();
+    await page.getByText('Receipts are drawn but not counted').waitFor();
+  }, STILL);
+
+  test('lets an untouched timeout follow the latency', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    await showPanel(page, 'Setup');
+    await page.locator('#latency-ticks').fill('30');
+    await page.keyboard.press('Enter');
+    await becomes(() => page.locator('#timeout-ticks').inputValue(), '180');
+    await counters(page).getByText('Normally 12 (4N)').waitFor();
+
+    await page.locator('#timeout-ticks').fill('60');
+    await page.keyboard.press('Enter');
+    await counters(page).getByText('Normally').first().waitFor({ state: 'detached' });
   }, STILL);
 
   test('opens its library with featured runs and three recent ones, and keeps the older ones', async ({ page, open }) => {

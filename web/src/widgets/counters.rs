@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::costs::{ClosingWords, Split, closing_writes},
+    event::Event,
     protocol::{Convention, WorkOutcome},
     scenario::Scenario,
     trace::Trace,
@@ -77,15 +78,23 @@ pub(crate) fn StageCounters(
     }
 }
 
-/// Returns the costs of a run without its faults, unless its recording lacks that run.
 #[hook]
 fn use_baseline(run: &Rc<Run>, convention: Convention, simulate: Simulate) -> Rc<Option<Totals>> {
-    use_memo((run.clone(), convention), |(run, convention)| {
-        if run.scenario().is_undisturbed() {
-            return Some(Totals::of(&run.trace, *convention));
-        }
-        Some(Totals::of(&simulate(run.scenario())?, *convention))
-    })
+    use_memo((run.clone(), convention), |(run, convention)| baseline(run, *convention, simulate))
+}
+
+/// Returns the costs of a run without its faults, unless its recording lacks that run. If that run
+/// times out, its costs are not normal, and there are none.
+fn baseline(run: &Run, convention: Convention, simulate: Simulate) -> Option<Totals> {
+    let totals = |trace: &Trace| {
+        let times_out = trace.events.iter().any(|event| matches!(event, Event::TimedOut { .. }));
+        (!times_out).then(|| Totals::of(trace, convention))
+    };
+
+    if run.scenario().is_undisturbed() {
+        return totals(&run.trace);
+    }
+    totals(&simulate(run.scenario())?)
 }
 
 /// Renders each cost so far above its baseline.
@@ -96,7 +105,7 @@ fn list(
     only_messages: bool,
 ) -> Html {
     let now = SoFar::of(at, convention);
-    let label = baseline_label(at.run.scenario());
+    let condition = baseline_condition(at.run.scenario());
 
     let counter = |measure, [one, many]: [&'static str; 2], count: Split, usual: Option<&Total>| {
         html! {
@@ -110,7 +119,7 @@ fn list(
                     }
                 }
                 <small>
-                    { usual.map(|usual| format!("{label} {}", usual.with_formula())) }
+                    { usual.map(|usual| format!("Normally {}{condition}", usual.with_formula())) }
                     if let (Measure::Hops, Some(name)) = (measure, initiator::database(&at.run)) {
                         { format!(" ({name} starts)") }
                     }
@@ -130,18 +139,19 @@ fn list(
     }
 }
 
-/// Returns the label of the costs without faults. The page lists a refusal among the faults, but
-/// those costs include it.
-fn baseline_label(scenario: &Scenario) -> &'static str {
+/// Returns the words that follow the costs without faults. The page lists a refusal among the
+/// faults, but those costs include it.
+fn baseline_condition(scenario: &Scenario) -> &'static str {
     let has_votes = !scenario.info().family.info().has_steps;
-    if has_votes && scenario.votes.iter().any(|vote| *vote != WorkOutcome::Done) {
-        "With these votes:"
-    } else if scenario.votes.contains(&WorkOutcome::Refused) {
-        "With this refusal:"
-    } else if scenario.votes.contains(&WorkOutcome::Failed) {
-        "With this failure:"
-    } else {
-        "Normally"
+    let mut dissent = scenario.votes.iter().filter(|vote| **vote != WorkOutcome::Done);
+
+    match (dissent.next(), dissent.next()) {
+        (None, _) => "",
+        (Some(WorkOutcome::Refused), None) if has_votes => " with a NO",
+        _ if has_votes => " with these votes",
+        _ if scenario.votes.contains(&WorkOutcome::Refused) => " with a refusal",
+        _ if scenario.votes.contains(&WorkOutcome::Failed) => " with a failure",
+        _ => "",
     }
 }
 
@@ -168,5 +178,44 @@ pub(crate) fn closing_part(words: &ClosingWords, measure: Measure, count: Split)
         Measure::Hops => Some(words.hops(count.closing)),
         Measure::Writes => Some(closing_writes(count.closing)),
         Measure::FinalAcks | Measure::Retries | Measure::OutcomeRecords => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::scenario::Link;
+
+    use super::*;
+
+    fn written(lines: &str) -> Scenario {
+        Scenario::from_text(&lines.replace("; ", "\n")).expect("the run is valid")
+    }
+
+    #[test]
+    fn a_run_that_times_out_without_faults_is_no_baseline() {
+        let messages = |scenario: &Scenario| {
+            let totals = baseline(&Run::of(scenario), Convention::RStar, without_faults)?;
+            Some(totals.messages.with_formula())
+        };
+
+        // Two databases, with a latency of 30.
+        let link = Link::parse("1RvH6kAYBAgQAHgUKBgALMw6BiO6dAQ").expect("it is a link");
+        assert_eq!(messages(&link.scenario), None);
+        assert_eq!(messages(&written("protocol: 2pc; latency: 30; at tick 5: crash p1")), None);
+
+        let crash = written("protocol: 2pc; at tick 5: crash p1");
+        assert_eq!(messages(&crash).as_deref(), Some("12 (4N)"));
+    }
+
+    #[test]
+    fn a_baseline_names_the_votes_that_it_includes() {
+        for (lines, expected) in [
+            ("protocol: 2pc", ""),
+            ("protocol: 2pc; votes: yes, no, yes", " with a NO"),
+            ("protocol: 2pc; votes: no, no, yes", " with these votes"),
+            ("protocol: saga-orchestrated; votes: yes, no, yes", " with a refusal"),
+        ] {
+            assert_eq!(baseline_condition(&written(lines)), expected);
+        }
     }
 }

@@ -118,31 +118,42 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
             <div class="beats-done" style={format!("width:{}", percent(track.position(*cursor)))} />
             <Beats run={run.clone()} track={track.clone()} current={beat.map(|beat| beat.first_step)} {pixels}
                 hides_future={*hides_future} />
-            if run.capabilities().has_costs() && run.beats.len() <= MAX_BEATS {
-                <div aria-hidden="true">{ for run.beats.iter().filter_map(|beat| messages(props, beat, &track, pixels)) }</div>
+            if let Some(convention) = props.convention && run.capabilities().has_costs() && run.beats.len() <= MAX_BEATS {
+                { messages(props, convention, &track, pixels) }
             }
         </div>
     }
 }
 
-/// Renders a dot for each message that a beat has sent, or else their number, if either fits.
-fn messages(props: &ScrubberProps, beat: &Beat, track: &Track, pixels: u32) -> Option<Html> {
-    let sent = sent_in(&props.run.trace, beat, props.cursor, props.convention?);
-    let room = track.room(beat, pixels);
-    if sent == 0 || text_width(&sent.to_string(), COUNT_FONT) > room {
-        return None;
-    }
-
+/// Renders a dot for each message that a beat has sent. If any beat of the run lacks the room for
+/// that, all show their number.
+fn messages(props: &ScrubberProps, convention: Convention, track: &Track, pixels: u32) -> Html {
+    let ScrubberProps { run, cursor, .. } = props;
     let dot = (pixels / DOTS_PER_BAR).clamp(6, 9);
-    Some(html! {
-        <div class="beat-messages" style={track.span(beat.first_step - 1, beat.last_step)}>
-            if sent * dot <= room {
-                <i class="message-dots" style={format!("--dots:{sent};--dot:{dot}px")} />
-            } else {
-                { sent }
+    let beats = || run.beats.iter().filter(|beat| track.width(beat) > 0);
+    let has_dots = beats().all(|beat| {
+        sent_in(&run.trace, beat, run.end(), convention) * dot <= track.room(beat, pixels)
+    });
+
+    let count = |beat: &Beat| {
+        let sent = sent_in(&run.trace, beat, *cursor, convention);
+        let width = text_width(&sent.to_string(), COUNT_FONT);
+        (sent > 0 && (has_dots || width <= track.room(beat, pixels))).then_some(sent)
+    };
+
+    html! {
+        <div aria-hidden="true">
+            for (beat, sent) in beats().filter_map(|beat| Some((beat, count(beat)?))) {
+                <div class="beat-messages" style={track.span(beat.first_step - 1, beat.last_step)}>
+                    if has_dots {
+                        <i class="message-dots" style={format!("--dots:{sent};--dot:{dot}px")} />
+                    } else {
+                        { sent }
+                    }
+                </div>
             }
         </div>
-    })
+    }
 }
 
 #[derive(PartialEq, Properties)]

@@ -5,7 +5,7 @@ use coordinator_core::{
         costs::{ClosingWords, Split},
         formulas,
     },
-    protocol::{Convention, ProtocolFamily},
+    protocol::{Convention, Phase, ProtocolFamily},
 };
 use yew::prelude::*;
 
@@ -53,8 +53,11 @@ pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &Count
                 { parts(Measure::Hops, now.hops) }
                 { parts(Measure::Writes, now.writes) }
             }
-            <p>{ "Under each counter is the cost of the whole run with the same votes or refusals, but no other fault. \
-                  The timeline has a dot for each counted message, or their number." }</p>
+            <p>{ "Under each counter is the cost of the whole run with the same votes or refusals, but no other fault, \
+                  unless that run times out. The timeline has a dot for each counted message, or their number." }</p>
+            if run.trace.messages.iter().any(|message| message.phase == Phase::Receipt) {
+                <p>{ "Receipts are drawn but not counted, because they belong to the transport." }</p>
+            }
             if is_comparable {
                 <p><a href={page::root() + &routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>
             }
