@@ -34,6 +34,8 @@ use terms::Terms;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("conclusion.css");
+/// The maximum number of buttons, including the question. Further actions look like links.
+const MAX_BUTTONS: usize = 3;
 
 /// The colour and the words for a kind of outcome.
 pub(crate) struct Look {
@@ -148,9 +150,9 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     };
 
     let warning = use_analysis(run, offers_everything, Safeguard::observed);
-    let question = match use_twins(run, offers_everything) {
-        Poll::Ready(Some(pair)) => twins::question(&pair, &props.dispatch),
-        _ => html! {},
+    let (question, room) = match use_twins(run, offers_everything) {
+        Poll::Ready(Some(pair)) => (twins::question(&pair, &props.dispatch), MAX_BUTTONS - 1),
+        _ => (html! {}, MAX_BUTTONS),
     };
 
     let explanation = run.explanation();
@@ -200,7 +202,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let outcome = with_whole_amounts(&explanation.outcome);
     let fix = if fix_search.is_pending() { Poll::Pending } else { Poll::Ready(fix) };
     let actions =
-        actions::actions(props, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
+        actions::actions(props, room, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
 
     html! {
         <div {class} role="group" aria-label="Outcome">

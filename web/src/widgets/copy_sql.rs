@@ -42,7 +42,7 @@ pub(crate) fn CopySql(CopySqlProps { run }: &CopySqlProps) -> Html {
 
     html! {
         <>
-            <button type="button" aria-haspopup="dialog" onclick={move |_| opener.set(true)}>
+            <button type="button" class="plain" aria-haspopup="dialog" onclick={move |_| opener.set(true)}>
                 { "Copy as SQL for PostgreSQL" }
             </button>
             if *is_open {

@@ -22,9 +22,10 @@ use crate::{
     widgets::{copy_sql::CopySql, panels::rules::show_line, window::show_picture},
 };
 
-/// Renders the next actions. The first button is the primary one.
+/// Renders the next actions. The first `room` are buttons, of which the first is the primary one.
 pub(super) fn actions(
     props: &ConclusionProps,
+    room: usize,
     fix: Poll<Option<&Fix>>,
     safeguard: Option<&Safeguard>,
     alternatives: Option<&Alternatives>,
@@ -62,7 +63,8 @@ pub(super) fn actions(
 
     let button = |(nth, (label, action)): (usize, (String, Action))| {
         let onclick = on_choice(props, action, fix);
-        html! { <button type="button" class={(nth == 0).then_some("primary")} {onclick}>{ label }</button> }
+        let class = if nth == 0 { Some("primary") } else { (nth >= room).then_some("plain") };
+        html! { <button type="button" {class} {onclick}>{ label }</button> }
     };
 
     html! {
@@ -88,7 +90,7 @@ fn rule_invitation(props: &ConclusionProps) -> Html {
 
     html! {
         if line.is_some() {
-            <button type="button" class="rule-invitation" {onclick}>{ "Change the waiting rule" }</button>
+            <button type="button" class="plain rule-invitation" {onclick}>{ "Change the waiting rule" }</button>
         }
     }
 }
