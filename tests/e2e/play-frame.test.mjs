@@ -1,9 +1,9 @@
 // Library runs fit Play's frame at their end. `SWEEP` opens all of them, rather than a sample.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { SIZES } from './harness/layout.mjs';
-import { settled } from './harness/patience.mjs';
-import { card, outcome } from './harness/play.mjs';
+import { SIZES, clipped } from './harness/layout.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import { button, card, choose, faultButton, outcome, showCrashMap } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const LIBRARY = readFileSync(new URL('../../core/src/scenario/library.txt', import.meta.url), 'utf8');
@@ -78,6 +78,24 @@ suite('a library run at its end', (test) => {
       assert.equal(await page.locator('.acceptor .node-state:visible').first().evaluate(overflows), false, size);
     }
   });
+
+  test('has at most three buttons in its conclusion, and labels its crash map by the run without the crash', async ({ page, open }) => {
+    await open('#/play/1RJegTAMQBQMAAQAEAAEDWUVTAAsyDrHdmJcK');
+    await button(page, 'Change the waiting rule').waitFor();
+    await button(page, "Why can't they just decide?").waitFor();
+    assert.equal(await outcome(page).locator('button:not(.plain)').count(), 3);
+
+    await showCrashMap(page);
+    await eventually(async () => assert.match(await page.locator('.crash-titles').textContent(), /^PrepareVote.*Commit/));
+  });
+
+  test('shows the whole label of each chip', async ({ page, open }) => {
+    await open('#/play/165hoqwYCBQwDAQEQBQMAAQAEAAEDWUVTAAsbDQoOo5Hj3wU');
+    await choose(page, faultButton(page, 'Vote NO'), /Inventory/);
+    await button(page, 'Inventory votes NO').waitFor();
+    await page.addStyleTag({ content: ':root { --font: "DejaVu Sans"; }' });
+    assert.deepEqual(await clipped(page.locator('.fault-chips, .fault-chips li > :first-child')), []);
+  }, SIZES.laptop);
 
   // Several tests, so that a sweep prints its progress.
   for (let first = 0; first < RUNS.length; first += SAMPLE.length) {

@@ -12,7 +12,7 @@ use coordinator_core::{
     protocol::ProcessId,
     scenario::{Draft, Link, Scenario},
     simulate::{continued, simulate},
-    story::{CrashMap, Moment},
+    story::{Beat, CrashMap, Moment},
 };
 use coordinator_design::{Assumption, Design};
 use yew::prelude::*;
@@ -22,14 +22,18 @@ use super::{
     controls::{field::SelectField, scrubber::position_of},
 };
 use crate::{
-    hooks::use_crash_map::{MapQuery, MapSource, Moved, use_crash_map, use_worker_maps},
+    hooks::{
+        use_crash_map::{MapQuery, MapSource, use_crash_map, use_worker_maps},
+        use_element_size::use_element_size,
+    },
     platform::media::reduced_motion,
     run::{
+        diagram::Size,
         model::{
             labels,
             next_actions::crash_target,
             run::Run,
-            track::{LENGTH, Track, percent},
+            track::{LENGTH, OUTLINE_FONT, Track, percent, text_width},
         },
         store::{Action, Dispatch},
     },
@@ -135,7 +139,7 @@ pub(crate) fn CrashMapBar(props: &CrashMapProps) -> Html {
             { choices(run, moving.is_some(), choice, &on_choose) }
             <p class="crash-hint">{ "Tap to choose when" }</p>
             { match result {
-                Some(Ok(map)) => html! { <Bar run={query.run} moved={query.moved} {map} {marked} {on_play} /> },
+                Some(Ok(map)) => html! { <Bar run={query.run} {map} {marked} {on_play} /> },
                 Some(Err(why)) => placeholder(Some(&why)),
                 None => placeholder(None),
             } }
@@ -259,12 +263,9 @@ pub(crate) struct BarProps {
     /// The accessible name.
     #[prop_or(AttrValue::Static("Crash map"))]
     pub(crate) label: AttrValue,
-    /// Whether all steps have the same width. Otherwise they line up with the beats of the player.
+    /// Whether all steps have the same width. Otherwise the bar is divided and labelled by beats.
     #[prop_or_default]
     pub(crate) even: bool,
-    /// The crash that the map moves, if any.
-    #[prop_or_default]
-    pub(crate) moved: Option<Moved>,
     /// The step of the moment that is playing.
     #[prop_or_default]
     pub(crate) marked: Option<u32>,
@@ -273,13 +274,12 @@ pub(crate) struct BarProps {
 
 /// Renders a map as a slider whose value is the previewed moment.
 #[component]
-pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &BarProps) -> Html {
+pub(crate) fn Bar(BarProps { run, map, label, even, marked, on_play }: &BarProps) -> Html {
     let node = use_node_ref();
     let previewed = use_state_eq(|| None::<usize>);
-    let track = use_memo((run.clone(), *even, moved.clone()), |(run, even, moved)| match moved {
-        Some(Moved { from, crash }) => Scale::of_moved(run, from, crash.step()),
-        None if *even => Scale::of(&Track::even(run.end()), run.end()),
-        None => Scale::of(&Track::new(&run.beats, (0, run.end())), run.end()),
+    let track = use_memo((run.clone(), *even), |(run, even)| {
+        let track = if *even { Track::even(run.end()) } else { track_of(run) };
+        Scale::of(&track, run.end())
     });
     let Some(last) = map.moments.len().checked_sub(1) else {
         return html! { <p class="crash-bar is-empty">{ "There is no moment at which to crash this process." }</p> };
@@ -333,6 +333,9 @@ pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &B
             {onmousemove} {onclick} {onkeydown} onmouseleave={set_preview(None).reform(|_| ())}
             onfocus={set_preview(Some(place)).reform(|_| ())} onblur={set_preview(None).reform(|_| ())}>
             { segments(run, map, &track) }
+            if !even {
+                <Titles run={run.clone()} />
+            }
             if let Some(step) = *marked {
                 <i class="crash-mark" style={format!("left:{}", percent(middle(step)))} />
             }
@@ -340,6 +343,38 @@ pub(crate) fn Bar(BarProps { run, map, label, even, moved, marked, on_play }: &B
                 { tooltip(run, moment, middle(moment.step), map.stride) }
             }
         </div>
+    }
+}
+
+fn track_of(run: &Run) -> Track {
+    Track::new(&run.beats, (0, run.end()))
+}
+
+#[derive(PartialEq, Properties)]
+struct TitlesProps {
+    run: Rc<Run>,
+}
+
+/// Renders the beats of the run that a map is about. The timeline above it may show another run.
+#[component]
+fn Titles(TitlesProps { run }: &TitlesProps) -> Html {
+    let node = use_node_ref();
+    let pixels = use_element_size(&node, Size::default).width.unsigned_abs();
+
+    let track = track_of(run);
+    let fits = |beat: &Beat| text_width(&beat.title, OUTLINE_FONT) <= track.room(beat, pixels);
+    let titles = if run.beats.iter().all(fits) {
+        run.beats.iter().map(|beat| (track.position(beat.first_step - 1), &*beat.title)).collect()
+    } else {
+        track.outline(&run.beats, None, pixels)
+    };
+
+    html! {
+        <p ref={node} class="crash-titles" aria-hidden="true">
+            for (left, title) in titles {
+                <span style={format!("left:{}", percent(left))}>{ title }</span>
+            }
+        </p>
     }
 }
 
