@@ -6,7 +6,7 @@ use clap::{
 };
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Method, Query, Timing},
+    explore::{Budget, Goal, Grain, Method, Query, Target, Timing},
     fault::{BUDGET_KINDS, FaultKind},
     job::JobBuilder,
     protocol::ProtocolFamily,
@@ -124,7 +124,7 @@ impl Settings {
         self.check_conflicts()?;
         let mut query = self.schedules.query(scenario, origin)?;
         query.budget.unbounded = self.unbounded;
-        Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
+        checked_goal(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
     }
 
     /// Returns the job that answers a query with the selected method and options.
@@ -139,6 +139,17 @@ impl Settings {
     pub(crate) const fn method(&self) -> Method {
         if self.no_reduction { Method::Exact } else { Method::Automatic }
     }
+}
+
+/// Returns the query, unless its goal asks a process for a state that it lacks. Such a goal would be
+/// unreachable by a slip. The search reports any other error in the goal.
+pub(crate) fn checked_goal(query: Query) -> Result<Query, Problem> {
+    if let Ok(Target::Expression(goal)) = query.target()
+        && let Some(slip) = goal.lacking_states(&query.scenario).first()
+    {
+        return Err(Problem::new(format_args!("{slip} Use one of them in the goal")));
+    }
+    Ok(query)
 }
 
 impl Schedules {
@@ -205,9 +216,11 @@ impl Arguments for FaultBudget {
         let counts = BUDGET_KINDS.iter().map(|info| match info.kind {
             FaultKind::Fail => count(info.id)
                 .help(format!("{} [default: 1 for a saga that you wrote, else 0]", info.about)),
-            kind => {
-                count(info.id).default_value("0").help(info.about).hide_short_help(!is_common(kind))
-            }
+            kind => count(info.id)
+                .aliases(alias(kind))
+                .default_value("0")
+                .help(info.about)
+                .hide_short_help(!is_common(kind)),
         });
 
         command
@@ -221,6 +234,15 @@ impl Arguments for FaultBudget {
 
     fn augment_args_for_update(command: Command) -> Command {
         Self::augment_args(command)
+    }
+}
+
+/// Returns the word that reports use for a kind of fault, if its flag has another.
+const fn alias(kind: FaultKind) -> Option<&'static str> {
+    match kind {
+        FaultKind::Recover => Some("restarts"),
+        FaultKind::Cut => Some("partitions"),
+        _ => None,
     }
 }
 

@@ -5,7 +5,7 @@ use coordinator_core::{explore::Query, scenario::Scenario, story::with_faults};
 
 use crate::{
     answer::{Problem, note},
-    args::Participants,
+    args::{Participants, search::checked_goal},
 };
 
 /// The part of a scenario that a value sets.
@@ -32,7 +32,7 @@ pub(super) fn apply(
         lines.iter().partition(|line| named_setting(given, line).is_some());
     let mut changed = given.with_lines(&named).map_err(Problem::new)?;
     for line in sentences {
-        changed = with_vote(&changed, line).ok_or_else(|| unsearchable(given, line))?;
+        changed = with_vote(&changed, line)?.ok_or_else(|| unsearchable(given, line))?;
     }
 
     for line in lines {
@@ -63,7 +63,8 @@ pub(super) fn apply(
             note(format_args!("note: --with removes the mistake “{name}”, so it is not checked"));
         }
     }
-    Ok(Query { scenario: changed, ..query })
+    // The goal may name a participant that a line has added.
+    checked_goal(Query { scenario: changed, ..query })
 }
 
 /// Classifies a line of the form `name: value`, unless that name means nothing to a search.
@@ -76,15 +77,19 @@ fn named_setting(scenario: &Scenario, line: &str) -> Option<Setting> {
     }
 }
 
-/// Applies a sentence, if it does nothing but set votes.
-fn with_vote(scenario: &Scenario, line: &str) -> Option<Scenario> {
+/// Applies a sentence, if it does nothing but set votes. A sentence that has an error of its own,
+/// such as an unknown process, keeps that error.
+fn with_vote(scenario: &Scenario, line: &str) -> Result<Option<Scenario>, Problem> {
     // The text format reads other settings, comments and some faults, but no sentence about a vote.
     if line.contains(':') || scenario.with_lines(&[line]).is_ok() {
-        return None;
+        return Ok(None);
     }
-    with_faults(scenario, &[line])
-        .ok()
-        .filter(|changed| changed.interventions == scenario.interventions)
+    match with_faults(scenario, &[line]) {
+        Err(why) if why.starts_with(&format!("`{line}`: ")) => {
+            Err(Problem::new(format_args!("{why} (a search takes only options and votes)")))
+        }
+        read => Ok(read.ok().filter(|changed| changed.interventions == scenario.interventions)),
+    }
 }
 
 fn unsearchable(scenario: &Scenario, line: &str) -> Problem {
