@@ -183,6 +183,8 @@ pub(crate) struct Compare {
     /// Replaces the faults of every run with the faults of this one.
     #[arg(long, value_name = "RUN")]
     pub(crate) faults_of: Option<String>,
+    #[command(flatten)]
+    pub(crate) faults: Faults,
     /// The convention for counting costs.
     #[arg(long, default_value = "rstar", value_parser = convention(), ignore_case = true)]
     pub(crate) convention: Convention,

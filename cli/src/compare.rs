@@ -5,8 +5,9 @@ use coordinator_core::{
     compare::{MOST_RUNS, Side, Under, annotated_measures, as_variant, unequal_tests},
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
-    scenario::{Invalid, Scenario},
+    scenario::Scenario,
     simulate::{is_recorded, simulate},
+    story::with_faults,
     trace::Trace,
 };
 use serde::Serialize;
@@ -35,8 +36,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
         )));
     }
 
-    let operands: Vec<Operand<'_>> =
-        args.runs.iter().map(|it| operand(it)).collect::<Result<_, Problem>>()?;
+    let operands = args.runs.iter().map(|it| operand(it)).collect::<Result<Vec<_>, _>>()?;
     let faults_of = args.faults_of.as_deref().map(read).transpose()?;
 
     let first = operands.iter().find_map(|operand| match operand {
@@ -66,7 +66,8 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
                 Under::new(&model, &choices)
             }
         };
-        let under = under.map_err(|why: Invalid| Problem::new(format_args!("`{text}`: {why}")))?;
+        let under = under.map_err(Problem::new).and_then(|it| with_lines(it, &args.faults.with));
+        let under = under.map_err(|why| Problem::new(format_args!("`{text}`: {}", why.text())))?;
 
         if !is_recorded(&under.scenario) {
             return Err(Problem::new(NOT_RECORDED));
@@ -77,7 +78,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
 
     let runs: Vec<_> =
         operands.into_iter().zip(&args.runs).map(run).collect::<Result<_, Problem>>()?;
-    let differences = differences(model, &runs, &sharing);
+    let differences = differences(model, &args.faults.with, &runs, &sharing);
     let mut report = Comparison::new(&runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
 
@@ -96,9 +97,26 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     Ok(Answer { text, note: None, status: Status::failed_if(violated) })
 }
 
+/// Applies `--with`. Each run resolves a sentence itself, so that the sentence is true of all.
+fn with_lines(mut under: Under, lines: &[String]) -> Result<Under, Problem> {
+    if lines.is_empty() {
+        return Ok(under);
+    }
+    let Under { scenario, faults } = Under::its_own(input::faults::apply(&under.scenario, lines)?);
+    under.faults.extend(faults.into_iter().skip(under.scenario.interventions.len()));
+    Ok(Under { scenario, ..under })
+}
+
 /// Returns the reason why each run is not the same test. `sharing` has the indexes of the runs that
-/// got the faults of `model`.
-fn differences(model: Scenario, runs: &[(Under, Trace)], sharing: &[usize]) -> Vec<Option<String>> {
+/// got the faults of `model`, and `lines` are those of `--with`.
+fn differences(
+    model: Scenario,
+    lines: &[String],
+    runs: &[(Under, Trace)],
+    sharing: &[usize],
+) -> Vec<Option<String>> {
+    // The model of `--faults-of` is not compared, so the lines need not apply to it.
+    let model = with_faults(&model, lines).unwrap_or(model);
     let trace = simulate(&model);
     let source = (Under::its_own(model), trace);
     let compared = sharing.iter().map(|place| &runs[*place]).chain([&source]);
@@ -147,7 +165,7 @@ pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
 }
 
 fn read(text: &str) -> Result<Scenario, Problem> {
-    let link = input::read(text)?;
+    let link = input::read(text).map_err(|why| input::template_named(text).unwrap_or(why))?;
     link.scenario.capabilities().can_compare().map_err(Problem::new)?;
     Ok(input::play(&link, Played::whole)?.trace.scenario)
 }

@@ -22,11 +22,8 @@ pub(super) fn unknown_name(text: &str) -> Option<Problem> {
         return Some(unknown_store(text));
     }
 
-    if let Some(Template { id, .. }) = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(text))
-    {
-        return Some(Problem::new(format_args!(
-            "`{id}` is a template of the Lab, not a built-in protocol; `coordinator lab new {id}` prints its program, which you can save and run"
-        )));
+    if let Some(problem) = template_named(text) {
+        return Some(problem);
     }
 
     let similar = matching(text).join(", ");
@@ -40,12 +37,37 @@ pub(super) fn unknown_name(text: &str) -> Option<Problem> {
 
     Some(match (similar.is_empty(), has_nearest_run) {
         (true, true) => Problem::new(why),
-        (true, false) => Problem::new(format_args!("{why}; {MAIN}")),
+        (true, false) => {
+            similar_template(text).unwrap_or_else(|| Problem::new(format_args!("{why}; {MAIN}")))
+        }
         (false, true) => Problem::new(format_args!("{why}. Matching protocols: {similar}")),
         (false, false) => Problem::new(format_args!(
             "`{text}` is not the name of a run or a protocol; use one of these protocols: {similar}"
         )),
     })
+}
+
+/// Returns the error for the id of a template that is not also a built-in protocol.
+pub(crate) fn template_named(text: &str) -> Option<Problem> {
+    let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(text))?;
+    ProtocolId::variant(template.id).is_none().then(|| only_in_lab(template))
+}
+
+/// Returns the error for the first template whose id has every word of the text, in its nearest
+/// spelling.
+fn similar_template(text: &str) -> Option<Problem> {
+    let typed = words(text);
+    let has_all = |template: &&Template| {
+        let own = words(template.id);
+        typed.iter().all(|word| nearest(word, own.iter().map(String::as_str)).is_some())
+    };
+    TEMPLATES.iter().filter(|_| !typed.is_empty()).find(has_all).map(only_in_lab)
+}
+
+fn only_in_lab(Template { id, .. }: &Template) -> Problem {
+    Problem::new(format_args!(
+        "`{id}` is a template of the Lab, not a built-in protocol; `coordinator lab new {id}` prints its program, which you can save and run"
+    ))
 }
 
 /// Lists every isolation level, because the nearest spelling of one may be its opposite.
