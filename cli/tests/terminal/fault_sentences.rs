@@ -3,6 +3,7 @@
 mod ambiguity;
 mod claims;
 mod every_word;
+mod exams;
 mod families;
 mod round_trip;
 mod siblings;

@@ -16,6 +16,7 @@ mod peers;
 mod placement;
 mod processes;
 mod saga;
+mod states;
 mod template;
 mod totals;
 mod votes;
@@ -161,7 +162,11 @@ fn read<'a>(
         (Err(_), Ok(requests)) => return Ok(Some(pending(line, requests.clone()))),
         (Err(_), Err(Some(why))) => return Err(with_examples(&format!("`{line}`: {why}"))),
         (Err(why), Err(None)) if why.len() > MAX_BRIEF_ERROR => return Err(why),
-        (Err(why), Err(None)) => return Err(with_examples(&why)),
+        (Err(why), Err(None)) => {
+            let advised = votes::unknown_voter(line, &setup)
+                .or_else(|| examples::of_setting(&why, line, base));
+            return Err(advised.unwrap_or_else(|| with_examples(&why)));
+        }
     };
 
     let Some(added) = changed.interventions.get(base.interventions.len()) else { return Ok(None) };
@@ -316,7 +321,12 @@ fn earliest<'a>(
 
         let previous = index.checked_sub(1).and_then(|at| step_at(base, trace, faults, at));
         match place(&activity, request, floor, previous) {
-            Ok(placement) => placed.push((index, *line, placement)),
+            Ok(mut placement) => {
+                if let Some(note) = &mut placement.note {
+                    note.extend(ambiguity::first_recipient(&activity, &request.when, line));
+                }
+                placed.push((index, *line, placement));
+            }
             Err(_) if request.is_optional && lacks_target(&activity, request) => {}
             Err(why) if request.is_optional => {
                 let hint = "`everyone` is every process, unlike `all participants`";
@@ -330,7 +340,13 @@ fn earliest<'a>(
     let is_repair = |request: &Request| matches!(request.fault, Fault::Recover(_) | Fault::Heal);
     let problem = problems.into_iter().min_by_key(|(request, ..)| is_repair(request));
     match (placed.into_iter().min_by_key(|(.., placement)| placement.cursor), problem) {
-        (None, Some((_, line, why))) => Err(advise(&why, line, &trace.scenario).unwrap_or(why)),
+        (None, Some((request, line, why))) => {
+            let is_exclusive = matches!(&request.when, When::After(event, _) if event.is_exclusive);
+            Err(match ambiguity::first_recipient(&activity, &request.when, line) {
+                Some(advice) if is_exclusive => why + &advice,
+                _ => advise(&why, line, &trace.scenario).unwrap_or(why),
+            })
+        }
         (first, _) => Ok(first),
     }
 }

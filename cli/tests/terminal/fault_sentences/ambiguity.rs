@@ -92,7 +92,7 @@ fn a_compensation_fails_as_the_sentence_says() {
 fn a_note_names_earlier_recipients_and_inherited_faults() {
     let note = |name, line| say(&["run", name, "--with", line]).err;
     assert!(
-        note("3pc", "crash C after it sends PRE-COMMIT to p1").contains("sent it to p3 and p2.")
+        note("3pc", "crash C after it sends PRE-COMMIT to p1").contains("sent it to p3 and p2;")
     );
     assert!(
         note("3pc", "crash C after it sends PRE-COMMIT to p1 and p2").contains("sent it to p3.")

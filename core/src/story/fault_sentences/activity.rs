@@ -36,6 +36,13 @@ const SYNONYMS: &[&[&str]] = &[
     &["ack", "acknowledgement", "acknowledgment"],
 ];
 
+/// The names that textbooks give to a vote, as [keys](key). Some are also among the [`SYNONYMS`],
+/// which take precedence.
+const VOTE_NAMES: &[(&[&str], WorkOutcome)] = &[
+    (&["votecommit", "voteyes", "ready", "prepared"], WorkOutcome::Done),
+    (&["voteabort", "voteno", "notready"], WorkOutcome::Refused),
+];
+
 /// An event that a sentence can name.
 #[derive(Clone, Copy)]
 pub(super) struct Act<'a> {
@@ -109,7 +116,13 @@ impl<'a> Activity<'a> {
         if !exact.is_empty() {
             acts.retain(|act| exact.contains(&(act.verb, act.name)));
         } else if !object.name.is_empty() {
-            acts.retain(|act| self.is_like(act, &wanted) || self.is_like(act, singular));
+            let is_like = |act: &Act<'_>| self.is_like(act, &wanted) || self.is_like(act, singular);
+            match VOTE_NAMES.iter().find(|(names, _)| names.contains(&singular)) {
+                Some((_, vote)) if !acts.iter().any(is_like) => {
+                    acts.retain(|act| self.vote(act) == Some(*vote));
+                }
+                _ => acts.retain(is_like),
+            }
         }
         acts
     }
@@ -137,8 +150,12 @@ impl<'a> Activity<'a> {
         all
     }
 
+    fn vote(&self, act: &Act<'_>) -> Option<WorkOutcome> {
+        self.trace.messages[act.message?.index()].vote
+    }
+
     fn is_like(&self, act: &Act<'_>, wanted: &str) -> bool {
-        let vote = act.message.and_then(|id| self.trace.messages[id.index()].vote);
+        let vote = self.vote(act);
         let of_saga = self.trace.setup.saga_message(act.name);
         let is_in_class = match wanted {
             "reply" => matches!(of_saga, Some(SagaMessage::Reply(..))),
@@ -214,7 +231,7 @@ impl<'a> Activity<'a> {
 }
 
 /// Joins the first few distinct phrases.
-fn listed(phrases: impl Iterator<Item = String>) -> String {
+pub(super) fn listed(phrases: impl Iterator<Item = String>) -> String {
     let mut distinct = Vec::new();
     for phrase in phrases {
         push_new(&mut distinct, phrase);

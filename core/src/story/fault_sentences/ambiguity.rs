@@ -7,6 +7,7 @@ use super::{
     event::{Description, Quantity, Side, Subject, Verb},
     grammar::When,
     placement::{find, matching},
+    template::{joined, spaced},
 };
 use crate::protocol::{ProcessId, ProcessSet};
 
@@ -111,4 +112,27 @@ pub(super) fn earlier_recipients(activity: &Activity<'_>, when: &When) -> Option
         setup.name(named.peer?),
         activity.peers(&earlier)
     ))
+}
+
+/// Returns the end of a note or an error that repeats a line with the first recipient of a
+/// broadcast, if the line names a later one.
+pub(super) fn first_recipient(activity: &Activity<'_>, when: &When, line: &str) -> Option<String> {
+    let When::After(event, None) = when else { return None };
+    let is_plain = event.peers.len() == 1 && event.object.quantity == Quantity::Unstated;
+    if event.verb != Some(Verb::Sends) || !is_plain {
+        return None;
+    }
+
+    let inclusive = Description { is_exclusive: false, ..event.clone() };
+    let named = find(activity, &inclusive, Side::After).ok()?;
+    let first = activity.by(named.process).find(|act| {
+        (act.verb, act.name, act.reaction) == (Verb::Sends, named.name, named.reaction)
+    })?;
+    let peer = first.peer.filter(|peer| !event.peers.contains(*peer))?;
+
+    let text = joined(&spaced(line).split_whitespace().collect::<Vec<_>>());
+    let (before, after) = text.split_once(&event.predicate)?;
+    let message = &event.predicate[..event.predicate.to_ascii_lowercase().rfind(" to ")?];
+    let name = activity.trace.setup.name(peer);
+    Some(format!("; for a single recipient, write `{before}{message} to {name}{after}`"))
 }

@@ -36,6 +36,8 @@ pub(super) enum Claim {
     SoleFailure,
     /// This process has nothing in its log when it restarts.
     EmptyLog(ProcessId),
+    /// This process has this record in its log after its crash or its restart.
+    Logged(ProcessId, Object),
 }
 
 /// A consequence of a crash.
@@ -123,6 +125,7 @@ impl Claim {
                 duration::check(trace, step, fault, ticks, faults)
             }
             (Self::EmptyLog(id), Some(step)) => expect_empty_log(trace, step, *id),
+            (Self::Logged(id, record), Some(step)) => expect_record(activity, step, *id, record),
         }
     }
 }
@@ -235,6 +238,26 @@ fn expect_empty_log(trace: &Trace, step: u32, id: ProcessId) -> Result<(), Strin
     let name = trace.setup.name(id);
     Err(format!(
         "the log of {name} is not empty at that point; write `{name} restarts from its log`, or add `at tick N: {name} loses its log` while it is down"
+    ))
+}
+
+/// A crash erases a lazy write, so a record that was written may not be in the log.
+fn expect_record(
+    activity: &Activity<'_>,
+    step: u32,
+    id: ProcessId,
+    record: &Object,
+) -> Result<(), String> {
+    let log = &activity.trace.snapshot(step + 1).processes[id.index()].log;
+    let is_kept =
+        |act: &Act<'_>| act.verb == Verb::Logs && log.iter().any(|kept| kept.name == act.name);
+    if !activity.named(activity.by(id).filter(is_kept).collect(), record, "").is_empty() {
+        return Ok(());
+    }
+
+    let (name, text) = (activity.trace.setup.name(id), &record.text);
+    Err(format!(
+        "the log of {name} lacks `{text}` after the crash; write `{name} crashes after it logs {text}`, and to keep a lazy write, put `the lazy writes of {name} reach stable storage after it logs {text}` before that"
     ))
 }
 

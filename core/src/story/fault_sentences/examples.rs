@@ -7,20 +7,20 @@ use alloc::{
 };
 
 use super::{
-    activity::Activity,
+    activity::{Activity, key},
     duration,
     event::Verb,
     grammar, pending, processes, resolved, saga,
-    template::{Words, cardinal, has_any, is_any, joined, spaced},
+    template::{Words, capture, cardinal, has_any, is_any, joined, spaced},
 };
 use crate::{
-    protocol::{ProcessId, ProcessSet, Role, WorkOutcome},
+    protocol::{OptionKind, ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Scenario, phrases::Names},
     simulate::simulate_to_end,
 };
 
 /// The words that suggest a kind of fault, and a sentence of that kind. `{p}` and `{q}` are processes,
-/// `{m}` is a message, and `{n}` is a number.
+/// `{m}` is a message, `{n}` is a number, and `{t}` is what a timer waits for.
 const KINDS: &[(&str, &str)] = &[
     ("delay|delays|delayed|late", "delay {m} by {n} ticks"),
     ("drop|drops|dropped|lose|lost", "drop {m}"),
@@ -32,6 +32,7 @@ const KINDS: &[(&str, &str)] = &[
     ("restart|restarts|recover|recovers|reboot|reboots", "restart {p}"),
     ("crash|crashes|crashed|kill|dies", "crash {p}"),
     ("duplicate|duplicates|duplicated|twice", "duplicate {m}"),
+    ("out|timeout", "{p} times out waiting for {t}"),
 ];
 
 fn works(phrase: &str, run: &Scenario) -> bool {
@@ -88,12 +89,40 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
     let own = joined(moment.split(|word| is_any(word, ",|and")).next()?);
     let tick = format!("at tick {}", number.unwrap_or(20));
     let usual = if number.is_some() { tick.as_str() } else { "after it votes" };
-    let mut sentences = [own.as_str(), usual, &tick]
-        .into_iter()
-        .map(|moment| format!("{example}{length} {moment}"));
+    let mut examples = Vec::from([example.clone()]);
+    examples.extend(run.info().timers.iter().map(|timer| example.replace("{t}", &timer.awaits)));
+    examples.dedup();
+    let (examples, length) = (&examples, &length);
+    let mut sentences = [own.as_str(), usual, &tick].into_iter().flat_map(|moment| {
+        examples.iter().map(move |example| format!("{example}{length} {moment}"))
+    });
     let sentence = sentences.find(|sentence| works(sentence, run))?;
     let stop = if why.ends_with('?') { "" } else { "." };
     Some(format!("{why}{stop} One fault of this kind that works is `{}`", sentence.trim_end()))
+}
+
+/// Appends the setting that a line describes, such as a slow participant, to its error.
+pub(super) fn of_setting(why: &str, line: &str, run: &Scenario) -> Option<String> {
+    let (text, setup) = (spaced(line), run.setup());
+    let words: Vec<&str> = text.split_whitespace().take(grammar::MAX_WORDS).collect();
+    let slow = capture("* is|was slow", &words).and_then(|holes| {
+        let id = processes::one(holes[0], &setup, ProcessSet::EMPTY).ok()?;
+        let index = setup.workers().into_iter().position(|worker| worker == id)?;
+        Some(format!("slow: participant {}, 10 times", index + 1))
+    });
+
+    let typed = key(line);
+    let chosen = run.info().options.iter().find_map(|option| {
+        let OptionKind::Choice(choices) = option.kind else { return None };
+        let is_typed = |names: [&str; 3]| names.into_iter().any(|name| key(name) == typed);
+        let choice = choices
+            .iter()
+            .find(|it| is_typed([it.id, it.name, &format!("{} {}", it.id, option.id)]))?;
+        Some(format!("{}: {}", option.id, choice.id))
+    });
+
+    let setting = slow.or(chosen).filter(|setting| run.with_lines(&[setting]).is_ok())?;
+    Some(format!("{why}. Did you mean `{setting}`?"))
 }
 
 /// Names a message between two ends, and prefers one whose name is among the words.

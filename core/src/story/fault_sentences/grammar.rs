@@ -9,6 +9,7 @@ use super::{
     has_own_moment, messages,
     moment::{trigger, when},
     processes, saga,
+    states::{self, InState},
     template::{Words, capture, fits, has_any, is_any, joined, spaced, stripped, trimmed},
 };
 use crate::{
@@ -67,6 +68,8 @@ pub(super) enum When {
     /// Just after the first event, which must precede the second.
     After(Description, Option<Description>),
     Before(Description),
+    /// Just after the rule that enters this state.
+    In(InState),
 }
 
 #[derive(Clone, Copy)]
@@ -185,8 +188,9 @@ fn split_clause(words: Words<'_>) -> (Words<'_>, Words<'_>) {
         let starts_with = |verbs| start.iter().take(2).any(|word| is_any(word, verbs));
 
         // Before a fault has its moment, `and` and commas join the processes of a group.
-        let is_timed =
-            first.iter().position(|word| is_any(word, MOMENT_WORDS)).is_some_and(|at| at > 0);
+        let is_moment =
+            |at: &usize| is_any(first[*at], MOMENT_WORDS) || states::begins(&first[*at..]);
+        let is_timed = (0..at).find(is_moment).is_some_and(|at| at > 0);
         let is_next = fits(",? and? then *", rest)
             || is_timed
                 && next.len() < rest.len()
@@ -242,11 +246,17 @@ fn clause(
         |part: Words<'_>| part.iter().filter(|word| is_any(word, processes::EVERYONE)).count();
     let is_optional = faults.len() > 1 && mentions(words) > mentions(moment);
     let has_empty_log = words.windows(4).any(|phrase| fits("with an empty log", phrase));
+    let record = capture(states::WITH_RECORD, trimmed(moment)).map(|holes| event::object(holes[0]));
     let request = |fault: Fault<ProcessId, ProcessSet, Message>| {
-        let when = when(trimmed(moment), names, antecedent(&fault, moment))?;
-        let claims = match fault {
-            Fault::Fail { .. } => vec![Claim::SoleFailure],
-            Fault::Recover(id) if has_empty_log => vec![Claim::EmptyLog(id)],
+        let when = match (&fault, &record) {
+            // The record is older than the crash, so it is not the moment of the restart.
+            (Fault::Recover(_), Some(_)) => When::Unstated,
+            _ => when(trimmed(moment), names, antecedent(&fault, moment))?,
+        };
+        let claims = match (&fault, record.clone()) {
+            (Fault::Fail { .. }, _) => vec![Claim::SoleFailure],
+            (&Fault::Recover(id), _) if has_empty_log => vec![Claim::EmptyLog(id)],
+            (&(Fault::Crash(id) | Fault::Recover(id)), Some(it)) => vec![Claim::Logged(id, it)],
             _ => Vec::new(),
         };
         Ok(Request { fault, when, is_disk_error, is_optional, claims })
@@ -261,7 +271,7 @@ pub(super) fn begins_moment(words: Words<'_>, at: usize) -> bool {
             rest.first().is_some_and(|next| !is_any(next, MOMENT_WORDS) && !is_any(next, ",|and"))
         }
         [_, unit, last] if fits("ticks later", &[unit, last]) => true,
-        _ => is_any(words[at], MOMENT_WORDS),
+        _ => is_any(words[at], MOMENT_WORDS) || states::begins(&words[at..]),
     }
 }
 

@@ -8,6 +8,7 @@ use super::{
     peers::Extent,
     processes,
     saga::Milestone,
+    states,
     template::{Words, capture, fits, is_any, joined, stripped},
 };
 use crate::{
@@ -35,6 +36,14 @@ pub(super) fn when(
     }
 
     let words = stripped(&["just|right|immediately *"], words);
+    if let Some(state) = states::read(words, names.setup, it) {
+        return Ok(When::In(state?));
+    }
+    if let Some(holes) = capture(states::WITH_RECORD, words) {
+        let write = event::read(&[&["logs"], holes[0]].concat(), names.setup, it)?;
+        return Ok(When::After(write, None));
+    }
+
     let mismatch = match trigger(words, names, it) {
         Ok(trigger) => return Ok(When::Trigger(trigger)),
         Err(why) => why,

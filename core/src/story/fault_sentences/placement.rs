@@ -6,10 +6,11 @@ use core::cmp::max_by_key;
 use super::{
     activity::{Act, Activity, key},
     ambiguity,
+    claims::Claim,
     duration::has_event,
     event::{Description, Object, Quantity, Side, Verb},
     grammar::{Message, ONE_MESSAGE, Request, When},
-    saga, totals,
+    saga, states, totals,
 };
 use crate::{
     event::Event,
@@ -70,12 +71,18 @@ pub(super) fn place(
             let timeout = u32::from(trace.scenario.environment.timeout_ticks);
             return later(unrepaired(activity, fault)?, TIMEOUTS_UNTIL_LATER * timeout);
         }
-        (When::Unstated, Fault::Recover(_) | Fault::Heal) => unrepaired(activity, fault)? + 1,
+        (When::Unstated, Fault::Recover(_) | Fault::Heal) => {
+            unrepaired(activity, fault).map_err(|why| with_crash(why, trace, request))? + 1
+        }
         (When::Unstated, _) => match fault.message().and_then(|message| trace.message(*message)) {
             Some(id) => trace.messages[id.index()].sent_in + 1,
             None => return given(Trigger::Tick(0)),
         },
         (When::After(first, second), _) => after(activity, first, second.as_ref())?,
+        (When::In(state), _) => match states::find(activity, state)? {
+            Some(cursor) => cursor,
+            None => return given(Trigger::Tick(0)),
+        },
         (When::Before(event), _) => {
             let act = find(activity, event, Side::Before)?;
             let cursor = ready_for(trace, &act);
@@ -92,6 +99,12 @@ pub(super) fn place(
     let trigger = trigger.unwrap_or_else(|| trace.trigger_at(cursor));
     let note = ambiguity::earlier_recipients(activity, &request.when);
     Ok(Placed { note, ..Placed::derived(trigger, fault, cursor) })
+}
+
+/// Adds the crash that a restart with a record implies to the error of that restart.
+fn with_crash(why: String, trace: &Trace, request: &Request) -> String {
+    let Some(Claim::Logged(id, record)) = request.claims.first() else { return why };
+    format!("{why}, as in `{} crashes with {} in its log`", trace.setup.name(*id), record.text)
 }
 
 /// Places the failed write that causes a crash. If the crash prevents something other than a write,

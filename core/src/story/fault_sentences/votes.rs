@@ -67,6 +67,15 @@ pub(super) fn apply(base: &mut Scenario, line: &str) -> Result<Option<String>, S
     Ok(if rest.is_empty() { None } else { Some(fault) })
 }
 
+/// Returns the error of a line that sets the vote of a process that does not exist.
+pub(super) fn unknown_voter(line: &str, setup: &Setup) -> Option<String> {
+    let text = spaced(line);
+    let words: Vec<&str> = text.split_whitespace().take(MAX_WORDS).collect();
+    let holes = OF_PROCESS.iter().find_map(|(template, _)| capture(template, &words))?;
+    let why = processes::read(holes[0], setup, ProcessSet::EMPTY).err()?;
+    Some(format!("`{line}`: {why}"))
+}
+
 type Vote = (Result<ProcessSet, String>, WorkOutcome);
 
 /// Returns the length and the meaning of the vote that the words begin with.
