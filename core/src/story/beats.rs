@@ -17,6 +17,7 @@ use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::ops::Range;
 
 use breach::Breach;
+pub(super) use caption::is_ignored_repeat;
 use caption::{Caption, Title};
 use serde::Serialize;
 

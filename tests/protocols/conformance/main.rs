@@ -9,6 +9,7 @@ mod conclusion;
 mod contract;
 mod cost;
 mod custom;
+mod decisive_acts;
 mod disk;
 mod endless;
 mod examples;

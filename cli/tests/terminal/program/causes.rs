@@ -58,3 +58,17 @@ fn the_cause_includes_the_request_that_released_a_lock() {
     let out = told("released", 5, edit, &[&check[..], &["--goal", "violated(DIRTY)"]].concat());
     assert_says(&out, &["s1 received READ(false, y) from T2"]);
 }
+
+#[test]
+fn the_cause_names_the_command_that_a_timeout_abandons() {
+    let edit = (
+        "self.resend(self.services[self.step], COMMANDS[self.state], step=self.step)",
+        "self.compensate(self.step if self.state == \"EXECUTING\" else self.step - 1)",
+    );
+    let mut arguments = vec!["explain", "--participants", "2"];
+    for fault in ["drop the 1st message from s1 to O", "drop the 2nd message from O to s1"] {
+        arguments.extend(["--with", fault]);
+    }
+    let out = told("abandons", 11, edit, &arguments);
+    assert_says(&out, &["O timed out waiting for s1 in state COMPENSATING after sending UNDO(0)"]);
+}

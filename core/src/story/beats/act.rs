@@ -4,13 +4,14 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::history::{Failure, History, State, Verb},
-    event::Event,
+    event::{Event, Loss},
     protocol::{Decision, Level, Note, ProcessId, ProcessSet},
     story::{
         facts::events::message_at,
         outcome::store::{Place, Store, harm::Shape},
         words::agree,
     },
+    trace::Fate,
 };
 
 /// The number of statements up to which the playback bar has room for `Client 1` in each title,
@@ -153,6 +154,9 @@ impl Act {
             }
             (Kind::Fails(failure), _) => abort(store, self.place, failure, Tense::Present),
             (_, Verb::Commit) => format!("{who} commits"),
+            (_, Verb::Read | Verb::ReadForUpdate) if let Some(shard) = self.unheard(store) => {
+                format!("{} reads {key} for {}: {value}", store.name(shard), store.name(client))
+            }
             (_, Verb::Read) => format!("{who} {first}reads {key}: {value}"),
             (_, Verb::ReadForUpdate) => format!("{who} {first}reads {key} FOR UPDATE: {value}"),
             (_, Verb::Write) if statement.condition_held == Some(false) => {
@@ -166,6 +170,14 @@ impl Act {
             }
             (_, Verb::Write) => format!("{who} {first}writes {key}: {value}"),
         }
+    }
+
+    /// Returns the shard that executes the statement, if the network loses its answer.
+    fn unheard(self, store: &Store<'_>) -> Option<ProcessId> {
+        let shard = store.history.row(store.statement(self.place).key?)?.shard;
+        let mut later = store.trace.messages.iter().filter(|sent| sent.sent_in >= self.step);
+        let answer = later.find(|sent| (sent.from, sent.to) == (shard, self.place.0))?;
+        matches!(answer.fate, Fate::Lost(_, Loss::Dropped | Loss::Cut)).then_some(shard)
     }
 
     /// Returns a sentence that explains the act, or an empty string.

@@ -355,7 +355,7 @@ pub(crate) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
         !matches!(event, Event::Began | Event::Lost { .. } | Event::Wrote { forced: true, .. })
             && matches!(
                 action(trace, step, steps.end, event, Detail::NoLogs),
-                None | Some(Action::Confirm(_) | Action::ReceiveDelayed(_) | Action::Ignore { .. })
+                None | Some(Action::Confirm(_) | Action::Receive { .. } | Action::Ignore { .. })
             )
     };
     steps.clone().all(|step| trace.events_of(step).iter().all(|event| is_quiet(step, event)))
@@ -364,6 +364,11 @@ pub(crate) fn is_quiet(trace: &Trace, steps: Range<u32>) -> bool {
 /// Returns whether a step delivers a late or repeated message that a caption mentions.
 pub(crate) fn is_unusual_arrival(trace: &Trace, step: u32) -> bool {
     arrival::unusual(trace, step).is_some()
+}
+
+/// Returns whether a step delivers a message that its receiver has had before, and ignores.
+pub(crate) fn is_ignored_repeat(trace: &Trace, step: u32) -> bool {
+    matches!(arrival::unusual(trace, step), Some(Action::Ignore { is_repeat: true, .. }))
 }
 
 /// Returns whether an event loses a message to a process whose crash has cost another one before

@@ -57,7 +57,30 @@ pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
     }
 
     chain.essential.extend(rest);
-    if chain.essential.is_empty() { None } else { Some(chain) }
+    if chain.essential.is_empty() {
+        return None;
+    }
+    chain.essential.extend(mistaken_proposal(run));
+    Some(chain)
+}
+
+/// Returns the first proposal that contradicts the reported votes, whichever ballot decides.
+fn mistaken_proposal(run: Run<'_>) -> Option<Link<'_>> {
+    let trace = run.trace;
+    let first_sends = run.reactions.iter().filter_map(|reaction| reaction.sent(trace).next());
+    let mut proposals = first_sends.filter(|sent| !sent.again).filter_map(|sent| {
+        let PaxosMessage::Store(votes) = trace.setup.paxos_message(&sent.name)? else {
+            return None;
+        };
+        Some(proposal(run, sent.from, votes)?.0)
+    });
+
+    proposals.find(|link| {
+        let Link::Fact(.., Statement::Consensus(Fact::Proposed { found, .. })) = link else {
+            return false;
+        };
+        matches!(found, Found::Ignored(_) | Found::Missing { proposes_yes: true, .. })
+    })
 }
 
 fn link(run: Run<'_>, index: usize, fact: Fact) -> Link<'_> {

@@ -15,6 +15,7 @@ use crate::{
     fault::Fault,
     protocol::{ProcessId, ProtocolFamily},
     story::{
+        beats::is_ignored_repeat,
         facts::{
             events::note_of,
             faults::{fault, is_idle_cut, is_repair, left_down},
@@ -23,7 +24,7 @@ use crate::{
         outcome::{self, Ending, Headline},
         replay::{Replayer, violates_again},
     },
-    trace::{Tick, Trace},
+    trace::{Fate, Tick, Trace},
 };
 
 /// The results of the replays.
@@ -64,6 +65,8 @@ impl Replays {
         // If either of two faults is enough, the one that is tested last remains. That should be
         // the one that acted first.
         let mut order = all.to_vec();
+        // An ignored copy changes nothing, but must stay, because its arrival may trigger a fault.
+        order.retain(|step| !is_ignored_copy(trace, *step));
         order.sort_by_key(|step| {
             (is_repair(trace, *step), !is_idle_cut(trace, *step), Reverse(*step))
         });
@@ -89,6 +92,15 @@ impl Replays {
         found.necessary.sort_unstable();
         found
     }
+}
+
+/// Returns whether a step duplicates a message, and the receiver ignores the copy as a repeat.
+fn is_ignored_copy(trace: &Trace, step: u32) -> bool {
+    let Some(copy) = trace.messages.iter().find(|sent| sent.copy > 0 && sent.sent_in == step)
+    else {
+        return false;
+    };
+    matches!(copy.fate, Fate::Received(at) if is_ignored_repeat(trace, at))
 }
 
 /// Returns the step and the process of the first timeout whose turn was chosen, if a built-in

@@ -4,7 +4,7 @@ use super::{Link, suspects::Run};
 use crate::{
     event::Event,
     fault::Fault,
-    protocol::{Level, Phase, ProcessId, ProcessSet},
+    protocol::{Level, Phase, ProcessSet},
     story::{
         facts::{
             events::message_at,
@@ -32,17 +32,24 @@ pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
         };
         let alike = stopped(trace, step).filter(|other| other.phase == lost.phase);
         let missed: ProcessSet = alike.chain([lost]).map(|message| message.to).collect();
-        learned(run, |id| is_decision && missed.contains(id))
+        learned(run, |own| is_decision && missed.contains(own.process))
             .or_else(|| run.reactions.iter().position(decides_alone).map(Link::Reaction))
             .or_else(|| retried(run, lost, step))
     };
 
     match fault(trace, step)? {
-        Fault::Crash(id) => learned(run, |who| who == id).or_else(|| {
+        Fault::Crash(id) => {
+            let hears_peer = |own: &Reaction<'_>| {
+                trace.setup.leaders().contains(id)
+                    && own.step > step
+                    && own.message(trace).is_some_and(|answer| answer.from != id)
+            };
             let is_restart =
                 |own: &Reaction<'_>| own.process == id && own.is_restart() && own.step > step;
-            run.reactions.iter().position(is_restart).map(Link::Reaction)
-        }),
+            learned(run, |own| own.process == id)
+                .or_else(|| learned(run, hears_peer))
+                .or_else(|| run.reactions.iter().position(is_restart).map(Link::Reaction))
+        }
         Fault::Drop(_) | Fault::Delay { .. } => made_up_for(message_at(trace, step)?),
         Fault::Cut { .. } => made_up_for(stopped(trace, step).next()?),
         _ => None,
@@ -53,7 +60,7 @@ pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
 /// those that learned it in the same way.
 fn learned(
     Run { trace, reactions, .. }: Run<'_>,
-    is_wanted: impl Fn(ProcessId) -> bool,
+    is_wanted: impl Fn(&Reaction<'_>) -> bool,
 ) -> Option<Link<'_>> {
     if trace.setup.has_source() {
         return None;
@@ -61,7 +68,7 @@ fn learned(
 
     let mut all = reactions.iter().enumerate().filter_map(|(index, reaction)| {
         let who = reaction.process;
-        if !is_wanted(who) || !reaction.obeys(trace) {
+        if !is_wanted(reaction) || !reaction.obeys(trace) {
             return None;
         }
 

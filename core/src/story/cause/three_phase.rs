@@ -34,7 +34,13 @@ pub(super) fn chain<'a>(run: Run<'a>, deviation: Option<Deviation<'a>>) -> Optio
     let mut essential: Vec<_> =
         deviation.iter().map(|wrong| Link::Reaction(wrong.reaction)).collect();
 
-    let informed = trace.setup.workers().into_iter().filter(|id| knew(trace, *id, step)).collect();
+    let informed_before =
+        |step| trace.setup.workers().into_iter().filter(|id| knew(trace, *id, step)).collect();
+    let informed: ProcessSet = informed_before(step);
+    // "No participant" would seem to contradict a PRE-COMMIT that is still in flight.
+    if informed.is_empty() && informed != informed_before(trace.len()) {
+        return Some(Chain { essential, optional: Vec::new() });
+    }
     let informed =
         Link::State(step.saturating_sub(1), Statement::ThreePhase(Fact::Informed(informed)));
     // A termination says who knew.

@@ -60,6 +60,7 @@ pub(super) fn hindrances<'a>(
         let Some(index) = index else { continue };
         for timeout in timeouts(run, index, placed) {
             for peer in trace.waiting(timeout.process, timeout.step).awaits {
+                all.extend(delay(trace, timeout, peer, told));
                 all.extend(silencer(trace, timeout, peer, told));
             }
         }
@@ -124,6 +125,25 @@ fn timeouts<'a>(run: Run<'a>, index: usize, placed: &Placed<'_>) -> Vec<&'a Reac
     let all = run.reactions.iter().enumerate();
     let told = all.filter(|(at, other)| other.is_timeout() && is_told(*at, other));
     told.map(|(_, timeout)| timeout).take(MAX_TOLD).collect()
+}
+
+/// Returns the delay that still holds back a message between a process and a peer at a timeout,
+/// unless an equal message has arrived.
+fn delay<'a>(
+    trace: &'a Trace,
+    timeout: &Reaction<'_>,
+    peer: ProcessId,
+    told: &[u32],
+) -> Option<Hindrance<'a>> {
+    let links = [(timeout.process, peer), (peer, timeout.process)];
+    let is_held = |sent: &&MessageView| {
+        links.contains(&(sent.from, sent.to))
+            && sent.sent_in < timeout.step
+            && sent.fate.step().is_none_or(|at| at > timeout.step)
+            && !inbox(trace, sent.to, timeout.step)
+                .any(|other| (other.from, &other.name) == (sent.from, &sent.name))
+    };
+    trace.messages.iter().filter(is_held).find_map(|held| stopper(trace, held, timeout.step, told))
 }
 
 /// Returns the fault that broke off the exchange with a peer before a timeout: one that stopped its

@@ -214,8 +214,8 @@ fn of_commit(trace: &Trace, verdict: &Verdict, reason: Commit) -> Option<String>
             )
         }
         Commit::ForgottenInDoubt { process, in_doubt, .. } => {
-            let (who, was) = (group(setup, in_doubt), agree(in_doubt, "was", "were"));
-            format!("{} forgot its decision while {who} {was} still waiting for it.", name(process))
+            let who = group(setup, in_doubt);
+            format!("{} forgot its decision, although {who} had not logged it.", name(process))
         }
         Commit::NonTriviality(NonTriviality::Aborted) => {
             "The transaction aborted, although nothing failed and every participant could commit."

@@ -60,7 +60,8 @@ pub(crate) enum Input<'a> {
     },
 }
 
-/// Whether a process had seen PRE-COMMIT, under the name that its protocol gives that message.
+/// Whether a process had seen the message that its reaction depends on: PRE-COMMIT, under the name
+/// that its protocol gives it, or an unanswered command.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Knew<'a> {
     Sent(&'a str),
@@ -156,7 +157,8 @@ pub(crate) fn input<'a>(
             }
         }
         Event::TimedOut { timer, .. } => {
-            Input::TimedOut { timer: timer.kind, awaited: reaction.awaited, state, knew: knew() }
+            let knew = knew().or_else(|| abandoned_command(trace, reaction).map(Knew::Sent));
+            Input::TimedOut { timer: timer.kind, awaited: reaction.awaited, state, knew }
         }
         Event::WorkEnded {
             work: Work::Prepare,
@@ -171,6 +173,20 @@ pub(crate) fn input<'a>(
         }
         _ => return None,
     })
+}
+
+/// Returns the unanswered command of a program's saga, if a timeout does not send it again.
+fn abandoned_command<'a>(trace: &'a Trace, timeout: &Reaction<'_>) -> Option<&'a str> {
+    let mut earlier = trace.messages.iter().filter(|sent| sent.sent_in < timeout.step);
+    let command = earlier.rfind(|sent| sent.from == timeout.process)?;
+    let is_reply =
+        |reply: &MessageView| reply.from == command.to && reply.sent_in > command.sent_in;
+
+    let is_abandoned = trace.scenario.info().family.info().has_steps
+        && timeout.awaited.contains(command.to)
+        && !inbox(trace, command.from, timeout.step).any(is_reply)
+        && timeout.sent(trace).all(|sent| sent.name != command.name);
+    is_abandoned.then_some(&command.name)
 }
 
 /// Returns the NO votes that a process had received when another vote made it abort.

@@ -1,5 +1,6 @@
 //! Classifies what a process does in an event.
 
+use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::arrival;
@@ -38,7 +39,8 @@ pub(super) enum Extent {
 /// Something that a process does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Action<'a> {
-    TimeOut(u8),
+    /// A timer fires. There is none to name if it only paced the retry of a command that failed.
+    TimeOut(Option<u8>),
     /// Local work ends, and no [`Action::Change`] describes it.
     Work(Work, WorkOutcome),
     /// Local work succeeds, but its change is not saved in this beat. A crash may prevent it
@@ -57,8 +59,11 @@ pub(super) enum Action<'a> {
     SaveKey,
     /// A service confirms an event without acting on it.
     Confirm(&'a str),
-    /// A message that a fault has delayed arrives, and causes a reaction.
-    ReceiveDelayed(&'a str),
+    /// A message that a fault has delayed, or else duplicated, arrives and causes a reaction.
+    Receive {
+        name: &'a str,
+        is_delayed: bool,
+    },
     /// A late or repeated message arrives, and changes nothing.
     Ignore {
         name: &'a str,
@@ -165,7 +170,9 @@ pub(super) fn action<'a>(
 
     let is_store = !setup.script.transactions.is_empty();
     Some(match *event {
-        Event::TimedOut { timer, .. } if detail < Detail::NoTimeouts => Action::TimeOut(timer.kind),
+        Event::TimedOut { process, timer } if detail < Detail::NoTimeouts => {
+            Action::TimeOut((!has_heard_failure(trace, step, process)).then_some(timer.kind))
+        }
         Event::WorkEnded { work, outcome, .. } => return work_end(trace, step..end, work, outcome),
         Event::Noted { note: Note::Waits { transaction, key }, .. } if is_store => {
             Action::Wait { transaction, key }
@@ -195,6 +202,23 @@ pub(super) fn action<'a>(
         Event::Sent { message, .. } => return send(trace, &trace.messages[message.index()]),
         _ => return None,
     })
+}
+
+/// Returns whether the last command that an orchestrator sent before a step has had a reply other
+/// than success.
+fn has_heard_failure(trace: &Trace, step: u32, id: ProcessId) -> bool {
+    let since_restart =
+        past(trace, step, id).take_while(|it| !matches!(it, Event::Recovered { .. }));
+    let mut failed = Vec::new();
+    for message in since_restart.filter_map(Event::message) {
+        match trace.setup.saga_message(&trace.messages[message.index()].name) {
+            Some(SagaMessage::Reply(_, Answer::Done)) => {}
+            Some(SagaMessage::Reply(call, _)) => failed.push(call),
+            Some(SagaMessage::Command(call)) => return failed.contains(&call),
+            _ => return false,
+        }
+    }
+    false
 }
 
 /// Returns whether Paxos Commit is described in plain words rather than by the names of its paper.

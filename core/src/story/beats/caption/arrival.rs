@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// Returns the action of a step in which a process ignores a late or repeated message, or reacts to
-/// a delayed one.
+/// a delayed one or a copy.
 pub(super) fn unusual(trace: &Trace, step: u32) -> Option<Action<'_>> {
     let [Event::Received { message: id, .. }, effects @ ..] = trace.events_of(step) else {
         return None;
@@ -19,7 +19,7 @@ pub(super) fn unusual(trace: &Trace, step: u32) -> Option<Action<'_>> {
     let name = &*message.name;
     let is_delayed = is_delayed(trace, step, *id);
     if effects.iter().any(|event| matches!(event, Event::Planned { .. })) {
-        return is_delayed.then_some(Action::ReceiveDelayed(name));
+        return (is_delayed || message.copy > 0).then_some(Action::Receive { name, is_delayed });
     }
 
     // A user's program may change its variables without any event.
@@ -52,7 +52,8 @@ fn may_be_queued(trace: &Trace, step: u32, message: &MessageView) -> bool {
         .map(|id| &trace.messages[id.index()]);
     let is_copy =
         cause.is_some_and(|cause| cause.from == message.from && cause.name == message.name);
-    !is_copy || mistake::enabled(&trace.scenario).next().is_some()
+    !is_copy
+        || (trace.setup.is_built_in_saga() && mistake::enabled(&trace.scenario).next().is_some())
 }
 
 fn is_delayed(trace: &Trace, step: u32, message: MessageId) -> bool {

@@ -119,7 +119,12 @@ fn add<'a>(all: &mut Vec<Clause<'a>>, id: ProcessId, action: Action<'a>, known: 
         all.push(Clause { who, actions: Vec::new(), after: Vec::new() });
         all.len() - 1
     });
-    all[place].actions.push(action);
+    let actions = &mut all[place].actions;
+    // The reply to a copy will be merged into the first reply, which must then follow the copy.
+    let is_copy = matches!(action, Action::Receive { is_delayed: false, .. });
+    let replies =
+        actions.iter().rev().take_while(|it| is_copy && matches!(it, Action::Send { .. }));
+    actions.insert(actions.len() - replies.count(), action);
     learn(&mut all[place].after, known);
     place
 }

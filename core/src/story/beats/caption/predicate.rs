@@ -58,7 +58,8 @@ impl Subject<'_> {
         let (setup, s) = (&self.trace.setup, self.s());
         let client = |transaction| setup.display_name(ProcessId(transaction));
         match action {
-            Action::TimeOut(timer) => self.timeout(timer),
+            Action::TimeOut(Some(timer)) => self.timeout(timer),
+            Action::TimeOut(None) => format!("wait{s}"),
             Action::Work(work, outcome) => self.work(work, outcome),
             Action::Unsaved { work, is_saved_later } => {
                 let (one, many) =
@@ -69,12 +70,14 @@ impl Subject<'_> {
             Action::Change { saga, step, change } => self.change(saga, step, change),
             Action::SaveKey => format!("log{s} the request's key"),
             Action::Confirm(name) => format!("only confirm{s} {}", label(setup, name)),
-            Action::ReceiveDelayed(name) => format!("receive{s} {} late", label(setup, name)),
-            Action::Ignore { name, is_repeat } => {
-                let label = label(setup, name);
-                let which = if is_repeat { "repeated" } else { "late" };
-                format!("ignore{s} the {which} {}", label.trim_start_matches("the "))
+            Action::Receive { name, is_delayed: true } => {
+                format!("receive{s} {} late", label(setup, name))
             }
+            Action::Receive { name, .. } => format!("receive{s} a copy of {}", label(setup, name)),
+            Action::Ignore { name, is_repeat: true } => {
+                format!("ignore{s} the repeated {}", label(setup, name).trim_start_matches("the "))
+            }
+            Action::Ignore { name, .. } => format!("ignore{s} {}", label(setup, name)),
             Action::Log { record, forced } => {
                 let lazily = if forced { "" } else { " lazily" };
                 format!("log{s} “{}”{lazily}", setup.record_label(record))

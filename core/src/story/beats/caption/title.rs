@@ -94,7 +94,7 @@ impl Title {
                 Some(Keyword::PreAbort) => Self::PreAbort,
                 _ => Self::Log,
             },
-            Action::ReceiveDelayed(_) | Action::Ignore { .. } => Self::Delivery,
+            Action::Receive { .. } | Action::Ignore { .. } => Self::Delivery,
             Action::Store => Self::Stored,
             Action::Decide(decision, _) if has_steps => Self::Ended(decision),
             Action::Decide(_, Basis::Chosen) => Self::Chosen,

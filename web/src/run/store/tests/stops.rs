@@ -93,7 +93,7 @@ fn the_end_of_a_beat_does_not_retell_its_stops() {
 
 #[test]
 fn a_late_inquiry_and_its_ignored_answer_are_told() {
-    let phrases = ["receives INQUIRY late and sends ABORT", "Inventory ignores the late ABORT"];
+    let phrases = ["receives INQUIRY late and sends ABORT", "Inventory ignores ABORT"];
     assert_told_once(&linked(LATE_INQUIRY), &phrases);
 }
 

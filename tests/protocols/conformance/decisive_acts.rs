@@ -1,0 +1,154 @@
+//! A story tells the act that decided its run, and blames no other.
+#![cfg(not(playground))]
+
+use coordinator_core::{
+    scenario::{Link, Scenario, entry},
+    simulate::simulate,
+    story::Explanation,
+};
+
+const TOO_SHORT: &str = "was too short";
+
+fn text(lines: &str) -> Scenario {
+    Scenario::from_text(&lines.replace(" / ", "\n")).expect("the run is valid")
+}
+
+fn json(file: &str) -> Scenario {
+    Scenario::from_json(file).expect("the run is valid")
+}
+
+fn linked(code: &str) -> Scenario {
+    Link::parse(code).expect("the link is valid").scenario
+}
+
+fn named(id: &str) -> Scenario {
+    entry(id).expect("it is in the library").scenario()
+}
+
+#[track_caller]
+fn assert_told(scenario: &Scenario, wanted: &[&str], unwanted: &[&str]) {
+    let story = Explanation::of(&simulate(scenario)).to_string();
+    let mut rest = &*story;
+    for words in wanted {
+        let (_, after) = rest.split_once(words).unwrap_or_else(|| panic!("no “{words}”:\n{story}"));
+        rest = after;
+    }
+    assert!(!unwanted.iter().any(|words| story.contains(words)), "{story}");
+}
+
+#[test]
+fn a_short_timeout_is_the_cause_in_every_protocol() {
+    for (protocol, sentence) in [
+        (
+            "2pc",
+            "C's timeout of 60 ticks was too short: YES from p3 reached it only after 66 ticks.",
+        ),
+        ("3pc", "C's timeout of 60 ticks was too short: YES from p3 reached it only after 66"),
+        (
+            "3pc-quorum",
+            "C's timeout of 60 ticks was too short: YES from p3 reached it only after 66",
+        ),
+        ("paxos-commit", "L's timeout of 60 ticks was too short"),
+        ("saga-orchestrated", "O's timeout of 60 ticks was too short"),
+        ("saga-choreographed", "s1's timeout of 60 ticks was too short"),
+    ] {
+        assert_told(&text(&format!("protocol: {protocol} / latency: 30")), &[sentence], &[]);
+        assert_told(&text(&format!("protocol: {protocol} / latency: 300")), &[TOO_SHORT], &[]);
+
+        let patient = format!("protocol: {protocol} / latency: 30 / timeout-ticks: 180");
+        assert_told(&text(&patient), &[], &[TOO_SHORT]);
+    }
+}
+
+#[test]
+fn a_vote_that_reaches_the_acceptors_after_a_new_ballot_shows_a_short_timeout() {
+    let slow = text("protocol: paxos-commit / slow: participant 3, 10 times");
+    assert_told(&slow, &["L's timeout of 60 ticks was too short", "from p3 reached a"], &[]);
+}
+
+#[test]
+fn a_timeout_is_not_blamed_for_a_fault() {
+    for protocol in
+        ["2pc", "3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated", "saga-choreographed"]
+    {
+        let calm = text(&format!("protocol: {protocol}"));
+        let trace = simulate(&calm);
+        for message in trace.messages.iter().filter(|message| !message.local) {
+            let (from, to) = (trace.setup.name(message.from), trace.setup.name(message.to));
+            let start = format!("protocol: {protocol} / after step {}", message.sent_in + 1);
+            let ordinal = ["1st", "2nd", "3rd", "4th"][usize::from(message.nth) - 1];
+            let own = format!("the {ordinal} message from {from} to {to}");
+            for fault in
+                [format!("delay {own} by 100 ticks"), format!("drop {own}"), format!("crash {to}")]
+            {
+                assert_told(&text(&format!("{start}: {fault}")), &[], &[TOO_SHORT]);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_peer_that_answered_is_told() {
+    assert_told(&named("2pc-cooperative"), &["C crashed", "asked p3 for the outcome"], &[]);
+
+    let run = text("protocol: 2pc / termination: cooperative / after step 24: crash C");
+    assert_told(&run, &["C crashed", "p2 and p3 timed out, asked p1 for the outcome"], &[]);
+}
+
+#[test]
+fn the_first_ballot_that_ignored_the_votes_is_told() {
+    let run = json(include_str!("decisive_acts/second-ballot.json"));
+    assert_told(&run, &["ballot 2", "but proposed Abort instead", "ballot 4"], &[]);
+}
+
+#[test]
+fn the_delay_behind_a_timeout_is_told() {
+    let run = json(include_str!("decisive_acts/dismissed-delay.json"));
+    assert_told(&run, &["The network delayed COMMIT", "C timed out"], &["included the delay"]);
+}
+
+#[test]
+fn an_ignored_duplicate_is_no_cause() {
+    let run = json(include_str!("decisive_acts/idle-duplicate.json"));
+    assert_told(&run, &["p2 crashed", "did not need the duplicate"], &["network duplicated"]);
+}
+
+#[test]
+fn a_punctual_message_is_not_called_late() {
+    assert_told(&named("m32-silence-as-yes"), &["p1 ignores COMMIT"], &["the late"]);
+}
+
+#[test]
+fn an_acknowledgement_is_told_before_it_arrives() {
+    let run = text("protocol: 2pc / mistake: m33 / force-ticks: 15");
+    let story = ["had not logged it", "sent ACK to C.", "C received ACK"];
+    assert_told(&run, &story, &["still waiting"]);
+}
+
+#[test]
+fn a_pre_commit_that_arrives_later_is_not_said_to_have_reached_nobody() {
+    let run = text(
+        "protocol: 3pc-naive / participants: 2 / after step 16: crash C \
+         / after step 17: p1 times out waiting for the decision",
+    );
+    assert_told(&run, &["after receiving PRE-COMMIT"], &["had reached no participant"]);
+}
+
+#[test]
+fn a_retry_after_a_reported_failure_is_no_timeout() {
+    assert_told(&named("saga-retried"), &["O waits and sends T2 to s2 again"], &["times out"]);
+}
+
+#[test]
+fn the_arrival_of_a_copy_is_told() {
+    let run = linked("#/play/1YqPlwAQQBQADAQACAAEBAAEGQ09NTUlUAQZDT01NSVQKACYBAwACAAswDtvXkMUP");
+    assert_told(&run, &["receives a copy of COMMIT and sends ACK twice"], &[]);
+}
+
+#[test]
+fn a_client_does_not_read_an_answer_that_is_lost() {
+    let run = linked(
+        "#/play/1LjI0xwcAAmt2AQECAQEQBQIBAQABAgEBAAENVkFMVUUgYmFsYW5jZQENVkFMVUUgYmFsYW5jZRFHjYw7CsAgEESvMkWKSJpdS0NukQv460RhG6_votjbDI_hzQRffI0ZHy4mevGzg9xhtQZ9owqbHjAZNe2p2SRlcXqtm5kL7AALMg6pq8Um",
+    );
+    assert_told(&run, &["s1 reads balance for T2: $100", "is lost"], &["T2 reads balance"]);
+}
