@@ -5,7 +5,7 @@ use std::ops::Range;
 use coordinator_core::{
     event::Event,
     fault::FaultKind,
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
+    protocol::{Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
     story::{Beat, BeatKind},
     trace::{End, Trace},
 };
@@ -46,17 +46,20 @@ impl Caption {
 
         let timeline = &at.run.timeline;
         if timeline.is_single_step(at.cursor) {
-            return Self::new(at.sentence(), "");
+            return Self::new(at.sentence(), commit_point(at).unwrap_or_default());
         }
         if !playback.is_playing() && !timeline.is_stop(at.cursor) {
             return Self::new(at.sentence(), format!("Step {} of {}", at.cursor, at.run.end()));
         }
 
         let caption = Self::of_beat(at, beat);
-        match at.run.firings().and_then(|firings| firings.reason(&at.run.trace, at.frame())) {
-            Some(remark) => Self { remark, cites_rule: true, ..caption },
-            None => caption,
+        let reason = at.run.firings().and_then(|firings| firings.reason(&at.run.trace, at.frame()));
+        let cites_rule = reason.is_some();
+        let remarks: Vec<_> = reason.into_iter().chain(commit_point(at)).collect();
+        if remarks.is_empty() {
+            return caption;
         }
+        Self { remark: remarks.join(" "), cites_rule, ..caption }
     }
 
     fn of_beat(at: &AtCursor, beat: &Beat) -> Self {
@@ -76,6 +79,38 @@ impl Caption {
             _ => Self::new(text, remark(at, beat, steps)),
         }
     }
+}
+
+/// Returns the remark about the commit point, if the coordinator of the built-in two-phase commit
+/// logs "commit" in the current frame. A mistake or a damaged log could still undo that.
+fn commit_point(at: &AtCursor) -> Option<String> {
+    let trace = &at.run.trace;
+    let scenario = &trace.scenario;
+    let damages_log = |fault: FaultKind| {
+        matches!(
+            fault,
+            FaultKind::LoseLog
+                | FaultKind::SetBackLog
+                | FaultKind::FailWrite
+                | FaultKind::UncertainWrite
+        )
+    };
+    let is_sound = scenario.user_program().is_none()
+        && scenario.info().id == "2pc"
+        && !scenario.protocol.makes_mistake(scenario.options)
+        && !scenario.interventions.iter().any(|given| damages_log(given.fault.kind()));
+
+    let leaders = trace.setup.leaders();
+    let is_commit_record = |event: &Event| {
+        matches!(event, Event::Wrote { process, name, forced: true, .. }
+            if leaders.contains(*process) && name == Decision::Commit.name())
+    };
+    if !is_sound || !at.frame().flat_map(|step| trace.events_of(step)).any(is_commit_record) {
+        return None;
+    }
+
+    let customer = if stake::is_shop(&at.run) { "customer" } else { "client" };
+    Some(format!("This is the commit point: the {customer} can be told."))
 }
 
 /// Returns the sentences of `text` that the stop `previous` does not have too, or else the
@@ -281,7 +316,7 @@ mod tests {
     #[test]
     fn a_decision_a_presumption_and_a_takeover_come_with_their_reason() {
         for (id, reason) in [
-            ("2pc-commit", "Checkout had a YES from every database."),
+            ("2pc-commit", "Checkout had a YES from every database. This is the commit point"),
             ("2pc-lost-vote", "Checkout lacked a YES from some database"),
             ("m5-majority", "Checkout had a YES from most databases."),
             ("m3-forgets-commit", "Checkout no longer knew this order"),
@@ -332,6 +367,31 @@ mod tests {
         let run = Rc::new(Run::of(scenario));
         let caption = |stop| Caption::of(&AtCursor::new(&run, stop), Playback::PLAYING);
         run.timeline.stops().map(caption).collect()
+    }
+
+    #[test]
+    fn the_commit_point_is_named_only_if_nothing_can_undo_it() {
+        for (settings, count) in [
+            ("2pc", 1),
+            ("2pc-pc", 1),
+            ("2pc\nvotes: read, yes", 1),
+            ("2pc\nafter step 23: crash C", 1),
+            ("2pc\nafter step 22: crash C", 0),
+            ("2pc\nvotes: read, read", 0),
+            ("2pc\nvotes: no, yes", 0),
+            ("2pc\nmistake: m3", 0),
+            ("3pc", 0),
+        ] {
+            let run = Scenario::from_text(&format!("protocol: {settings}")).expect("it is valid");
+            assert_eq!(commit_points(&run), count, "{settings}");
+        }
+        for id in ["2pc-log-lost", "2pc-write-uncertain"] {
+            assert_eq!(commit_points(&entry(id).expect("it is in the library").scenario()), 0);
+        }
+    }
+
+    fn commit_points(scenario: &Scenario) -> usize {
+        captions(scenario).iter().filter(|stop| stop.remark.contains("commit point")).count()
     }
 
     #[test]
