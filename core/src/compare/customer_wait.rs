@@ -15,6 +15,7 @@ use crate::{
 /// not depend on its own record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(hidden)] // Only for the web app.
 pub struct CustomerWait {
     /// The process that answers. It is the first participant if that initiates the commit, or in
     /// Faster Paxos Commit, whose leader does not learn of a commit. Otherwise it is the leader.
@@ -54,7 +55,7 @@ impl CustomerWait {
                     }
                     // A participant that refuses decides without being told.
                     Event::WorkEnded { process: worker, .. } if *worker == process => {
-                        told_in = None
+                        told_in = None;
                     }
                     Event::Changed { process: changed, status, .. }
                         if *changed == process

@@ -8,8 +8,6 @@ mod survival;
 mod table;
 mod wait;
 
-use std::rc::Rc;
-
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -32,7 +30,6 @@ use crate::{
 };
 use charts::GrowthChart;
 use controls::Controls;
-use wait::Wait;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("cost.css");
@@ -52,13 +49,7 @@ pub(super) fn CostView() -> Html {
     let title = if settings.aborts { "What does an abort cost?" } else { TITLE };
     use_page_title(title);
 
-    let measured = use_memo(settings, |settings| {
-        let mut rows = Row::all(*settings);
-        let hop = settings.latencies().hop;
-        let waits: Vec<_> = rows.iter_mut().filter_map(|row| Wait::measure(row, hop)).collect();
-        (Rc::new(rows), waits)
-    });
-    let (rows, waits) = &*measured;
+    let rows = use_memo(settings, |settings| Row::all(*settings));
     let curves = use_memo(Growth::key(settings), |settings| Growth::all(*settings));
     let pending = use_mut_ref(|| None);
     let change = Callback::from(move |settings: CostSettings| {
@@ -80,15 +71,15 @@ pub(super) fn CostView() -> Html {
             <main class="overview cost-view" tabindex="-1">
                 <div class="overview-head">
                     <h2 id="cost-title">{ title }</h2>
-                    <p aria-live="polite">{ headline(settings, rows) }</p>
+                    <p aria-live="polite">{ headline(settings, &rows) }</p>
                     { View::Cost.switch() }
                 </div>
                 { notice }
                 <Controls {settings} change={change.clone()} />
-                { table::table(settings, rows, &curves) }
+                { table::table(settings, &rows, &curves) }
                 <div class="cost-charts">
-                    { wait::waits(settings, waits) }
-                    { locks::locks(settings, rows) }
+                    { wait::waits(settings, &rows) }
+                    { locks::locks(settings, &rows) }
                     <GrowthChart participants={settings.participants} rows={rows.clone()} {curves} />
                 </div>
                 { counting::counting(settings, &change) }

@@ -16,9 +16,9 @@ use coordinator_core::{
         costs::{ClosingWords, Split, SplitCosts},
         formulas,
     },
-    event::Event,
+    compare::CustomerWait,
     num::bounded,
-    protocol::{Convention, Described, OutcomeStatus, Phase, WorkOutcome},
+    protocol::{Described, Role, WorkOutcome},
     protocols::ProtocolId,
     scenario::{Draft, Environment, Latency, Link, View},
     simulate::simulate,
@@ -122,9 +122,12 @@ pub(crate) struct Cost {
     pub(crate) messages: Split,
     pub(crate) hops: Split,
     pub(crate) writes: Split,
-    /// The time until the last process learns the outcome, or until the last acknowledgement if
-    /// those count.
+    /// The time for which the customer waits.
     pub(crate) time: Time,
+    /// The hops within that time.
+    pub(crate) awaited_hops: u32,
+    /// The role of the process that answers the customer.
+    pub(crate) answerer: Role,
     /// The time for which other buyers wait for the first database's row.
     pub(crate) locked: Time,
     /// The time for which others can see a half-done order, if they ever can.
@@ -160,14 +163,14 @@ impl Row {
         let time = |ticks: u32| Time(ticks * tick(settings.latencies()).0);
 
         let [messages, hops, writes] = counts(&trace, settings);
-        // Gray and Lamport also stop the clock when the databases learn the outcome.
-        let timed =
-            if settings.count() == Count::Outcome { Convention::GrayLamport } else { convention };
+        let wait = CustomerWait::of(&trace).expect("a run without faults has an outcome");
         let cost = contender.is_comparable(settings.count()).then(|| Cost {
             messages,
             hops,
             writes,
-            time: time(duration(&trace, timed)),
+            time: time(wait.ticks),
+            awaited_hops: wait.hops,
+            answerer: trace.setup.processes[wait.process.index()].role,
             locked: locks.locked.ticks().map_or(Time(0), time),
             half_done: locks.half_done.ticks().map(time),
             is_formula_ours: formulas::are_derived(&trace.scenario, convention),
@@ -228,42 +231,4 @@ fn environment(latencies: Latencies) -> Environment {
         patience_ticks: PATIENCE_TIMEOUTS * timeout,
         slow: None,
     }
-}
-
-/// Returns the ticks until the last event that a convention waits for.
-///
-/// A process shows its decision only once the record is written. If the convention does not count
-/// that write, the process learned the outcome when its last message arrived.
-fn duration(trace: &Trace, convention: Convention) -> u32 {
-    let mut learned_at = vec![0; trace.setup.processes.len()];
-    let mut end = 0;
-
-    for step in 0..trace.len() {
-        let now = trace.at(step + 1).0;
-        for event in trace.events_of(step) {
-            match event {
-                Event::Received { process, message } => {
-                    learned_at[process.index()] = now;
-                    let is_ack = trace.messages[message.index()].phase == Phase::Acknowledgement;
-                    if is_ack && convention.counts_acknowledgements() {
-                        end = now;
-                    }
-                }
-                Event::Wrote { process, purpose, forced: true, .. } => {
-                    let leads = trace.setup.processes[process.index()].role.leads();
-                    if convention.counts(*purpose, leads) {
-                        learned_at[process.index()] = now;
-                    }
-                }
-                Event::Changed { process, status, was }
-                    if matches!(status.outcome_status, OutcomeStatus::Decided(_))
-                        && status.outcome_status != *was =>
-                {
-                    end = end.max(learned_at[process.index()]);
-                }
-                _ => {}
-            }
-        }
-    }
-    end
 }

@@ -1,8 +1,6 @@
 //! The chart of the time for which a customer waits.
 
-use coordinator_core::{
-    compare::CustomerWait, protocol::Role, scenario::Latency, simulate::simulate,
-};
+use coordinator_core::protocol::Role;
 use yew::prelude::*;
 
 use super::colour;
@@ -12,7 +10,7 @@ use crate::{
 };
 
 /// The customer's wait in one comparable row.
-pub(super) struct Wait {
+struct Wait {
     contender: &'static Contender,
     /// The name of the process that answers the customer.
     answerer: &'static str,
@@ -21,26 +19,22 @@ pub(super) struct Wait {
 }
 
 impl Wait {
-    /// Measures a row's wait, and makes it the row's time, which the headline compares.
-    pub(super) fn measure(row: &mut Row, hop: Time) -> Option<Self> {
-        let cost = row.cost.as_mut()?;
-        let trace = simulate(&row.link.scenario);
-        let wait = CustomerWait::of(&trace).expect("a run without faults has an outcome");
-        let Latency::Constant(hop_ticks) = trace.scenario.environment.latency else { return None };
-        cost.time = Time(wait.ticks * (hop.0 / u32::from(hop_ticks)));
+    fn of(row: &Row) -> Option<Self> {
+        let cost = row.cost?;
 
         // Display names would not do: a run with many databases calls the first one p1.
-        let answerer = match trace.setup.processes[wait.process.index()].role {
+        let answerer = match cost.answerer {
             Role::Participant | Role::Service => "the first database",
             Role::Bus => "the order log",
             Role::Coordinator | Role::Orchestrator | Role::Acceptor | Role::Client => "Checkout",
         };
-        Some(Self { contender: row.contender, answerer, time: cost.time, hops: wait.hops })
+        Some(Self { contender: row.contender, answerer, time: cost.time, hops: cost.awaited_hops })
     }
 }
 
-/// Renders a bar for each wait.
-pub(super) fn waits(settings: CostSettings, waits: &[Wait]) -> Html {
+/// Renders a bar for the wait in each comparable row.
+pub(super) fn waits(settings: CostSettings, rows: &[Row]) -> Html {
+    let waits: &[Wait] = &rows.iter().filter_map(Wait::of).collect::<Vec<_>>();
     let longest = waits.iter().map(|wait| wait.time).max().unwrap_or(Time(0));
 
     html! {

@@ -1,6 +1,7 @@
 use coordinator_core::{
     analysis::costs::{MeasuredCosts, SplitCosts},
     compare::as_variant,
+    event::Event,
     protocol::Convention,
     protocols::ProtocolId,
     scenario::Draft,
@@ -53,7 +54,9 @@ fn check_rows(query: &str) {
             "{which}"
         );
 
-        let Some(Cost { messages, hops, writes, time, half_done, .. }) = cost else { continue };
+        let Some(Cost { messages, hops, writes, time, awaited_hops, half_done, .. }) = cost else {
+            continue;
+        };
         assert_eq!(half_done.is_some(), contender.variant.starts_with("saga"), "{which}");
         let counts = MeasuredCosts::of(&trace, trace.len(), link.view.convention).total;
         assert_eq!(
@@ -62,11 +65,9 @@ fn check_rows(query: &str) {
             "{which}"
         );
 
-        // In an abort, the chain of messages and the chain of writes can differ, and a NO vote can
-        // wait for a record that Gray and Lamport do not count.
-        let travel = counts.delays * hop.0;
-        let both = travel + counts.write_delays * write.0;
-        let range = if settings.aborts { travel..=both + write.0 } else { both..=both };
+        // A NO vote can wait for a record that Gray and Lamport do not count.
+        let whole = counts.delays * hop.0 + (counts.write_delays + 1) * write.0;
+        let range = awaited_hops * hop.0..=whole;
         assert!(range.contains(&time.0), "{which}: {time} ms, {counts:?}");
     }
 }
@@ -106,10 +107,7 @@ fn the_default_counts_as_gray_and_lamport_do() {
 #[test]
 fn a_presumption_counts_acknowledgements_and_leaves_paxos_commit_out() {
     let query = "add=2pc-pc,faster-paxos-commit";
-    assert_eq!(
-        table(query),
-        ["20 4 11 163", "15 3 7 123", "30 6 16 244", "-", "-", "10 10 11 411"]
-    );
+    assert_eq!(table(query), ["20 4 11 82", "15 3 7 83", "30 6 16 163", "-", "-", "10 10 11 411"]);
 
     let curves = Growth::all(Growth::key(settings(query)));
     let drawn: Vec<_> = curves.iter().map(|curve| curve.contender.variant).collect();
@@ -151,11 +149,11 @@ fn the_headline_names_only_comparable_rows() {
         ("add=2pc-pa", "presumed abort commits with as many messages as 2PC, and in the same time"),
         (
             "add=2pc-pa,2pc-pc",
-            "presumed commit commits with 5 fewer messages than 2PC, and 40 ms sooner",
+            "presumed commit commits with 5 fewer messages than 2PC, and 1 ms later",
         ),
         (
             "add=2pc-pa,2pc-pc&outcome=abort",
-            "presumed abort aborts with 4 fewer messages than 2PC, and 42 ms sooner",
+            "presumed abort aborts with 4 fewer messages than 2PC, and 2 ms sooner",
         ),
     ] {
         let settings = settings(query);
@@ -191,7 +189,7 @@ fn a_lock_time_limits_the_orders_for_one_item() {
 
 #[test]
 fn the_count_of_the_site_stops_at_the_outcome() {
-    assert_eq!(table("n=3&count=outcome")[..3], ["9 3 4 122", "15 5 7 203", "13 4 5 162"]);
+    assert_eq!(table("n=3&count=outcome")[..3], ["9 3 4 82", "15 5 7 163", "13 4 5 122"]);
 
     let rows = Row::all(settings("n=3&count=outcome"));
     assert_eq!(rows.iter().map(|row| row.machines).collect::<Vec<_>>(), [4, 4, 6, 4]);
