@@ -6,7 +6,7 @@ use clap::{
 };
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Method, Query, Target, Timing},
+    explore::{Budget, Goal, Grain, Method, Query, Timing},
     fault::{BUDGET_KINDS, FaultKind},
     job::JobBuilder,
     protocol::ProtocolFamily,
@@ -124,7 +124,7 @@ impl Settings {
         self.check_conflicts()?;
         let mut query = self.schedules.query(scenario, origin)?;
         query.budget.unbounded = self.unbounded;
-        checked_goal(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
+        Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
     }
 
     /// Returns the job that answers a query with the selected method and options.
@@ -139,17 +139,6 @@ impl Settings {
     pub(crate) const fn method(&self) -> Method {
         if self.no_reduction { Method::Exact } else { Method::Automatic }
     }
-}
-
-/// Returns the query, unless its goal asks a process for a state that it lacks. Such a goal would be
-/// unreachable by a slip. The search reports any other error in the goal.
-pub(crate) fn checked_goal(query: Query) -> Result<Query, Problem> {
-    if let Ok(Target::Expression(goal)) = query.target()
-        && let Some(slip) = goal.lacking_states(&query.scenario).first()
-    {
-        return Err(Problem::new(format_args!("{slip} Use one of them in the goal")));
-    }
-    Ok(query)
 }
 
 impl Schedules {

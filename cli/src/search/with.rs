@@ -5,7 +5,7 @@ use coordinator_core::{explore::Query, scenario::Scenario, story::with_faults};
 
 use crate::{
     answer::{Problem, note},
-    args::{Participants, search::checked_goal},
+    args::Participants,
 };
 
 /// The part of a scenario that a value sets.
@@ -63,8 +63,7 @@ pub(super) fn apply(
             note(format_args!("note: --with removes the mistake “{name}”, so it is not checked"));
         }
     }
-    // The goal may name a participant that a line has added.
-    checked_goal(Query { scenario: changed, ..query })
+    Ok(Query { scenario: changed, ..query })
 }
 
 /// Classifies a line of the form `name: value`, unless that name means nothing to a search.

@@ -186,7 +186,7 @@ fn the_suggested_command_exposes_each_mistake() {
 }
 
 #[test]
-fn a_goal_with_the_state_of_another_role_is_refused() {
+fn a_goal_with_the_state_of_another_role_does_not_pass_strictly() {
     for (input, slip, own) in [
         (
             "protocol: 3pc\nparticipants: 1",
@@ -198,13 +198,13 @@ fn a_goal_with_the_state_of_another_role_is_refused() {
         let unreached = |goal, flags: &[&str]| {
             say_with(&[&["check", "-", "--expect", "none", "--goal", goal], flags].concat(), input)
         };
-        unreached(slip, &[]).exits(2).is_refused_with(&["p1 has no state "]);
-        unreached(slip, &["--strict"]).exits(2);
+        assert!(unreached(slip, &[]).exits(0).out.starts_with("p1 has no state "));
+        unreached(slip, &["--strict"]).exits(3);
         unreached(own, &["--strict"]).exits(0);
 
         let negated = format!("not {slip}");
         say_with(&["check", "-", "--expect", "found", "--strict", "--goal", &negated], input)
-            .exits(2);
+            .exits(3);
     }
 }
 

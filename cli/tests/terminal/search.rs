@@ -210,18 +210,13 @@ fn stateright_is_of_the_same_opinion() {
 }
 
 #[test]
-fn a_goal_with_the_state_of_another_role_lists_those_of_its_process() {
+fn a_goal_with_the_state_of_another_role_says_so_first() {
     let check =
         |goal| say(&["check", "3pc", "--participants", "1", "--crashes", "1", "--goal", goal]);
 
-    check("state(p1) = PRECOMMIT")
-        .is_refused_with(&["p1 has no state PRECOMMIT: its states are INITIAL, "]);
-    say(&["check", "3pc", "--with", "participants: 4", "--goal", "state(p4) = PRECOMMIT"])
-        .is_refused_with(&["p4 has no state PRECOMMIT"]);
-    let unreached = check("state(p1) = READY and not locks(p1) and up(p1)").out;
-    assert!(
-        unreached.contains("Unreachable") && unreached.contains("a broadcast has a fixed order")
-    );
+    let slip = check("state(p1) = PRECOMMIT").out;
+    assert!(slip.starts_with("p1 has no state PRECOMMIT: its states are INITIAL, "), "{slip}");
+    assert!(slip.contains("Unreachable") && slip.contains("a broadcast has a fixed order"));
     assert!(check("state(p1) = PRECOMMITTED").out.starts_with("Reachable"));
     check("state(p1) = FOO").is_refused_with(&["unknown state `FOO` of p1: its states are"]);
 }

@@ -26,8 +26,7 @@ fn states_of(scenario: &Scenario, role: Role) -> Option<Vec<&str>> {
 
 impl Expression {
     /// Returns a sentence for each state that the expression asks of a process that lacks it.
-    #[doc(hidden)] // Only for the command line.
-    pub fn lacking_states(&self, scenario: &Scenario) -> Vec<String> {
+    pub(crate) fn lacking_states(&self, scenario: &Scenario) -> Vec<String> {
         let setup = scenario.setup();
         let mut sentences = Vec::new();
         self.any_atom(&mut |atom| {
