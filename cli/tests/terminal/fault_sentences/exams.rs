@@ -118,6 +118,13 @@ fn a_vote_has_the_names_of_the_textbooks() {
 }
 
 #[test]
+fn a_fault_of_every_request_spares_the_votes() {
+    let story =
+        |name| say(&["explain", "paxos-commit", "--with", &format!("drop {name} to everyone")]);
+    assert_eq!(story("ready").exits(0).out, story("PREPARE").exits(0).out);
+}
+
+#[test]
 fn a_later_recipient_of_a_broadcast_leads_to_the_first() {
     let line = |peer| format!("C crashes after it sends PRE-COMMIT {peer}");
     let noted = say(&["explain", "3pc", "--with", &line("to p1")]).exits(0).err;

@@ -117,8 +117,11 @@ impl<'a> Activity<'a> {
             acts.retain(|act| exact.contains(&(act.verb, act.name)));
         } else if !object.name.is_empty() {
             let is_like = |act: &Act<'_>| self.is_like(act, &wanted) || self.is_like(act, singular);
+            // Outside an event, as in `drop ready to everyone`, such a name is that of the request.
+            let is_taken =
+                predicate.is_empty() && SYNONYMS.iter().any(|names| names.contains(&singular));
             match VOTE_NAMES.iter().find(|(names, _)| names.contains(&singular)) {
-                Some((_, vote)) if !acts.iter().any(is_like) => {
+                Some((_, vote)) if !is_taken && !acts.iter().any(is_like) => {
                     acts.retain(|act| self.vote(act) == Some(*vote));
                 }
                 _ => acts.retain(is_like),
