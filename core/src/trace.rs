@@ -63,6 +63,8 @@ pub struct Trace {
     pub(crate) is_endless: bool,
     /// The waits of each process. Each entry applies from its cursor until the next entry.
     waits: Vec<Vec<(u32, Waiting)>>,
+    /// The time at which each message of a built-in protocol was due when it was sent.
+    pub(crate) dues: Vec<Tick>,
     /// The clauses that a built-in protocol has applied, in order, each with the step of its input.
     pub(crate) citations: Vec<(u32, ProcessId, Citation)>,
     design: Option<design::Hidden>,
@@ -181,6 +183,7 @@ impl Trace {
             outlook: None,
             prolonged_at: None,
             is_endless: false,
+            dues: Vec::new(),
             citations: Vec::new(),
             design: None,
             keyframes: Vec::new(),

@@ -2,7 +2,8 @@
 
 use super::Simulation;
 use crate::{
-    event::Event,
+    event::{Event, MessageId},
+    num::bounded,
     protocol::{ProcessId, ProcessSet, WorkOutcome},
     trace::{Tally, TallyKind, Waiting},
 };
@@ -13,6 +14,9 @@ impl Simulation<'_> {
         if !self.setup.is_built_in() {
             return;
         }
+
+        let sent = self.trace.dues.len()..self.trace.messages.len();
+        self.trace.dues.extend(sent.map(|index| self.scheduler.arrival(MessageId(bounded(index)))));
 
         // In a run with an order of statements, a client's turn restarts everybody's timers.
         let affected: ProcessSet = if self.scheduler.order.is_some() {

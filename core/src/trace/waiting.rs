@@ -3,7 +3,10 @@
 //! They are kept beside the events, because a new event or fact would change the digests in links.
 
 use super::{Tick, Trace};
-use crate::protocol::{ProcessId, ProcessSet, tally::Tally};
+use crate::{
+    event::MessageId,
+    protocol::{ProcessId, ProcessSet, tally::Tally},
+};
 
 /// The things that a process waits for at one cursor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -36,6 +39,12 @@ impl Trace {
         let Some(changes) = self.waits.get(process.index()) else { return Waiting::default() };
         let next = changes.partition_point(|(since, _)| *since <= cursor);
         changes[..next].last().map(|(_, waiting)| *waiting).unwrap_or_default()
+    }
+
+    /// Returns when a message of a built-in protocol arrives, unless a fault interferes. A busy
+    /// process receives it later.
+    pub(crate) fn due(&self, message: MessageId) -> Option<Tick> {
+        self.dues.get(message.index()).copied()
     }
 
     /// Records what a process waits for after the last step.

@@ -4,7 +4,7 @@
 use coordinator_core::{
     scenario::{Link, Scenario, entry},
     simulate::simulate,
-    story::Explanation,
+    story::{Explanation, with_faults},
 };
 
 const TOO_SHORT: &str = "was too short";
@@ -85,6 +85,40 @@ fn a_timeout_is_not_blamed_for_a_fault() {
             }
         }
     }
+}
+
+#[test]
+fn a_short_timeout_is_compared_with_the_arrival_even_if_its_process_is_then_busy() {
+    assert_told(&text("protocol: 3pc / latency: 28"), &["reached it only after 62 ticks"], &[]);
+}
+
+#[test]
+fn a_short_timeout_is_told_after_an_unrelated_fault() {
+    let run = text(
+        "protocol: saga-orchestrated / latency: 70 / at tick 14: crash O / at tick 164: recover O",
+    );
+    assert_told(&run, &["O crashed", TOO_SHORT], &[]);
+}
+
+#[test]
+fn a_mistake_is_not_shown_at_the_restart_after_a_needless_crash() {
+    let faults = [
+        "crash s3 after it sends T3 done to bus",
+        "restart s3 300 ticks later",
+        "crash bus at tick 50",
+        "restart bus 300 ticks later",
+        "crash s2 at tick 27",
+        "restart s2 300 ticks later",
+    ];
+    let calm = text("protocol: saga-choreographed-fan-out / mistake: m21 / stuck: 3");
+    let run = with_faults(&calm, &faults).expect("the faults fit");
+    assert_told(&run, &["s3 restarted, but nothing in its log"], &["s2 restarted, but"]);
+}
+
+#[test]
+fn a_commit_against_a_no_vote_names_that_vote() {
+    let run = text("protocol: 2pc / mistake: m5 / votes: no, yes, yes");
+    assert_told(&run, &["C received NO from p1 and YES from p2 and p3, decided to commit"], &[]);
 }
 
 #[test]

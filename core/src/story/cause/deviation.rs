@@ -31,7 +31,7 @@ pub(super) struct Deviation<'a> {
 impl<'a> Deviation<'a> {
     /// Returns the first difference in the causal past of the violation or at a process that a
     /// fault hit, or else the first one. `fixed` is the run without mistakes, and `faults` are the
-    /// steps of the faults.
+    /// steps of the faults that the outcome needs.
     pub(super) fn of(
         run: Run<'a>,
         fixed: &'a Trace,
@@ -48,8 +48,10 @@ impl<'a> Deviation<'a> {
         let found = early.filter_map(|difference| Self::at(run, &difference));
 
         let is_related = |deviation: &Self| {
-            suspects.past.contains(&deviation.reaction)
-                || hit.contains(reactions[deviation.reaction].process)
+            // The past of a stalled run has every restart, including those after a needless crash.
+            let reaction = &reactions[deviation.reaction];
+            hit.contains(reaction.process)
+                || (suspects.past.contains(&deviation.reaction) && !reaction.is_restart())
         };
         found
             .chain(Self::unlocked(run, fixed))

@@ -1,111 +1,100 @@
 //! Finds a timeout that fired only because it is shorter than the exchange that it waits for.
 
-use alloc::vec::Vec;
+use alloc::{vec, vec::Vec};
 
 use super::{Link, suspects::Run};
 use crate::{
-    event::Event,
-    protocol::Level,
-    story::{
-        facts::{events::message_at, reaction::Reaction},
-        statement::Statement,
-    },
-    trace::{Fate, MessageView, Trace},
+    event::{Event, MessageId},
+    protocol::{Level, ProcessId},
+    story::statement::Statement,
+    trace::{Fate, MessageView, Tick, Trace},
 };
 
 /// The maximum number of timeouts to examine, since a long run repeats itself.
-const MAX_TIMEOUTS: usize = 64;
+const MAX_TIMEOUTS: usize = 32;
 
-/// Returns the statement about the first short timeout that changed the course of its process, or
-/// else the first one. `calm` is the run without its faults, or the run itself if it has none.
+/// A timer that fired before an awaited message arrived.
+struct Shortfall<'a> {
+    step: u32,
+    who: ProcessId,
+    timer: u8,
+    /// The length of the timer.
+    ticks: u32,
+    message: &'a MessageView,
+    /// The ticks from the start of the timer until the message arrived.
+    needed: u32,
+}
+
+/// Returns the statement about the first short timeout that changed the state of its process, or
+/// else the first one. It must fall equally short in `calm`, which is the run without its faults.
 ///
 /// A store is left out, because its clients also wait for locks.
-pub(super) fn of<'a>(Run { trace, reactions, .. }: Run<'a>, calm: &Trace) -> Option<Link<'a>> {
-    if Level::of(&trace.setup).is_some() {
+pub(super) fn of<'a>(run: Run<'a>, calm: &Trace) -> Option<Link<'a>> {
+    if Level::of(&run.trace.setup).is_some() {
         return None;
     }
 
-    let is_held_up = held_up(trace);
-    let timeouts = reactions.iter().filter(|reaction| reaction.is_timeout()).take(MAX_TIMEOUTS);
-    let short = timeouts
-        .filter(|timeout| also_fires_in(calm, trace, timeout))
-        .filter_map(|timeout| Some((timeout, statement(trace, timeout, &is_held_up)?)));
+    let key = |short: &Shortfall<'_>| (short.who, short.timer, short.ticks, short.needed);
+    let usual: Vec<_> = shortfalls(calm).map(|short| key(&short)).collect();
+    let turns = |step| run.at(step).is_some_and(|index| run.reactions[index].changes_state());
 
-    let (timeout, statement) = short.min_by_key(|(timeout, _)| !timeout.changes_state())?;
-    Some(Link::State(timeout.step, statement))
+    let Shortfall { step, who, ticks, message, needed, .. } = shortfalls(run.trace)
+        .filter(|short| usual.contains(&key(short)))
+        .min_by_key(|short| !turns(short.step))?;
+    Some(Link::State(step, Statement::TooShort { who, ticks, message, needed }))
 }
 
-/// Returns whether the same timer fires by itself, and at the same time, in the run without faults.
-fn also_fires_in(calm: &Trace, trace: &Trace, timeout: &Reaction<'_>) -> bool {
-    let tick = trace.at(timeout.step + 1);
-    (0..).zip(&calm.steps).any(|(index, step)| {
-        step.at == tick
-            && step.intervention.is_none()
-            && calm.events_of(index).contains(timeout.input)
-    })
+fn shortfalls(trace: &Trace) -> impl Iterator<Item = Shortfall<'_>> {
+    let timeouts = (0..).zip(&trace.steps).filter_map(|(step, view)| {
+        let [Event::TimedOut { process, timer }, ..] = trace.events_of(step) else { return None };
+        view.intervention.is_none().then_some((step, *process, timer.kind))
+    });
+    timeouts.take(MAX_TIMEOUTS).filter_map(|(step, who, timer)| shortfall(trace, step, who, timer))
 }
 
-/// Returns, for each step, whether its causal past includes a timeout or an intervention.
-fn held_up(trace: &Trace) -> Vec<bool> {
-    let mut all = Vec::new();
-    let mut delayed = Vec::new();
-    for (index, step) in (0..).zip(&trace.steps) {
-        let is_unusual = |event: &Event| match *event {
-            Event::TimedOut { .. } => true,
-            Event::Delayed { message } => {
-                delayed.push(message);
-                true
-            }
-            Event::Received { message, .. } => delayed.contains(&message),
-            _ => false,
-        };
-        all.push(
-            trace.events_of(index).iter().any(is_unusual)
-                || step.intervention.is_some()
-                || step.causes.iter().any(|cause| all[*cause as usize]),
-        );
-    }
-    all
-}
-
-/// Compares a timeout with the arrival of the last awaited message that nothing held up.
-fn statement<'a>(
-    trace: &'a Trace,
-    timeout: &Reaction<'_>,
-    is_held_up: &[bool],
-) -> Option<Statement<'a>> {
-    let (setup, who) = (&trace.setup, timeout.process);
-    let waiting = trace.waiting(who, timeout.step);
-    let timer = waiting.timer.filter(|timer| {
-        matches!(timeout.input, Event::TimedOut { timer: fired, .. } if fired.kind == timer.kind)
-    })?;
+/// Compares the timeout of a step with the last awaited message that nothing held up.
+fn shortfall(trace: &Trace, step: u32, who: ProcessId, timer: u8) -> Option<Shortfall<'_>> {
+    let waiting = trace.waiting(who, step);
+    let countdown = waiting.timer.filter(|countdown| countdown.kind == timer)?;
+    let is_held_up = held_up(trace, countdown.started);
 
     // An acceptor that has joined a new ballot no longer reports a vote to its leader.
     let is_awaited = |message: &MessageView| {
-        let is_vote = message.vote.is_some() && setup.acceptors().contains(message.to);
+        let is_vote = message.vote.is_some() && trace.setup.acceptors().contains(message.to);
         (message.to == who && waiting.awaits.contains(message.from))
-            || (is_vote && setup.leaders().contains(who))
+            || (is_vote && trace.setup.leaders().contains(who))
     };
-    let is_delayed = |message: &MessageView, arrival: u32| {
-        let delays = (message.sent_in + 1..arrival)
-            .filter(|step| matches!(trace.events_of(*step), [Event::Delayed { .. }, ..]));
-        delays.filter_map(|step| message_at(trace, step)).any(|held| held == message)
-    };
-
-    let late = trace.messages.iter().filter_map(|message| {
-        let Fate::Received(arrival) = message.fate else { return None };
-        let is_late = arrival > timeout.step
-            && is_awaited(message)
+    let late = (0..).map(MessageId).zip(&trace.messages).filter(|(id, message)| {
+        is_awaited(message)
+            && matches!(message.fate, Fate::Received(at) if at > step)
             && !is_held_up[message.sent_in as usize]
-            && !is_delayed(message, arrival);
-        is_late.then_some((arrival, message))
+            && !trace.events.contains(&Event::Delayed { message: *id })
     });
-    let (arrival, message) = late.max_by_key(|(arrival, _)| *arrival)?;
 
-    Some(Statement::TooShort {
-        who,
-        ticks: timer.deadline.0.saturating_sub(timer.started.0),
-        message,
-        needed: trace.at(arrival + 1).0.saturating_sub(timer.started.0),
-    })
+    let (id, message) = late.max_by_key(|(id, _)| trace.due(*id))?;
+    let arrival = trace.due(id).filter(|arrival| *arrival >= countdown.deadline)?;
+    let since_start = |tick: Tick| tick.0.saturating_sub(countdown.started.0);
+    let (ticks, needed) = (since_start(countdown.deadline), since_start(arrival));
+    Some(Shortfall { step, who, timer, ticks, message, needed })
+}
+
+/// Returns, for each step, whether its causal past includes an intervention, a timeout or the
+/// arrival of a delayed message that is later than `start`.
+fn held_up(trace: &Trace, start: Tick) -> Vec<bool> {
+    let mut all = vec![false; trace.steps.len()];
+    let mut delayed = Vec::new();
+    for (index, step) in (0..).zip(&trace.steps) {
+        let mut is_unusual = step.intervention.is_some();
+        for event in trace.events_of(index) {
+            match *event {
+                Event::Delayed { message } => delayed.push(message),
+                Event::Received { message, .. } => is_unusual |= delayed.contains(&message),
+                Event::TimedOut { .. } => is_unusual = true,
+                _ => {}
+            }
+        }
+        all[index as usize] =
+            (is_unusual && step.at > start) || step.causes.iter().any(|cause| all[*cause as usize]);
+    }
+    all
 }

@@ -34,7 +34,7 @@ pub(crate) struct Predicate<'a> {
 /// ran.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Input<'a> {
-    /// `refusal` is an earlier NO and its senders, if that is why the process aborts on this vote.
+    /// `refusal` is an earlier NO and its senders, if the process decides on this vote.
     Received {
         name: &'a str,
         from: ProcessSet,
@@ -189,11 +189,11 @@ fn abandoned_command<'a>(trace: &'a Trace, timeout: &Reaction<'_>) -> Option<&'a
     is_abandoned.then_some(&command.name)
 }
 
-/// Returns the NO votes that a process had received when another vote made it abort.
+/// Returns the NO votes that a process had received when another vote made it decide.
 fn earlier_refusal<'a>(trace: &'a Trace, reaction: &Reaction<'_>) -> Option<(&'a str, ProcessSet)> {
     let is_no = |vote| matches!(vote, WorkOutcome::Refused | WorkOutcome::Failed);
     let last = reaction.message(trace)?;
-    if reaction.decision != Some(Decision::Abort) || last.vote.is_none_or(is_no) {
+    if reaction.decision.is_none() || last.vote.is_none_or(is_no) {
         return None;
     }
 
