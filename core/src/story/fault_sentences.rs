@@ -343,7 +343,7 @@ fn earliest<'a>(
         (None, Some((request, line, why))) => {
             let is_exclusive = matches!(&request.when, When::After(event, _) if event.is_exclusive);
             Err(match ambiguity::first_recipient(&activity, &request.when, line) {
-                Some(advice) if is_exclusive => why + &advice,
+                Some(ending) if is_exclusive => why + &ending,
                 _ => advise(&why, line, &trace.scenario).unwrap_or(why),
             })
         }

@@ -5,43 +5,25 @@ use alloc::{vec, vec::Vec};
 use super::{Link, suspects::Run};
 use crate::{
     event::{Event, MessageId},
-    protocol::{Level, ProcessId},
-    story::statement::Statement,
+    protocol::ProcessId,
+    story::statement::{Statement, shortfall::Shortfall},
     trace::{Fate, MessageView, Tick, Trace},
 };
 
 /// The maximum number of timeouts to examine, since a long run repeats itself.
 const MAX_TIMEOUTS: usize = 32;
 
-/// A timer that fired before an awaited message arrived.
-struct Shortfall<'a> {
-    step: u32,
-    who: ProcessId,
-    timer: u8,
-    /// The length of the timer.
-    ticks: u32,
-    message: &'a MessageView,
-    /// The ticks from the start of the timer until the message arrived.
-    needed: u32,
-}
-
 /// Returns the statement about the first short timeout that changed the state of its process, or
 /// else the first one. It must fall equally short in `calm`, which is the run without its faults.
-///
-/// A store is left out, because its clients also wait for locks.
 pub(super) fn of<'a>(run: Run<'a>, calm: &Trace) -> Option<Link<'a>> {
-    if Level::of(&run.trace.setup).is_some() {
-        return None;
-    }
-
     let key = |short: &Shortfall<'_>| (short.who, short.timer, short.ticks, short.needed);
     let usual: Vec<_> = shortfalls(calm).map(|short| key(&short)).collect();
     let turns = |step| run.at(step).is_some_and(|index| run.reactions[index].changes_state());
 
-    let Shortfall { step, who, ticks, message, needed, .. } = shortfalls(run.trace)
+    let first = shortfalls(run.trace)
         .filter(|short| usual.contains(&key(short)))
         .min_by_key(|short| !turns(short.step))?;
-    Some(Link::State(step, Statement::TooShort { who, ticks, message, needed }))
+    Some(Link::State(first.step, Statement::TooShort(first)))
 }
 
 fn shortfalls(trace: &Trace) -> impl Iterator<Item = Shortfall<'_>> {

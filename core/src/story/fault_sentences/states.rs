@@ -9,10 +9,11 @@ use super::{
     template::{Words, capture, fits, has_any, joined, stripped},
 };
 use crate::{
-    event::Event,
+    event::{Event, Planned},
     protocol::{OutcomeStatus, ProcessId, Setup, Status},
-    rule_sheet::{RuleFirings, RuleSheet},
+    protocols,
     trace::Trace,
+    vocabulary::sheet::{Line, WorkPart},
 };
 
 /// The moment that describes a log. Its `*` is the record.
@@ -124,22 +125,28 @@ fn changes(trace: &Trace, id: ProcessId) -> impl Iterator<Item = (u32, &Status)>
 /// Returns the states of the rule sheet that a process enters. A line with several next states does
 /// not say which one applies, so there only the code's name does.
 fn entries_of_sheet(trace: &Trace, id: ProcessId) -> Vec<Entry<'static>> {
-    let (Some(sheet), Some(firings)) = (RuleSheet::of(&trace.scenario), RuleFirings::of(trace))
-    else {
+    let run = &trace.scenario;
+    let Some(sheet) = protocols::wording(run.protocol, &run.options, &run.votes) else {
         return Vec::new();
     };
-    let mut own = firings.occurrences();
-    own.retain(|firing| firing.process == id);
+    let citations = trace.citations.iter().filter(|(_, process, _)| *process == id);
+    let own = citations.filter_map(|(step, _, cited)| Some((*step, sheet.line(cited.clause)?)));
 
-    let role = sheet
-        .roles
-        .iter()
-        .find(|role| role.lines.iter().any(|line| own.iter().any(|firing| firing.line == line.id)));
-    let first = role.and_then(|role| role.lines.first()?.heading.as_ref()?.states.first());
-    let starts = first.into_iter().flat_map(|name| [(*name, None), (INITIAL, None)]);
-    let later = own.iter().filter_map(|firing| match sheet.line(firing.line)?.text.next[..] {
-        [name] => Some((name, Some(firing.step))),
-        _ => None,
+    let is_own = |line: &Line| own.clone().any(|(_, fired)| fired.clause == line.clause);
+    let role = sheet.roles.iter().find(|(_, lines)| lines.iter().any(is_own));
+    let first = role.and_then(|(_, lines)| lines.first()?.states().first());
+    let starts = first.into_iter().flat_map(|state| [(state.name(), None), (INITIAL, None)]);
+
+    // A line that depends on local work is also cited when that work begins.
+    let plans_work = |event: &Event| {
+        matches!(event, Event::Planned { process, plan }
+            if *process == id && matches!(plan.last(), Some(Planned::Work(_))))
+    };
+    let later = own.clone().filter_map(|(step, line)| {
+        let [next] = &line.next[..] else { return None };
+        let is_pending =
+            line.work == WorkPart::Result && trace.events_of(step).iter().any(plans_work);
+        (!is_pending).then(|| (next.name(), Some(step)))
     });
     starts.chain(later).collect()
 }

@@ -99,6 +99,22 @@ impl<'a> Selection<'a> {
         self.decisions = own;
     }
 
+    /// Tells the answer that a mistake acts on, if it came from a process that had crashed.
+    pub(super) fn add_misleading_answer(&mut self) {
+        let Run { trace, reactions, .. } = self.run;
+        let Some(index) = self.deviation.and_then(|wrong| reactions[wrong.reaction].trigger) else {
+            return;
+        };
+
+        let answer = &reactions[index];
+        let mut earlier = self.crashes.iter().filter(|(step, _)| *step < answer.step);
+        if answer.message(trace).is_some()
+            && earlier.any(|(_, crash)| crash.victims().contains(answer.process))
+        {
+            self.tell(Link::Reaction(index));
+        }
+    }
+
     /// Returns whether this is the last reaction of a program's process that waits forever because
     /// it has no timer.
     pub(super) fn has_no_timer(&self, index: usize) -> bool {

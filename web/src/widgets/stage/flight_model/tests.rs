@@ -245,7 +245,8 @@ fn an_event_in_flight_is_named_once_even_if_its_label_has_no_room() {
     for room in [ROOMS[0], ROOMS[1], (1_400, 700)] {
         let (arrangement, at) = (arrange(&run, room), AtCursor::new(&run, 11));
         let panels = Content::new(&arrangement.input(&at), &Rules::default()).drawing.panels;
-        let names = panels.iter().map(|panel| panel.words()).chain(texts(&run, 11, room));
+        let names =
+            panels.iter().map(crate::run::picture::Part::words).chain(texts(&run, 11, room));
         assert_eq!(names.filter(|name| name.starts_with("CardCharged")).count(), 1, "{room:?}");
     }
 }
