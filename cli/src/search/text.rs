@@ -4,6 +4,7 @@
 use std::iter::once;
 
 use coordinator_core::{
+    explore::Goal,
     job::{ScriptCaveat, SearchCaveatKind},
     report::{
         BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
@@ -124,7 +125,7 @@ impl Report {
     }
 
     fn run(&self) -> Vec<String> {
-        let SearchReport { why, faults, ordering, .. } = &self.job.check.search;
+        let SearchReport { goal, why, faults, ordering, .. } = &self.job.check.search;
         let lines = if self.level.is_some() {
             // The cause gives the order of a store's statements, which takes dozens of reorderings.
             let failures: Vec<_> =
@@ -133,18 +134,12 @@ impl Report {
         } else {
             interventions(faults, ordering)
         };
-        if self.is_model_limit {
+        // The cause of a blocked run already says who waits, and why.
+        let is_told = self.summary.is_some() && *goal == Goal::Blocked;
+        if self.is_model_limit || is_told {
             return lines;
         }
-        why.iter().map(|why| self.without_repetition(why)).chain(lines).collect()
-    }
-
-    /// Removes the last of several sentences if the cause already has it.
-    fn without_repetition(&self, why: &str) -> String {
-        match (why.rsplit_once(". "), &self.summary) {
-            (Some((rest, last)), Some(summary)) if summary.contains(last) => format!("{rest}."),
-            _ => why.into(),
-        }
+        why.iter().cloned().chain(lines).collect()
     }
 
     fn links(&self) -> Vec<String> {

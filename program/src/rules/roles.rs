@@ -186,6 +186,14 @@ pub(super) fn logged_phase_after(rule: &str) -> Option<&'static str> {
     })
 }
 
+/// Returns the name of a phase with its decision, as in `Decided(Commit)`.
+fn with_decision(phase: &str, decision: Decision) -> String {
+    match decision {
+        Decision::Commit => format!("{phase}(Commit)"),
+        Decision::Abort => format!("{phase}(Abort)"),
+    }
+}
+
 /// Returns the name of a phase with the flags that are set, as in `did+busy`.
 fn flagged(phase: &str, flags: &[(&str, bool)]) -> String {
     let set = flags.iter().filter(|(_, is_set)| *is_set).flat_map(|(flag, _)| ["+", flag]);

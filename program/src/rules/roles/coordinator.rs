@@ -37,6 +37,19 @@ enum Phase {
     Ended(Decision),
 }
 
+impl Phase {
+    /// Returns the name that the required cases use.
+    fn name(self) -> String {
+        match self {
+            Self::Idle => "Idle".into(),
+            Self::Voting => "Voting".into(),
+            Self::PreCommitting => "PreCommitting".into(),
+            Self::Decided(decision) => super::with_decision("Decided", decision),
+            Self::Ended(decision) => super::with_decision("Ended", decision),
+        }
+    }
+}
+
 impl Coordinator {
     pub(super) fn new(version: Version, participants: &'static [Name]) -> Self {
         Self {
@@ -350,7 +363,7 @@ impl Role for Coordinator {
     }
 
     fn phase(&self, _: &Process, _: &Input) -> String {
-        format!("{:?}", self.phase)
+        self.phase.name()
     }
 
     fn judges_timeouts(&self) -> bool {

@@ -33,6 +33,18 @@ enum Duty {
     Settling,
 }
 
+impl Duty {
+    /// Returns the name that the required cases use.
+    fn name(self) -> String {
+        match self {
+            Self::Following => "Following".into(),
+            Self::Asking => "Asking".into(),
+            Self::Collecting => "Collecting".into(),
+            Self::Settling => "Settling".into(),
+        }
+    }
+}
+
 impl Election {
     pub(super) fn new(participants: &'static [Name], rank: usize) -> Self {
         let (duty, missing) = (Duty::Following, BTreeSet::new());
@@ -71,7 +83,7 @@ impl Election {
 
     /// Names the phase of a participant that is in doubt.
     pub(super) fn phase(&self) -> String {
-        format!("{:?}", self.duty)
+        self.duty.name()
     }
 
     /// Returns the rule that keeps the participant waiting.

@@ -43,6 +43,19 @@ enum Phase {
 }
 
 impl Phase {
+    /// Returns the name that the required cases use.
+    fn name(self) -> String {
+        match self {
+            Self::Executing(step) => format!("Executing({step})"),
+            Self::Confirming => "Confirming".into(),
+            Self::Compensating(step) => format!("Compensating({step})"),
+            Self::Completed => "Completed".into(),
+            Self::Compensated => "Compensated".into(),
+        }
+    }
+}
+
+impl Phase {
     /// Returns the command that is awaiting a reply, with its step.
     const fn command(self) -> Option<(&'static str, usize)> {
         match self {
@@ -292,7 +305,7 @@ impl Role for Orchestrator {
     }
 
     fn phase(&self, _: &Process, _: &Input) -> String {
-        format!("{:?}", self.phase)
+        self.phase.name()
     }
 
     fn judges_timeouts(&self) -> bool {

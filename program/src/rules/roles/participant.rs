@@ -31,6 +31,18 @@ enum Phase {
     Decided(Decision),
 }
 
+impl Phase {
+    /// Returns the name that the required cases use.
+    fn name(self) -> String {
+        match self {
+            Self::Initial => "Initial".into(),
+            Self::InDoubt => "InDoubt".into(),
+            Self::Forgotten => "Forgotten".into(),
+            Self::Decided(decision) => super::with_decision("Decided", decision),
+        }
+    }
+}
+
 impl Participant {
     /// Returns the monitor of the participant with this rank, counted from 1.
     pub(super) fn new(version: Version, participants: &'static [Name], rank: usize) -> Self {
@@ -291,7 +303,7 @@ impl Role for Participant {
 
     fn phase(&self, process: &Process, _: &Input) -> String {
         if self.phase != Phase::InDoubt {
-            return format!("{:?}", self.phase);
+            return self.phase.name();
         }
         let phase = if self.elects() { self.election.phase() } else { "InDoubt".into() };
         super::flagged(&phase, &[("pre-commit", process.has_logged("pre-commit"))])

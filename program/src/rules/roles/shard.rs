@@ -58,6 +58,21 @@ enum Phase {
     Finished(Decision),
 }
 
+impl Phase {
+    /// Returns the name that the required cases use.
+    fn name(self) -> String {
+        match self {
+            Self::New => "New".into(),
+            Self::Running => "Running".into(),
+            Self::Waiting => "Waiting".into(),
+            Self::Lost => "Lost".into(),
+            Self::Doomed => "Doomed".into(),
+            Self::Prepared => "Prepared".into(),
+            Self::Finished(decision) => super::with_decision("Finished", decision),
+        }
+    }
+}
+
 impl Shard {
     pub(super) fn new(setup: &Setup, index: usize) -> Option<Self> {
         let transactions = setup.script.transactions.iter().map(|operations| {
@@ -223,7 +238,7 @@ impl Role for Shard {
         let Some((_, transaction)) = sender else { return String::new() };
 
         let has_waiters = decision(kind).is_some() && !self.waiters().is_empty();
-        super::flagged(&format!("{:?}", transaction.phase), &[("waiters", has_waiters)])
+        super::flagged(&transaction.phase.name(), &[("waiters", has_waiters)])
     }
 
     fn may_restart(&self) -> bool {

@@ -133,8 +133,8 @@ pub(super) fn has_same_rules(one: &Draft, other: &Draft) -> bool {
 }
 
 pub(super) fn has_same_mistakes(one: &Draft, other: &Draft) -> bool {
-    let names = |run: &Draft| run.protocol.mistake_names(run.options);
-    names(one).eq(names(other))
+    let ids = |run: &Draft| run.protocol.mistakes(run.options).map(|mistake| mistake.id);
+    ids(one).eq(ids(other))
 }
 
 /// Returns the first run of a trail, and those that only changes of rules separate from it.
