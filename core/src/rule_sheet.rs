@@ -198,6 +198,7 @@ impl fmt::Display for RuleId {
 
 impl RuleGroup {
     /// Returns the runs of lines that share a heading, in reading order. None is empty.
+    #[doc(hidden)] // Only for the web app and the course.
     pub fn sections(&self) -> impl Iterator<Item = &[RuleLine]> {
         self.lines.chunk_by(|one, other| one.heading == other.heading)
     }
@@ -226,6 +227,7 @@ impl RuleText {
     }
 
     /// Returns the next states as a phrase, such as `Committed or Aborted`, if there are any.
+    #[doc(hidden)] // Only for the web app and the course.
     pub fn next_phrase(&self) -> Option<String> {
         (!self.next.is_empty()).then(|| alternatives(&self.next))
     }

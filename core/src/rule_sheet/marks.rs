@@ -95,6 +95,7 @@ impl RuleFirings {
     /// # Panics
     ///
     /// May panic if the firings are not those of `trace`.
+    #[doc(hidden)] // Only for the web app.
     pub fn used(&self, trace: &Trace) -> BTreeSet<RuleId> {
         let mut used: BTreeSet<_> = self.all().iter().map(|firing| firing.line).collect();
         let mut snapshot = trace.snapshot(0);

@@ -63,6 +63,7 @@ pub struct TaskReport {
 
 impl TaskReport {
     /// Rewrites each text that comes from the task: its lines, their quotations and its hints.
+    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn respell(&mut self, respell: impl Fn(&str) -> String) {
         let rules = self.broken_rule.iter_mut().chain(&mut self.warning);
         let hints = self.outcome.checks.iter_mut().flat_map(|check| &mut check.hints);
@@ -102,6 +103,7 @@ pub struct CheckOutcome {
 
 impl CheckOutcome {
     /// Returns whether this is the check of the rules, and one reaction has failed it.
+    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn breaks_only_a_rule(&self) -> bool {
         self.because.as_deref() == Some(BROKEN_RULE)
     }
