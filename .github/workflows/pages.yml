@@ -43,6 +43,10 @@ jobs:
             ~/.npm
           key: tools-${{ runner.os }}-site-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', '*/*/package-lock.json', 'tests/*/*/package-lock.json', '*/*/requirements.txt', 'tests/*/*/requirements.txt') }}
           restore-keys: tools-${{ runner.os }}-
+      # Its native wasm-opt takes half as long as the one from npm.
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       # This step builds `dist` first.
       - run: cargo xtask test --yes e2e-gate
       - uses: actions/upload-pages-artifact@v5
