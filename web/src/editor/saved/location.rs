@@ -1,5 +1,5 @@
 //! The storage keys and formats of saved documents. Released versions use them, and
-//! `docs/compatibility.md` lists them.
+//! `tests/compatibility/FORMATS.md` lists them.
 
 use std::rc::Rc;
 
