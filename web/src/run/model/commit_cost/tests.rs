@@ -153,7 +153,7 @@ fn the_headline_names_only_comparable_rows() {
         ),
         (
             "add=2pc-pa,2pc-pc&outcome=abort",
-            "presumed abort aborts with 4 fewer messages than 2PC, and 2 ms sooner",
+            "presumed abort aborts with 4 fewer messages than 2PC, and 1 ms sooner",
         ),
     ] {
         let settings = settings(query);
