@@ -110,7 +110,7 @@ fn commit_point(at: &AtCursor) -> Option<String> {
     }
 
     let customer = if stake::is_shop(&at.run) { "customer" } else { "client" };
-    Some(format!("This is the commit point: the {customer} can be told."))
+    Some(format!("Logging “commit” is the commit point: the {customer} can be told."))
 }
 
 /// Returns the sentences of `text` that the stop `previous` does not have too, or else the
@@ -316,7 +316,7 @@ mod tests {
     #[test]
     fn a_decision_a_presumption_and_a_takeover_come_with_their_reason() {
         for (id, reason) in [
-            ("2pc-commit", "Checkout had a YES from every database. This is the commit point"),
+            ("2pc-commit", "Checkout had a YES from every database. Logging “commit” is"),
             ("2pc-lost-vote", "Checkout lacked a YES from some database"),
             ("m5-majority", "Checkout had a YES from most databases."),
             ("m3-forgets-commit", "Checkout no longer knew this order"),
