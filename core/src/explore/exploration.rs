@@ -8,7 +8,10 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
+use super::{
+    Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy,
+    votes::has_too_many_votes,
+};
 use crate::{
     checker::{Limit, Progress},
     protocol::{Program, Reached},
@@ -78,7 +81,8 @@ pub enum QueryLimit {
     /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
     Run,
     /// The search could not cover every schedule of a user's program, because an alternative engine omits some, the
-    /// program did not reply to a request, or a process of a custom protocol was stopped for violating `RUNS`.
+    /// program did not reply to a request, a process of a custom protocol was stopped for violating `RUNS`, or the
+    /// votes have too many permutations.
     Engine,
     /// An unbounded search needs the complete transition table of each process, and one is too large or infinite.
     Tables,
@@ -99,6 +103,9 @@ impl QueryLimit {
         }
         if self == Self::Engine && query.scenario.protocol.is_custom() {
             return Some("a process can fail, and the search cannot follow it from there. Use the goal `violated(RUNS)` to see why".into());
+        }
+        if self == Self::Engine && has_too_many_votes(query) {
+            return Some("the order of a broadcast may matter, and there are too many permutations of the votes to search. Use fewer participants, or set the votes".into());
         }
 
         let external = query.scenario.program.as_ref().and_then(Program::external)?;

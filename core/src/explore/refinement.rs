@@ -41,6 +41,8 @@ const MAX_REPLAYS: usize = 4;
 pub(super) trait OneSearch: Exploration {
     /// Returns the properties that the finished search did not prove.
     fn unproved(&self) -> PropertySet;
+    /// Returns whether the order of a broadcast may have told participants apart.
+    fn has_split_broadcast(&self) -> bool;
 }
 
 pub(super) fn start(query: Query, target: Target, recipe: Recipe) -> Box<dyn OneSearch> {
@@ -330,5 +332,9 @@ impl<const W: usize> Exploration for Refinement<W> {
 impl<const W: usize> OneSearch for Refinement<W> {
     fn unproved(&self) -> PropertySet {
         self.unproved
+    }
+
+    fn has_split_broadcast(&self) -> bool {
+        self.search.model().0.has_split_broadcast()
     }
 }

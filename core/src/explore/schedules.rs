@@ -383,6 +383,11 @@ impl Schedules {
         &self.transitions.reached
     }
 
+    /// See [`Processes::has_split_broadcast`].
+    pub(super) fn has_split_broadcast(&self) -> bool {
+        self.transitions.processes.borrow().has_split_broadcast()
+    }
+
     /// Returns whether a state reaches the goal, given its blocked processes.
     pub(super) fn reaches_goal_with(&self, state: &Row, blocked: ProcessSet) -> bool {
         self.target.is_reached(&Searched { schedules: self, state, blocked })

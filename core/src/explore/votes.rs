@@ -53,6 +53,11 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
     Some(combinations.into_iter().map(voted).collect())
 }
 
+/// Returns whether a query has too many combinations of votes to search every permutation.
+pub(super) fn has_too_many_votes(query: &Query) -> bool {
+    query.budget.all_votes && combinations(&query.scenario, false, MAX_COMBINATIONS).is_none()
+}
+
 /// Returns a query for each combination of votes that `query` covers. If `alike` is set,
 /// combinations that differ only in order are omitted.
 pub(super) fn voted_queries(
@@ -80,6 +85,8 @@ pub(super) struct EveryVote {
     /// The queries that have not been finished, last first.
     waiting: Vec<Query>,
     current: Option<Box<dyn OneSearch>>,
+    /// The whole query, while its search relies on interchangeable participants.
+    symmetric: Option<Query>,
     program: Option<Program>,
     /// Whether the current search has restarted a process from a log that may lack records that the
     /// process counts.
@@ -116,9 +123,11 @@ impl EveryVote {
             && !matches!(&target, Target::Expression(it) if !it.processes().is_empty());
         let mut waiting = voted_queries(query, &target, alike)?;
         waiting.reverse();
+        let is_symmetric = query.symmetry || (alike && query.budget.all_votes);
 
         Ok(Self {
             waiting,
+            symmetric: is_symmetric.then(|| query.clone()),
             target,
             recipe,
             current: None,
@@ -148,6 +157,18 @@ impl EveryVote {
             return (QueryResult::Limit(QueryLimit::Copies), PropertySet::MAX);
         }
         (answer, search.unproved())
+    }
+
+    /// Starts the query again, with every permutation of the votes and without symmetry reduction.
+    fn restart_without_symmetry(&mut self, query: Query) {
+        match voted_queries(&Query { symmetry: false, ..query }, &self.target, false) {
+            Ok(queries) => self.waiting = queries.into_iter().rev().collect(),
+            Err(_) => {
+                self.waiting.clear();
+                self.answer = QueryResult::Limit(QueryLimit::Engine);
+                self.unproved = PropertySet::MAX;
+            }
+        }
     }
 
     /// Searches the unfinished combinations with another model.
@@ -190,7 +211,14 @@ impl Exploration for EveryVote {
             }
         }
 
-        self.waiting.pop();
+        let is_stopped = self.waiting.pop().is_none();
+        if !is_stopped
+            && search.has_split_broadcast()
+            && let Some(query) = self.symmetric.take()
+        {
+            self.restart_without_symmetry(query);
+        }
+
         (self.progress, self.is_approximate) = (progress, false);
         progress
     }

@@ -3,6 +3,7 @@
 mod abstractions;
 mod advice;
 mod anomalies;
+mod broadcast_order;
 mod captions;
 mod cause;
 mod conclusion;

@@ -6,7 +6,7 @@
 
 use crate::{
     event::Event,
-    protocol::{Effect, Machine, MessageInfo, Note, Status},
+    protocol::{Effect, Machine, MessageInfo, Note, OutcomeStatus, Status},
     world::Node,
 };
 
@@ -38,6 +38,25 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
     // A note takes effect together with the effect before it.
     let sends = running.queue.iter().take(judged).filter(|it| matches!(it, Effect::Send { .. }));
     sends.count() <= usize::from(matches!(running.queue[judged], Effect::Note(_)))
+}
+
+/// Returns whether a paused handler may be holding back the last message of a broadcast, before a
+/// note whose timing can violate a property. Only the earlier receivers can react before that note,
+/// so they are not interchangeable with the last one.
+pub(super) fn splits_broadcast<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
+    let Some(running) = &process.running else { return false };
+
+    let has_sent = events.iter().any(|event| matches!(event, Event::Sent { .. }));
+    let will_send = matches!(process.next_effect(), Some(Effect::Send { .. }));
+    let can_violate = |effect: &Effect<P::Message, P::Record>| match effect {
+        // Presuming one's own decision is right at any time.
+        Effect::Note(Note::Forgot { presumption }) => {
+            process.status.outcome_status != OutcomeStatus::Decided(*presumption)
+        }
+        Effect::Note(note) => is_shared(*note),
+        _ => false,
+    };
+    has_sent && will_send && running.queue.iter().any(can_violate)
 }
 
 /// Returns whether an event cannot be postponed until the rest of its handler runs. Every process

@@ -202,6 +202,10 @@ pub(in crate::explore) trait Processes {
     fn without_repeats(&mut self, node: u32) -> u32;
     /// Returns whether any state so far has a [`CappedLog`].
     fn has_capped_log(&self) -> bool;
+    /// Returns whether a program has [split a broadcast](super::pause::splits_broadcast) in any
+    /// state so far. The built-in protocols are exempt: they split only the broadcast of a decision,
+    /// which puts no receiver in doubt.
+    fn has_split_broadcast(&self) -> bool;
     /// Returns the id of a state after renaming processes.
     fn renamed_node(&mut self, node: u32, names: &Names) -> u32;
     /// Returns the id of a message after renaming processes.

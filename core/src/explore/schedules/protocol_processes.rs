@@ -6,7 +6,7 @@ use core::cell::RefCell;
 
 use super::{
     interner::Interner,
-    pauses,
+    pause::{pauses, splits_broadcast},
     processes::{
         Activity, Beginning, Detail, Envelope, NodeView, Processes, Reaction, SharedProcesses,
         Stimulus,
@@ -102,6 +102,7 @@ pub(in crate::explore) struct ProcessesOf<P: Protocol> {
     /// safety.
     caps_work: bool,
     has_capped_log: bool,
+    has_split_broadcast: bool,
     compacts: bool,
     detail: Detail,
     envelopes: Interner<Envelope<P::Message>>,
@@ -123,6 +124,7 @@ impl<P: Protocol> ProcessesOf<P> {
             repeat_rule: RepeatRule::new(setup, budget),
             caps_work: budget.unbounded && !setup.is_built_in(),
             has_capped_log: false,
+            has_split_broadcast: false,
             compacts: detail == Detail::Relevant && budget.log_restores == 0,
             detail,
             envelopes: Interner::new(),
@@ -258,6 +260,9 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             }));
 
             local.follow(stimulus, &events);
+            if local.is_paused && !setup.is_built_in() {
+                self.has_split_broadcast |= splits_broadcast(&events, &local.node);
+            }
             self.limit_repeats(Context::new(setup, id), &mut local);
             if self.detail == Detail::Relevant {
                 local.forget_display(Context::new(setup, id));
@@ -334,6 +339,10 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
 
     fn has_capped_log(&self) -> bool {
         self.has_capped_log
+    }
+
+    fn has_split_broadcast(&self) -> bool {
+        self.has_split_broadcast
     }
 
     fn renamed_node(&mut self, node: u32, names: &Names) -> u32 {
