@@ -146,7 +146,10 @@ impl StateDiagram {
             }
         }
         (!others.is_empty()).then(|| {
-            format!("Dashed: {}. The textbook omits such moves, right or wrong.", others.join("; "))
+            format!(
+                "Dashed: {}. Such a move is not in the textbook, but need not be wrong.",
+                others.join("; ")
+            )
         })
     }
 }
