@@ -194,9 +194,12 @@ impl Observations {
     fn forget(&mut self, process: ProcessId, presumption: Decision, step: u32) {
         self.keeping.remove(process);
 
-        let decided = self.decisions[process.index()].first();
+        // A search has no times, so it cannot tell which of two decisions came first. A reversal
+        // violates stability instead.
+        let made = self.decisions[process.index()];
+        let is_contradicted = made.first().is_some() && made.of(presumption).is_none();
         let in_doubt = self.in_doubt();
-        if decided.is_some_and(|decided| decided != presumption) && !in_doubt.is_empty() {
+        if is_contradicted && !in_doubt.is_empty() {
             self.forgotten.get_or_insert((process, step, in_doubt));
         }
     }
