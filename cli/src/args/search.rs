@@ -106,7 +106,8 @@ pub(crate) struct Schedules {
     pub(crate) grain: GrainName,
     /// Merges states that differ only in the names of interchangeable participants.
     ///
-    /// This replaces the automatic reductions.
+    /// This replaces the automatic reductions. No states are merged if the order of a program's
+    /// broadcast may matter.
     #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) symmetry: bool,
     /// The memory limit for the search, in MiB.

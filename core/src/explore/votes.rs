@@ -23,7 +23,7 @@ const MAX_COMBINATIONS: usize = 4_096;
 /// program has interchangeable participants, combinations that differ only in order are omitted. If
 /// there are more than 64 combinations, only the original scenario is returned.
 ///
-/// To search every combination without these two exceptions, set
+/// Either exception can hide a violation. To search every combination, set
 /// [`Budget::all_votes`](super::Budget::all_votes).
 pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
     let alike =
@@ -160,14 +160,15 @@ impl EveryVote {
     }
 
     /// Starts the query again, with every permutation of the votes and without symmetry reduction.
+    /// If there are too many, the search goes on, but can only find a run.
     fn restart_without_symmetry(&mut self, query: Query) {
-        match voted_queries(&Query { symmetry: false, ..query }, &self.target, false) {
-            Ok(queries) => self.waiting = queries.into_iter().rev().collect(),
-            Err(_) => {
-                self.waiting.clear();
-                self.answer = QueryResult::Limit(QueryLimit::Engine);
-                self.unproved = PropertySet::MAX;
-            }
+        if let Ok(queries) = voted_queries(&Query { symmetry: false, ..query }, &self.target, false)
+        {
+            self.waiting = queries.into_iter().rev().collect();
+            (self.answer, self.unproved) = (QueryResult::None, 0);
+        } else {
+            self.answer = QueryResult::Limit(QueryLimit::Engine);
+            self.unproved = PropertySet::MAX;
         }
     }
 

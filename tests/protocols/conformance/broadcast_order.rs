@@ -1,9 +1,11 @@
 //! A broadcast has a fixed order, which can tell participants apart although their code is the same.
 
 use coordinator_core::{
-    explore::{Exploration, Query, QueryLimit, QueryResult, SearchSettings, explore},
+    analysis::verdict::{Ruling, Verdict},
+    explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
     protocol::Program,
     scenario::Draft,
+    simulate::simulate,
 };
 
 /// Only a participant that refuses becomes in doubt, and only if another one accepts.
@@ -23,38 +25,29 @@ const SPEEDS_DIFFER: &str = "
 /// Returns a program whose coordinator forgets its abort with the last message of a broadcast. That
 /// violates FORGET only if an earlier receiver is in the state LATE.
 fn program(handlers: &str, presumption: &str) -> Program {
-    let source = format!(
-        r#"lab 1
-protocol "A late doubt"
-judge commit
-messages {{
-  GO: decision
-  HELLO, DONE: voting
-}}
-role coordinator {{
-  states {{
-    INITIAL: undecided
-    ABORT: decided abort, presumes {presumption}
-  }}
-  on DONE in INITIAL {{ send GO to participants; goto ABORT }}
-  ignore DONE
-}}
-role participant {{
-  states {{
-    UNKNOWN: undecided
-    EARLY: undecided
-    LATE: undecided
-    READY: in doubt
-  }}
-  on start in UNKNOWN {{ perform prepare }}
-  {handlers}
-  on GO in LATE {{ goto READY }}
-  ignore GO, HELLO, prepare yes, prepare no, prepare failed
-}}"#
-    );
-    Program::parse(&source).expect("it has no errors")
+    parsed(&format!(
+        "role coordinator {{
+           states {{ INITIAL: undecided; ABORT: decided abort, presumes {presumption} }}
+           on DONE in INITIAL {{ send GO to participants; goto ABORT }}
+           ignore DONE
+         }}
+         role participant {{
+           states {{ UNKNOWN: undecided; EARLY: undecided; LATE: undecided; READY: in doubt }}
+           on start in UNKNOWN {{ perform prepare }}
+           {handlers}
+           on GO in LATE {{ goto READY }}
+           ignore GO, HELLO, prepare yes, prepare no, prepare failed
+         }}"
+    ))
 }
 
+fn parsed(roles: &str) -> Program {
+    let head = "lab 1\nprotocol \"A broadcast\"\njudge commit
+        messages { GO: decision; HELLO, DONE: voting; YES: vote yes; READ: vote read }";
+    Program::parse(&format!("{head}\n{roles}")).expect("it has no errors")
+}
+
+/// Returns a search without faults. Its goal is a violation of FORGET, unless `settings` has another.
 fn query(program: &Program, participants: u8, settings: &str) -> Query {
     let scenario = Draft::of_program(program, participants).build().expect("it is valid");
     let settings = SearchSettings::parse(&format!("crashes=0&goal=violated(FORGET)&{settings}"));
@@ -95,24 +88,77 @@ fn a_presumption_that_matches_the_decision_keeps_the_reduction() {
 }
 
 #[test]
-fn too_many_permutations_make_the_search_inconclusive() {
-    let source = r#"lab 1
-protocol "A broadcast"
-judge commit
-messages { GO: decision }
-role coordinator {
-  states {
-    INITIAL: undecided
-    ABORT: decided abort, presumes commit
-  }
-  on start { send GO to participants; goto ABORT }
+fn a_loop_that_alternates_with_a_vote_tells_its_receivers_apart() {
+    let program = parsed(
+        "role coordinator {
+           states { INITIAL: undecided; COMMIT: decided commit }
+           on DONE { goto COMMIT }
+           ignore READ
+         }
+         role participant {
+           states { UNKNOWN: undecided; READER: undecided }
+           on start { perform prepare }
+           on prepare yes { for p in participants { send GO to p; send YES to p } }
+           on prepare read { goto READER; send READ to coordinator }
+           on GO in READER { send DONE to coordinator }
+           ignore GO, YES, prepare no, prepare failed
+         }",
+    );
+    assert_eq!(violated(&query(&program, 2, "votes=all&goal=violated(AC3)")), Some("AC3"));
 }
-role participant {
-  states { UNKNOWN: undecided }
-  on prepare read { goto UNKNOWN }
-  ignore GO
-}"#;
-    let program = Program::parse(source).expect("it has no errors");
+
+#[test]
+fn a_reversed_decision_violates_stability_whichever_decision_came_first() {
+    for (first, second) in [("commit", "abort"), ("abort", "commit")] {
+        let program = parsed(&format!(
+            "role coordinator {{
+               states {{
+                 FIRST: decided {first}, keeps
+                 END: decided {second}, presumes {second}
+               }}
+               on start {{ send DONE to me }}
+               on DONE {{ send GO to participants; goto END }}
+             }}
+             role participant {{
+               states {{ READY: in doubt }}
+               ignore GO
+             }}"
+        ));
+        let query = query(&program, 2, "skip=0");
+        assert_eq!(search(&query).0, QueryResult::None, "{first} first");
+
+        let trace = simulate(&query.scenario);
+        let verdict = Verdict::at(&trace, trace.len());
+        let ruling = |id| verdict.property(id).expect("it is judged").ruling;
+        assert_eq!([ruling("AC2"), ruling("FORGET")], [Ruling::Violated, Ruling::Holds]);
+    }
+}
+
+/// Returns a program that splits a broadcast. A read-only participant commits after `trigger`.
+fn committing_after(trigger: &str) -> Program {
+    parsed(&format!(
+        "role coordinator {{
+           states {{ INITIAL: undecided; ABORT: decided abort, presumes commit }}
+           on start {{ send GO to participants; goto ABORT }}
+         }}
+         role participant {{
+           states {{ UNKNOWN: undecided; COMMITTED: decided commit }}
+           on {trigger} {{ perform prepare }}
+           on prepare read {{ goto COMMITTED }}
+           ignore GO, prepare yes, prepare no, prepare failed
+         }}"
+    ))
+}
+
+#[test]
+fn a_search_with_too_many_permutations_does_not_pass() {
+    let program = committing_after("HELLO");
     assert_eq!(search(&query(&program, 2, "votes=all")).0, QueryResult::None);
     assert_eq!(search(&query(&program, 8, "votes=all")).0, QueryResult::Limit(QueryLimit::Engine));
+}
+
+#[test]
+fn a_search_with_too_many_permutations_still_finds_a_violation() {
+    let query = query(&committing_after("GO"), 8, "votes=all&goal=violated(AC1)");
+    assert_eq!(violated(&query), Some("AC1"));
 }

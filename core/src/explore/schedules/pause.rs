@@ -40,23 +40,25 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
     sends.count() <= usize::from(matches!(running.queue[judged], Effect::Note(_)))
 }
 
-/// Returns whether a paused handler may be holding back the last message of a broadcast, before a
-/// note whose timing can violate a property. Only the earlier receivers can react before that note,
-/// so they are not interchangeable with the last one.
+/// Returns whether a paused handler may be partway through a broadcast, before a note or a vote
+/// whose timing can violate a property. Only the earlier receivers can react before that effect, so
+/// they are not interchangeable with the others.
 pub(super) fn splits_broadcast<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
     let Some(running) = &process.running else { return false };
+    let Some(Effect::Send { message: next, .. }) = process.next_effect() else { return false };
 
-    let has_sent = events.iter().any(|event| matches!(event, Event::Sent { .. }));
-    let will_send = matches!(process.next_effect(), Some(Effect::Send { .. }));
-    let can_violate = |effect: &Effect<P::Message, P::Record>| match effect {
-        // Presuming one's own decision is right at any time.
+    let is_judged = |effect: &Effect<P::Message, P::Record>| match effect {
+        // A process may presume its own decision at any time.
         Effect::Note(Note::Forgot { presumption }) => {
             process.status.outcome_status != OutcomeStatus::Decided(*presumption)
         }
         Effect::Note(note) => is_shared(*note),
+        // A loop can alternate between a vote and another message.
+        Effect::Send { message, .. } => next.vote().is_some() && message.vote() != next.vote(),
         _ => false,
     };
-    has_sent && will_send && running.queue.iter().any(can_violate)
+    let has_sent = events.iter().any(|event| matches!(event, Event::Sent { .. }));
+    has_sent && running.queue.iter().any(is_judged)
 }
 
 /// Returns whether an event cannot be postponed until the rest of its handler runs. Every process
