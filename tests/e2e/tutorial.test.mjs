@@ -30,7 +30,7 @@ suite('the first tutorial', (test) => {
       'Why?', 'Saga', // Only on a phone.
       "Why can't they just decide?", 'Abort anyway?', 'Back to your run',
       'Rules', 'Abort alone', 'Watch it break', 'Back to your run', 'Undo',
-      'Story', 'Same crash in Paxos Commit', 'Why?', 'Saga', 'Restart Checkout', 'Share', 'Copy link',
+      'Story', 'Same crash in Paxos Commit', 'Why?', 'Saga', 'Restart Checkout', 'Share', 'Copy link', 'Embed', 'Save as HTML',
     ]);
 
     await open(new URL(matches(/`(http:.+?)`/g)[0]).hash);
@@ -46,6 +46,8 @@ suite('the first tutorial', (test) => {
     await button(await openShare(page), 'Copy link').click();
     await eventually(async () => assert.match(await clipboard(), /#\/play\//));
     const link = await clipboard();
+    await button(page, 'Embed').click();
+    await button(page, 'Save as HTML').waitFor();
 
     const tab = await context.newPage();
     await tab.goto(link);
