@@ -91,6 +91,7 @@ impl<P: Protocol> Local<P> {
 }
 
 /// The processes of a run of one protocol.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(in crate::explore) struct ProcessesOf<P: Protocol> {
     nodes: Interner<Local<P>>,
     /// The size of the logs, pending work and pending effects of all states, which a protocol may
