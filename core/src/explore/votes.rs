@@ -212,6 +212,7 @@ impl Exploration for EveryVote {
             }
         }
 
+        // A found run, or a limit on states or memory, has already emptied the list.
         let is_stopped = self.waiting.pop().is_none();
         if !is_stopped
             && search.has_split_broadcast()
