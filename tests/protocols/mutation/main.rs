@@ -27,6 +27,7 @@ mod programs;
 mod random;
 mod report;
 mod runs;
+mod spellings;
 mod systems;
 mod trial;
 
