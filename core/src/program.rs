@@ -27,8 +27,8 @@ use coordinator_lab::{self as lab, Diagnostic, Judge};
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use crate::protocol::{
-    Costs, Process, Program, ProgramData, ProtocolFamily, ProtocolInfo, REFUSALS, Role, TimerInfo,
-    Variant, WorkOutcome, WorkOutcomeInfo,
+    Costs, Decision, Process, Program, ProgramData, ProtocolFamily, ProtocolInfo, REFUSALS, Role,
+    TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
 };
 pub(crate) use declarations::AttemptHorizons;
 use declarations::Queries;
@@ -331,6 +331,13 @@ const fn role_of(role: lab::Role) -> Role {
         lab::Role::Participant => Role::Participant,
         lab::Role::Service => Role::Service,
         lab::Role::Acceptor => Role::Acceptor,
+    }
+}
+
+pub(crate) const fn decision_of(decision: lab::Decision) -> Decision {
+    match decision {
+        lab::Decision::Commit => Decision::Commit,
+        lab::Decision::Abort => Decision::Abort,
     }
 }
 

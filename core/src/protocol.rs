@@ -124,6 +124,13 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
+    /// Removes and returns the states that count for the properties although the last handler has
+    /// left them again, in order. Only a Lab program has any.
+    #[doc(hidden)]
+    fn take_passed_states(_cx: Context<'_, Self>, _node: &mut Self::Node) -> Vec<Status> {
+        Vec::new()
+    }
+
     /// Renames the processes in a volatile state.
     fn rename_node(_node: &mut Self::Node, _names: &Names) {}
 

@@ -420,7 +420,7 @@ impl<'a> Simulation<'a> {
         if let Some(order) = &mut self.scheduler.order {
             order.observe(&self.trace, step);
         }
-        self.follow(first);
+        self.follow(step);
         self.record_waits(first);
         self.lose_by_chance(messages);
         Ok(())
@@ -446,9 +446,9 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Processes the consequences of the events from `first` on.
-    fn follow(&mut self, first: usize) {
-        for event in &self.trace.events[first..] {
+    /// Processes the consequences of a step.
+    fn follow(&mut self, step: u32) {
+        for event in self.trace.events_without_asides(step) {
             self.scheduler.observe(event);
             if matches!(event, Event::Changed { .. }) {
                 self.changed_at = self.scheduler.now;
@@ -459,7 +459,7 @@ impl<'a> Simulation<'a> {
         // Each process that took part either goes on with its next effect, or is free for another
         // input.
         let mut touched: Option<ProcessId> = None;
-        for event in &self.trace.events[first..] {
+        for event in self.trace.events_without_asides(step) {
             let Some(process) = event.process() else {
                 continue;
             };

@@ -67,6 +67,8 @@ pub struct Trace {
     pub(crate) dues: Vec<Tick>,
     /// The clauses that a built-in protocol has applied, in order, each with the step of its input.
     pub(crate) citations: Vec<(u32, ProcessId, Citation)>,
+    /// The indices of the events that are [asides](crate::world::Observer::see_aside), ascending.
+    pub(crate) asides: Vec<usize>,
     design: Option<design::Hidden>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
@@ -185,6 +187,7 @@ impl Trace {
             is_endless: false,
             dues: Vec::new(),
             citations: Vec::new(),
+            asides: Vec::new(),
             design: None,
             keyframes: Vec::new(),
             initial,
@@ -226,6 +229,12 @@ impl Trace {
     /// Returns the events of a step, or an empty slice if the step does not exist.
     pub fn events_of(&self, step: u32) -> &[Event] {
         self.events.get(self.event_range(step)).unwrap_or_default()
+    }
+
+    /// Returns the events of a step on which the course of the run and its digest depend.
+    pub(crate) fn events_without_asides(&self, step: u32) -> impl Iterator<Item = &Event> {
+        let places = self.event_range(step);
+        places.filter(|place| self.asides.binary_search(place).is_err()).map(|it| &self.events[it])
     }
 
     /// Returns the events of the first `cursor` steps.
@@ -286,7 +295,7 @@ impl Trace {
         // cover them.
         for (step, info) in (0..self.prolonged_at.unwrap_or(u32::MAX)).zip(&self.steps) {
             hasher.number(info.at.0);
-            self.events_of(step).iter().for_each(|event| hasher.event(event));
+            self.events_without_asides(step).for_each(|event| hasher.event(event));
         }
         hasher.finish()
     }

@@ -17,8 +17,8 @@ use alloc::vec::Vec;
 pub use action::{Action, Observer};
 pub use network::{Flight, Network};
 pub use node::{Node, Running};
-use observed::wrote;
 pub(crate) use observed::{planned, unobserved};
+use observed::{reveal, wrote};
 pub(crate) use stable_log::OLDEST_COPIES;
 pub use stable_log::StableLog;
 
@@ -307,26 +307,32 @@ impl<P: Machine> World<P> {
 
         // Observers see a new state only once the records that it depends on are written.
         if !running.has_unwritten() {
-            let status = P::status(Context::new(setup, id), &running.state);
-            if status != node.status {
-                if out.watches() {
-                    let was = node.status.outcome_status;
-                    out.see(Event::Changed { process: id, status: status.clone(), was });
-                }
-                node.status = status;
-            }
+            let cx = Context::new(setup, id);
+            let passed = P::take_passed_states(cx, &mut running.state);
+            let status = P::status(cx, &running.state);
+            reveal(id, &mut node.status, passed, status, out);
         }
 
-        self.grant(id, out);
+        self.grant(setup, id, out);
     }
 
     /// Lets the other transaction write as soon as nothing is locked.
-    fn grant(&mut self, id: ProcessId, out: &mut dyn Observer) {
+    fn grant(&mut self, setup: &Setup, id: ProcessId, out: &mut dyn Observer) {
         let node = &mut self.nodes[id.index()];
-        if node.rival == Rival::Waiting && node.running.is_some() && !node.status.locks {
-            node.rival = Rival::Wrote;
-            out.see(Event::RivalWrote { process: id });
+        let Some(running) = &node.running else { return };
+        if node.rival != Rival::Waiting || node.status.locks {
+            return;
         }
+
+        // A user's handler may leave the status as it was. Without this aside, observers could not
+        // tell that from a handler whose new state, with its locks, still waits for a write.
+        if !setup.is_built_in() && !running.has_unwritten() {
+            let (status, was) = (node.status.clone(), node.status.outcome_status);
+            out.see_aside(Event::Changed { process: id, status, was });
+        }
+
+        node.rival = Rival::Wrote;
+        out.see(Event::RivalWrote { process: id });
     }
 }
 

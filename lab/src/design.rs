@@ -38,7 +38,7 @@ impl Program {
     /// [`Context::me`].
     pub fn last_resource(&self, context: &Context) -> Option<u8> {
         let (_, expression) = self.design.last_resource.as_ref()?;
-        let mut node = Node { role: 0, state: 0, values: [].into(), failure: None };
+        let mut node = Node::new(0);
         let mut out = Outbox::new();
         let named = self.run(context, &mut node, &[], &mut out)?.processes(expression).ok()?;
         named.into_iter().find(|process| context.with_role(Role::Participant).contains(*process))

@@ -34,6 +34,8 @@ pub(crate) struct Run<'a> {
     /// The index of the current function's first local.
     frame: usize,
     operations: u32,
+    /// Whether the handler has sent a READ vote.
+    votes_read: bool,
     /// The position of the current statement.
     at: Position,
     /// The coverage, if it is being recorded.
@@ -63,6 +65,7 @@ impl<'a> Run<'a> {
             locals: vec![],
             frame: 0,
             operations: 0,
+            votes_read: false,
             at: Position { line: 0, column: 0 },
             reached: None,
         }
@@ -133,11 +136,26 @@ impl<'a> Run<'a> {
                 && self.accepts(handler, arguments, from)?
             {
                 self.goes_to(handler.span.at);
-                return self.block(handler.body.as_deref().unwrap_or_default());
+                self.node.passed.clear();
+                let result = self.block(handler.body.as_deref().unwrap_or_default());
+                self.discard_default();
+                return result;
             }
         }
 
         Ok(())
+    }
+
+    /// Discards the states that the handler has passed through, unless their decision stands.
+    fn discard_default(&mut self) {
+        let last = self.node.state;
+        self.node.passed.pop_if(|state| *state == last);
+
+        let info = self.role.states.get(usize::from(last));
+        let stands = info.is_some_and(|info| self.program.decision_stands(self.role.role, info));
+        if !stands || self.votes_read {
+            self.node.passed.clear();
+        }
     }
 
     /// Binds the handler's arguments and evaluates its guard.
@@ -186,6 +204,7 @@ impl Run<'_> {
                 let (again, arguments) = (*again, self.values(arguments)?);
                 for to in self.set(to)? {
                     let message = Message { declaration: *message, arguments: arguments.clone() };
+                    self.votes_read |= self.program.is_read_vote(message.declaration);
                     self.emit(Effect::Send { to, message, again })?;
                 }
                 Ok(())
@@ -278,6 +297,13 @@ impl Run<'_> {
         else {
             return self.fail(Reason::Foreign);
         };
+
+        if matches!(info.standing, Standing::Decided(_)) {
+            self.node.passed = vec![state];
+        } else if code.presumes.is_some() && !self.node.passed.is_empty() {
+            self.node.passed.truncate(1);
+            self.node.passed.push(state);
+        }
 
         let ends = self.program.judge() == Judge::Saga && self.role.role == Role::Orchestrator;
         let notes = [

@@ -12,7 +12,7 @@ mod steps;
 use alloc::{format, string::String, vec, vec::Vec};
 
 use crate::{
-    Diagnostic, Phase, Program, Role, RoleInfo, Span, Standing, StateInfo,
+    Decision, Diagnostic, Phase, Program, Role, RoleInfo, Span, Standing, StateInfo,
     code::{Event, Handler, RoleCode, StatementKind},
     path::{Path, paths},
 };
@@ -68,6 +68,7 @@ impl<'a> Lints<'a, '_> {
         self.timers();
         self.states();
         self.decisions();
+        self.passed_decisions();
         self.unheard();
         self.unhandled_results();
         self.never_run();
@@ -206,6 +207,44 @@ impl<'a> Lints<'a, '_> {
 
         for (span, message, concept) in wrong {
             self.warn(span, message, concept);
+        }
+    }
+
+    /// Warns if a handler leaves a decided state, but its decision counts. The author may have meant
+    /// that state as a default.
+    fn passed_decisions(&mut self) {
+        for way in &self.ways {
+            let (mut decided, mut last, mut votes_read) = (None, None, false);
+            for statement in way.statements() {
+                match statement.kind {
+                    StatementKind::Goto(state) => {
+                        let Some(state) = self.info.states.get(usize::from(state)) else {
+                            continue;
+                        };
+                        if let Standing::Decided(decision) = state.standing {
+                            decided = Some((statement.span, state, decision));
+                        }
+                        last = Some(state);
+                    }
+                    StatementKind::Send { message, .. } => {
+                        votes_read |= self.program.is_read_vote(message);
+                    }
+                    _ => {}
+                }
+            }
+
+            let (Some((span, state, decision)), Some(last)) = (decided, last) else { continue };
+            if !votes_read && self.program.decision_stands(self.info.role, last) {
+                let message = format!(
+                    "The process decides {} here, although the handler ends in `{}`. \
+                     If `{}` is only a default, enter it in the branch that stays there. \
+                     Otherwise end the handler in a decided state, so that the run shows the decision.",
+                    if decision == Decision::Commit { "commit" } else { "abort" },
+                    last.name,
+                    state.name,
+                );
+                self.warnings.push(Diagnostic::warning(span, message, "state-machine"));
+            }
         }
     }
 }

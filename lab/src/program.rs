@@ -12,11 +12,11 @@ use core::{
 };
 
 use crate::{
-    Context, Diagnostic, Failure, Input, Judge, Message, MessageInfo, Node, Outbox, Outcome,
-    Position, Processes, Reason, Record, RecordInfo, Role, RoleInfo, Span, StateInfo, TimerInfo,
-    Value,
+    Context, Decision, Diagnostic, Failure, Input, Judge, Message, MessageInfo, Node, Outbox,
+    Outcome, Position, Processes, Reason, Record, RecordInfo, Role, RoleInfo, Span, Standing,
+    StateInfo, TimerInfo, Value, Vote,
     check::{self, Checked},
-    code::{Event, Expression, RoleCode},
+    code::{Event, Expression, RoleCode, StateCode},
     design::Design,
     evaluate::Run,
     lint,
@@ -231,8 +231,7 @@ impl Program {
     pub fn boot(&self, context: &Context, log: &[Record], out: &mut Outbox) -> Node {
         let has_role = |role: &RoleInfo| context.with_role(role.role).contains(context.me);
         let role = self.roles.iter().position(has_role).and_then(|role| u8::try_from(role).ok());
-        let mut node =
-            Node { role: role.unwrap_or(u8::MAX), state: 0, values: [].into(), failure: None };
+        let mut node = Node::new(role.unwrap_or(u8::MAX));
 
         let result = match self.run(context, &mut node, log, out) {
             Some(run) => run.boot(),
@@ -277,11 +276,47 @@ impl Program {
         self.roles.get(usize::from(node.role))?.states.get(usize::from(node.state))
     }
 
+    /// Removes and returns the states that count although the last handler has left them again: its
+    /// last decided state, and the last state with a presumption after that.
+    #[doc(hidden)] // Only for coordinator-core.
+    pub fn take_passed_states(
+        &self,
+        node: &mut Node,
+    ) -> impl Iterator<Item = &StateInfo> + use<'_> {
+        let role = self.roles.get(usize::from(node.role));
+        let passed = core::mem::take(&mut node.passed).into_iter();
+        passed.filter_map(move |state| role?.states.get(usize::from(state)))
+    }
+
+    /// Returns whether a decision stands if its handler goes on to end in the state `last`. Otherwise
+    /// it was only a default. An orchestrator may return to any state after the end of its saga.
+    pub(crate) fn decision_stands(&self, role: Role, last: &StateInfo) -> bool {
+        match last.standing {
+            Standing::Decided(_) => false,
+            Standing::NotInvolved => true,
+            _ => self.judge == Judge::Saga && role == Role::Orchestrator,
+        }
+    }
+
+    /// Returns whether a message is a READ vote, whose sender has no part in the outcome.
+    pub(crate) fn is_read_vote(&self, message: u8) -> bool {
+        self.messages.get(usize::from(message)).is_some_and(|info| info.vote == Some(Vote::Read))
+    }
+
     /// Returns whether a role has a state of this name that is declared `keeps`.
     pub fn keeps(&self, role: Role, state: &str) -> bool {
-        let roles = self.roles.iter().zip(&self.code).filter(|(info, _)| info.role == role);
-        let mut states = roles.flat_map(|(info, code)| info.states.iter().zip(&code.states));
-        states.any(|(info, code)| code.keeps && info.name == state)
+        self.state_code(role, state).is_some_and(|code| code.keeps)
+    }
+
+    /// Returns the outcome that a role's state of this name `presumes`.
+    #[doc(hidden)] // Only for coordinator-core.
+    pub fn presumption(&self, role: Role, state: &str) -> Option<Decision> {
+        self.state_code(role, state)?.presumes
+    }
+
+    fn state_code(&self, role: Role, state: &str) -> Option<&StateCode> {
+        let (info, code) = self.roles.iter().zip(&self.code).find(|(info, _)| info.role == role)?;
+        code.states.get(info.states.iter().position(|info| info.name == state)?)
     }
 
     /// Returns the names and values of the variables of `node`, omitting `false` and empty sets.

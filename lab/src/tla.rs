@@ -133,6 +133,7 @@ fn dispatch(roles: &[RoleText<'_>]) -> String {
         + &by_role("Awaits(self, s, timer)", &|role| role.awaits())
         + &by_role("Horizon(self, timer)", &|role| role.horizons())
         + &by_role("Outcome(self, state)", &|role| role.outcomes())
+        + &by_role("Uninvolved(self)", &|role| role.uninvolved())
         + &by_role("NodeOK(self, s)", &|role| role.types())
 }
 

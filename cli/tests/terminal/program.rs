@@ -7,6 +7,7 @@ mod bad_input;
 mod blame;
 mod budgets;
 mod causes;
+mod declarations;
 mod endings;
 mod endless;
 mod expiry;

@@ -21,6 +21,7 @@ mod workflow;
 
 use alloc::{format, string::String, vec::Vec};
 
+pub(crate) use atomic_commit::NO_FORGETTING;
 pub use atomic_commit::{AtomicCommitReason, NonTriviality};
 pub use blocking::{Blocking, Bound};
 pub use faults::Unrepaired;

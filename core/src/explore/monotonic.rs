@@ -45,7 +45,7 @@ use super::{
 use crate::{
     checker::{Limits, Progress},
     fault::BUDGET_KINDS,
-    protocol::{ProtocolFamily, Reached},
+    protocol::{ProtocolFamily, Reached, Role},
 };
 
 /// A statement that the monotonic search can prove.
@@ -143,6 +143,11 @@ impl Proof {
             calm,
             is_capped,
         }
+    }
+
+    /// Returns the role of a process whose decision no state may have declared, in any run so far.
+    pub(super) fn undeclared_decider(&self) -> Option<Role> {
+        self.search.as_ref().ok()?.undeclared_decider()
     }
 
     /// Gives the next probe a turn, and returns its progress. Its counterexample replaces any result

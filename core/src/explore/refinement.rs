@@ -23,7 +23,7 @@ use crate::{
     analysis::verdict::PropertySet,
     checker::{Limit, Progress, Search, SearchOutcome},
     num::bounded,
-    protocol::Reached,
+    protocol::{Reached, Role},
     scenario::{Draft, Environment},
     simulate::steer,
 };
@@ -43,6 +43,8 @@ pub(super) trait OneSearch: Exploration {
     fn unproved(&self) -> PropertySet;
     /// Returns whether the order of a broadcast may have told participants apart.
     fn has_split_broadcast(&self) -> bool;
+    /// Returns the role of a process whose decision no state has declared, in any run so far.
+    fn undeclared_decider(&self) -> Option<Role>;
 }
 
 pub(super) fn start(query: Query, target: Target, recipe: Recipe) -> Box<dyn OneSearch> {
@@ -336,5 +338,9 @@ impl<const W: usize> OneSearch for Refinement<W> {
 
     fn has_split_broadcast(&self) -> bool {
         self.search.model().0.has_split_broadcast()
+    }
+
+    fn undeclared_decider(&self) -> Option<Role> {
+        self.search.model().0.undeclared_decider()
     }
 }

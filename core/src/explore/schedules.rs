@@ -64,7 +64,7 @@ use super::{
 use crate::{
     analysis::verdict::PropertySet,
     fault::{Budget, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
+    protocol::{ProcessId, ProcessSet, Protocol, Reached, Role, Setup, Work},
     protocols::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
@@ -381,6 +381,11 @@ impl Schedules {
     /// Returns the coverage of the Lab program so far.
     pub(super) const fn reached(&self) -> &Reached {
         &self.transitions.reached
+    }
+
+    /// Returns the role of a process whose decision no state has declared, in any run so far.
+    pub(super) const fn undeclared_decider(&self) -> Option<Role> {
+        self.environments.undeclared_decider
     }
 
     /// See [`Processes::has_split_broadcast`].

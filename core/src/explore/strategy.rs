@@ -27,7 +27,7 @@ use super::{
 use crate::{
     analysis::verdict::{PropertySet, RUNS},
     checker::Progress,
-    protocol::{Program, Reached},
+    protocol::{Program, Reached, Role},
 };
 
 /// The number of states after which the exact search gives way to a reduced one.
@@ -106,6 +106,8 @@ pub(super) struct Strategy {
     pub(super) unproved: PropertySet,
     /// The claim that the monotonic search has proved, if that is how the query was answered.
     pub(super) proved: Option<Claim>,
+    /// The role of a process whose decision no state has declared, in any run so far.
+    pub(super) undeclared_decider: Option<Role>,
     /// The number of turns so far.
     turns: u64,
     progress: Progress,
@@ -157,6 +159,7 @@ impl Strategy {
             answer: QueryResult::Unfinished,
             unproved: PropertySet::MAX,
             proved: None,
+            undeclared_decider: None,
             turns: 0,
             progress: NO_PROGRESS,
             reached: Reached::new(),
@@ -221,6 +224,7 @@ impl Strategy {
         let Some(search) = &mut self.search else { return };
         self.progress = search.advance(TURN);
         self.reached.extend(search.reached());
+        self.undeclared_decider = self.undeclared_decider.or(search.undeclared_decider);
         match search.answer() {
             QueryResult::Unfinished => return,
             QueryResult::Limit(limit) => {
@@ -267,6 +271,7 @@ impl Strategy {
                 if is_alone || answer == QueryResult::None {
                     self.progress = progress;
                     self.reached.extend(proof.reached());
+                    self.undeclared_decider = proof.undeclared_decider();
                 }
 
                 match answer {

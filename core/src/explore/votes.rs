@@ -11,7 +11,7 @@ use super::{
 use crate::{
     analysis::verdict::PropertySet,
     checker::Progress,
-    protocol::{Program, Protocol, Reached, Setup, WorkOutcome},
+    protocol::{Program, Protocol, Reached, Role, Setup, WorkOutcome},
     protocols::Visit,
     scenario::{Draft, Scenario},
 };
@@ -94,6 +94,8 @@ pub(super) struct EveryVote {
     answer: QueryResult,
     /// The properties that an inconclusive search could not prove.
     pub(super) unproved: PropertySet,
+    /// The role of a process whose decision no state has declared, in any run so far.
+    pub(super) undeclared_decider: Option<Role>,
     progress: Progress,
     reached: Reached,
 }
@@ -135,6 +137,7 @@ impl EveryVote {
             is_approximate: false,
             answer: QueryResult::None,
             unproved: 0,
+            undeclared_decider: None,
             progress: NO_PROGRESS,
             reached: Reached::new(),
         })
@@ -190,6 +193,7 @@ impl Exploration for EveryVote {
         let progress = together(&self.progress, search.advance(states));
         self.is_approximate |= self.counted_restarts() != before;
         self.reached.extend(search.reached());
+        self.undeclared_decider = self.undeclared_decider.or(search.undeclared_decider());
 
         let (answer, unproved) = self.result(&mut *search);
         match answer {

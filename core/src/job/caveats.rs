@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Job;
 use crate::{
     explore::{QueryResult, Target, Timing},
+    protocol::Role,
     report::{NoteReport, given_run},
     scenario::Link,
 };
@@ -47,6 +48,9 @@ pub enum SearchCaveatKind {
     KnownMistake,
     /// The goal asks a process for a state that its role lacks.
     LackingState,
+    /// A process of a user's protocol can leave the transaction without entering a decided state, so
+    /// the outcome on which it acts is not checked.
+    UndeclaredDecision,
 }
 
 impl Job {
@@ -75,7 +79,34 @@ impl Job {
                 link,
             }
         });
-        [given, self.mistake_caveat(), early].into_iter().flatten().collect()
+        [given, self.mistake_caveat(), early, self.decision_caveat()]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
+    fn decision_caveat(&self) -> Option<ScriptCaveat> {
+        if !self.has_notes || !self.check.target.is_about_properties() {
+            return None;
+        }
+
+        let subject = match self.check.undeclared_decider? {
+            Role::Participant => "A participant that has voted YES",
+            Role::Client => "A client whose transaction has begun",
+            Role::Orchestrator => "The orchestrator of a saga that has begun",
+            Role::Bus => "The bus of a saga that has begun",
+            _ => "The coordinator, after logging a decision that another process still needs,",
+        };
+        Some(ScriptCaveat {
+            kind: SearchCaveatKind::UndeclaredDecision,
+            undecided: true,
+            sentence: format!(
+                "{subject} may become `not involved` without having decided, so its outcome was not checked. \
+                 End the handler that decides in a state that is `decided commit` or `decided abort`."
+            ),
+            why: None,
+            link: None,
+        })
     }
 
     fn mistake_caveat(&self) -> Option<ScriptCaveat> {

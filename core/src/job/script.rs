@@ -29,11 +29,11 @@ impl JobReport {
                 .any(|warning| warning.kind == ScriptWarningKind::UnsettledCondition)
     }
 
-    /// Returns a script's caveats and warnings as notes, for a view with one list. The warnings of
-    /// a run that was found are left to its explanation.
+    /// Returns the caveats and warnings about a script or a program as notes, for a view with one
+    /// list. The warnings of a run that was found are left to its explanation.
     pub fn script_notes(&self) -> Vec<NoteReport> {
-        let caveats =
-            self.caveats.iter().filter(|caveat| caveat.kind == SearchCaveatKind::SkippedWrite);
+        let kinds = [SearchCaveatKind::SkippedWrite, SearchCaveatKind::UndeclaredDecision];
+        let caveats = self.caveats.iter().filter(|caveat| kinds.contains(&caveat.kind));
         let caveats = caveats.cloned().map(|ScriptCaveat { sentence, why, link, .. }| NoteReport {
             kind: NoteKind::Caveat,
             sentence,

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use coordinator_lab as lab;
 use coordinator_workflow::{Task, Workflow};
 
-use super::{ROLES, role_of};
+use super::{ROLES, decision_of, role_of};
 use crate::{
     num::bounded,
-    protocol::{ProcessId, Program, Setup},
+    protocol::{Decision, Note, ProcessId, Program, Role, Setup},
 };
 
 /// The queries that need the Lab's evaluator. They are called through pointers, so that a page that
@@ -109,12 +109,38 @@ impl Setup {
 
     /// Returns whether a process can be waiting for acknowledgements in the named state.
     pub(crate) fn may_keep_decision(&self, id: ProcessId, state: &str) -> bool {
+        let Some(program) = &self.program else { return true };
         let own = self.processes[id.index()].role;
-        self.program.as_ref().is_none_or(|program| {
-            program.external().is_some_and(|external| external.declarations.keeps(own, state))
-                || ROLES
-                    .into_iter()
-                    .any(|role| role_of(role) == own && program.checked().keeps(role, state))
+        match program.external() {
+            Some(external) => external.declarations.entry_notes(own, state).contains(&Note::Keeps),
+            None => lab_role(own).is_some_and(|role| program.checked().keeps(role, state)),
+        }
+    }
+
+    /// Returns the outcome that a program's process `presumes` in the named state.
+    pub(crate) fn presumption(&self, id: ProcessId, state: &str) -> Option<Decision> {
+        let (program, own) = (self.program.as_ref()?, self.processes[id.index()].role);
+        let Some(external) = program.external() else {
+            return program.checked().presumption(lab_role(own)?, state).map(decision_of);
+        };
+        external.declarations.entry_notes(own, state).iter().rev().find_map(|note| match note {
+            Note::Forgot { presumption } => Some(*presumption),
+            _ => None,
         })
     }
+
+    /// Returns whether the processes run a program in which no state `keeps` or `presumes`.
+    pub(crate) fn declares_no_forgetting(&self) -> bool {
+        let Some(program) = &self.program else { return false };
+        let is_plain =
+            |id, state| !self.may_keep_decision(id, state) && self.presumption(id, state).is_none();
+        self.ids().all(|id| {
+            let states = program.role_states(self.processes[id.index()].role);
+            states.is_some_and(|states| states.into_iter().all(|state| is_plain(id, state)))
+        })
+    }
+}
+
+fn lab_role(role: Role) -> Option<lab::Role> {
+    ROLES.into_iter().find(|candidate| role_of(*candidate) == role)
 }

@@ -52,6 +52,10 @@ impl Machine for Erased {
         cx.setup.code.0.tally(cx, node, awaited)
     }
 
+    fn take_passed_states(cx: AnyContext<'_>, node: &mut AnyNode) -> Vec<Status> {
+        cx.setup.code.0.take_passed_states(cx, node)
+    }
+
     fn variables(cx: AnyContext<'_>, node: &AnyNode) -> Vec<Fact> {
         cx.setup.code.0.variables(cx, node)
     }
@@ -124,6 +128,7 @@ trait Operations: Sync {
     fn status(&self, cx: AnyContext<'_>, node: &AnyNode) -> Status;
     fn awaits(&self, cx: AnyContext<'_>, node: &AnyNode, timer: u8) -> ProcessSet;
     fn tally(&self, cx: AnyContext<'_>, node: &AnyNode, awaited: ProcessSet) -> Option<Tally>;
+    fn take_passed_states(&self, cx: AnyContext<'_>, node: &mut AnyNode) -> Vec<Status>;
     fn line(&self, node: &AnyNode) -> Option<u32>;
     fn variables(&self, cx: AnyContext<'_>, node: &AnyNode) -> Vec<Fact>;
     fn reached_by_boot(&self, cx: AnyContext<'_>, log: &[AnyRecord]) -> Reached;
@@ -161,6 +166,11 @@ impl<M: Machine> Operations for Of<M> {
 
     fn tally(&self, cx: AnyContext<'_>, node: &AnyNode, awaited: ProcessSet) -> Option<Tally> {
         M::tally(known_context(cx), state::<M>(node), awaited)
+    }
+
+    fn take_passed_states(&self, cx: AnyContext<'_>, node: &mut AnyNode) -> Vec<Status> {
+        let node: &mut dyn Any = &mut *node.0;
+        M::take_passed_states(known_context(cx), node.downcast_mut().expect(ONE_RUN))
     }
 
     fn line(&self, node: &AnyNode) -> Option<u32> {

@@ -16,11 +16,11 @@ use core::hash::{Hash, Hasher};
 use coordinator_lab::{self as lab, Position};
 
 use crate::{
-    program::ANY_PROGRAM,
+    program::{ANY_PROGRAM, decision_of},
     protocol::{
-        self, Decision, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase,
-        Process, ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached,
-        RecordInfo, Setup, Status, Timer, Work, WorkOutcome,
+        self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Process,
+        ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached, RecordInfo,
+        Setup, Status, Timer, Work, WorkOutcome,
     },
 };
 
@@ -143,13 +143,12 @@ impl protocol::Machine for Scripted {
             facts.push(Fact::new("broken at", FactValue::Word(failure.to_string().into())));
         }
 
-        let outcome_status = match state.standing {
-            lab::Standing::Undecided | lab::Standing::Parked => OutcomeStatus::Undecided,
-            lab::Standing::InDoubt => OutcomeStatus::InDoubt,
-            lab::Standing::Decided(decision) => OutcomeStatus::Decided(decision_of(decision)),
-            lab::Standing::NotInvolved => OutcomeStatus::NotInvolved,
-        };
-        Status { state: Cow::Owned(state.name.clone()), outcome_status, locks: state.locks, facts }
+        status_of(state, facts)
+    }
+
+    fn take_passed_states(cx: Cx<'_>, node: &mut lab::Node) -> Vec<Status> {
+        let passed = cx.program().checked().take_passed_states(node);
+        passed.map(|state| status_of(state, Vec::new())).collect()
     }
 
     fn awaits(cx: Cx<'_>, node: &lab::Node, timer: u8) -> ProcessSet {
@@ -299,16 +298,19 @@ impl<'a> protocol::Context<'a, Scripted> {
     }
 }
 
+fn status_of(state: &lab::StateInfo, facts: Vec<Fact>) -> Status {
+    let outcome_status = match state.standing {
+        lab::Standing::Undecided | lab::Standing::Parked => OutcomeStatus::Undecided,
+        lab::Standing::InDoubt => OutcomeStatus::InDoubt,
+        lab::Standing::Decided(decision) => OutcomeStatus::Decided(decision_of(decision)),
+        lab::Standing::NotInvolved => OutcomeStatus::NotInvolved,
+    };
+    Status { state: Cow::Owned(state.name.clone()), outcome_status, locks: state.locks, facts }
+}
+
 fn tell_failure(node: &lab::Node, out: &mut Out) {
     if let Some(lab::Failure { at, reason }) = node.failure() {
         out.note(Note::Broken { line: at.line, column: at.column, why: reason.sentence() });
-    }
-}
-
-const fn decision_of(decision: lab::Decision) -> Decision {
-    match decision {
-        lab::Decision::Commit => Decision::Commit,
-        lab::Decision::Abort => Decision::Abort,
     }
 }
 

@@ -10,7 +10,7 @@ use super::{
     interventions,
 };
 use crate::{
-    analysis::verdict::PropertyKind,
+    analysis::verdict::{NO_FORGETTING, PropertyKind},
     explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
     protocol::{ProtocolFamily, WorkOutcome},
 };
@@ -158,6 +158,13 @@ impl PropertyReport {
             Finding::Open => "The search ended early because another property is violated.",
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
+                None if info.id == "FORGET"
+                    && check.query.scenario.setup().declares_no_forgetting() =>
+                {
+                    let result =
+                        if is_safety { PropertyResult::NotChecked } else { PropertyResult::Holds };
+                    return row(result, Some(NO_FORGETTING.into()));
+                }
                 None if is_safety && *kind == PropertyKind::Both => {
                     "Partly checked: the search found no safety violation, but did not check whether every run finishes."
                 }

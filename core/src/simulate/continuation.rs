@@ -69,7 +69,7 @@ pub(crate) fn early_stop(trace: &Trace) -> Option<EarlyStop> {
 
     let longer = &simulation.trace;
     let last_step = |end: u32, is_wanted: fn(&Event) -> bool| {
-        (trace.len()..end).rfind(|step| longer.events_of(*step).iter().any(is_wanted))
+        (trace.len()..end).rfind(|step| longer.events_without_asides(*step).any(is_wanted))
     };
     let decision = last_step(longer.len(), is_decision);
     let is_blocked = decision.is_none() && !trace.blocked_at(trace.len()).is_empty();
@@ -130,7 +130,7 @@ fn longest_pause(trace: &Trace, steps: impl Iterator<Item = u32>, mut changed_at
     for step in steps {
         let now = trace.at(step + 1);
         longest = longest.max(now.0 - changed_at.0);
-        if trace.events_of(step).iter().any(is_change) {
+        if trace.events_without_asides(step).any(is_change) {
             changed_at = now;
         }
     }

@@ -12,7 +12,7 @@ use crate::{
     event::Event,
     program::AttemptHorizons,
     protocol::{AnyMessage, Erased, ProcessId, RefusalsLeft, Setup, Work, WorkOutcome},
-    world::{Action, Node, StableLog, World},
+    world::{Action, Node, Observer, StableLog, World},
 };
 
 /// The maximum number of (state, input) pairs to try.
@@ -45,7 +45,7 @@ pub(super) fn outlook(
         for begun in world.node(id).running.iter().flat_map(|running| &running.work) {
             add(&mut closure.inputs[id.index()], Input::Work(*begun, work.outcome_of(id, *begun)));
         }
-        closure.complete(id, vec![]);
+        closure.complete(id, WithoutAsides::default());
     }
 
     for _ in 0..MAX_REACTIONS {
@@ -62,6 +62,22 @@ enum Input {
     Message(ProcessId, AnyMessage),
     Work(Work, WorkOutcome),
     Timeout(u8),
+}
+
+/// Collects the events of a reaction. The outlook can prolong a run, which no aside may do.
+#[derive(Default)]
+struct WithoutAsides(Vec<Event>);
+
+impl Observer for WithoutAsides {
+    fn watches(&self) -> bool {
+        true
+    }
+
+    fn see(&mut self, event: Event) {
+        self.0.push(event);
+    }
+
+    fn see_aside(&mut self, _event: Event) {}
 }
 
 struct Closure<'a> {
@@ -108,7 +124,7 @@ impl Closure<'_> {
         };
 
         self.scratch.put(id, node);
-        let mut events = vec![];
+        let mut events = WithoutAsides::default();
         // The world refuses a timer that is not armed in this state.
         if self.scratch.apply(self.setup, &action, &mut events).is_ok() {
             self.complete(id, events);
@@ -118,14 +134,14 @@ impl Closure<'_> {
 
     /// Carries out the effects of a process, and records its new state and the inputs that it has
     /// made possible.
-    fn complete(&mut self, id: ProcessId, mut events: Vec<Event>) {
+    fn complete(&mut self, id: ProcessId, mut events: WithoutAsides) {
         while self.scratch.apply(self.setup, &Action::Advance(id), &mut events).is_ok() {}
         while let Some(flight) = self.scratch.take_flight() {
             add(&mut self.inputs[flight.to.index()], Input::Message(flight.from, flight.message));
         }
 
         let inputs = &mut self.inputs[id.index()];
-        for event in events {
+        for event in events.0 {
             match event {
                 Event::WorkBegan { work, .. } => match self.work.future_outcome(id, work) {
                     Some(outcome) => add(inputs, Input::Work(work, outcome)),

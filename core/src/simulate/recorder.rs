@@ -21,6 +21,11 @@ impl Observer for Recorder<'_> {
         self.trace.events.push(event);
     }
 
+    fn see_aside(&mut self, event: Event) {
+        self.trace.asides.push(self.trace.events.len());
+        self.see(event);
+    }
+
     fn see_citations(&mut self, process: ProcessId, citations: &[Citation]) {
         let step = self.trace.len() - 1;
         self.trace.citations.extend(citations.iter().map(|citation| (step, process, *citation)));

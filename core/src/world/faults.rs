@@ -46,7 +46,7 @@ impl<P: Machine> World<P> {
                 Ok(())
             }
             Fault::Heal => Err(ActionError::NotCut),
-            Fault::Rival(id) => self.rival(id, out),
+            Fault::Rival(id) => self.rival(setup, id, out),
             Fault::Fail { process, .. } => {
                 out.see(Event::Fault { process, fault: *fault });
                 Ok(())
@@ -196,7 +196,12 @@ impl<P: Machine> World<P> {
         Ok(())
     }
 
-    fn rival(&mut self, id: ProcessId, out: &mut dyn Observer) -> Result<(), ActionError> {
+    fn rival(
+        &mut self,
+        setup: &Setup,
+        id: ProcessId,
+        out: &mut dyn Observer,
+    ) -> Result<(), ActionError> {
         let node = &mut self.nodes[id.index()];
         if node.running.is_none() {
             return Err(ActionError::Down(id));
@@ -207,7 +212,7 @@ impl<P: Machine> World<P> {
 
         node.rival = Rival::Waiting;
         out.see(Event::RivalWaits { process: id });
-        self.grant(id, out);
+        self.grant(setup, id, out);
         Ok(())
     }
 }

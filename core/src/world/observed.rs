@@ -1,7 +1,8 @@
 //! The observable forms of effects and states.
 
-use alloc::vec;
+use alloc::{vec, vec::Vec};
 
+use super::Observer;
 use crate::{
     event::{Event, Planned},
     protocol::{Effect, Machine, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status},
@@ -14,6 +15,32 @@ pub(crate) fn unobserved(state: &'static str) -> Status {
         outcome_status: OutcomeStatus::Undecided,
         locks: false,
         facts: vec![],
+    }
+}
+
+/// Reports that a process has gone from the status `shown` through `passed` to `status`.
+pub(super) fn reveal(
+    process: ProcessId,
+    shown: &mut Status,
+    passed: Vec<Status>,
+    status: Status,
+    out: &mut dyn Observer,
+) {
+    let has_left = !passed.is_empty();
+    let mut was = shown.outcome_status;
+    for status in passed {
+        let next = status.outcome_status;
+        out.see_aside(Event::Changed { process, status, was });
+        was = next;
+    }
+
+    if status != *shown {
+        if out.watches() {
+            out.see(Event::Changed { process, status: status.clone(), was });
+        }
+        *shown = status;
+    } else if has_left {
+        out.see_aside(Event::Changed { process, status, was });
     }
 }
 

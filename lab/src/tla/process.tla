@@ -2,7 +2,7 @@
 \* The effects that a process can request, which are executed in order. `s` holds its state, its variables,
 \* its armed timers (each with its `attempt`) and whether it is preparing.
 
-Goto(s, state) == [s EXCEPT !.state = state]
+Goto(s, state) == [s EXCEPT !.state = state, !.entered = Append(@, state)]
 
 Arm(s, timer, fired) ==
     [s EXCEPT !.timers = {armed \in @ : armed[1] # timer} \cup {<<timer, fired>>}]

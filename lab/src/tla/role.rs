@@ -157,7 +157,8 @@ impl<'p> RoleText<'p> {
 
         let state = quoted(&self.info.states[0].name);
         let mut fields = vec![format!(
-            "[state |-> {state}, todo |-> <<>>, timers |-> {{}}, prepares |-> FALSE, fired |-> 0"
+            "[state |-> {state}, todo |-> <<>>, timers |-> {{}}, prepares |-> FALSE, fired |-> 0,\n \
+             entered |-> <<>>, passed |-> {{}}"
         )];
         let is_read = |known: &String| values.iter().any(|(_, _, value)| value.contains(known));
 
@@ -212,6 +213,13 @@ impl<'p> RoleText<'p> {
         };
         let (commit, abort) = (of(Decision::Commit), of(Decision::Abort));
         format!("{commit}{{\"commit\"}}\nELSE {abort}{{\"abort\"}}\nELSE {{}}")
+    }
+
+    /// Returns the states that are `not involved`.
+    pub(super) fn uninvolved(self) -> String {
+        let states = self.info.states.iter().filter(|it| it.standing == Standing::NotInvolved);
+        let states: Vec<String> = states.map(|state| quoted(&state.name)).collect();
+        format!("{{{}}}", states.join(", "))
     }
 
     /// Returns the type invariant for the role's states and variables.

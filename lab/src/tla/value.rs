@@ -182,7 +182,8 @@ pub(super) fn quoted(name: &str) -> String {
 /// TLA+.
 pub(super) fn field(name: &str) -> String {
     let name = identifier(name);
-    let is_taken = ["state", "todo", "timers", "prepares", "fired"].contains(&name.as_str())
+    let is_taken = ["state", "todo", "timers", "prepares", "fired", "entered", "passed"]
+        .contains(&name.as_str())
         || name.bytes().all(|byte| byte.is_ascii_uppercase());
     if is_taken { name + "_" } else { name }
 }

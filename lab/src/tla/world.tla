@@ -10,15 +10,25 @@ VARIABLES
 
 vars == <<node, disk, msgs, faults, seen>>
 
+HasUnwritten(s) == \E place \in DOMAIN s.todo : s.todo[place][1] \in {"force", "append"}
+
 Decided(p, s, votes) ==
-    IF \/ \E place \in DOMAIN s.todo : s.todo[place][1] \in {"force", "append"}
-       \/ <<p, "read">> \in votes
+    IF HasUnwritten(s) \/ <<p, "read">> \in votes
     THEN {}
-    ELSE {<<p, outcome>> : outcome \in Outcome(p, s.state)}
+    ELSE {<<p, outcome>> : outcome \in Outcome(p, s.state) \cup s.passed}
+
+\* If a handler ends in a state that is not involved, its last decided state counts, unless it votes READ.
+Passed(p, s) ==
+    LET decided == {place \in DOMAIN s.entered : Outcome(p, s.entered[place]) # {}}
+        sends == {place \in DOMAIN s.todo : s.todo[place][1] = "send"}
+    IN  IF \/ decided = {} \/ s.state \notin Uninvolved(p)
+           \/ \E place \in sends : "read" \in Vote(s.todo[place][2][1])
+        THEN {}
+        ELSE Outcome(p, s.entered[CHOOSE place \in decided : \A other \in decided : other <= place])
 
 \* Updates a process's state. A decision counts once every record before it is written.
 Becomes(p, s, history) ==
-    /\ node' = [node EXCEPT ![p] = s]
+    /\ node' = [node EXCEPT ![p] = IF HasUnwritten(s) THEN s ELSE [s EXCEPT !.passed = {}]]
     /\ seen' = [history EXCEPT !.decisions = @ \cup Decided(p, s, history.votes)]
 
 \* The handlers treat all attempts from a timer's horizon on alike, so counting stops there.
@@ -26,7 +36,9 @@ Capped(p, armed) ==
     IF armed[2] > Horizon(p, armed[1]) THEN <<armed[1], Horizon(p, armed[1])>> ELSE armed
 
 Answer(p, s, input, from, data) ==
-    [On(p, s, input, from, data) EXCEPT !.fired = 0, !.timers = {Capped(p, armed) : armed \in @}]
+    LET after == On(p, s, input, from, data)
+    IN  [after EXCEPT !.fired = 0, !.timers = {Capped(p, armed) : armed \in @},
+                      !.entered = <<>>, !.passed = Passed(p, after)]
 
 Init ==
     /\ node = [p \in Processes |-> Answer(p, New(p), "start", p, <<>>)]

@@ -276,3 +276,18 @@ fn a_counter_that_something_else_bounds() {
     assert_eq!(count("on DO { if left > 0 { id += 1 } }"), 1);
     assert_eq!(count("on DO { id += 1; goto B }"), 1);
 }
+
+#[test]
+fn a_decision_that_a_handler_leaves_at_once() {
+    let ends = "if silent == {} { end() } else { goto ABORT; arm acknowledgements }";
+    warns(
+        &[(ends, "goto ABORT; if silent == {} { end() } else { arm acknowledgements }")],
+        &["63:7: The process decides abort here, although the handler ends in `END`. \
+           If `ABORT` is only a default, enter it in the branch that stays there. \
+           Otherwise end the handler in a decided state, so that the run shows the decision."],
+    );
+
+    let defaults =
+        include_str!("../../../tests/protocols/verdicts/correct/overwrites-a-default.lab");
+    assert!(!told(program(defaults).warnings()).concat().contains("The process decides"));
+}

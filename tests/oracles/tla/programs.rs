@@ -229,3 +229,14 @@ fn a_mistake_at_a_later_attempt_is_found() {
         assert!(why.contains(r#""invariant_name": "AC1"#), "{why}");
     }
 }
+
+#[test]
+fn a_decision_that_a_handler_passes_through_counts() {
+    let wrong = include_str!("../../protocols/verdicts/wrong/aborts-alone.lab");
+    let why = theirs("passed", &module(&scenario(wrong, &[Done]), LOSS, Timing::Synchronous));
+    let why = why.expect_err("it aborts alone");
+    assert!(why.contains(r#""invariant_name": "AC1"#), "{why}");
+
+    let correct = include_str!("../../protocols/verdicts/correct/overwrites-a-default.lab");
+    agrees("default", correct, &[ReadOnly, Done], Budget::NONE, Timing::Synchronous);
+}

@@ -18,6 +18,7 @@ mod goal_expressions;
 mod job;
 mod mistakes;
 mod model;
+mod monitor;
 mod production;
 mod program;
 mod protocol;

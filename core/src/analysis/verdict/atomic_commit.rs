@@ -7,6 +7,7 @@ mod reason;
 mod votes;
 
 pub(super) use observations::Observations;
+pub(crate) use reason::NO_FORGETTING;
 pub use reason::{AtomicCommitReason, NonTriviality};
 
 use super::{

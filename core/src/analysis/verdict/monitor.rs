@@ -116,7 +116,7 @@ impl Monitor {
 
     /// Returns an event with the same effect on every monitor, but without the details that no rule
     /// reads.
-    pub(crate) fn essence(mut event: Event) -> Event {
+    pub(crate) fn essence(setup: &Setup, mut event: Event) -> Event {
         match &mut event {
             Event::Changed { status, was, .. } => {
                 status.facts = Vec::new();
@@ -129,7 +129,9 @@ impl Monitor {
             }
             Event::Wrote { name, purpose, .. } => {
                 *name = "".into();
-                *purpose = Purpose::Prepare;
+                if *purpose != Purpose::Decision || setup.is_built_in() {
+                    *purpose = Purpose::Prepare;
+                }
             }
             Event::Armed { timer, .. } | Event::TimedOut { timer, .. } => timer.attempt = 0,
             Event::Crashed { lost_records, .. } => *lost_records = 0,
@@ -328,6 +330,18 @@ impl Monitor {
     pub fn is_undecided(&self) -> bool {
         self.faults().unrepaired().is_none()
             && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
+    }
+
+    /// Returns the role of a user's process that has become `not involved` without ever entering a
+    /// decided state, although its decision matters. It may have acted on an outcome that no rule has
+    /// seen, because a kit reports only the last state of a handler.
+    pub(crate) const fn undeclared_decider(&self) -> Option<Role> {
+        match &self.memory {
+            Memory::AtomicCommit(observed) => observed.undeclared_decider,
+            Memory::Transactions(observed) => observed.undeclared_decider,
+            Memory::Saga(observed) => observed.undeclared_decider,
+            Memory::Workflow(_) => None,
+        }
     }
 
     /// Returns the participants that have voted YES and never decided, whatever their states

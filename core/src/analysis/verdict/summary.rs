@@ -9,7 +9,7 @@
 //! report is only a suspicion, to be confirmed by the simulator.
 
 use super::{Monitor, PropertySet};
-use crate::protocol::ProtocolFamily;
+use crate::protocol::{ProtocolFamily, Role};
 
 // Without this, a new rule that compares processes would be proved without ever being checked.
 const _: () = assert!(
@@ -35,6 +35,10 @@ impl Summary {
     pub(super) const IN_DOUBT: u8 = 1 << 4;
     /// A coordinator is waiting for acknowledgements.
     pub(super) const KEEPS: u8 = 1 << 5;
+    /// A participant or a coordinator has left with [an undeclared decision](Monitor::undeclared_decider).
+    /// The coordinator's matters only to a process in doubt.
+    pub(super) const PARTICIPANT_LEFT: u8 = 1 << 6;
+    pub(super) const COORDINATOR_LEFT: u8 = 1 << 7;
 
     /// Returns the summary of both groups of processes.
     pub(crate) const fn union(self, other: Self) -> Self {
@@ -44,8 +48,20 @@ impl Summary {
     /// Removes the facts that cannot contribute to a violation, given the union of every summary
     /// that can occur.
     pub(crate) const fn for_safety(self, possible: Self) -> Self {
-        let doubt = if possible.facts & Self::FORGOT == 0 { Self::IN_DOUBT } else { 0 };
+        let needs_doubt = possible.facts & (Self::FORGOT | Self::COORDINATOR_LEFT) != 0;
+        let doubt = if needs_doubt { 0 } else { Self::IN_DOUBT };
         Self { facts: self.facts & !(doubt | Self::KEEPS), ..self }
+    }
+
+    /// Like [`Monitor::undeclared_decider`], given the union of the summaries of all processes.
+    pub(crate) const fn undeclared_decider(self) -> Option<Role> {
+        if self.facts & Self::PARTICIPANT_LEFT != 0 {
+            Some(Role::Participant)
+        } else if self.facts & Self::COORDINATOR_LEFT != 0 && self.facts & Self::IN_DOUBT != 0 {
+            Some(Role::Coordinator)
+        } else {
+            None
+        }
     }
 
     /// Removes everything but the facts that [`Self::is_waiting`] reads.

@@ -23,7 +23,7 @@ use super::{
     rule::{Judgement, Rule},
 };
 use crate::{
-    protocol::{ANOMALIES, Decision, ProcessSet, ProtocolFamily},
+    protocol::{ANOMALIES, Decision, ProcessSet, ProtocolFamily, Setup},
     trace::Trace,
 };
 
@@ -34,7 +34,7 @@ const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| agreement(observed).into()),
     (Safety, |observed, _, _| serialisability(observed).into()),
     (Safety, |observed, _, _| no_dirty_read(observed).into()),
-    (Safety, |observed, _, _| read_your_writes(observed).into()),
+    (Safety, |observed, setup, _| read_your_writes(observed, setup).into()),
     (Liveness, |observed, _, future| {
         TransactionReason::Termination(Termination::of(
             observed.unfinished(),
@@ -101,8 +101,8 @@ fn no_dirty_read(observed: &Observations) -> TransactionReason {
     }
 }
 
-fn read_your_writes(observed: &Observations) -> TransactionReason {
-    match observed.unseen() {
+fn read_your_writes(observed: &Observations, setup: &Setup) -> TransactionReason {
+    match observed.unseen(setup) {
         Some((reader, key)) => TransactionReason::OwnWriteUnseen { reader, key },
         None => TransactionReason::OwnWritesSeen,
     }

@@ -16,6 +16,7 @@ use crate::{
     analysis::verdict::{Conflicts, PropertySet},
     checker::{Limit, Progress, SearchOutcome},
     explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
+    protocol::Role,
 };
 
 /// The number of suspected violations to replay before the result is inconclusive.
@@ -53,6 +54,7 @@ pub(super) struct Space {
     conflicts: Conflicts,
     /// The properties that each global monitor reports as violated.
     violated: Vec<PropertySet>,
+    undeclared_decider: Option<Role>,
     transitions: u64,
     // Buffers, which avoid allocations for each state.
     locals: Vec<u32>,
@@ -127,6 +129,10 @@ impl MonotonicSearch {
         QueryResult::Limit(limit.into())
     }
 
+    pub(super) fn undeclared_decider(&self) -> Option<Role> {
+        self.space.as_ref()?.undeclared_decider
+    }
+
     pub(super) fn progress(&self) -> Progress {
         let progress = Progress { outcome: self.outcome, ..NO_PROGRESS };
         self.space.as_ref().map_or(progress, |space| Progress {
@@ -155,6 +161,7 @@ impl Space {
             frontier: BinaryHeap::new(),
             suspects: vec![],
             violated: vec![],
+            undeclared_decider: None,
             transitions: 0,
             locals: vec![],
             networks: vec![],
@@ -214,8 +221,13 @@ impl Space {
     fn suspected(&mut self, state: &State) -> PropertySet {
         let Builder { global, monitors, setup, .. } = &self.model.builder;
         if global.is_none() {
-            return self.conflicts.suspected(self.model.summary(&state.locals));
+            let summary = self.model.summary(&state.locals);
+            self.undeclared_decider = self.undeclared_decider.or(summary.undeclared_decider());
+            return self.conflicts.suspected(summary);
         }
+
+        let monitor = monitors.known.value(state.monitor);
+        self.undeclared_decider = self.undeclared_decider.or(monitor.undeclared_decider());
 
         let new = &monitors.known.values()[self.violated.len()..];
         self.violated.extend(new.iter().map(|it| it.violated(setup)));

@@ -270,7 +270,7 @@ impl Tabulation {
         let events = reaction.events.into_iter().filter(Monitor::depends_on);
         let label = self.labels.number(Label {
             sent: reaction.sent.into(),
-            events: events.map(Monitor::essence).collect(),
+            events: events.map(|event| Monitor::essence(&self.setup, event)).collect(),
             reached: reaction.reached.difference(&self.covered).copied().collect(),
         });
         self.transitions += 1;

@@ -12,7 +12,7 @@ use crate::{
     analysis::verdict::{Monitor, PropertySet},
     event::{Event, Loss, MessageId},
     fault::{Budget, FAULTS, FaultKind},
-    protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
+    protocol::{Decision, Names, ProcessId, ProcessSet, Role, Setup},
 };
 
 /// The state that processes cannot observe.
@@ -99,13 +99,22 @@ pub(super) struct EnvironmentTable {
     memo: Memo,
     /// Whether to track lost messages, which only matters if timers depend on them.
     keeps_losses: bool,
+    /// The [`Monitor::undeclared_decider`] of any environment so far.
+    pub(super) undeclared_decider: Option<Role>,
 }
 
 impl EnvironmentTable {
     pub(super) fn new(rule: TimerRule) -> Self {
         let turns = Interner::starting_with(EnvironmentStep::None);
         let keeps_losses = rule == TimerRule::Awaited;
-        Self { known: Interner::new(), facts: Vec::new(), turns, memo: Memo::new(), keeps_losses }
+        Self {
+            known: Interner::new(),
+            facts: Vec::new(),
+            turns,
+            memo: Memo::new(),
+            keeps_losses,
+            undeclared_decider: None,
+        }
     }
 
     /// Returns the initial environment.
@@ -179,6 +188,7 @@ impl EnvironmentTable {
         let number = self.known.number(environment);
         if number as usize == self.facts.len() {
             let EnvironmentState { monitor, left, .. } = self.known.value(number);
+            self.undeclared_decider = self.undeclared_decider.or(monitor.undeclared_decider());
             let mut allowed = FAULTS.iter().filter(|info| left.count(info.kind) > 0);
             self.facts.push(Facts {
                 violated: monitor.violated(setup),

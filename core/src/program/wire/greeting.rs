@@ -234,10 +234,10 @@ impl Declarations {
         Some(self.role(role)?.states.iter().map(|(name, _)| name.as_str()).collect())
     }
 
-    /// Returns whether a role has a state of this name that is declared `keeps`.
-    pub(crate) fn keeps(&self, role: Role, state: &str) -> bool {
+    /// Returns the notes that a role emits when it enters the state of this name.
+    pub(crate) fn entry_notes(&self, role: Role, state: &str) -> &[Note] {
         let mut states = self.role(role).into_iter().flat_map(|it| &it.states);
-        states.any(|(name, it)| name == state && it.notes.contains(&Note::Keeps))
+        states.find(|(name, _)| name == state).map_or(&[], |(_, declared)| &declared.notes)
     }
 
     /// Returns the processes of a run in diagram order, each on its own machine.

@@ -63,7 +63,7 @@ impl Driver<'_, '_> {
         }
 
         trace.close_step(last_of, self.acts.last().map(|act| act.line));
-        self.simulation.follow(first);
+        self.simulation.follow(self.simulation.trace.len() - 1);
         self.simulation.lose_by_chance(messages);
 
         let sent = MessageId(bounded(messages));

@@ -9,7 +9,7 @@ use crate::{
         failure, key,
     },
     event::Event,
-    protocol::{Decision, Note, ProcessId, ProcessSet, WorkOutcome},
+    protocol::{Decision, Note, ProcessId, ProcessSet, Purpose, WorkOutcome},
     story::{
         facts::{
             order::{Count, Harm, Order, Stock, is_undone},
@@ -113,7 +113,9 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
         Saga::Reversed { saga, .. } => {
             order(saga).and_then(|_| ended(saga)).map(|decision| (Harm::Reversed(decision), saga))
         }
-        Saga::Late(place) => order(place.saga).map(|_| (Harm::Late(place.step), place.saga)),
+        Saga::Late(place) if !place.is_only_released(trace) => {
+            order(place.saga).map(|_| (Harm::Late(place.step), place.saga))
+        }
         Saga::Interference { dirty_read, .. } => {
             let Stock { shown, right } = Stock::of(trace)?;
             if shown != right {
@@ -213,9 +215,8 @@ fn of_commit(trace: &Trace, verdict: &Verdict, reason: Commit) -> Option<String>
                 name(process)
             )
         }
-        Commit::ForgottenInDoubt { process, in_doubt, .. } => {
-            let who = group(setup, in_doubt);
-            format!("{} forgot its decision, although {who} had not logged it.", name(process))
+        Commit::ForgottenInDoubt { process, step, in_doubt } => {
+            forgotten(trace, process, step, in_doubt)
         }
         Commit::NonTriviality(NonTriviality::Aborted) => {
             "The transaction aborted, although nothing failed and every participant could commit."
@@ -226,6 +227,42 @@ fn of_commit(trace: &Trace, verdict: &Verdict, reason: Commit) -> Option<String>
         }
         _ => return None,
     })
+}
+
+/// Describes a process that forgot its decision in a step, while others were in doubt.
+fn forgotten(trace: &Trace, process: ProcessId, step: u32, in_doubt: ProcessSet) -> String {
+    let setup = &trace.setup;
+    let mut logged = ProcessSet::EMPTY;
+    let mut still_writing = ProcessSet::EMPTY;
+    for event in trace.events_until(step + 1) {
+        match *event {
+            Event::Wrote { process, purpose: Purpose::Decision, .. } => {
+                logged.insert(process);
+                still_writing.insert(process);
+            }
+            Event::Changed { process, .. } | Event::Crashed { process, .. } => {
+                still_writing.remove(process);
+            }
+            _ => {}
+        }
+    }
+
+    let lead = format!("{} forgot its decision, although", setup.display_name(process));
+    let unlogged = in_doubt.without(logged);
+    if !unlogged.is_empty() {
+        return format!("{lead} {} had not logged it.", group(setup, unlogged));
+    }
+
+    let reason = if in_doubt.without(still_writing).is_empty() {
+        " A process decides only when its handler has written its last record."
+    } else {
+        ""
+    };
+    format!(
+        "{lead} {} {} still in doubt.{reason}",
+        group(setup, in_doubt),
+        agree(in_doubt, "was", "were")
+    )
 }
 
 /// Returns the processes that committed like `one`, and those that aborted like `other`.
@@ -300,6 +337,9 @@ fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {
                 step(place),
                 step_name(trace, later)
             )
+        }
+        Saga::Late(place) if place.is_only_released(trace) => {
+            format!("The saga confirmed {} after its reservation had been released.", step(place))
         }
         Saga::Late(place) => format!("The saga ran {} after it had been cancelled.", step(place)),
         Saga::Reversed { saga, .. } => format!("{} changed its outcome.", saga_name(trace, saga)),

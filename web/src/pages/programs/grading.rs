@@ -192,7 +192,8 @@ pub(super) async fn check(
     }
 
     let has_caveats = report.has_caveats();
-    let JobReport { check: report, notes, .. } = report;
+    let notes = [report.script_notes(), report.notes].concat();
+    let report = report.check;
     let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
     let checked = Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) };
     Ok(CheckResult { settings, family, checked, cases })

@@ -9,8 +9,8 @@ use crate::{
     },
     event::Event,
     protocol::{
-        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
-        Status, WorkOutcome,
+        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Purpose, Role,
+        Setup, Status, WorkOutcome,
     },
 };
 
@@ -30,12 +30,19 @@ pub(in super::super) struct Observations {
     standings: Vec<OutcomeStatus>,
     /// The processes that are restarting and have not reported their recovered state yet.
     booting: ProcessSet,
+    /// Whether the next change of state is the placeholder that every restart shows first. Its name
+    /// does not identify it, because a program may use the same name.
+    expects_placeholder: bool,
+    /// The coordinators of a user's protocol that have logged a decision, but have never decided.
+    logged_only: ProcessSet,
+    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
+    pub(in super::super) undeclared_decider: Option<Role>,
     /// The coordinators that keep a decision until it is acknowledged. After a crash, the log
     /// determines this again.
     keeping: ProcessSet,
     /// The processes that hold locks.
     pub(super) locking: ProcessSet,
-    /// The participants that have prepared, have not voted yet, and have since entered a state
+    /// The participants that have prepared, have not voted yet, and have since shown a state
     /// without locks.
     unprotected: ProcessSet,
     /// An `unprotected` participant whose rows were overwritten. It must prepare again before
@@ -70,6 +77,9 @@ impl Observations {
             votes: Votes::default(),
             standings: vec![OutcomeStatus::Undecided; processes],
             booting: ProcessSet::EMPTY,
+            expects_placeholder: false,
+            logged_only: ProcessSet::EMPTY,
+            undeclared_decider: None,
             keeping: ProcessSet::EMPTY,
             locking: ProcessSet::EMPTY,
             unprotected: ProcessSet::EMPTY,
@@ -100,7 +110,13 @@ impl Observations {
         match *event {
             Event::Noted { process, note: Note::Keeps } => self.keeping.set(process, true),
             Event::Noted { process, note: Note::Forgot { presumption } } => {
-                self.forget(process, presumption, step);
+                self.keeping.remove(process);
+                self.presume(process, presumption, step);
+            }
+            Event::Wrote { process, purpose: Purpose::Decision, .. }
+                if !setup.is_built_in() && setup.leaders().contains(process) =>
+            {
+                self.logged_only.set(process, self.decisions[process.index()].first().is_none());
             }
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } if is_participant(from) => {
                 self.promised.set(from, self.decisions[from.index()].first().is_none());
@@ -122,10 +138,7 @@ impl Observations {
             }
             Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
             Event::Crashed { process, .. } => self.keeping.set(process, false),
-            Event::Recovered { process } => self.booting.set(process, true),
-            // The protocol's own state may be indistinguishable from the placeholder shown during a
-            // restart, so arming a timer also ends the restart.
-            Event::Armed { process, .. } => self.booting.set(process, false),
+            Event::Recovered { .. } => self.expects_placeholder = true,
             Event::RivalWrote { process }
                 if self.in_doubt().without(self.booting).contains(process) =>
             {
@@ -139,9 +152,12 @@ impl Observations {
         self.standings[process.index()] = status.outcome_status;
         self.locking.set(process, status.locks);
 
-        if status.state != Status::RECOVERING || status.outcome_status != OutcomeStatus::Undecided {
-            self.booting.remove(process);
+        if core::mem::take(&mut self.expects_placeholder) {
+            self.booting.insert(process);
+            return self.unprotected.set(process, false);
         }
+        self.booting.remove(process);
+
         if !setup.may_keep_decision(process, &status.state) {
             self.keeping.remove(process);
         }
@@ -152,12 +168,30 @@ impl Observations {
             self.decide(setup, process, decision, step);
         }
 
-        let is_unlocked = !status.locks && !self.booting.contains(process);
-        self.unprotected.set(process, is_unlocked && self.votes.is_about_to_vote(process));
+        // The note of a presumption can precede the decision of its own handler, and a restart
+        // with an empty log has no note.
+        if let Some(presumption) = setup.presumption(process, &status.state) {
+            self.presume(process, presumption, step);
+        }
+
+        if status.outcome_status == OutcomeStatus::NotInvolved && !setup.is_built_in() {
+            self.leave(setup, process);
+        }
+        self.unprotected.set(process, !status.locks && self.votes.is_about_to_vote(process));
+    }
+
+    /// Records that a process has become `not involved`, if it should have declared a decision first.
+    fn leave(&mut self, setup: &Setup, process: ProcessId) {
+        // A coordinator that has only heard NO may end undecided, because nobody needs the outcome.
+        let is_needed = self.logged_only.contains(process) && !self.in_doubt().is_empty();
+        if self.promised.contains(process) || is_needed {
+            self.undeclared_decider.get_or_insert(setup.processes[process.index()].role);
+        }
     }
 
     fn decide(&mut self, setup: &Setup, process: ProcessId, decision: Decision, step: u32) {
         self.promised.remove(process);
+        self.logged_only.remove(process);
         if decision == Decision::Commit && self.votes.lost_work.contains(process) {
             self.committed_lost_work.get_or_insert((process, step));
         }
@@ -189,11 +223,9 @@ impl Observations {
         }
     }
 
-    /// Records that a coordinator forgot its decision. If any process is still in doubt, the
-    /// presumption must match it.
-    fn forget(&mut self, process: ProcessId, presumption: Decision, step: u32) {
-        self.keeping.remove(process);
-
+    /// Judges a process that now answers with a presumption. If any process is still in doubt, the
+    /// presumption must match the forgotten decision.
+    fn presume(&mut self, process: ProcessId, presumption: Decision, step: u32) {
         // A search has no times, so it cannot tell which of two decisions came first. A reversal
         // violates stability instead.
         let made = self.decisions[process.index()];
@@ -253,6 +285,8 @@ impl Observations {
             (Summary::FORGOT, self.forgotten.is_some()),
             (Summary::IN_DOUBT, self.in_doubt().contains(id)),
             (Summary::KEEPS, self.keeping.contains(id)),
+            (Summary::PARTICIPANT_LEFT, self.undeclared_decider == Some(Role::Participant)),
+            (Summary::COORDINATOR_LEFT, self.undeclared_decider.is_some_and(Role::leads)),
         ];
 
         for violation in [&mut self.unfounded, &mut self.unprepared, &mut self.forgotten] {
@@ -275,8 +309,10 @@ impl Observations {
         self.votes.rename(names);
         self.disturbance.rename(names);
 
-        let Self { promised, booting, unprotected, keeping, locking, .. } = self;
-        for set in [promised, booting, unprotected, keeping, locking, &mut self.faults.down] {
+        let Self { promised, booting, logged_only, unprotected, keeping, locking, faults, .. } =
+            self;
+        for set in [promised, booting, logged_only, unprotected, keeping, locking, &mut faults.down]
+        {
             *set = names.of_all(*set);
         }
 

@@ -9,6 +9,11 @@ use crate::{
     trace::Trace,
 };
 
+/// The reason why FORGET holds for a program without the declarations that it rests on.
+pub(crate) const NO_FORGETTING: &str = "This holds trivially, because no state is declared \
+    `presumes abort`, `presumes commit` or `keeps`. Add `presumes` to each state in which the \
+    coordinator has forgotten the transaction.";
+
 /// The reason for a ruling on an atomic commitment property. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields are the processes and steps that the variant is about")]
@@ -133,6 +138,9 @@ impl AtomicCommitReason {
                 subject(trace, in_doubt, "was", "were"),
                 name(process),
             ),
+            Self::Forgetting(_) if trace.setup.declares_no_forgetting() => {
+                NO_FORGETTING.into()
+            }
             Self::Forgetting(reason) => {
                 reason.sentence(trace, "No coordinator is waiting for an acknowledgement.")
             }

@@ -10,9 +10,10 @@ use crate::{
     analysis::verdict::{NonTriviality, Unfinished, disturbance::Disturbance, faults::Faults},
     event::Event,
     fault::Fault,
+    program::RunKind,
     protocol::{
-        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Setup, Work,
-        WorkOutcome,
+        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
+        Work, WorkOutcome,
     },
 };
 
@@ -54,6 +55,8 @@ pub(in super::super) struct Observations {
     /// Work that was counted although it had not succeeded, and whether it was a compensation.
     pub(super) unfounded: Option<(Place<u32>, bool)>,
     pub(super) isolation: Isolation,
+    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
+    pub(in super::super) undeclared_decider: Option<Role>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -92,6 +95,7 @@ impl Observations {
             reversed: None,
             unfounded: None,
             isolation: Isolation::default(),
+            undeclared_decider: None,
         }
     }
 
@@ -129,19 +133,31 @@ impl Observations {
                 self.locking.set(process, status.locks);
                 if let OutcomeStatus::Decided(decision) = status.outcome_status {
                     self.decisions[process.index()].get_or_insert(decision);
-                    // A Lab program that restarts with an empty log enters its first state without
-                    // emitting a note.
-                    if setup.program.is_some()
-                        && let Some(saga) = led_by(process)
-                    {
-                        self.end(setup, saga, decision, at);
-                    }
+                }
+                if setup.program.is_some()
+                    && let Some(saga) = led_by(process)
+                {
+                    self.lead(setup, saga, process, status.outcome_status, at);
                 }
             }
             Event::WorkEnded { process, work, outcome } if setup.workers().contains(process) => {
                 self.work_ended(process, work, outcome, at);
             }
             _ => {}
+        }
+    }
+
+    /// Observes a new state of the process that leads a program's saga.
+    fn lead(&mut self, setup: &Setup, saga: u8, leader: ProcessId, now: OutcomeStatus, at: u32) {
+        match now {
+            OutcomeStatus::Decided(decision) => self.end(setup, saga, decision, at),
+            // In a Lab saga, `not involved` is the default for every state, and hides no decision.
+            OutcomeStatus::NotInvolved if matches!(setup.kind(), RunKind::External(_)) => {
+                if !self.sagas.is_empty() && self.unfinished().is_some() {
+                    self.undeclared_decider = Some(setup.processes[leader.index()].role);
+                }
+            }
+            OutcomeStatus::NotInvolved | OutcomeStatus::Undecided | OutcomeStatus::InDoubt => {}
         }
     }
 
@@ -159,6 +175,9 @@ impl Observations {
             known.succeeded |= !failed;
             known.failed = failed;
             known.done_by.set(process, !failed);
+            for (_, saga) in &mut self.sagas {
+                saga.step(step).released &= failed;
+            }
         } else {
             known.undone = !failed;
             known.undone_by.set(process, !failed);
@@ -203,6 +222,9 @@ impl Observations {
                     || setup.program.is_none();
                 self.saga(setup, saga).parked |= is_justified;
             }
+            // A `goto` emits its note at once, but the saga ends only with the change of state, after
+            // the handler's records. The note cannot move, because digests include it.
+            Note::Ended { .. } if matches!(setup.kind(), RunKind::Lab) => {}
             Note::Ended { transaction, decision } => self.end(setup, transaction, decision, at),
             Note::Read { transaction, key, of } => {
                 let open = of.filter(|writer| {
@@ -238,7 +260,7 @@ impl Observations {
             Note::Applied { .. } => {
                 doubled = counts.applied > 0;
                 unfounded = work.is_some_and(|work| work.failed && !work.done_by.contains(process));
-                if counts.settled {
+                if counts.settled || counts.released {
                     self.late.get_or_insert(place);
                 }
                 counts.applied = counts.applied.saturating_add(1);
@@ -263,8 +285,15 @@ impl Observations {
                     self.disordered.get_or_insert((place, later));
                 }
             }
-            Note::Marked { .. } => doubled = core::mem::replace(&mut counts.reserved, true),
-            Note::Unmarked { .. } => counts.reserved = false,
+            Note::Marked { .. } => {
+                doubled = core::mem::replace(&mut counts.reserved, true);
+                counts.released = false;
+            }
+            Note::Unmarked { .. } => {
+                // After the step's effect, this only releases a semantic lock.
+                counts.released = counts.applied == 0;
+                counts.reserved = false;
+            }
             _ => counts.settled = true,
         }
 

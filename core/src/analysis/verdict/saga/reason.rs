@@ -30,7 +30,7 @@ pub enum SagaReason {
     /// S3: the compensations are declared independent, so any order is valid. Holds the first
     /// departure from reverse order.
     Independent(Option<(Place<u32>, u8)>),
-    /// S4 is violated: a step took effect after it counted as compensated.
+    /// S4 is violated: a step took effect after it counted as compensated, or had released its reservation.
     Late(Place<u32>),
     /// S4: no step took effect after it counted as compensated.
     NoneLate,
@@ -114,8 +114,13 @@ impl SagaReason {
             }
             Self::Late(place) => {
                 let (forward, backward) = names.step(place.step);
+                let earlier = if place.is_only_released(trace) {
+                    "released its reservation".into()
+                } else {
+                    format!("acknowledged {backward}")
+                };
                 format!(
-                    "{forward}{} took effect at step {} of the run, after its service had acknowledged {backward}.",
+                    "{forward}{} took effect at step {} of the run, after its service had {earlier}.",
                     names.of_saga(place.saga),
                     place.at + 1,
                 )

@@ -2,7 +2,11 @@
 
 use alloc::vec::Vec;
 
-use crate::protocol::{Decision, Setup};
+use crate::{
+    event::Event,
+    protocol::{Decision, Note, Setup},
+    trace::Trace,
+};
 
 /// A saga step, and the point in the run at which it or its compensation took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -13,6 +17,21 @@ pub struct Place<At> {
     pub step: u8,
     /// The step of the run, counted from 0.
     pub at: At,
+}
+
+impl Place<u32> {
+    /// Returns whether a [late](super::SagaReason::Late) step had released its reservation, rather
+    /// than been compensated.
+    pub(crate) fn is_only_released(self, trace: &Trace) -> bool {
+        let Self { saga, step, at } = self;
+        let has = |wanted: Note| {
+            let mut events = trace.events_until(at + 1).iter();
+            events.any(|event| matches!(event, Event::Noted { note, .. } if *note == wanted))
+        };
+        has(Note::Unmarked { saga, step })
+            && !has(Note::Settled { saga, step })
+            && !has(Note::Compensated { saga, step })
+    }
 }
 
 /// A step whose effects do not match the outcome of its finished saga.
@@ -45,6 +64,8 @@ pub struct StepCounts {
     pub(super) settled: bool,
     /// Whether the step holds a reservation or a semantic lock.
     pub(super) reserved: bool,
+    /// Whether the step has given up its reservation, and has neither reserved nor worked again.
+    pub(super) released: bool,
 }
 
 impl Saga {

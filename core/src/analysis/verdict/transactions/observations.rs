@@ -19,6 +19,7 @@ const WRITE: u8 = 1;
 const UNREPORTED: &str = "The transaction committed, but one of its reads or writes was never reported or was lost in a crash.";
 const INVENTED: &str =
     "The transaction reported reading a value from a transaction that did not write that key.";
+const FORESEEN: &str = "The transaction reported reading its own value of a key before its script had written that key.";
 
 /// The step and process of a first occurrence.
 type First = (u32, ProcessId);
@@ -43,6 +44,17 @@ pub(in super::super) struct Observations {
     /// add states to a search. None is ever removed, even if a shard later forgets or repeats an
     /// operation.
     pub(in super::super) occurrences: Vec<Occurrence>,
+    /// The clients of a user's store that have entered a decided state.
+    concluded: ProcessSet,
+    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
+    pub(in super::super) undeclared_decider: Option<Role>,
+}
+
+/// The reads of one key by one transaction, by whose value they return.
+#[derive(Clone, Copy, Default)]
+struct Reads {
+    own: usize,
+    foreign: usize,
 }
 
 impl Observations {
@@ -56,6 +68,8 @@ impl Observations {
             is_multiversion: versions::apply_to(setup),
             judged: Judged::by_default(setup),
             occurrences: vec![],
+            concluded: ProcessSet::EMPTY,
+            undeclared_decider: None,
         }
     }
 
@@ -67,12 +81,27 @@ impl Observations {
                 if is_client && let OutcomeStatus::Decided(decision) = status.outcome_status {
                     self.end(*process, decision, (step, *process));
                 }
+                if is_client && !setup.is_built_in() {
+                    self.follow_client(*process, status.outcome_status);
+                }
                 let is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
                 self.unfinished.set(*process, status.locks || is_in_doubt);
             }
             Event::Noted { process, note } => self.noted(*process, *note, step),
             Event::Crashed { process, .. } => self.unfinished.set(*process, false),
             _ => {}
+        }
+    }
+
+    fn follow_client(&mut self, client: ProcessId, now: OutcomeStatus) {
+        if matches!(now, OutcomeStatus::Decided(_)) {
+            self.concluded.insert(client);
+        } else if now == OutcomeStatus::NotInvolved && !self.concluded.contains(client) {
+            // A client may wait in such a state until its transaction begins.
+            let mut operations = self.history.iter().flat_map(|(_, operations)| operations);
+            if operations.any(|it| it.by == client) || !self.undecided().contains(client) {
+                self.undeclared_decider = Some(Role::Client);
+            }
         }
     }
 
@@ -206,7 +235,7 @@ impl Observations {
     }
 
     /// Returns a committed transaction that did not read its own write, and the key.
-    pub(super) fn unseen(&self) -> Option<(ProcessId, u8)> {
+    pub(super) fn unseen(&self, setup: &Setup) -> Option<(ProcessId, u8)> {
         let committed = self.deciders(Decision::Commit);
         for (key, operations) in &self.history {
             let mut wrote = ProcessSet::EMPTY;
@@ -221,6 +250,49 @@ impl Observations {
                             return Some((*by, *key));
                         }
                     }
+                }
+            }
+        }
+        self.against_script(setup, |due, reported| {
+            reported.own < due.own && reported.foreign > due.foreign
+        })
+    }
+
+    /// Returns a committed transaction of a user's store and a key for which `is_wrong` holds, given
+    /// the reads that the script makes due and those that were reported. A store may report a buffered
+    /// write late, so only the script tells which reads follow it.
+    fn against_script(
+        &self,
+        setup: &Setup,
+        is_wrong: fn(Reads, Reads) -> bool,
+    ) -> Option<(ProcessId, u8)> {
+        if setup.is_built_in() {
+            return None;
+        }
+
+        for transaction in self.deciders(Decision::Commit) {
+            for (key, operations) in &self.history {
+                let script = setup.script.transactions[transaction.index()].iter();
+                let (mut due, mut has_written) = (Reads::default(), false);
+                for statement in script.filter(|statement| statement.object == *key) {
+                    match (statement.verb == WRITE, has_written) {
+                        (true, _) => has_written = true,
+                        (false, true) => due.own += 1,
+                        (false, false) => due.foreign += 1,
+                    }
+                }
+
+                let mut reported = Reads::default();
+                for operation in operations.iter().filter(|it| it.by == transaction) {
+                    match operation.access {
+                        Access::Read(writer) if writer == Some(transaction) => reported.own += 1,
+                        Access::Read(_) => reported.foreign += 1,
+                        Access::Write => {}
+                    }
+                }
+
+                if is_wrong(due, reported) {
+                    return Some((transaction, *key));
                 }
             }
         }
@@ -255,7 +327,14 @@ impl Observations {
             })
         });
 
-        incomplete.map(|(id, _)| (id, UNREPORTED)).or_else(|| invented.map(|it| (it.by, INVENTED)))
+        if let Some((id, _)) = incomplete {
+            return Some((id, UNREPORTED));
+        }
+        if let Some(operation) = invented {
+            return Some((operation.by, INVENTED));
+        }
+        let foreseen = self.against_script(setup, |due, reported| reported.foreign < due.foreign);
+        foreseen.map(|(id, _)| (id, FORESEEN))
     }
 
     /// Returns the conflicts between committed transactions.

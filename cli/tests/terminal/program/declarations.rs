@@ -1,0 +1,101 @@
+//! A kit reports only the last state of a handler, and a store reports its own reads. Neither may hide a fault.
+
+use coordinator_program::Language;
+
+use super::{Project, edited, rules::solution};
+use crate::heard::Heard;
+
+const STORE: &str = include_str!("../sources/small_store.py.txt");
+
+fn check_store(mistakes: &str, script: &str) -> Heard {
+    let mode = format!("MODE = set({mistakes:?}.split())");
+    let source = edited(STORE, &[("MODE = set()", mode)]);
+    let name = format!("store-{mistakes}-{}", script.len());
+    let flags = ["check", "--json", "--strict", "--participants", "1", "--script", script];
+    Project::new(&name, Language::Python, &source).run_with(&flags)
+}
+
+#[track_caller]
+fn assert_caveat(heard: Heard, subject: &str) {
+    let report = heard.exits(3).json();
+    let caveat = &report["caveats"][0];
+    assert_eq!(caveat["kind"], "undeclared-decision", "{report}");
+    assert!(caveat["sentence"].as_str().unwrap().starts_with(subject), "{caveat}");
+}
+
+#[test]
+fn a_store_must_read_the_writes_that_precede_a_read_in_the_script() {
+    for script in ["T1: w(x) r(x)", "T1: r(x) w(x) r(x)"] {
+        check_store("", script).exits(0);
+        check_store("blind", script).finds("RYW");
+        check_store("blind late-report", script).finds("RYW");
+    }
+}
+
+#[test]
+fn a_store_cannot_read_a_write_that_follows_the_read_in_the_script() {
+    let script = "T1: r(x) w(x); T2: r(x) w(x)";
+    check_store("", script).finds("SER");
+    check_store("own-name", script).finds("RUNS");
+}
+
+#[test]
+fn a_client_that_ends_without_a_decision_is_a_caveat() {
+    check_store("drops", "T1: w(x)").finds("AC1");
+    assert_caveat(check_store("drops client-over", "T1: w(x)"), "A client");
+}
+
+#[test]
+fn a_participant_that_ends_without_a_decision_is_a_caveat() {
+    let edits = [
+        ("\"READY\":\n            self.ask()", "\"READY\":\n            self.finish(\"ABORT\")"),
+        ("\"in doubt, locks\",", "\"in doubt, locks\", \"CLEAN\": \"not involved\","),
+        ("else \"ABORTED\"\n", "else \"CLEAN\"\n"),
+    ];
+    let project = solution("aborts-unseen", 2, &edits);
+    let check =
+        "check --json --strict --timing sync --participants 2 --losses 1 --goal violated(AC1)";
+    assert_caveat(project.run(check), "A participant");
+}
+
+#[test]
+fn a_coordinator_that_ends_without_a_decision_is_a_caveat() {
+    let forgets = "        self.send(self.participants, outcome)
+        self.disarm(\"replies\")
+        self.append(\"end\")
+        self.state = \"END\"";
+    let project =
+        solution("forgets-unseen", 2, &[("        self.begin_round(outcome, outcome)", forgets)]);
+    assert_caveat(
+        project.run("check --json --strict --timing sync --participants 2"),
+        "The coordinator",
+    );
+}
+
+#[test]
+fn an_orchestrator_that_ends_without_a_decision_is_a_caveat() {
+    let edits = [
+        ("        if step < 0:", "        if True:"),
+        ("\"PENDING\": \"undecided\",", "\"PENDING\": \"undecided\", \"OVER\": \"not involved\","),
+        ("\"COMPLETED\" if last[\"type\"] == \"completed\" else \"COMPENSATED\"", "\"OVER\""),
+        ("self.state = state\n        self.disarm", "self.state = \"OVER\"\n        self.disarm"),
+    ];
+    let check = "check --json --strict --goal safety";
+    solution("gives-up", 15, &edits[..1]).run(check).finds("S1");
+    for flags in ["--timing sync", "--unbounded --participants 2"] {
+        let project = solution("gives-up-unseen", 15, &edits);
+        assert_caveat(project.run(&format!("{check} {flags}")), "The orchestrator");
+    }
+}
+
+#[test]
+fn a_released_reservation_cannot_be_confirmed() {
+    let reserved = "        if self.state == \"RESERVED\":\n";
+    let confirms = format!("{reserved}            self.save_and_reply(\"did\"");
+    let releases = format!(
+        "{reserved}            self.force(\"released\", step=step)\n            self.save_and_reply(\"did\""
+    );
+    solution("expires", 15, &[(&confirms, &releases)])
+        .run("check --json --participants 2")
+        .finds("S4");
+}

@@ -1,0 +1,294 @@
+//! The monitor judges what a Lab program does, however its handlers are spelt.
+#![cfg(not(playground))]
+
+use coordinator_core::{
+    analysis::verdict::{Monitor, Verdict},
+    job::{Job, JobReport},
+    lab::TEMPLATES,
+    protocol::{Decision, Program, WorkOutcome},
+    report::{PropertyResult, SearchResult},
+    scenario::{Draft, Link, Scenario},
+    simulate::simulate,
+    story::Explanation,
+    trace::Trace,
+};
+
+const ABORTS_ALONE: &str = include_str!("../verdicts/wrong/aborts-alone.lab");
+const FORGETS: &str = include_str!("../verdicts/wrong/forgets-in-the-deciding-handler.lab");
+const UNLOCKED: &str = include_str!("../verdicts/wrong/prepares-without-locks.lab");
+const DEFAULTS: &str = include_str!("../verdicts/correct/overwrites-a-default.lab");
+
+const RESTART: &str = "crashes=1 recoveries=1";
+const NONE: [&str; 0] = [];
+
+fn template(id: &str) -> &'static str {
+    TEMPLATES.iter().find(|template| template.id == id).expect("it is a template").source
+}
+
+#[track_caller]
+fn edited(source: &str, edits: &[(&str, &str)]) -> Scenario {
+    let source = edits.iter().fold(source.to_owned(), |source, (old, new)| {
+        assert!(source.contains(old), "the source has no `{old}`");
+        source.replace(old, new)
+    });
+    let program = Program::parse(&source).expect("it has no errors");
+    Draft::of_program(&program, 2).build().expect("it is valid")
+}
+
+fn check(scenario: &Scenario, settings: &str) -> JobReport {
+    let mut job = Job::check(scenario.clone()).trust_timers(true).set("votes", "all").unwrap();
+    for setting in settings.split_whitespace() {
+        let (name, value) = setting.split_once('=').expect("a setting has a value");
+        job = job.set(name, value).expect("the setting is valid");
+    }
+
+    let report = job.start().expect("it can be searched").finish();
+    assert_ne!(report.check.search.result, SearchResult::Limit, "{}", report.check.search.sentence);
+    report
+}
+
+fn violated(scenario: &Scenario, settings: &str) -> Vec<String> {
+    let rows = check(scenario, settings).check.properties.into_iter();
+    rows.filter(|row| row.result == PropertyResult::Violated).map(|row| row.id).collect()
+}
+
+fn counterexample(scenario: &Scenario, settings: &str) -> Trace {
+    let link = check(scenario, settings).check.search.link.expect("a run was found");
+    simulate(&Link::parse(&link).expect("the link is valid").scenario)
+}
+
+/// Returns the coordinator of `FORGETS` with another handler for its commit.
+fn committing(handler: &str) -> Scenario {
+    let own = "force commit; goto COMMITTED; send COMMIT to participants; append end; goto END";
+    let idle = ("    END: not", "    IDLE: not involved\n    END: not");
+    edited(FORGETS, &[(own, handler), idle])
+}
+
+#[test]
+fn a_decision_that_a_handler_passes_through_counts() {
+    let scenario = edited(ABORTS_ALONE, &[]);
+    for settings in ["losses=1 goal=safety", "unbounded=true goal=safety"] {
+        assert!(violated(&scenario, settings).contains(&"AC1".into()), "{settings}");
+    }
+
+    let trace = counterexample(&scenario, "losses=1 goal=safety");
+    let story = Explanation::of(&trace).to_string();
+    assert!(story.contains("committed, but") && story.contains("aborted"), "{story}");
+
+    let mut monitor = Monitor::new(trace.scenario.info(), &trace.setup);
+    trace.events.iter().for_each(|event| monitor.see(&trace.setup, event));
+    assert_eq!(monitor.broken(&trace.setup), Some("AC1"));
+}
+
+#[test]
+fn a_decision_counts_although_the_handler_returns_to_its_state() {
+    let again = "on COMMIT in CLEAN { goto ABORTED; goto CLEAN }\n  ignore VOTE-REQ";
+    let edits = [("goto COMMITTED }\n  on ABORT", "goto COMMITTED; goto CLEAN }\n  on ABORT")];
+    let scenario = edited(ABORTS_ALONE, &[edits[0], ("ignore VOTE-REQ", again)]);
+    assert!(violated(&scenario, "duplicates=1").contains(&"AC2".into()));
+}
+
+#[test]
+fn a_passed_decision_is_not_part_of_the_digest() {
+    let digest = |handler| simulate(&committing(handler)).digest();
+    assert_eq!(
+        digest("force commit; goto COMMITTED; goto END; send COMMIT to participants"),
+        digest("force commit; goto END; send COMMIT to participants"),
+    );
+}
+
+#[test]
+fn a_passed_decision_counts_before_the_locks_are_released() {
+    let clean = "    CLEAN: not involved\n    COMMITTED: decided commit\n";
+    let edits = [
+        ("    COMMITTED: decided commit\n", clean),
+        ("    goto COMMITTED\n", "    goto COMMITTED; goto CLEAN\n"),
+        ("on COMMIT in COMMITTED", "on COMMIT in COMMITTED, CLEAN"),
+    ];
+    let scenario = edited(template("2pc"), &edits);
+    for settings in ["rivals=1", "rivals=1 crashes=1 recoveries=1"] {
+        assert_eq!(violated(&scenario, settings), NONE);
+    }
+}
+
+#[test]
+fn an_overwritten_default_is_no_decision() {
+    let scenario = edited(DEFAULTS, &[]);
+    let report = check(&scenario, "rivals=1");
+    assert_eq!((report.check.search.result, report.caveats), (SearchResult::None, vec![]));
+}
+
+#[test]
+fn every_spelling_of_forgetting_too_early_fails() {
+    for handler in [
+        "force commit; send COMMIT to participants; goto DONE",
+        "force commit; goto DONE; send COMMIT to participants",
+        "goto DONE; force commit; send COMMIT to participants",
+        "force commit; send COMMIT to participants; append end; goto DONE",
+        "force commit; goto COMMITTED; goto END; send COMMIT to participants",
+        "goto COMMITTED; goto END; force commit; send COMMIT to participants",
+        "force commit; goto COMMITTED; send COMMIT to participants; append end; goto END",
+        "force commit; goto COMMITTED; goto END; goto IDLE; send COMMIT to participants",
+    ] {
+        for settings in ["", "unbounded=true goal=safety"] {
+            let found = violated(&committing(handler), settings);
+            assert!(found.contains(&"FORGET".into()), "{handler}, {settings}: {found:?}");
+        }
+    }
+    let keeps = "goto END; force commit; goto COMMITTED; send COMMIT to participants";
+    assert_eq!(violated(&committing(keeps), ""), NONE);
+}
+
+#[test]
+fn a_restart_with_an_empty_log_forgets() {
+    let lazy = edited(template("2pc-pa"), &[("force commit(silent)", "append commit(silent)")]);
+    assert_eq!(violated(&lazy, &format!("{RESTART} goal=violated(FORGET)")), ["FORGET"]);
+}
+
+#[test]
+fn waiting_without_locks_violates_isolation_in_any_state() {
+    for handler in ["send WORKED to coordinator", "send WORKED to coordinator; goto WORKED"] {
+        let scenario = edited(UNLOCKED, &[("send WORKED to coordinator", handler)]);
+        assert_eq!(violated(&scenario, "rivals=1"), ["ISO"], "{handler}");
+    }
+}
+
+#[test]
+fn a_restart_without_locks_violates_isolation_under_any_name() {
+    for state in ["ASKING", "RECOVERING"] {
+        let edits = [
+            ("READY: in doubt, locks\n", format!("READY: in doubt, locks\n{state}: undecided\n")),
+            (
+                "{ goto READY; inquire() }",
+                format!("{{ goto {state}; send INQUIRY to coordinator }}"),
+            ),
+            ("on COMMIT in READY {", format!("on COMMIT in READY, {state} {{")),
+            ("PREPARING, READY {", format!("PREPARING, READY, {state} {{")),
+        ];
+        let scenario = edited(template("2pc"), &edits.each_ref().map(|(old, new)| (*old, &**new)));
+        assert_eq!(violated(&scenario, &format!("{RESTART} rivals=1")), ["ISO"], "{state}");
+    }
+}
+
+#[test]
+fn a_restart_may_arm_a_timer_before_it_has_its_locks_back() {
+    let boot = ("{ goto READY; inquire() }", "{ arm decision; force prepare; goto READY }");
+    let scenario = edited(template("2pc"), &[boot]);
+    assert_eq!(violated(&scenario, &format!("{RESTART} rivals=1")), NONE);
+}
+
+/// Returns TCC with a reservation that expires, and with this handler for a later CONFIRM.
+fn expiring(late_confirm: &str) -> Scenario {
+    let timer = format!(
+        "  timer expiry awaits orchestrator
+           var mine = 0
+           on timeout expiry in RESERVED {{ force released(mine); goto RELEASED }}
+           on CONFIRM(n) in RELEASED {{ {late_confirm} }}
+           on step(n) done in AGAIN {{ confirm(n) }}
+           fn confirm(n: number) {{ force confirmed(n); goto CONFIRMED; send CONFIRMED(n) to orchestrator }}
+           on TRY(n) in IDLE {{"
+    );
+    let arms = ("    goto RESERVED\n", "    goto RESERVED; mine = n; arm expiry\n");
+    edited(
+        template("tcc"),
+        &[("  on TRY(n) in IDLE {", &timer), arms, ("IDLE; TRYING;", "IDLE; AGAIN; TRYING;")],
+    )
+}
+
+#[test]
+fn a_released_reservation_cannot_be_confirmed() {
+    let settings = "async=true goal=safety";
+    let scenario = expiring("confirm(n)");
+    assert_eq!(violated(&scenario, settings), ["S4"]);
+    assert_eq!(violated(&scenario, "unbounded=true goal=safety"), ["S4"]);
+
+    let trace = counterexample(&scenario, settings);
+    let verdict = Verdict::at(&trace, trace.len());
+    assert!(verdict.violated().unwrap().why.ends_with("had released its reservation."));
+    let story = Explanation::of(&trace).to_string();
+    assert!(
+        story.contains("reservation had been released") && !story.contains("cancelled."),
+        "{story}"
+    );
+}
+
+#[test]
+fn a_released_step_may_be_reserved_or_performed_again() {
+    for handler in ["force reserved(n); confirm(n)", "goto AGAIN; perform step(n)"] {
+        assert_eq!(violated(&expiring(handler), "async=true goal=violated(S4)"), NONE, "{handler}");
+    }
+}
+
+#[test]
+fn a_saga_ends_only_once_its_record_is_written() {
+    let early = ("force completed\n      goto COMPLETED", "goto COMPLETED\n      force completed");
+    let scenario = edited(template("saga-orchestrated"), &[early]);
+    assert_eq!(violated(&scenario, &format!("{RESTART} async=true goal=safety")), NONE);
+}
+
+#[test]
+fn a_saga_ends_although_its_orchestrator_starts_over() {
+    let edits = [("      goto COMPENSATED\n", "      goto COMPENSATED; goto PENDING\n")];
+    assert_eq!(violated(&edited(template("saga-orchestrated"), &edits), ""), NONE);
+
+    let gives_up = edited(template("saga-orchestrated"), &[edits[0], ("below == 0", "true")]);
+    assert_eq!(violated(&gives_up, "goal=safety"), ["S1"]);
+}
+
+#[test]
+fn a_record_after_the_acknowledgement_is_named_as_the_reason() {
+    let ack = "COMMITTED\n    send ACK to coordinator\n";
+    let edits = [("  end: end", "  end, noted: end"), (ack, &format!("{ack}    append noted\n"))];
+    let story = Explanation::of(&counterexample(&edited(template("2pc"), &edits), "")).to_string();
+    assert!(story.contains("has written its last record"), "{story}");
+    assert!(!story.contains("had not logged it"), "{story}");
+}
+
+#[test]
+fn an_outcome_that_no_state_declares_is_a_caveat() {
+    let participant = edited(ABORTS_ALONE, &[("goto ABORTED; goto CLEAN", "goto CLEAN")]);
+    let coordinator = committing("force commit; send COMMIT to participants; goto END");
+
+    for (scenario, subject) in [(participant, "A participant"), (coordinator, "The coordinator")] {
+        for settings in
+            ["losses=1 goal=safety", "losses=1 goal=violated(AC1)", "unbounded=true goal=safety"]
+        {
+            let report = check(&scenario, settings);
+            assert_eq!(report.check.search.result, SearchResult::None, "{subject}, {settings}");
+            let [caveat] = &report.caveats[..] else { panic!("{settings}: {:?}", report.caveats) };
+            assert!(caveat.undecided && caveat.sentence.starts_with(subject), "{caveat:?}");
+        }
+    }
+}
+
+#[test]
+fn a_coordinator_may_end_undecided_if_nobody_is_in_doubt() {
+    for settings in [RESTART, "unbounded=true goal=safety"] {
+        assert_eq!(check(&edited(template("2pc"), &[]), settings).caveats, []);
+    }
+}
+
+#[test]
+fn the_template_of_presumed_commit_aborts_after_two_refusals() {
+    let votes = vec![WorkOutcome::Refused; 2];
+    let trace =
+        simulate(&Draft { votes, ..edited(template("2pc-pc"), &[]).draft() }.build().unwrap());
+    assert_eq!(Verdict::at(&trace, trace.len()).decisions, [Some(Decision::Abort); 3]);
+}
+
+#[test]
+fn forgetting_holds_trivially_without_a_declaration() {
+    let texts = |scenario: Scenario| {
+        let row = check(&scenario, "").check.properties.into_iter().find(|it| it.id == "FORGET");
+        let row = row.expect("it is a commit protocol");
+        assert_eq!(row.result, PropertyResult::Holds);
+
+        let trace = simulate(&scenario);
+        let of_run = Verdict::at(&trace, trace.len()).properties.into_iter();
+        of_run.filter(|it| it.id == "FORGET").map(|it| it.why).chain(row.why).collect::<Vec<_>>()
+    };
+    let is_trivial = |text: &&String| text.contains("trivially") && text.contains("`presumes");
+
+    assert_eq!(texts(edited(DEFAULTS, &[])).iter().filter(is_trivial).count(), 2);
+    assert_eq!(texts(edited(template("2pc"), &[])).iter().filter(is_trivial).count(), 0);
+}
