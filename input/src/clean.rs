@@ -67,7 +67,54 @@ mod tests {
         assert_eq!(cleaned(Kind::Unknown, "```json {\n}\n```"), "{\n}\n");
         assert_eq!(cleaned(Kind::Unknown, "```yaml a: 1\n```"), "a: 1\n");
         assert_eq!(cleaned(Kind::Unknown, "```lab lab 1\n```"), "lab 1\n");
-        assert_eq!(cleaned(Kind::Unknown, "```text crash C later\n```"), "crash C later\n");
+        assert_eq!(cleaned(Kind::Unknown, "```crash C later\n```"), "crash C later\n");
+    }
+
+    #[test]
+    fn plain_words_after_a_label_are_a_title() {
+        for opening in [
+            "text Crash the coordinator",
+            "text crash C later",
+            "YAML  The order saga (second try)",
+            "json·Bob's state machine, with retries",
+            "design\tOrders and their payments",
+            "lab 2PC without a timeout",
+            "lab 3-phase commit",
+            "py from the first lesson",
+        ] {
+            assert_eq!(cleaned(Kind::Unknown, &["```", opening, "\na\n```"].concat()), "\na\n");
+        }
+    }
+
+    #[test]
+    fn a_setting_or_code_after_a_label_is_kept() {
+        for (label, line) in [
+            ("text", "at tick 5: crash C"),
+            ("design", "design 1 \"Orders and payments\""),
+            ("json", "{ \"coordinator\": 1,"),
+            ("python", "from coordinator import Process, serve"),
+            ("python", "import os, sys"),
+            ("js", "await charge(order, card);"),
+        ] {
+            let text = alloc::format!("```{label} {line}\na\n```");
+            assert_eq!(cleaned(Kind::Unknown, &text), [line, "\na\n"].concat());
+        }
+    }
+
+    #[test]
+    fn the_closing_backticks_may_end_the_last_line() {
+        for (text, expected) in [
+            ("```design 1\nrole A {\n}```", "design 1\nrole A {\n}"),
+            ("Try:\r\n```yaml\r\na: 1 ```·\r\n\r\nThanks!", "\r\n\r\na: 1 \r\n\r\n"),
+            ("```protocol: 2pc```\n", "protocol: 2pc\n"),
+            ("```https://a.org/#/play/2pc```", "https://a.org/#/play/2pc"),
+            ("```js run()```", "run()"),
+            ("```js\na = `b````", "\na = `b`"),
+            // A line of its own closes the fence, whatever the lines before it end with.
+            ("```\na: 1 # ```\nb: 2\n```", "\na: 1 # ```\nb: 2\n"),
+        ] {
+            assert_eq!(cleaned(Kind::Unknown, text), expected);
+        }
     }
 
     #[test]
@@ -84,9 +131,13 @@ mod tests {
     fn a_fence_stays_unless_the_rest_is_prose() {
         for text in [
             "```",
+            "``````",
             "```\na: 1\n",
             "``\na: 1\n``",
             "```\na: 1\n~~~",
+            "````\na: 1```",
+            "```\na: 1```\nb: 2",
+            "```\na: 1``` b: 2",
             "```\na: 1\n```\nOr:\n```\nb: 2\n```",
             "```\ndesign 1\n```\nAdd this rule:\nalways \"A\": false",
             "\"\"\"Usage:\n```\nsteps: {}\n```\nThat is all.\"\"\"",

@@ -54,7 +54,8 @@ fn is_prose(line: &str, previous: &str, next: &str) -> bool {
     }
 }
 
-fn has_code(text: &str) -> bool {
+/// Returns whether a text has a call, or a mark that only code and data have.
+pub(crate) fn has_code(text: &str) -> bool {
     let text = text.replace("://", "");
     let has_call = text.split('(').rev().skip(1).any(|it| it.ends_with(char::is_alphanumeric));
     has_call || text.ends_with(';') || CODE_MARKS.iter().any(|mark| text.contains(mark))

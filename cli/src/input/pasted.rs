@@ -14,7 +14,7 @@ pub(crate) struct Pasted {
     /// The cleaned text, if it differs. It ends before the closing fence, so that additions stay
     /// inside the fence.
     cleaned: Option<String>,
-    /// The part of `original` between the lines of its fence, or all of it.
+    /// The part of `original` between the marks of its fence, or all of it.
     inside: Range<usize>,
 }
 
@@ -29,11 +29,11 @@ impl Pasted {
             return Self { original, cleaned: None, inside };
         };
 
-        // Cleaning keeps every line break.
+        // Of the text after the input, cleaning keeps exactly the line breaks.
         if let Some(block) = inside_fence(&original) {
             inside = block;
-            let breaks = original[..inside.end].matches(LINE_BREAKS).count();
-            cleaned = cleaned.split_inclusive(LINE_BREAKS).take(breaks).collect();
+            let later_breaks = original[inside.end..].matches(LINE_BREAKS).count();
+            cleaned.truncate(cleaned.len() - later_breaks);
         }
         Self { original, cleaned: Some(cleaned), inside }
     }
@@ -165,6 +165,14 @@ mod tests {
         let pasted = Pasted::new("```\ra: 1\nb: 2\r```".into(), Kind::SagaDefinition, |_| false);
         assert_eq!(pasted.cleaned(), "\ra: 1\nb: 2\r");
         assert_eq!(pasted.in_fence("c: 3\n"), "```\rc: 3\n```");
+    }
+
+    #[test]
+    fn a_last_line_that_ends_with_the_fence_is_read_and_edited() {
+        let original = "```\na: 1\nb: 2```\r\n\r\nThanks!\n";
+        let pasted = Pasted::new(original.into(), Kind::SagaDefinition, |_| false);
+        assert_eq!(pasted.cleaned(), "\na: 1\nb: 2");
+        assert_eq!(pasted.with_edits("\na: 1\nb: 7"), original.replace('2', "7"));
     }
 
     #[test]

@@ -35,6 +35,10 @@ fn in_answer(text: &str) -> String {
     format!("Here is the `file`:\n\n```text\n{text}```\n\nLet me know!\n")
 }
 
+fn without_links(heard: &Heard) -> Vec<&str> {
+    heard.out.lines().filter(|line| !line.contains("#/")).collect()
+}
+
 fn folder(test: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("pasted-{test}"));
     let _ = fs::remove_dir_all(&folder);
@@ -59,9 +63,6 @@ fn every_reader_accepts_pasted_text_and_keeps_its_line_numbers() {
     ] {
         let (heard, expected) = (piped(line, &pasted(text)), piped(line, &format!("\n{text}")));
         assert_ne!(expected.status, 2, "{line}: {}", expected.err);
-        let without_links = |heard: &Heard| -> Vec<String> {
-            heard.out.lines().filter(|line| !line.contains("#/")).map(String::from).collect()
-        };
         assert_eq!(heard.status, expected.status, "{line}: {}", heard.err);
         assert_eq!(without_links(&heard), without_links(&expected), "{line}");
     }
@@ -142,6 +143,47 @@ fn a_fix_keeps_a_first_line_that_follows_the_backticks() {
 }
 
 #[test]
+fn every_reader_accepts_a_title_and_backticks_at_the_end_of_the_last_line() {
+    for (line, text) in [
+        ("run - --json", &*command("export 2pc-commit --format json").out),
+        ("run - --json", "protocol: 2pc\nvotes: yes, no\n"),
+        ("lab run - --until 0", &command("lab new 2pc").out),
+        ("check -", &design()),
+        ("saga check -", STATE_MACHINE),
+        ("check -", SAGA),
+    ] {
+        for text in [text, text.trim_end()] {
+            let expected = piped(line, &format!("\n{text}"));
+            assert_ne!(expected.status, 2, "{line}: {}", expected.err);
+
+            let heard = piped(line, &format!("```text Crash the coordinator\n{text}```\n"));
+            assert_eq!(heard.status, expected.status, "{line}: {}", heard.err);
+            assert_eq!(without_links(&heard), without_links(&expected), "{line}");
+            assert!(heard.err.contains("the title `Crash the coordinator`"), "{}", heard.err);
+        }
+    }
+}
+
+#[test]
+fn fixing_and_formatting_keep_a_title_and_a_last_line_that_ends_with_backticks() {
+    let fenced = |text: &str| format!("```text My first try\n{}```\nThanks!\n", text.trim_end());
+    let folder = folder("last-line");
+    fs::write(folder.join("plain.yaml"), STATE_MACHINE.trim_end()).unwrap();
+    fs::write(folder.join("fenced.yaml"), fenced(STATE_MACHINE)).unwrap();
+
+    let [plain, in_fence] = ["plain.yaml", "fenced.yaml"].map(|name| {
+        run_in(&folder, &format!("saga fix {name} --write"));
+        fs::read_to_string(folder.join(name)).unwrap()
+    });
+    assert_ne!(plain, STATE_MACHINE.trim_end());
+    assert_eq!(in_fence, format!("```text My first try\n{plain}```\nThanks!\n"));
+
+    let source = command("lab new 2pc").out;
+    let formatted = piped("lab fmt -", &fenced(&source)).exits(0).out;
+    assert_eq!(formatted, format!("```text My first try\n{source}```\nThanks!\n"));
+}
+
+#[test]
 fn formatting_keeps_the_fence() {
     let source = command("lab new 2pc").out;
     let formatted = piped("lab fmt -", &pasted(&source)).exits(0).out;
@@ -160,9 +202,6 @@ fn prose_around_one_block_is_ignored_and_two_blocks_are_refused() {
     ] {
         let (heard, expected) =
             (piped(line, &in_answer(text)), piped(line, &format!("\n\n\n{text}")));
-        let without_links = |heard: &Heard| -> Vec<String> {
-            heard.out.lines().filter(|line| !line.contains("#/")).map(String::from).collect()
-        };
         assert_ne!(expected.status, 2, "{line}: {}", expected.err);
         assert_eq!(heard.status, expected.status, "{line}: {}", heard.err);
         assert_eq!(without_links(&heard), without_links(&expected), "{line}");
