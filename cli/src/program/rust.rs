@@ -95,6 +95,27 @@ mod tests {
     }
 
     #[test]
+    fn only_the_hints_of_the_course_are_rewritten() {
+        let own = "Log the field `states` before `force(\"commit\")`.";
+        let hints = Task::all().iter().flat_map(|task| &task.hints);
+        let copied =
+            hints.filter_map(|hint| hint.act.as_deref()).find(|act| act.contains("`force("));
+        let check = serde_json::json!({
+            "name": "c", "say": "", "baseline": false, "result": "failed",
+            "hints": [{ "when": "c", "nudge": own, "act": copied }],
+        });
+        let report =
+            serde_json::json!({ "number": 2, "passed": false, "bounds": "", "checks": [check] });
+        let mut report: TaskReport = serde_json::from_value(report).unwrap();
+
+        respell(&mut report, "use coordinator::typed::*;");
+
+        let hint = &report.outcome.checks[0].hints[0];
+        assert_eq!(hint.nudge.as_deref(), Some(own));
+        assert!(hint.act.as_ref().unwrap().contains("`cx.force(Record::"), "{hint:?}");
+    }
+
+    #[test]
     fn the_api_reference_cites_only_variants_that_the_starter_has() {
         for task in Task::all() {
             let (text, starter) =

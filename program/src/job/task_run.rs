@@ -62,12 +62,14 @@ pub struct TaskReport {
 }
 
 impl TaskReport {
-    /// Rewrites each text that comes from the task: its lines, their quotations and its hints.
+    /// Rewrites each text that comes from the course: its lines, their quotations and its hints. A
+    /// teacher's own hint stays as it is, because its code need not be Python.
     #[doc(hidden)] // Only for the CLI and the web app.
     pub fn respell(&mut self, respell: impl Fn(&str) -> String) {
         let rules = self.broken_rule.iter_mut().chain(&mut self.warning);
         let hints = self.outcome.checks.iter_mut().flat_map(|check| &mut check.hints);
         let advice = hints.flat_map(|it| [&mut it.nudge, &mut it.point, &mut it.act]).flatten();
+        let advice = advice.filter(|text| is_hint_of_course(text));
         let lines = self.lines.iter_mut().flat_map(|MarkedLine { line, broken_rule, .. }| {
             let quoted = broken_rule.as_mut().map(|rule| &mut rule.sentence);
             [&mut line.when, &mut line.then].into_iter().chain(&mut line.note).chain(quoted)
@@ -77,6 +79,13 @@ impl TaskReport {
             *text = respell(text);
         }
     }
+}
+
+/// Returns whether a task of the course gives this advice. A teacher's file may mix copied hints
+/// with new hints, so the task as a whole does not tell.
+fn is_hint_of_course(text: &str) -> bool {
+    let hints = Task::all().iter().flat_map(|task| &task.hints);
+    hints.flat_map(|hint| [&hint.nudge, &hint.point, &hint.act]).flatten().any(|own| own == text)
 }
 
 /// The result of one check of a task.

@@ -108,6 +108,30 @@ fn a_file_of_the_course_gets_its_checklist_and_its_harder_checks() {
 }
 
 #[test]
+fn only_the_hints_of_the_course_are_rewritten_for_javascript() {
+    let own = "Compare `this.yes_votes` with `MAX_VOTES`, and clamp it with `Math.min(a, b)`.";
+    let hints = Task::all().iter().flat_map(|task| &task.hints);
+    let copied = hints.filter_map(|hint| hint.act.as_deref()).find(|act| act.contains("`on_"));
+    let copied = copied.unwrap();
+
+    let starter = Task::numbered(1).unwrap().starter(Language::JavaScript);
+    let project = Project::new("own-hint", Language::JavaScript, starter);
+    let path = project.main.with_file_name("task.toml");
+    let task = format!(
+        "number = 1\npage = 'p'\ntitle = 'T'\nstarter = 's'\nanswer = 'a'\nspecification = 'S'\n\
+         [[checks]]\nname = 'c'\nsay = 'It commits.'\nquery = 'crashes=0&goal=decided(commit) by C'\n\
+         finds = true\n[[hints]]\nwhen = 'c'\nnudge = {own:?}\nact = {copied:?}\n"
+    );
+    fs::write(&path, task).unwrap();
+
+    let report = project.run_with(&["check", "--task", path.to_str().unwrap(), "--json"]).exits(1);
+    let hint = &report.json()["task"]["checks"][0]["hints"][0];
+    assert_eq!(hint["nudge"], own);
+    assert_ne!(hint["act"], copied);
+    assert_eq!(hint["act"], Language::JavaScript.respell(copied));
+}
+
+#[test]
 fn a_small_search_requests_no_tables() {
     let project = Project::example("requests", &[]);
     let check = "check --votes yes,yes,yes --crashes 1 --recoveries 1 --json";
