@@ -7,5 +7,6 @@
 #[path = "6c311567/api/applications.rs"] mod release_6c311567;
 #[path = "c4e6ebd8/api/applications.rs"] mod release_c4e6ebd8;
 #[path = "cd698573/api/applications.rs"] mod release_cd698573;
+#[path = "ce964bb0/api/applications.rs"] mod release_ce964bb0;
 #[path = "d49b9469/api/applications.rs"] mod release_d49b9469;
 #[path = "fe747e2b/api/applications.rs"] mod release_fe747e2b;

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use crate::{
     fixtures::{
         Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11,
-        parse, releases_with,
+        V0_1_12, parse, releases_with,
     },
     subset::missing,
 };
@@ -32,6 +32,14 @@ struct Run {
     file: Value,
     link: String,
     steps: u32,
+}
+
+/// A line of `spellings.jsonl`: a run of a user's program, whose link has the source.
+#[derive(Deserialize)]
+struct ProgramRun {
+    name: String,
+    steps: u32,
+    link: String,
 }
 
 /// The links and the local storage in `site.json`.
@@ -85,6 +93,16 @@ fn links_files_and_library_names_open_the_same_runs() {
     }
 }
 
+/// The verdicts of these runs are not frozen, because the release misjudged some of them.
+#[test]
+fn runs_of_programs_keep_their_digest_in_every_spelling() {
+    for ProgramRun { name, steps, link } in V0_1_12.rows("spellings.jsonl") {
+        let link = Link::parse(&link).expect(&name);
+        let trace = simulate(&link.scenario);
+        assert_eq!((trace.len(), Some(trace.digest())), (steps, link.check), "{name}");
+    }
+}
+
 #[test]
 fn shared_links_keep_their_run_position_and_notes() {
     let (links, lecture) = (site(&V0_1_2).links, lecture(&V0_1_2));
@@ -97,7 +115,9 @@ fn shared_links_keep_their_run_position_and_notes() {
 
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
-    for release in [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11] {
+    for release in
+        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11, V0_1_12]
+    {
         let links = site(&release).links;
         let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
         for link in [&recording, &saga] {

@@ -4,7 +4,7 @@ use std::fs;
 
 use coordinator_program::Task;
 
-use crate::fixtures::{V0_1_10, releases_with};
+use crate::fixtures::{V0_1_10, V0_1_12, releases_with};
 
 #[test]
 fn released_task_files_load_as_the_tasks_of_the_course() {
@@ -31,6 +31,15 @@ fn an_edited_copy_keeps_its_specification() {
 
     assert!(task.specification.starts_with("**Homework:**"));
     assert!(task.checklist().is_none() && task.thorough().is_err());
+}
+
+#[test]
+fn a_file_without_a_specification_takes_that_of_its_rules() {
+    let task = Task::parse(&V0_1_12.text("homework.toml")).unwrap();
+
+    assert_eq!((task.number, task.checks.len(), task.hints.len()), (21, 2, 1));
+    assert_eq!(task.specification, Task::numbered(1).unwrap().specification);
+    assert!(task.checklist().is_some());
 }
 
 #[test]

@@ -234,5 +234,7 @@ const runs = [
   ...[...sources, ...files].map((path) => scenario(path, path)),
   ...links,
 ];
-saveLines('runs.jsonl', runs.filter((row) => !known.has(identity(row))));
+const added = runs.filter((row) => !known.has(identity(row)));
+// Its readers refuse an empty file.
+if (added.length > 0) saveLines('runs.jsonl', added);
 rmSync(scratch, { recursive: true });
