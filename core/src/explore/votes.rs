@@ -19,16 +19,18 @@ use crate::{
 /// The maximum number of vote combinations in a search.
 const MAX_COMBINATIONS: usize = 4_096;
 
-/// Returns one copy of the scenario for each combination of votes, starting with all YES. If a Lab
-/// program has interchangeable participants, combinations that differ only in order are omitted. If
-/// there are more than 64 combinations, only the original scenario is returned.
+/// Returns one copy of the scenario for each combination of votes, starting with all YES. Every
+/// permutation is included, unless there are more than 4,096.
 ///
-/// Either exception can hide a violation. To search every combination, set
-/// [`Budget::all_votes`](super::Budget::all_votes).
+/// In that case, the result can hide a violation. A Lab program with interchangeable participants
+/// then gets one order of each combination, if it has at most 64 combinations. Otherwise only the
+/// original scenario is returned.
 pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
     let alike =
         scenario.program.as_ref().is_some_and(|it| it.is_lab() && it.checked().interchangeable());
-    combinations(scenario, alike, 64).unwrap_or_else(|| vec![scenario.clone()])
+    combinations(scenario, false, MAX_COMBINATIONS)
+        .or_else(|| combinations(scenario, alike, 64))
+        .unwrap_or_else(|| vec![scenario.clone()])
 }
 
 /// Returns a scenario for each combination of votes, or `None` if there are more than `most`.

@@ -1,8 +1,10 @@
 //! A broadcast has a fixed order, which can tell participants apart although their code is the same.
 
+use std::collections::BTreeSet;
+
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
-    explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
+    explore::{Query, QueryLimit, QueryResult, SearchSettings, every_vote, explore},
     protocol::Program,
     scenario::Draft,
     simulate::simulate,
@@ -71,6 +73,24 @@ fn violated(query: &Query) -> Option<&'static str> {
 fn every_permutation_of_the_votes_is_searched() {
     let query = query(&program(VOTES_DIFFER, "commit"), 2, "votes=all");
     assert_eq!(violated(&query), Some("FORGET"));
+}
+
+#[test]
+fn every_vote_has_the_permutation_that_fails() {
+    let query = query(&program(VOTES_DIFFER, "commit"), 2, "skip=0");
+    let mut scenarios = every_vote(&query.scenario).into_iter();
+    assert!(scenarios.any(|scenario| violated(&Query { scenario, ..query.clone() }).is_some()));
+}
+
+#[test]
+fn every_vote_omits_permutations_only_if_there_are_too_many() {
+    let program = committing_after("GO");
+    // YES, NO and READ give 3^N permutations, and (N + 1)(N + 2) / 2 combinations.
+    for (participants, count) in [(2, 9), (4, 81), (7, 2_187), (8, 45)] {
+        let scenarios = every_vote(&query(&program, participants, "skip=0").scenario);
+        let distinct: BTreeSet<_> = scenarios.iter().map(|it| format!("{:?}", it.votes)).collect();
+        assert_eq!((scenarios.len(), distinct.len()), (count, count));
+    }
 }
 
 #[test]
