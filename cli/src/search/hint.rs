@@ -14,6 +14,8 @@ use crate::shell;
 
 /// The length, in bytes, beyond which advice names only the flags to add, as for a long link or script.
 const MAX_COMMAND: usize = 160;
+/// The flag that advice removes, because it is refused with most crashes and with a search for blocking.
+const SYMMETRY: &str = "--symmetry";
 
 /// Returns a line of advice for each thing that a pass has not covered.
 pub(super) fn after_pass(job: &Job, report: &JobReport) -> Vec<String> {
@@ -62,14 +64,24 @@ fn unasked_blocking(Query { scenario, budget, goal, .. }: &Query) -> Option<Stri
         return None;
     }
 
-    let flags = if budget.unbounded {
-        "`--crashes 1 --goal blocked` instead of `--unbounded`"
-    } else if budget.halts() || budget.cuts > 0 {
-        "`--goal blocked`"
-    } else {
-        "`--crashes 1 --goal blocked`"
+    let can_block = !budget.unbounded && (budget.halts() || budget.cuts > 0);
+    let flags = if can_block { "--goal blocked" } else { "--crashes 1 --goal blocked" };
+    let instead = instead_of(&["--unbounded", SYMMETRY, "--timeouts"]);
+    Some(format!("Blocking was not checked. To search for it, use `{flags}`{instead}."))
+}
+
+/// Returns a phrase that names those of the `conflicting` flags that this command has, if any.
+fn instead_of(conflicting: &[&str]) -> String {
+    let is_given = |flag: &&&str| {
+        let mut words = env::args_os().take_while(|word| word != "--");
+        words.any(|word| word.to_string_lossy().split('=').next() == Some(flag))
     };
-    Some(format!("Blocking was not checked. To search for it, use {flags}."))
+    let given: Vec<_> = conflicting.iter().filter(is_given).copied().collect();
+    if given.is_empty() {
+        String::new()
+    } else {
+        format!(" instead of `{}`", given.join("` and `"))
+    }
 }
 
 /// Returns advice if a pass has not tried the faults of the given run, or has tried none.
@@ -106,7 +118,9 @@ fn repeat_with(counts: &[(&str, u8)]) -> String {
     while let Some(word) = given.next_if(|word| word != "--") {
         if is_replaced(&word) {
             given.next();
-        } else if !word.split_once('=').is_some_and(|(flag, _)| is_replaced(flag)) {
+        } else if word != SYMMETRY
+            && !word.split_once('=').is_some_and(|(flag, _)| is_replaced(flag))
+        {
             words.push(shell::word(&word));
         }
     }
@@ -116,7 +130,7 @@ fn repeat_with(counts: &[(&str, u8)]) -> String {
 
     let command = words.join(" ");
     if reads_stdin || command.len() > MAX_COMMAND || command.contains(char::is_control) {
-        return format!("repeat the command with `{flags}`");
+        return format!("repeat the command with `{flags}`{}", instead_of(&[SYMMETRY]));
     }
     format!("run `coordinator {command}`")
 }

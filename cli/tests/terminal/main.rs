@@ -43,6 +43,7 @@ mod search;
 mod several;
 mod spec;
 mod strict;
+mod symmetry;
 mod timing;
 mod typed_input;
 mod verdict;

@@ -273,8 +273,9 @@ impl<const W: usize> Refinement<W> {
         let needs_property = self.target.is_about_properties() || self.target == Target::Undecided;
         let may_be_spurious = self.target == Target::Blocked && !self.query.scenario.is_built_in();
         for number in states {
-            let Some(witness) = self.witness(*number) else {
-                return QueryResult::Limit(QueryLimit::Interventions);
+            let witness = match self.witness(*number) {
+                Ok(witness) => witness,
+                Err(limit) => return QueryResult::Limit(limit),
             };
             let is_shown = witness.property.is_some() || !witness.who.is_empty();
             if is_shown || !(needs_property || may_be_spurious) {
@@ -289,9 +290,9 @@ impl<const W: usize> Refinement<W> {
     }
 
     /// Searches again without the last fault on the way to this state. Returns `false` if there is
-    /// no such fault.
+    /// no such fault, or no such way.
     fn pass_over(&mut self, number: u32) -> bool {
-        let path = self.search.path_to(number).expect("a world follows its rules again");
+        let Some(path) = self.search.path_to(number) else { return false };
         let states =
             core::iter::once(&path.initial).chain(path.steps.iter().map(|(_, state)| state));
         let steps = path.steps.iter().map(|(it, _)| it.step).zip(states);
@@ -304,12 +305,14 @@ impl<const W: usize> Refinement<W> {
         true
     }
 
-    /// Returns `None` if the run needs more interventions than a scenario may have.
-    fn witness(&mut self, number: u32) -> Option<Witness> {
-        let path = self.search.path_to(number).expect("a world follows its rules again");
+    /// Returns the run to a state. With symmetry reduction there may be none, because a broadcast
+    /// keeps its order when its receivers are renamed.
+    fn witness(&mut self, number: u32) -> Result<Witness, QueryLimit> {
+        let path = self.search.path_to(number).ok_or(QueryLimit::Replay)?;
         let model = self.search.model();
-        let scenario = model.0.scenario(&model.plan(&path)).ok()?;
-        Some(Witness::of(&self.target, scenario, bounded(path.steps.len())))
+        let scenario =
+            model.0.scenario(&model.plan(&path)).map_err(|_| QueryLimit::Interventions)?;
+        Ok(Witness::of(&self.target, scenario, bounded(path.steps.len())))
     }
 }
 

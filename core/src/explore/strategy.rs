@@ -89,6 +89,7 @@ enum Helper {
 pub(super) struct Strategy {
     query: Query,
     target: Target,
+    plan: Plan,
     method: Method,
     /// Whether the tables may cost more than they save, so that they start late and get short turns.
     defers_tables: bool,
@@ -164,6 +165,7 @@ impl Strategy {
             progress: NO_PROGRESS,
             reached: Reached::new(),
             target,
+            plan,
             method,
             claim,
         };
@@ -178,6 +180,19 @@ impl Strategy {
     /// were abandoned.
     pub(super) const fn work(&self) -> u64 {
         self.turns * TURN as u64
+    }
+
+    /// Returns whether symmetry reduction was requested, and has not been given up.
+    pub(super) const fn uses_symmetry(&self) -> bool {
+        self.query.symmetry
+    }
+
+    /// Starts again as if symmetry reduction had not been requested, which allows the other
+    /// reductions.
+    fn give_up_symmetry(&mut self) {
+        let query = Query { symmetry: false, ..self.query.clone() };
+        let plain = Self::new(&query, self.target.clone(), self.plan);
+        *self = Self { turns: self.turns, ..plain.expect("no query needs symmetry to be valid") };
     }
 
     /// Returns whether a smaller model might still answer the query.
@@ -223,6 +238,10 @@ impl Strategy {
     fn search(&mut self) {
         let Some(search) = &mut self.search else { return };
         self.progress = search.advance(TURN);
+        if self.query.symmetry && search.doubts_symmetry {
+            return self.give_up_symmetry();
+        }
+
         self.reached.extend(search.reached());
         self.undeclared_decider = self.undeclared_decider.or(search.undeclared_decider);
         match search.answer() {

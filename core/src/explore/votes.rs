@@ -87,8 +87,10 @@ pub(super) struct EveryVote {
     /// The queries that have not been finished, last first.
     waiting: Vec<Query>,
     current: Option<Box<dyn OneSearch>>,
-    /// The whole query, while its search relies on interchangeable participants.
+    /// The whole query, while its search omits permutations of the votes.
     symmetric: Option<Query>,
+    /// Whether a finished search suggests that symmetry reduction is unsound for this query.
+    pub(super) doubts_symmetry: bool,
     program: Option<Program>,
     /// Whether the current search has restarted a process from a log that may lack records that the
     /// process counts.
@@ -127,11 +129,11 @@ impl EveryVote {
             && !matches!(&target, Target::Expression(it) if !it.processes().is_empty());
         let mut waiting = voted_queries(query, &target, alike)?;
         waiting.reverse();
-        let is_symmetric = query.symmetry || (alike && query.budget.all_votes);
 
         Ok(Self {
             waiting,
-            symmetric: is_symmetric.then(|| query.clone()),
+            symmetric: (alike && query.budget.all_votes).then(|| query.clone()),
+            doubts_symmetry: false,
             target,
             recipe,
             current: None,
@@ -164,13 +166,12 @@ impl EveryVote {
         (answer, search.unproved())
     }
 
-    /// Starts the query again, with every permutation of the votes and without symmetry reduction.
-    /// If there are too many, the search goes on, but can only find a run.
-    fn restart_without_symmetry(&mut self, query: Query) {
-        if let Ok(queries) = voted_queries(&Query { symmetry: false, ..query }, &self.target, false)
-        {
+    /// Starts the query again, with every permutation of the votes. If there are too many, the search
+    /// goes on, but can only find a run.
+    fn restart_with_permutations(&mut self, query: &Query) {
+        if let Ok(queries) = voted_queries(query, &self.target, false) {
             self.waiting = queries.into_iter().rev().collect();
-            (self.answer, self.unproved) = (QueryResult::None, 0);
+            (self.answer, self.unproved, self.progress) = (QueryResult::None, 0, NO_PROGRESS);
         } else {
             self.answer = QueryResult::Limit(QueryLimit::Engine);
             self.unproved = PropertySet::MAX;
@@ -218,16 +219,17 @@ impl Exploration for EveryVote {
             }
         }
 
+        (self.progress, self.is_approximate) = (progress, false);
+
         // A found run, or a limit on states or memory, has already emptied the list.
         let is_stopped = self.waiting.pop().is_none();
-        if !is_stopped
-            && search.has_split_broadcast()
-            && let Some(query) = self.symmetric.take()
-        {
-            self.restart_without_symmetry(query);
+        let is_split = !is_stopped && search.has_split_broadcast();
+        self.doubts_symmetry |=
+            is_split || search.answer() == QueryResult::Limit(QueryLimit::Replay);
+        if is_split && let Some(query) = self.symmetric.take() {
+            self.restart_with_permutations(&query);
         }
 
-        (self.progress, self.is_approximate) = (progress, false);
         progress
     }
 

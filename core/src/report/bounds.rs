@@ -51,6 +51,12 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
         ("Services", services(scenario)),
         ("Task errors", task_errors(scenario)),
         ("Timing", Some(timing(query))),
+        (
+            "Symmetry",
+            (check.asked_for_symmetry && !query.symmetry).then(|| {
+                "not used: the order of events may tell the participants apart, so the search started again without it".into()
+            }),
+        ),
         ("Proof", proof(check)),
         (
             "Retries",
