@@ -51,8 +51,8 @@ mod text;
 
 use alloc::{borrow::Cow, boxed::Box, vec::Vec};
 
-pub(crate) use evaluate::StateView;
 pub use evaluate::TraceCursor;
+pub(crate) use evaluate::{StateView, TraceState};
 pub use parse::{MAX_ATOMS, MAX_DEPTH, MAX_LENGTH};
 pub use scan::ParseError;
 pub use search::NotSearchable;

@@ -280,7 +280,8 @@ impl Job {
     }
 
     /// Returns the kinds of fault or repair of which the scenario's own run has more than the budget allows, each with
-    /// its count in that run. There are none unless the report has a row for each property.
+    /// its count in that run. Unless the report has a row for each property, only the faults before that run reaches
+    /// the goal count.
     pub fn faults_beyond_budget(&self) -> impl Iterator<Item = (&'static BudgetInfo, u8)> {
         self.check.beyond_budget.iter().copied()
     }

@@ -20,11 +20,11 @@ const SYMMETRY: &str = "--symmetry";
 /// Returns a line of advice for each thing that a pass has not covered.
 pub(super) fn after_pass(job: &Job, report: &JobReport) -> Vec<String> {
     let query = job.query();
-    if report.check.search.result != SearchResult::None
-        || report.check.properties.is_empty()
-        || query.skip > 0
-    {
+    if report.check.search.result != SearchResult::None || query.skip > 0 {
         return Vec::new();
+    }
+    if report.check.properties.is_empty() {
+        return Vec::from_iter(faults_of_given_run(job));
     }
 
     let faults = untried_faults(job, report).or_else(|| untried_restart(query.budget));
@@ -88,13 +88,7 @@ fn instead_of(conflicting: &[&str]) -> String {
 fn untried_faults(job: &Job, report: &JobReport) -> Option<String> {
     let budget = &job.query().budget;
     if report.caveats.iter().any(|caveat| caveat.kind == SearchCaveatKind::GivenRun) {
-        // With --unbounded, a count of 1 allows any number.
-        let counts: Vec<_> = job
-            .faults_beyond_budget()
-            .map(|(info, count)| (info.id, if budget.unbounded { 1 } else { count }))
-            .collect();
-        return (!counts.is_empty())
-            .then(|| format!("To allow the faults of the given run, {}.", repeat_with(&counts)));
+        return faults_of_given_run(job);
     }
 
     // A saga that the user wrote has a work failure by default.
@@ -103,6 +97,17 @@ fn untried_faults(job: &Job, report: &JobReport) -> Option<String> {
         let command = repeat_with(&[("crashes", 1), ("recoveries", 1)]);
         format!("No crash or network fault was tried. To try a crash, {command}.")
     })
+}
+
+/// Returns advice if the given run has more faults than the search allows.
+fn faults_of_given_run(job: &Job) -> Option<String> {
+    // With --unbounded, a count of 1 allows any number.
+    let counts: Vec<_> = job
+        .faults_beyond_budget()
+        .map(|(info, count)| (info.id, if job.query().budget.unbounded { 1 } else { count }))
+        .collect();
+    (!counts.is_empty())
+        .then(|| format!("To allow the faults of the given run, {}.", repeat_with(&counts)))
 }
 
 /// Returns the instruction to repeat this command with other counts for some flags.

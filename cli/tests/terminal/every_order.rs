@@ -216,7 +216,66 @@ fn a_synchronous_search_says_that_it_can_miss_simultaneous_timeouts() {
     let limit = "simultaneous timeouts are not all covered";
 
     let out = search("sync");
-    assert!(out.starts_with("Unreachable") && out.contains(limit), "{out}");
+    assert!(!out.starts_with("Reachable") && out.contains(limit), "{out}");
     let out = search("async");
     assert!(out.starts_with("Reachable") && !out.contains(limit), "{out}");
+}
+
+#[test]
+fn every_order_is_claimed_only_if_the_bounds_allow_it() {
+    let claims = |input, flags| {
+        let report = check(input, &format!("--participants 1 --goal down {flags}")).json();
+        report["covered"].as_str().unwrap().contains("in every order of events")
+    };
+    assert!(!claims("protocol: 2pc", ""));
+    assert!(claims("protocol: 2pc", "--timing async") && claims(EARLY_FLUSH, ""));
+}
+
+#[test]
+fn a_goal_that_the_given_run_reaches_within_the_budget_is_inconclusive() {
+    let run = "protocol: saga-orchestrated\nvotes: fail\nsagas: 2\nretries: 0";
+    let goal = "state(O1) = COMPENSATING and state(O2) = COMPENSATING";
+
+    // A fault after the goal has been reached is no excuse.
+    for run in [run, &format!("{run}\nat tick 500: crash s1")] {
+        say_with(&["run", "-", "--assert", &format!("ever ({goal})")], run).exits(0);
+        let out = say_with(&["check", "-", "--goal", goal, "--expect", "none"], run).exits(3).out;
+        assert!(out.starts_with("Inconclusive. The given run reaches the goal"), "{out}");
+    }
+
+    let early = "protocol: 2pc\nparticipants: 1\nwork-ticks: 100";
+    assert_eq!(check(early, "--goal abort").exits(3).json()["limit"], "run");
+    assert_eq!(check(early, "--goal abort --timing async").json()["result"], "found");
+}
+
+#[test]
+fn a_goal_that_the_given_run_reaches_with_other_faults_has_a_caveat() {
+    for (run, goal) in [
+        ("2pc-coordinator-crash", "blocked"),
+        ("2pc-coordinator-crash", "locks-orphaned"),
+        ("2pc-coordinator-crash", "down(C)"),
+        ("m1", "abort"),
+        ("m30", "blocked"),
+    ] {
+        let words = ["check", run, "--goal", goal, "--expect", "none"];
+        let out = say(&words).exits(0).out;
+        assert!(out.contains("Caveat: The given run reaches the goal, but it has more"), "{out}");
+        say(&[&words[..], &["--strict"]].concat()).exits(1);
+
+        let (_, suggested) = out.split_once("given run, run `coordinator ").unwrap();
+        command(&suggested.split_once('`').unwrap().0.replace('\'', "")).exits(1);
+    }
+
+    let report = command("check 2pc-coordinator-crash --goal down(C) --json").json();
+    assert!(report["sentence"].as_str().unwrap().ends_with("outside these bounds."), "{report}");
+    command("check 2pc-coordinator-crash --goal down(p1) --expect none --strict").exits(0);
+}
+
+#[test]
+fn only_a_given_run_that_cannot_finish_is_undecided_or_blocked() {
+    assert_eq!(check(TIE, "--goal undecided").json()["caveats"][0]["kind"], "given-run");
+    check(OUT_OF_ELECTIONS, "--goal undecided --expect none --strict").exits(0);
+
+    // This saga ends, although it keeps a reservation forever.
+    command("check course-19-3-4-as-taught --goal blocked --expect none --strict").exits(0);
 }

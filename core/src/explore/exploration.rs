@@ -78,7 +78,8 @@ pub enum QueryLimit {
     Timing,
     /// The search found a violation that the simulator does not reproduce.
     Replay,
-    /// The search found nothing, but the scenario's own run violates a property with faults that the budget allows.
+    /// The search found nothing, but the scenario's own run violates a property, or reaches the goal, with faults that
+    /// the budget allows.
     Run,
     /// The search could not cover every schedule of a user's program, because an alternative engine omits some, the
     /// program did not reply to a request, a process of a custom protocol was stopped for violating `RUNS`, or the
@@ -93,6 +94,9 @@ pub enum QueryLimit {
 impl QueryLimit {
     /// Returns the reason why the search of `query` was inconclusive. It is more specific than the [`Display`](fmt::Display) form.
     pub(crate) fn explained(self, query: &Query) -> String {
+        if self == Self::Run && query.target().is_ok_and(|target| !target.is_about_properties()) {
+            return "the given run reaches the goal, but in a way that this search does not cover. Try asynchronous timing, or allow partial partitions or total failure".into();
+        }
         self.specific_reason(query).unwrap_or_else(|| self.to_string())
     }
 

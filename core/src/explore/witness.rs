@@ -5,6 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use super::Target;
 use crate::{
     analysis::verdict::{Monitor, Property, Ruling, Verdict},
+    goal::TraceState,
     protocol::{Decision, ProcessId, ProcessSet},
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
@@ -93,6 +94,21 @@ impl Witness {
 fn deciders(verdict: &Verdict, decision: Decision) -> ProcessSet {
     let decided = (0..).map(ProcessId).zip(&verdict.decisions);
     decided.filter(|(_, made)| **made == Some(decision)).map(|(id, _)| id).collect()
+}
+
+/// Returns the first cursor at which a run reaches a target that is not about properties.
+pub(super) fn first_cursor(target: &Target, trace: &Trace) -> Option<u32> {
+    let end = trace.len();
+    let is_unfinished = match target {
+        Target::Blocked => Monitor::at(trace, end).waits(),
+        target => *target == Target::Undecided,
+    };
+
+    // Only the verdict knows whether an unfinished run could still go on.
+    let is_final = |property: &&Property| property.reason.termination().is_some();
+    let never_ends =
+        is_unfinished && violations(target, trace, &Verdict::at(trace, end)).iter().any(is_final);
+    TraceState::first(trace, end, |state| target.is_reached(state)).or(never_ends.then_some(end))
 }
 
 /// Returns the violated properties that a target covers. Safety violations come first, and

@@ -35,7 +35,7 @@ pub(crate) trait StateView {
 
 /// The state of a run at a cursor, without its history.
 #[derive(Debug)]
-struct TraceState<'a> {
+pub(crate) struct TraceState<'a> {
     trace: &'a Trace,
     cursor: u32,
     snapshot: Snapshot,
@@ -57,14 +57,18 @@ impl<'a> TraceState<'a> {
         self.cursor += 1;
     }
 
-    /// Returns the first cursor up to `until` at which a single-state expression holds.
-    fn first(trace: &'a Trace, until: u32, expression: &Expression) -> Option<u32> {
+    /// Returns the first cursor up to `until` whose state satisfies a condition.
+    pub(crate) fn first(
+        trace: &'a Trace,
+        until: u32,
+        holds: impl Fn(&Self) -> bool,
+    ) -> Option<u32> {
         let mut state = Self::at(trace, 0);
         (0..=until).find(|cursor| {
             if *cursor > 0 {
                 state.advance();
             }
-            expression.holds_in(&state)
+            holds(&state)
         })
     }
 }
@@ -201,13 +205,13 @@ impl Expression {
     /// Returns the first cursor up to `at` at which the expression holds. It must be a single-state
     /// expression.
     fn first_step(&self, at: &TraceCursor<'_>) -> Option<u32> {
-        TraceState::first(at.trace, at.cursor, self)
+        TraceState::first(at.trace, at.cursor, |state| self.holds_in(state))
     }
 
     /// Returns the first cursor at which the expression holds, if any. It must be
     /// [searchable](Self::searchable).
     pub(crate) fn first_cursor(&self, trace: &Trace) -> Option<u32> {
-        TraceState::first(trace, trace.len(), self)
+        TraceState::first(trace, trace.len(), |state| self.holds_in(state))
     }
 
     /// Returns whether the expression holds in the final state of a run. It must be

@@ -86,13 +86,15 @@ fn transactions(scenario: &Scenario) -> Option<String> {
     Some(format!("only {workload}"))
 }
 
-/// Explains why the search did not find a violation that the scenario's own run has.
+/// Explains why the search did not find a violation or a goal that the scenario's own run shows.
 pub(crate) fn given_run(check: &Check) -> Option<String> {
-    if matches!(check.result, QueryResult::Found(_)) || check.violated_by_run.is_empty() {
-        return None;
-    }
+    let shows = match &check.violated_by_run[..] {
+        _ if matches!(check.result, QueryResult::Found(_)) => return None,
+        [] if check.is_reached_by_run => "reaches the goal".into(),
+        [] => return None,
+        ids => format!("violates {}", super::search::property_labels(&check.query, ids)),
+    };
 
-    let properties = super::search::property_labels(&check.query, &check.violated_by_run);
     let kinds: Vec<_> = check.beyond_budget.iter().map(|(info, _)| info.many).collect();
     let why = match check.result {
         _ if !kinds.is_empty() => {
@@ -103,7 +105,7 @@ pub(crate) fn given_run(check: &Check) -> Option<String> {
         }
         _ => "this search ended without finding that".into(),
     };
-    Some(format!("violates {properties}, but {why}"))
+    Some(format!("{shows}, but {why}"))
 }
 
 /// Returns the names of a workflow's services, which faults and goals refer to by number.
@@ -321,14 +323,20 @@ fn timing(query: &Query) -> String {
     } else if has_timers {
         words.push_str("; timer lengths are ignored");
     }
-    // A program is searched a second time, in which overdue timers fire at any moment.
-    if timing == Timing::Synchronous && has_timers && setup.is_built_in() {
+    if misses_simultaneous_timeouts(query) {
         words.push_str("; simultaneous timeouts are not all covered");
     }
     if let Some(timeouts) = budget.with_counts().timeouts {
         words.extend(["; at most ", &counted(timeouts.into(), "timeout")]);
     }
     words
+}
+
+/// Returns whether a search omits some timers that fire while another timeout is being handled. A
+/// program is searched a second time, in which overdue timers fire at any moment.
+pub(super) fn misses_simultaneous_timeouts(Query { scenario, budget, timing, .. }: &Query) -> bool {
+    let is_synchronous = *timing == Timing::Synchronous && !budget.unbounded;
+    is_synchronous && !scenario.info().timers.is_empty() && scenario.setup().is_built_in()
 }
 
 /// Returns the parts of a Lab program that no schedule ran, which is known only after a complete search.

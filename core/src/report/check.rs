@@ -110,9 +110,17 @@ impl CheckReport {
     /// Reports what a check has established so far.
     pub fn stopped(check: &Check) -> Self {
         let Check { query, result, progress, .. } = check;
-        let search = SearchReport::new(query, result, progress);
+        let mut search = SearchReport::new(query, result, progress)
+            .unwrap_or_else(|| SearchReport::stopped(query, progress));
+
+        // "Unreachable" must not stand alone, and a page shows no caveat of such a goal.
+        let is_condition = matches!(check.target, Target::Reached(_) | Target::Expression(_));
+        if is_condition && check.is_reached_by_run && *result == QueryResult::None {
+            search.sentence += " The given run reaches the goal outside these bounds.";
+        }
+
         Self {
-            search: search.unwrap_or_else(|| SearchReport::stopped(query, progress)),
+            search,
             properties: check.properties.iter().map(|it| PropertyReport::new(check, it)).collect(),
             bounds: bounds(check),
             smaller_cases: match result {

@@ -9,7 +9,7 @@ use alloc::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    bounds::{mistake, protocol, votes},
+    bounds::{misses_simultaneous_timeouts, mistake, protocol, votes},
     interventions, ordering,
 };
 use crate::{
@@ -281,6 +281,9 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
 
     match result {
         SearchResult::Found => format!("{searched}: {states} states explored."),
+        SearchResult::None if misses_simultaneous_timeouts(query) => {
+            format!("{searched}: all {states} states explored.")
+        }
         SearchResult::None => {
             format!("{searched}: all {states} states explored, in every order of events.")
         }
