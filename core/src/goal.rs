@@ -23,8 +23,10 @@
 //!
 //! A predicate without arguments is true if any process satisfies it: `blocked` means "some process
 //! is blocked". With arguments, every listed process must satisfy it. `N` is the number of
-//! participants. Spaces in state names are written as `_`. `ever` examines every step up to the
-//! cursor, and accepts only conditions on a single state, not counters or properties. A
+//! participants. Spaces in state names are written as `_`. A state may also have the name on its rule
+//! sheet, or another form such as `PRECOMMIT`, if that denotes one status of the process's role.
+//! `ever` examines every step up to the cursor, and accepts only conditions on a single state, not
+//! counters or properties. A
 //! [search](crate::explore) accepts those conditions and `violated`, but not `ever` or `at end`,
 //! because it already examines every state.
 //!

@@ -7,6 +7,7 @@
 //! their names can mean anything.
 
 pub(crate) mod commit;
+pub(crate) mod names;
 pub(crate) mod paxos;
 pub(crate) mod saga;
 pub(crate) mod sheet;

@@ -188,11 +188,7 @@ fn the_suggested_command_exposes_each_mistake() {
 #[test]
 fn a_goal_with_the_state_of_another_role_does_not_pass_strictly() {
     for (input, slip, own) in [
-        (
-            "protocol: 3pc\nparticipants: 1",
-            "state(p1) = PRECOMMIT",
-            "down(p1) and state(C) = PRECOMMIT",
-        ),
+        ("protocol: 3pc\nparticipants: 1", "state(p1) = END", "down(p1) and state(C) = END"),
         (EARLY_FLUSH, "state(p1) = WAIT", "down(p1) and state(C) = WAIT"),
     ] {
         let unreached = |goal, flags: &[&str]| {

@@ -214,9 +214,11 @@ fn a_goal_with_the_state_of_another_role_says_so_first() {
     let check =
         |goal| say(&["check", "3pc", "--participants", "1", "--crashes", "1", "--goal", goal]);
 
-    let slip = check("state(p1) = PRECOMMIT").out;
-    assert!(slip.starts_with("p1 has no state PRECOMMIT: its states are INITIAL, "), "{slip}");
+    let slip = check("state(p1) = END").out;
+    assert!(slip.starts_with("p1 has no state END: its states are INITIAL, "), "{slip}");
     assert!(slip.contains("Unreachable") && slip.contains("a broadcast has a fixed order"));
-    assert!(check("state(p1) = PRECOMMITTED").out.starts_with("Reachable"));
+    for own in ["state(p1) = PRECOMMITTED", "state(p1) = PRECOMMIT", "state(p1) = Pre-committed"] {
+        assert!(check(own).out.starts_with("Reachable: p1 is in state PRECOMMITTED."), "{own}");
+    }
     check("state(p1) = FOO").is_refused_with(&["unknown state `FOO` of p1: its states are"]);
 }

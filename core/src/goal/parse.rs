@@ -1,6 +1,6 @@
 //! Parses an [`Expression`].
 
-use alloc::{borrow::ToOwned, boxed::Box, format, vec, vec::Vec};
+use alloc::{borrow::ToOwned, boxed::Box, format, string::String, vec, vec::Vec};
 
 use super::{
     Atom, Comparison, Counter, Expression, Number, ParseError, Predicate, role_states,
@@ -11,6 +11,7 @@ use crate::{
     nearest::nearest,
     protocol::{Decision, ProcessId, ProtocolInfo, Setup},
     scenario::Scenario,
+    words::alternatives,
 };
 
 /// The maximum length of an expression, in bytes.
@@ -229,29 +230,36 @@ impl<'a> Parser<'a> {
         self.scanner.take();
 
         let name = self.scanner.word("a state")?;
-        let states = &self.info.states;
-        let state = self.info.state_meant_by(name).cloned().ok_or_else(|| {
-            let near = nearest(&name.to_ascii_uppercase(), states.iter().map(AsRef::as_ref));
+        let role = self.setup.processes[process.index()].role;
+        let meant = role_states::meant_by(self.scenario, role, name);
+        let status = if let [only] = meant[..] { only } else { name };
+        let Some(state) = self.info.state_meant_by(status).cloned() else {
             self.undeclared = Some(("state", name));
-            let mut message = unknown("state", name, near);
-            let own =
-                self.scenario.protocol.role_states(self.setup.processes[process.index()].role);
-            if near.is_none()
-                && self.setup.is_built_in()
-                && let Some(own) = own
-            {
-                message.extend([
-                    " of ",
-                    self.setup.name(process),
-                    ": ",
-                    &role_states::in_words(own),
-                ]);
-            }
-            self.scanner.error(message)
-        })?;
+            return Err(self.scanner.error(self.why_no_state(process, name, &meant)));
+        };
         self.scanner.take();
 
         Ok(Atom::State(process, state))
+    }
+
+    /// Explains that a name denotes no status of a process, or the several that are `meant`.
+    fn why_no_state(&self, process: ProcessId, name: &str, meant: &[&str]) -> String {
+        let who = self.setup.name(process);
+        if !meant.is_empty() {
+            return format!("`{name}` is several states of {who}: write {}", alternatives(meant));
+        }
+
+        // Suggesting the state of another role would make the goal unreachable.
+        let own = role_states::states_of(self.scenario, self.setup.processes[process.index()].role);
+        let is_own = |state: &&str| own.as_ref().is_none_or(|own| own.contains(state));
+        let states = self.info.states.iter().map(AsRef::as_ref).filter(is_own);
+        let near = nearest(&name.to_ascii_uppercase(), states);
+
+        let mut message = unknown("state", name, near);
+        if let (None, Some(own)) = (near, &own) {
+            message.extend([" of ", who, ": ", &role_states::in_words(own)]);
+        }
+        message
     }
 
     fn comparison(&mut self, depth: usize) -> Result<Atom, ParseError> {

@@ -1,10 +1,14 @@
-use alloc::{format, string::ToString, vec::Vec};
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
 
 use super::{Expression, MAX_ATOMS, MAX_DEPTH, MAX_LENGTH, Number, TraceCursor};
 use crate::{
     analysis::verdict::{Anomaly, Promise, Ruling, Verdict},
-    protocol::{Convention, Decision},
-    scenario::{self, LIBRARY, Scenario},
+    protocol::{Convention, Decision, Program},
+    scenario::{self, Draft, LIBRARY, Scenario},
     simulate::simulate,
 };
 
@@ -249,4 +253,67 @@ fn a_state_of_two_words_is_written_as_one() {
     assert_eq!(goal.text(&run.setup()), "state(O) = DEAD_LETTER");
     assert_eq!(goal.sentence(&run.setup()), "O is in state DEAD LETTER");
     assert!(goal.holds(&TraceCursor::at_end(&simulate(&run))));
+}
+
+/// Returns the goal that a process is in a state as it is understood, or the error.
+fn understood(scenario: &Scenario, process: &str, state: &str) -> String {
+    match Expression::parse(&format!("state({process}) = {state}"), scenario) {
+        Ok(goal) => goal.text(&scenario.setup()),
+        Err(error) => error.what,
+    }
+}
+
+fn of_protocol(protocol: &str) -> Scenario {
+    Scenario::from_text(&format!("protocol: {protocol}")).unwrap()
+}
+
+#[test]
+fn a_state_may_have_the_name_on_its_rule_sheet_or_another_form() {
+    for (protocol, process, typed, status) in [
+        ("2pc", "p1", "Prepared", "READY"),
+        ("2pc", "p1", "COMMIT", "COMMITTED"),
+        ("2pc", "p1", "finished", "DONE"),
+        ("2pc", "C", "Finished", "END"),
+        ("2pc", "C", "Waiting", "WAIT"),
+        ("2pc", "C", "Aborted", "ABORT"),
+        ("2pc", "C", "No_record", "UNKNOWN"),
+        ("3pc", "p1", "PRECOMMIT", "PRECOMMITTED"),
+        ("3pc", "C", "Pre-committed", "PRECOMMIT"),
+        ("3pc-quorum", "p1", "PRECOMMIT", "PC"),
+        ("3pc-quorum", "p1", "Prepared", "W"),
+        ("paxos-commit", "L", "Proposing", "PHASE_2"),
+        ("saga-orchestrated", "O", "Compensated", "ABORTED"),
+        ("saga-orchestrated", "O", "Parked", "DEAD_LETTER"),
+        ("saga-orchestrated", "s1", "Undone", "COMPENSATED"),
+        // The sheet's Working also covers PREPARING.
+        ("paxos-commit", "p1", "Working", "WORKING"),
+    ] {
+        let goal = understood(&of_protocol(protocol), process, typed);
+        assert_eq!(goal, format!("state({process}) = {status}"), "{protocol}: {typed}");
+    }
+}
+
+#[test]
+fn a_name_that_is_not_one_status_lists_the_candidates() {
+    let error = |protocol, typed| understood(&of_protocol(protocol), "p1", typed);
+    assert_eq!(
+        error("2pc", "Working"),
+        "`Working` is several states of p1: write INITIAL or PREPARING"
+    );
+    for typed in ["Asking", "Collecting", "Settling", "No_record", "Parked", "Waiting"] {
+        assert!(error("3pc", typed).contains("of p1: its states are INITIAL, "), "{typed}");
+    }
+    assert!(error("2pc", "RECOVERING").starts_with("unknown state"));
+}
+
+#[test]
+fn a_program_has_other_forms_of_its_states_but_no_rule_sheet() {
+    let source = "lab 1\nprotocol \"Names\"\njudge commit
+        role coordinator { states { WAIT: undecided; COMMIT: undecided; COMMITTED: undecided } }
+        role participant { states { READY: undecided; PRE_COMMITTED: undecided } }";
+    let run = Draft::of_program(&Program::parse(source).unwrap(), 1).build().unwrap();
+    assert_eq!(understood(&run, "p1", "PRECOMMIT"), "state(p1) = PRE_COMMITTED");
+    assert_eq!(understood(&run, "C", "commit"), "state(C) = COMMIT");
+    assert_eq!(understood(&run, "C", "Committed"), "state(C) = COMMITTED");
+    assert!(understood(&run, "p1", "Prepared").starts_with("unknown state"));
 }

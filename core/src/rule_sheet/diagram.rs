@@ -11,14 +11,11 @@ use core::{fmt::Write, ops::Range};
 use super::{RuleFirings, wording_of};
 use crate::{
     event::Event,
-    protocol::{ProcessId, ProcessSet},
+    protocol::{ProcessId, ProcessSet, Role},
     scenario::Scenario,
     story::{agree, subject},
     trace::Trace,
-    vocabulary::{
-        commit::three_phase,
-        sheet::{Phases, State},
-    },
+    vocabulary::sheet::{Phases, State},
 };
 use drawing::{Drawing, Token};
 
@@ -176,17 +173,19 @@ impl Place {
             Event::Crashed { .. } => return Some(Self { is_up: false, ..self }),
             // The status would skip a state if one reaction writes two records.
             Event::Wrote { name, .. } => state_of_record(name)?,
-            Event::Changed { status, .. } => match state_of_status(&status.state)? {
-                // The status does not tell the two apart.
-                State::Aborted if self.state == State::NoRecord => return None,
-                state => state,
-            },
+            Event::Changed { status, .. } => {
+                match State::of_status(Role::Participant, &status.state)? {
+                    // The status does not tell the two apart.
+                    State::Aborted if self.state == State::NoRecord => return None,
+                    state => state,
+                }
+            }
             Event::Recovered { process } => {
                 let view = &trace.snapshot(step + 1).processes[process.index()];
                 if view.log.is_empty() {
                     State::NoRecord
                 } else {
-                    state_of_status(&view.status.state)?
+                    State::of_status(Role::Participant, &view.status.state)?
                 }
             }
             _ => return None,
@@ -201,19 +200,6 @@ fn state_of_record(name: &str) -> Option<State> {
         "pre-commit" => State::PreCommitted,
         "commit" => State::Committed,
         "abort" => State::Aborted,
-        _ => return None,
-    })
-}
-
-fn state_of_status(name: &str) -> Option<State> {
-    Some(match name {
-        "INITIAL" | "PREPARING" => State::Working,
-        "READY" => State::Prepared,
-        three_phase::PRE_COMMITTED => State::PreCommitted,
-        "COMMITTED" => State::Committed,
-        "ABORTED" => State::Aborted,
-        "DONE" => State::Finished,
-        "RESTARTING" => State::Recovering,
         _ => return None,
     })
 }

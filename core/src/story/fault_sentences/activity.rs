@@ -19,6 +19,7 @@ use crate::{
     trace::Trace,
     vocabulary::{
         commit::Keyword,
+        names::key,
         saga::{Call, SagaMessage},
     },
     words::list,
@@ -278,9 +279,4 @@ fn act<'a>(trace: &'a Trace, step: u32, event: &'a Event) -> Option<Act<'a>> {
         Event::WorkEnded { .. } => plain(Verb::EndsWork),
         _ => Act { name: event.new_decision()?.name(), is_decision: true, ..plain(Verb::Decides) },
     })
-}
-
-/// Returns the letters and digits of a name in lower case, so that `precommit` is `PRE-COMMIT`.
-pub(super) fn key(name: &str) -> String {
-    name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }

@@ -7,7 +7,7 @@ use alloc::{
 };
 
 use super::{
-    activity::{Activity, key},
+    activity::Activity,
     duration,
     event::Verb,
     grammar, pending, processes, resolved, saga,
@@ -17,6 +17,7 @@ use crate::{
     protocol::{OptionKind, ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Scenario, phrases::Names},
     simulate::simulate_to_end,
+    vocabulary::names::key,
 };
 
 /// The words that suggest a kind of fault, and a sentence of that kind. `{p}` and `{q}` are processes,

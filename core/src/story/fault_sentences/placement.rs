@@ -4,7 +4,7 @@ use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::cmp::max_by_key;
 
 use super::{
-    activity::{Act, Activity, key},
+    activity::{Act, Activity},
     ambiguity,
     claims::Claim,
     duration::has_event,
@@ -17,6 +17,7 @@ use crate::{
     protocol::{ProcessId, ProcessSet},
     scenario::{Fault, Intervention, MessageRef, Trigger},
     trace::Trace,
+    vocabulary::names::key,
 };
 
 /// The number of timeouts that `later` stands for, so that the other processes notice a crash.

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::{
-    activity::{Act, Activity, key, listed},
+    activity::{Act, Activity, listed},
     event::Verb,
     processes,
     template::{Words, capture, fits, has_any, joined, stripped},
@@ -13,7 +13,10 @@ use crate::{
     protocol::{OutcomeStatus, ProcessId, Setup, Status},
     protocols,
     trace::Trace,
-    vocabulary::sheet::{Line, WorkPart},
+    vocabulary::{
+        names::states_named,
+        sheet::{Line, WorkPart},
+    },
 };
 
 /// The moment that describes a log. Its `*` is the record.
@@ -84,7 +87,7 @@ pub(super) fn find(activity: &Activity<'_>, wanted: &InState) -> Result<Option<u
             .map(|(step, _)| Some(step)),
         State::Named(name) => {
             entries.extend(entries_of_sheet(trace, process));
-            named(&entries, &key(name)).map(|(_, step)| step)
+            states_named(&entries, name).first().copied()
         }
     };
     let step = found.ok_or_else(|| {
@@ -100,16 +103,6 @@ pub(super) fn find(activity: &Activity<'_>, wanted: &InState) -> Result<Option<u
     let effects = activity.by(process).filter(|act| act.step > step).take_while(is_effect);
     let end = effects.last().map_or(step, |act| act.step);
     Ok((end > 0).then_some(end + 1))
-}
-
-/// Returns the first entry with a name, or else with another form of it. The protocols call the same
-/// state `COMMIT` in one role and `COMMITTED` in another.
-fn named<'a>(entries: &[Entry<'a>], wanted: &str) -> Option<Entry<'a>> {
-    let is_participle =
-        |word: &str, verb: &str| matches!(word.strip_prefix(verb), Some("ed" | "ted"));
-    let is_form = |own: &str| is_participle(own, wanted) || is_participle(wanted, own);
-    let exact = entries.iter().find(|(name, _)| key(name) == wanted);
-    exact.or_else(|| entries.iter().find(|(name, _)| is_form(&key(name)))).copied()
 }
 
 /// Returns each new status of a process, with its step.

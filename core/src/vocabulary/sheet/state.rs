@@ -6,7 +6,11 @@
 use alloc::{string::String, vec::Vec};
 
 use super::{Line, line};
-use crate::words::alternatives;
+use crate::{
+    protocol::Role,
+    vocabulary::{commit::three_phase, paxos::leading},
+    words::alternatives,
+};
 
 /// A state of a process, as a sheet and the state diagram name it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +47,32 @@ pub(crate) enum State {
 impl State {
     /// The states of a process that knows the outcome of a commit.
     pub(crate) const DECIDED: &[Self] = &[Self::Committed, Self::Aborted];
+
+    /// Returns the state that a status of a built-in protocol usually stands for. A status that the
+    /// sheet names alike may have none.
+    pub(crate) fn of_status(role: Role, status: &str) -> Option<Self> {
+        Some(match (role, status) {
+            (Role::Coordinator, "INITIAL") => Self::Expecting,
+            (Role::Participant, "INITIAL" | "PREPARING") => Self::Working,
+            (_, "WAIT" | leading::VOTING) => Self::Waiting,
+            (_, "READY" | "W") => Self::Prepared,
+            (_, three_phase::PRE_COMMITTED | three_phase::QUORUM_PRE_COMMITTED) => {
+                Self::PreCommitted
+            }
+            (_, leading::PHASE_1) => Self::Reading,
+            (_, leading::PHASE_2) => Self::Proposing,
+            (_, "COMMITTED") => Self::Committed,
+            (Role::Orchestrator | Role::Bus, "ABORTED") => Self::Compensated,
+            (_, "ABORTED") => Self::Aborted,
+            (Role::Coordinator, "END") | (Role::Participant, "DONE") => Self::Finished,
+            (_, "UNKNOWN") => Self::NoRecord,
+            (_, "RESTARTING") => Self::Recovering,
+            (_, "DEAD LETTER") => Self::Parked,
+            (_, "COMPENSATED") => Self::Undone,
+            (_, "TOMBSTONE") => Self::Cancelled,
+            _ => return None,
+        })
+    }
 
     pub(crate) const fn name(self) -> &'static str {
         match self {
