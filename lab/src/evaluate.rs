@@ -10,6 +10,7 @@ use crate::{
     Processes, Program, Purpose, Reason, Record, Role, RoleInfo, Standing, Value, Work,
     code::{Event, Expression, Handler, Place, RoleCode, Statement, StatementKind},
     coverage::Reached,
+    process::Passed,
     syntax::WorkKind,
 };
 
@@ -136,9 +137,9 @@ impl<'a> Run<'a> {
                 && self.accepts(handler, arguments, from)?
             {
                 self.goes_to(handler.span.at);
-                self.node.passed.clear();
+                self.node.passed = Passed::default();
                 let result = self.block(handler.body.as_deref().unwrap_or_default());
-                self.discard_default();
+                self.settle_passed_states();
                 return result;
             }
         }
@@ -146,15 +147,14 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Discards the states that the handler has passed through, unless their decision stands.
-    fn discard_default(&mut self) {
+    /// Keeps the states that the handler has passed through only if its decision stands.
+    fn settle_passed_states(&mut self) {
         let last = self.node.state;
-        self.node.passed.pop_if(|state| *state == last);
+        self.node.passed.presuming.take_if(|state| *state == last);
 
-        let info = self.role.states.get(usize::from(last));
-        let stands = info.is_some_and(|info| self.program.decision_stands(self.role.role, info));
-        if !stands || self.votes_read {
-            self.node.passed.clear();
+        let stands = |info| self.program.decision_stands(self.role.role, info, self.votes_read);
+        if !self.role.states.get(usize::from(last)).is_some_and(stands) {
+            self.node.passed = Passed::default();
         }
     }
 
@@ -299,10 +299,9 @@ impl Run<'_> {
         };
 
         if matches!(info.standing, Standing::Decided(_)) {
-            self.node.passed = vec![state];
-        } else if code.presumes.is_some() && !self.node.passed.is_empty() {
-            self.node.passed.truncate(1);
-            self.node.passed.push(state);
+            self.node.passed = Passed { decided: Some(state), presuming: None };
+        } else if code.presumes.is_some() && self.node.passed.decided.is_some() {
+            self.node.passed.presuming = Some(state);
         }
 
         let ends = self.program.judge() == Judge::Saga && self.role.role == Role::Orchestrator;

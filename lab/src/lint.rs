@@ -234,7 +234,7 @@ impl<'a> Lints<'a, '_> {
             }
 
             let (Some((span, state, decision)), Some(last)) = (decided, last) else { continue };
-            if !votes_read && self.program.decision_stands(self.info.role, last) {
+            if self.program.decision_stands(self.info.role, last, votes_read) {
                 let message = format!(
                     "The process decides {} here, although the handler ends in `{}`. \
                      If `{}` is only a default, enter it in the branch that stays there. \

@@ -156,15 +156,23 @@ pub struct Node {
     pub(crate) state: u8,
     pub(crate) values: Box<[Value]>,
     pub(crate) failure: Option<Failure>,
-    /// The states that count although the last handler has left them again, until
-    /// [`Program::take_passed_states`](crate::Program::take_passed_states) removes them.
-    pub(crate) passed: Vec<u8>,
+    pub(crate) passed: Passed,
+}
+
+/// The states that count although the last handler has left them again, until
+/// [`Program::take_passed_states`](crate::Program::take_passed_states) removes them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Passed {
+    /// The last decided state.
+    pub(crate) decided: Option<u8>,
+    /// The last state with a presumption after that.
+    pub(crate) presuming: Option<u8>,
 }
 
 impl Node {
     /// Returns a process in the first state of a role, without variables.
     pub(crate) fn new(role: u8) -> Self {
-        Self { role, state: 0, values: [].into(), failure: None, passed: Vec::new() }
+        Self { role, state: 0, values: [].into(), failure: None, passed: Passed::default() }
     }
 
     /// Returns the failure that broke the process, if any. A broken process ignores input until it

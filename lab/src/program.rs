@@ -21,6 +21,7 @@ use crate::{
     evaluate::Run,
     lint,
     parser::{self, Tree},
+    process::Passed,
     syntax::WorkKind,
     vocabulary::{JUDGES, word},
 };
@@ -284,21 +285,24 @@ impl Program {
         node: &mut Node,
     ) -> impl Iterator<Item = &StateInfo> + use<'_> {
         let role = self.roles.get(usize::from(node.role));
-        let passed = core::mem::take(&mut node.passed).into_iter();
-        passed.filter_map(move |state| role?.states.get(usize::from(state)))
+        let Passed { decided, presuming } = core::mem::take(&mut node.passed);
+        decided.into_iter().chain(presuming).filter_map(move |it| role?.states.get(usize::from(it)))
     }
 
     /// Returns whether a decision stands if its handler goes on to end in the state `last`. Otherwise
-    /// it was only a default. An orchestrator may return to any state after the end of its saga.
-    pub(crate) fn decision_stands(&self, role: Role, last: &StateInfo) -> bool {
+    /// it was only a default.
+    pub(crate) fn decision_stands(&self, role: Role, last: &StateInfo, votes_read: bool) -> bool {
         match last.standing {
             Standing::Decided(_) => false,
-            Standing::NotInvolved => true,
-            _ => self.judge == Judge::Saga && role == Role::Orchestrator,
+            // An orchestrator may return to any state after the end of its saga.
+            _ if self.judge == Judge::Saga && role == Role::Orchestrator => true,
+            // A READ voter has no part in the outcome.
+            Standing::NotInvolved => !votes_read,
+            Standing::Undecided | Standing::InDoubt | Standing::Parked => false,
         }
     }
 
-    /// Returns whether a message is a READ vote, whose sender has no part in the outcome.
+    /// Returns whether a message is a READ vote.
     pub(crate) fn is_read_vote(&self, message: u8) -> bool {
         self.messages.get(usize::from(message)).is_some_and(|info| info.vote == Some(Vote::Read))
     }

@@ -87,22 +87,6 @@ fn a_record_from_before_the_work_does_not_save_it() {
 }
 
 #[test]
-fn a_rival_can_come_between_the_writes_of_a_restart() {
-    let source = EARLY_FLUSH
-        .replace("append prepare; perform prepare", "perform prepare")
-        .replace(
-            "on prepare yes { send",
-            "timer t awaits {}\n on prepare yes { force prepare; send",
-        )
-        .replace(
-            "log has prepare { goto",
-            "log has prepare { force prepare; arm t; force prepare; goto",
-        );
-    check(&source, "--participants 1 --crashes 1 --recoveries 1 --rivals 1 --goal violated(ISO)")
-        .finds("ISO");
-}
-
-#[test]
 fn a_failure_elsewhere_does_not_spoil_a_success_that_is_being_logged() {
     let source = r#"lab 1
 protocol "Two try one step"

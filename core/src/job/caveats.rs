@@ -101,8 +101,9 @@ impl Job {
             kind: SearchCaveatKind::UndeclaredDecision,
             undecided: true,
             sentence: format!(
-                "{subject} may become `not involved` without having decided, so its outcome was not checked. \
-                 End the handler that decides in a state that is `decided commit` or `decided abort`."
+                "{subject} may leave the transaction without entering a decided state, so its outcome was not checked. \
+                 End the handler that decides in a state that is `decided commit` or `decided abort`, \
+                 and declare no earlier state `not involved`."
             ),
             why: None,
             link: None,

@@ -169,6 +169,7 @@ impl PropertyReport {
                 None if info.id == "FORGET"
                     && check.query.scenario.setup().declares_no_forgetting() =>
                 {
+                    // A search for safety reports this property as partly checked.
                     let result =
                         if is_safety { PropertyResult::NotChecked } else { PropertyResult::Holds };
                     return row(result, Some(NO_FORGETTING.into()));

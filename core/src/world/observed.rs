@@ -26,7 +26,8 @@ pub(super) fn reveal(
     status: Status,
     out: &mut dyn Observer,
 ) {
-    let has_left = !passed.is_empty();
+    // A state that equals the placeholder of a restart must be shown too, or it would never be judged.
+    let needs_repeat = !passed.is_empty() || status == unobserved(Status::RECOVERING);
     let mut was = shown.outcome_status;
     for status in passed {
         let next = status.outcome_status;
@@ -39,7 +40,7 @@ pub(super) fn reveal(
             out.see(Event::Changed { process, status: status.clone(), was });
         }
         *shown = status;
-    } else if has_left {
+    } else if needs_repeat {
         out.see_aside(Event::Changed { process, status, was });
     }
 }

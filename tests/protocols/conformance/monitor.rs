@@ -140,9 +140,33 @@ fn every_spelling_of_forgetting_too_early_fails() {
 }
 
 #[test]
+fn a_decision_is_not_said_to_be_logged_by_a_later_record() {
+    let story = Explanation::of(&simulate(&edited(FORGETS, &[]))).to_string();
+    assert!(
+        story.contains("C decides to commit") && !story.contains("logs the decision"),
+        "{story}"
+    );
+}
+
+#[test]
 fn a_restart_with_an_empty_log_forgets() {
     let lazy = edited(template("2pc-pa"), &[("force commit(silent)", "append commit(silent)")]);
     assert_eq!(violated(&lazy, &format!("{RESTART} goal=violated(FORGET)")), ["FORGET"]);
+}
+
+#[test]
+fn a_restart_forgets_in_a_state_of_any_name() {
+    for name in ["FIRST", "RECOVERING"] {
+        let first = format!("    {name}: undecided, presumes abort\n    WAIT: undecided");
+        let edits = [
+            ("    WAIT: undecided", &*first),
+            ("on start { send", "on start { goto WAIT; send"),
+            ("force commit; goto COMMITTED;", "goto COMMITTED;"),
+            ("; append end; goto END", ""),
+        ];
+        let settings = format!("{RESTART} goal=violated(FORGET)");
+        assert_eq!(violated(&edited(FORGETS, &edits), &settings), ["FORGET"], "{name}");
+    }
 }
 
 #[test]
@@ -220,6 +244,12 @@ fn a_released_step_may_be_reserved_or_performed_again() {
 }
 
 #[test]
+fn a_release_without_a_reservation_gives_up_nothing() {
+    let scenario = edited(template("tcc"), &[("force reserved(n)", "force released(n)")]);
+    assert_eq!(violated(&scenario, "goal=violated(S4)"), NONE);
+}
+
+#[test]
 fn a_saga_ends_only_once_its_record_is_written() {
     let early = ("force completed\n      goto COMPLETED", "goto COMPLETED\n      force completed");
     let scenario = edited(template("saga-orchestrated"), &[early]);
@@ -233,6 +263,13 @@ fn a_saga_ends_although_its_orchestrator_starts_over() {
 
     let gives_up = edited(template("saga-orchestrated"), &[edits[0], ("below == 0", "true")]);
     assert_eq!(violated(&gives_up, "goal=safety"), ["S1"]);
+
+    let reads = [
+        ("      goto COMPENSATED\n", "      goto COMPENSATED; goto PENDING; send READ to me\n"),
+        ("messages {", "messages {\n  READ: vote read"),
+        ("below == 0", "true"),
+    ];
+    assert_eq!(violated(&edited(template("saga-orchestrated"), &reads), "goal=safety"), ["S1"]);
 }
 
 #[test]
@@ -247,9 +284,35 @@ fn a_record_after_the_acknowledgement_is_named_as_the_reason() {
 #[test]
 fn an_outcome_that_no_state_declares_is_a_caveat() {
     let participant = edited(ABORTS_ALONE, &[("goto ABORTED; goto CLEAN", "goto CLEAN")]);
+    let undecided = edited(
+        ABORTS_ALONE,
+        &[
+            ("goto ABORTED; goto CLEAN", "goto ABORTED; goto IDLE"),
+            ("abort { goto CLEAN }", "abort { goto IDLE }"),
+            ("on VOTE-REQ in IDLE { perform prepare }", "on start { perform prepare }"),
+            ("on ABORT in IDLE, READY", "on ABORT in READY"),
+        ],
+    );
+    let early = edited(
+        ABORTS_ALONE,
+        &[
+            (
+                "send YES to coordinator; goto READY; arm decision",
+                "goto CLEAN; send YES to coordinator",
+            ),
+            ("on boot when log has prepare { goto READY; arm decision }", "on boot { goto CLEAN }"),
+        ],
+    );
     let coordinator = committing("force commit; send COMMIT to participants; goto END");
+    let presuming = edited(FORGETS, &[("END: not involved", "END: undecided")]);
 
-    for (scenario, subject) in [(participant, "A participant"), (coordinator, "The coordinator")] {
+    for (scenario, subject) in [
+        (participant, "A participant"),
+        (undecided, "A participant"),
+        (early, "A participant"),
+        (coordinator, "The coordinator"),
+        (presuming, "The coordinator"),
+    ] {
         for settings in
             ["losses=1 goal=safety", "losses=1 goal=violated(AC1)", "unbounded=true goal=safety"]
         {

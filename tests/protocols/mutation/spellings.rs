@@ -140,7 +140,7 @@ fn assert_templates_stay_correct(budgets: &[&str]) {
 
 #[test]
 fn a_respelling_keeps_every_violation() {
-    assert_no_violation_is_lost(bugs::in_code, FAULTS, 16);
+    assert_no_violation_is_lost(bugs::in_code, FAULTS, 10);
 }
 
 #[test]

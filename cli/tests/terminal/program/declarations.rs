@@ -42,7 +42,9 @@ fn a_store_cannot_read_a_write_that_follows_the_read_in_the_script() {
 #[test]
 fn a_client_that_ends_without_a_decision_is_a_caveat() {
     check_store("drops", "T1: w(x)").finds("AC1");
-    assert_caveat(check_store("drops client-over", "T1: w(x)"), "A client");
+    for mistakes in ["drops client-over", "drops client-over late-report"] {
+        assert_caveat(check_store(mistakes, "T1: w(x)"), "A client");
+    }
 }
 
 #[test]
@@ -86,6 +88,19 @@ fn an_orchestrator_that_ends_without_a_decision_is_a_caveat() {
         let project = solution("gives-up-unseen", 15, &edits);
         assert_caveat(project.run(&format!("{check} {flags}")), "The orchestrator");
     }
+}
+
+#[test]
+fn an_orchestrator_that_leaves_before_its_saga_begins_is_a_caveat() {
+    let leaves = "for step, service in enumerate(self.services):
+            self.send(service, \"DO\", step=step)
+        self.state = \"OVER\"";
+    let edits = [
+        ("\"PENDING\": \"undecided\",", "\"PENDING\": \"undecided\", \"OVER\": \"not involved\","),
+        ("self.execute(0)", leaves),
+    ];
+    let check = "check --json --strict --participants 2 --goal safety --timing sync";
+    assert_caveat(solution("leaves-at-once", 15, &edits).run(check), "The orchestrator");
 }
 
 #[test]

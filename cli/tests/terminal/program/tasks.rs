@@ -275,6 +275,11 @@ fn a_store_is_judged_by_the_values_that_it_returns() {
         (
             "Process.report_read = lambda self, txn, key, _: report(self, txn, key, txn)",
             "RUNS",
+            "before its script had written that key",
+        ),
+        (
+            "Process.report_read = lambda self, txn, key, of: report(self, txn, key, txn if key == 'y' else of)",
+            "RUNS",
             "did not write that key",
         ),
     ] {

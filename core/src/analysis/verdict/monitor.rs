@@ -332,14 +332,14 @@ impl Monitor {
             && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
     }
 
-    /// Returns the role of a user's process that has become `not involved` without ever entering a
+    /// Returns the role of a user's process that has left the transaction without ever entering a
     /// decided state, although its decision matters. It may have acted on an outcome that no rule has
     /// seen, because a kit reports only the last state of a handler.
-    pub(crate) const fn undeclared_decider(&self) -> Option<Role> {
+    pub(crate) fn undeclared_decider(&self) -> Option<Role> {
         match &self.memory {
             Memory::AtomicCommit(observed) => observed.undeclared_decider,
-            Memory::Transactions(observed) => observed.undeclared_decider,
-            Memory::Saga(observed) => observed.undeclared_decider,
+            Memory::Transactions(observed) => observed.undeclared_decider(),
+            Memory::Saga(observed) => observed.undeclared_decider(),
             Memory::Workflow(_) => None,
         }
     }

@@ -33,7 +33,9 @@ pub(in super::super) struct Observations {
     /// Whether the next change of state is the placeholder that every restart shows first. Its name
     /// does not identify it, because a program may use the same name.
     expects_placeholder: bool,
-    /// The coordinators of a user's protocol that have logged a decision, but have never decided.
+    /// The processes whose state has a presumption.
+    presuming: ProcessSet,
+    /// The leaders of a user's protocol that have logged a decision, but have never decided.
     logged_only: ProcessSet,
     /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
     pub(in super::super) undeclared_decider: Option<Role>,
@@ -78,6 +80,7 @@ impl Observations {
             standings: vec![OutcomeStatus::Undecided; processes],
             booting: ProcessSet::EMPTY,
             expects_placeholder: false,
+            presuming: ProcessSet::EMPTY,
             logged_only: ProcessSet::EMPTY,
             undeclared_decider: None,
             keeping: ProcessSet::EMPTY,
@@ -123,6 +126,9 @@ impl Observations {
                 let overwritten = self.overwritten.filter(|(id, _)| *id == from);
                 self.trespass = self.trespass.or(overwritten);
                 self.unprotected.remove(from);
+                if self.standings[from.index()] == OutcomeStatus::NotInvolved {
+                    self.leave(setup, from);
+                }
             }
             Event::Sent { from, .. }
                 if is_read_vote && !self.votes.truly_read_only().contains(from) =>
@@ -149,42 +155,49 @@ impl Observations {
     }
 
     fn change(&mut self, setup: &Setup, process: ProcessId, status: &Status, step: u32) {
-        self.standings[process.index()] = status.outcome_status;
+        let now = status.outcome_status;
+        let was = core::mem::replace(&mut self.standings[process.index()], now);
         self.locking.set(process, status.locks);
 
         if core::mem::take(&mut self.expects_placeholder) {
             self.booting.insert(process);
+            self.presuming.remove(process);
             return self.unprotected.set(process, false);
         }
         self.booting.remove(process);
+        self.unprotected.set(process, !status.locks && self.votes.is_about_to_vote(process));
 
         if !setup.may_keep_decision(process, &status.state) {
             self.keeping.remove(process);
         }
 
-        if let OutcomeStatus::Decided(decision) = status.outcome_status
+        if let OutcomeStatus::Decided(decision) = now
             && !self.votes.read.contains(process)
         {
             self.decide(setup, process, decision, step);
         }
 
         // The note of a presumption can precede the decision of its own handler, and a restart
-        // with an empty log has no note.
-        if let Some(presumption) = setup.presumption(process, &status.state) {
+        // with an empty log has no note. A change of a variable alone forgets nothing.
+        let presumption = setup.presumption(process, &status.state);
+        let is_entry = now != was || !self.presuming.contains(process);
+        self.presuming.set(process, presumption.is_some());
+        if is_entry && let Some(presumption) = presumption {
             self.presume(process, presumption, step);
         }
 
-        if status.outcome_status == OutcomeStatus::NotInvolved && !setup.is_built_in() {
+        let ends_doubt = (was, now) == (OutcomeStatus::InDoubt, OutcomeStatus::Undecided);
+        if now == OutcomeStatus::NotInvolved || presumption.is_some() || ends_doubt {
             self.leave(setup, process);
         }
-        self.unprotected.set(process, !status.locks && self.votes.is_about_to_vote(process));
     }
 
-    /// Records that a process has become `not involved`, if it should have declared a decision first.
+    /// Records a process that acts as if the transaction were over, if it should have declared a
+    /// decision first.
     fn leave(&mut self, setup: &Setup, process: ProcessId) {
         // A coordinator that has only heard NO may end undecided, because nobody needs the outcome.
         let is_needed = self.logged_only.contains(process) && !self.in_doubt().is_empty();
-        if self.promised.contains(process) || is_needed {
+        if !setup.is_built_in() && (self.promised.contains(process) || is_needed) {
             self.undeclared_decider.get_or_insert(setup.processes[process.index()].role);
         }
     }
@@ -300,6 +313,7 @@ impl Observations {
     pub(in super::super) fn forget_states(&mut self) {
         self.standings.fill(OutcomeStatus::Undecided);
         [self.keeping, self.locking, self.booting, self.unprotected] = [ProcessSet::EMPTY; 4];
+        [self.presuming, self.logged_only] = [ProcessSet::EMPTY; 2];
         self.votes.forget_work();
     }
 
@@ -309,12 +323,12 @@ impl Observations {
         self.votes.rename(names);
         self.disturbance.rename(names);
 
-        let Self { promised, booting, logged_only, unprotected, keeping, locking, faults, .. } =
-            self;
-        for set in [promised, booting, logged_only, unprotected, keeping, locking, &mut faults.down]
-        {
+        let Self { promised, booting, presuming, logged_only, .. } = self;
+        let Self { unprotected, keeping, locking, faults, .. } = self;
+        for set in [promised, booting, presuming, logged_only, unprotected, keeping, locking] {
             *set = names.of_all(*set);
         }
+        faults.down = names.of_all(faults.down);
 
         let Self { reversed, trespass, overwritten, false_read, committed_lost_work, .. } = self;
         for (id, _) in

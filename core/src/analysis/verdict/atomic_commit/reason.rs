@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The reason why FORGET holds for a program without the declarations that it rests on.
-pub(crate) const NO_FORGETTING: &str = "This holds trivially, because no state is declared \
+pub(crate) const NO_FORGETTING: &str = "The property holds trivially, because no state is declared \
     `presumes abort`, `presumes commit` or `keeps`. Add `presumes` to each state in which the \
     coordinator has forgotten the transaction.";
 

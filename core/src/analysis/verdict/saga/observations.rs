@@ -55,8 +55,8 @@ pub(in super::super) struct Observations {
     /// Work that was counted although it had not succeeded, and whether it was a compensation.
     pub(super) unfounded: Option<(Place<u32>, bool)>,
     pub(super) isolation: Isolation,
-    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
-    pub(in super::super) undeclared_decider: Option<Role>,
+    /// The role of the process that leads a kit's saga, while that process is `not involved`.
+    absent_leader: Option<Role>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -95,7 +95,7 @@ impl Observations {
             reversed: None,
             unfounded: None,
             isolation: Isolation::default(),
-            undeclared_decider: None,
+            absent_leader: None,
         }
     }
 
@@ -149,16 +149,19 @@ impl Observations {
 
     /// Observes a new state of the process that leads a program's saga.
     fn lead(&mut self, setup: &Setup, saga: u8, leader: ProcessId, now: OutcomeStatus, at: u32) {
-        match now {
-            OutcomeStatus::Decided(decision) => self.end(setup, saga, decision, at),
-            // In a Lab saga, `not involved` is the default for every state, and hides no decision.
-            OutcomeStatus::NotInvolved if matches!(setup.kind(), RunKind::External(_)) => {
-                if !self.sagas.is_empty() && self.unfinished().is_some() {
-                    self.undeclared_decider = Some(setup.processes[leader.index()].role);
-                }
-            }
-            OutcomeStatus::NotInvolved | OutcomeStatus::Undecided | OutcomeStatus::InDoubt => {}
+        if let OutcomeStatus::Decided(decision) = now {
+            self.end(setup, saga, decision, at);
         }
+
+        // In a Lab saga, `not involved` is the default for every state, and hides no decision.
+        let is_absent =
+            now == OutcomeStatus::NotInvolved && matches!(setup.kind(), RunKind::External(_));
+        self.absent_leader = is_absent.then(|| setup.processes[leader.index()].role);
+    }
+
+    /// See [`Monitor::undeclared_decider`](super::super::Monitor::undeclared_decider).
+    pub(in super::super) fn undeclared_decider(&self) -> Option<Role> {
+        self.absent_leader.filter(|_| !self.sagas.is_empty() && self.unfinished().is_some())
     }
 
     fn work_ended(&mut self, process: ProcessId, work: Work, outcome: WorkOutcome, at: u32) {
@@ -291,7 +294,7 @@ impl Observations {
             }
             Note::Unmarked { .. } => {
                 // After the step's effect, this only releases a semantic lock.
-                counts.released = counts.applied == 0;
+                counts.released |= counts.reserved && counts.applied == 0;
                 counts.reserved = false;
             }
             _ => counts.settled = true,

@@ -46,8 +46,8 @@ pub(in super::super) struct Observations {
     pub(in super::super) occurrences: Vec<Occurrence>,
     /// The clients of a user's store that have entered a decided state.
     concluded: ProcessSet,
-    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
-    pub(in super::super) undeclared_decider: Option<Role>,
+    /// The other clients of a user's store that are `not involved`.
+    absent: ProcessSet,
 }
 
 /// The reads of one key by one transaction, by whose value they return.
@@ -69,7 +69,7 @@ impl Observations {
             judged: Judged::by_default(setup),
             occurrences: vec![],
             concluded: ProcessSet::EMPTY,
-            undeclared_decider: None,
+            absent: ProcessSet::EMPTY,
         }
     }
 
@@ -96,13 +96,19 @@ impl Observations {
     fn follow_client(&mut self, client: ProcessId, now: OutcomeStatus) {
         if matches!(now, OutcomeStatus::Decided(_)) {
             self.concluded.insert(client);
-        } else if now == OutcomeStatus::NotInvolved && !self.concluded.contains(client) {
-            // A client may wait in such a state until its transaction begins.
-            let mut operations = self.history.iter().flat_map(|(_, operations)| operations);
-            if operations.any(|it| it.by == client) || !self.undecided().contains(client) {
-                self.undeclared_decider = Some(Role::Client);
-            }
         }
+        let is_absent = now == OutcomeStatus::NotInvolved && !self.concluded.contains(client);
+        self.absent.set(client, is_absent);
+    }
+
+    /// See [`Monitor::undeclared_decider`](super::super::Monitor::undeclared_decider).
+    pub(in super::super) fn undeclared_decider(&self) -> Option<Role> {
+        // A client may wait in such a state until its transaction begins.
+        let has_begun = |client: ProcessId| {
+            let mut operations = self.history.iter().flat_map(|(_, operations)| operations);
+            operations.any(|it| it.by == client) || !self.undecided().contains(client)
+        };
+        self.absent.into_iter().any(has_begun).then_some(Role::Client)
     }
 
     fn noted(&mut self, at: ProcessId, note: Note, step: u32) {

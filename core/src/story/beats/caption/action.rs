@@ -250,6 +250,8 @@ fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
     // A write can reach the disk although the process crashes before it learns so.
     let has_record = || past(trace, step, id).any(is_record);
     let restarts = own().any(|event| matches!(event, Event::Recovered { .. }));
+    // A decision shows with its handler's last record, which may follow the record of the decision.
+    let writes = own().any(|event| matches!(event, Event::Wrote { .. }));
 
     let heard = trace.messages.iter().filter_map(|message| match message.fate {
         Fate::Received(at) if at <= step && message.to == id => Some((at, &*message.name)),
@@ -265,7 +267,7 @@ fn basis(trace: &Trace, step: u32, id: ProcessId, decision: Decision) -> Basis {
         Basis::Restored
     } else if matches!(heard, Some(PaxosMessage::Stored(_))) {
         Basis::Chosen
-    } else if own().any(|event| matches!(event, Event::Wrote { .. })) {
+    } else if own().any(is_record) || (writes && !has_record()) {
         Basis::Logged
     } else {
         Basis::New

@@ -110,7 +110,9 @@ fn a_link_carries_the_text_and_the_run() {
 
 #[test]
 fn what_a_search_finds_is_shown_where_it_shows_it() {
-    let text = template("2pc").replacen("      force commit\n", "", 1);
+    // Without a presumption after the restart, agreement is the first property to be violated.
+    let text =
+        template("2pc").replacen("      force commit\n", "", 1).replacen(", presumes abort", "", 1);
     let state = page(&text);
     assert!(state.is_followed());
     let found = Draft::of_program(state.document.program.as_ref().unwrap(), PARTICIPANTS)
