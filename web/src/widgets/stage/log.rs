@@ -6,14 +6,25 @@ use yew::prelude::*;
 use super::Input;
 use crate::run::diagram::{nodes::Density, text_width};
 
+/// The sign for records that a card has no room for.
+const OMITTED: &str = "…";
+
+/// One item of a card's log.
+#[derive(Clone, Debug, PartialEq)]
+enum Entry {
+    /// A record's name, and whether it is on disk.
+    Record(String, bool),
+    /// One or more records that do not fit.
+    Omitted,
+}
+
 /// The records on a card.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Log {
-    /// The words before the records. On a full card, an ellipsis stands for older records. A small
-    /// card may have no room for any words.
+    /// The words before the records, if the card has room for them.
     title: &'static str,
-    /// The name of each record, oldest first, and whether it is on disk.
-    pub(super) records: Vec<(String, bool)>,
+    /// The entries, oldest first.
+    entries: Vec<Entry>,
     /// Whether a record explains the outcome, so that the card shows it at every size.
     pub(super) is_essential: bool,
 }
@@ -51,39 +62,55 @@ impl Log {
             Density::Compact => 1,
             Density::Dense | Density::Micro => 0,
         };
-        let (mut records, mut spare, mut is_cut) = (Vec::new(), free, false);
+        let (mut entries, mut spare) = (Vec::new(), free);
         for (age, nth) in (0..all.len()).rev().enumerate() {
             if Some(nth) != essential {
                 free -= width(nth);
                 let is_only = age == 0 && essential.is_none();
                 if age >= most || (free < 0 && !is_only) {
-                    is_cut = is_full && nth == 0;
+                    if entries.first() != Some(&Entry::Omitted) {
+                        entries.insert(0, Entry::Omitted);
+                        spare -= font;
+                    }
                     continue;
                 }
-                spare = free;
+                spare -= width(nth);
             }
-            records.insert(0, (name(nth), all[nth].stable));
+            entries.insert(0, Entry::Record(name(nth), all[nth].stable));
         }
 
-        let title = match (all.is_empty(), has_title) {
-            (true, _) => "Log empty",
-            (false, true) if is_cut && spare >= font => "Log …",
-            (false, true) if is_cut => "…",
-            (false, true) => "Log",
-            (false, false) => "",
+        let is_title_crowded_out = spare < 0 && entries.contains(&Entry::Omitted);
+        let title = if all.is_empty() {
+            "Log empty"
+        } else if has_title && !is_title_crowded_out {
+            "Log"
+        } else {
+            ""
         };
-        Some(Self { title, records, is_essential: essential.is_some() })
+        Some(Self { title, entries, is_essential: essential.is_some() })
+    }
+
+    /// Returns the number of records that are shown.
+    pub(super) fn shown(&self) -> usize {
+        self.entries.iter().filter(|entry| **entry != Entry::Omitted).count()
     }
 
     /// Returns the visible words.
     pub(super) fn words(&self) -> impl Iterator<Item = String> {
         let title = (!self.title.is_empty()).then(|| self.title.into());
-        title.into_iter().chain(self.records.iter().map(|(name, _)| name.clone()))
+        title.into_iter().chain(self.entries.iter().map(|entry| match entry {
+            Entry::Record(name, _) => name.clone(),
+            Entry::Omitted => OMITTED.into(),
+        }))
     }
 
     /// Renders the records, filled if they are on disk. The smallest cards show their initials.
     pub(super) fn view(&self, density: Density) -> Html {
-        let entry = |(name, is_stable): &(String, bool)| {
+        let entry = |entry: &Entry| {
+            let Entry::Record(name, is_stable) = entry else {
+                return html! { <span class="omitted">{ OMITTED }{ " " }</span> };
+            };
+
             let class = if *is_stable { "entry" } else { "entry is-volatile" };
             let initials: String = name.split('-').filter_map(|word| word.chars().next()).collect();
             html! {
@@ -96,7 +123,7 @@ impl Log {
         html! {
             <>
                 if !self.title.is_empty() { <span>{ self.title }{ " " }</span> }
-                { for self.records.iter().map(entry) }
+                { for self.entries.iter().map(entry) }
             </>
         }
     }

@@ -151,7 +151,7 @@ impl NodeModel {
     /// Returns the card with its ring and its tally, if it has them.
     pub(super) fn with_waiting(mut self, input: &Input<'_>) -> Self {
         // On a small card, the log may reach into the corner of the ring.
-        let records = self.log.as_ref().map_or(0, |log| log.records.len());
+        let records = self.log.as_ref().map_or(0, Log::shown);
         let is_corner_free = self.density == Density::Full
             || records <= usize::from(self.density == Density::Compact);
         if self.tone != Tone::Idle && is_corner_free {

@@ -128,6 +128,28 @@ fn an_ellipsis_stands_for_the_records_that_do_not_fit() {
 }
 
 #[test]
+fn a_card_of_any_size_marks_each_place_where_it_omits_records() {
+    for id in ["3pc-split-brain", "3pc-commit", "2pc-commit", "paxos-commit-happy"] {
+        let run = run(id);
+        let processes = AtCursor::new(&run, run.end()).snapshot.processes.clone();
+        let rooms = ROOMS.into_iter().chain([(342, 260)]);
+
+        for card in rooms.flat_map(|room| content(&run, u32::MAX, room).cards) {
+            let Some(log) = &card.log else { continue };
+            let shown: Vec<_> = log.words().filter(|word| !word.starts_with("Log")).collect();
+
+            let records = processes[card.id.index()].log.iter();
+            let labels = records.map(|record| run.trace.setup.record_label(&record.name).into());
+            let mut expected: Vec<String> = labels
+                .map(|label| if shown.contains(&label) { label } else { "…".into() })
+                .collect();
+            expected.dedup();
+            assert_eq!(shown, expected, "{id}: {} on a {:?} card", card.name, card.density);
+        }
+    }
+}
+
+#[test]
 fn a_database_that_takes_over_says_so() {
     for protocol in ["3pc", "3pc-quorum"] {
         let run = written(&format!("protocol: {protocol}\njust after C's 4th message: crash C"));
