@@ -1,11 +1,12 @@
 // The pages that answer in one click: comparisons, common mistakes and interview questions.
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
+import { PHONE, clipped } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { button, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const LAPTOP = { viewport: { width: 1280, height: 720 } };
 const COMPARISONS = 'learn/reference/comparison.html';
 const fits = (page) => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
@@ -44,6 +45,23 @@ suite('a comparison', (test) => {
   });
 });
 
+/** Runs in the page. Returns how far each further row of a line starts to the right of the line's first letter. */
+const hangingIndents = (lines) => lines.flatMap((line) => {
+  const starts = new Map();
+  const texts = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    for (const { index } of texts.currentNode.data.matchAll(/\S/g)) {
+      const range = document.createRange();
+      range.setStart(texts.currentNode, index);
+      range.setEnd(texts.currentNode, index + 1);
+      const { left, top } = range.getBoundingClientRect();
+      if (!starts.has(top)) starts.set(top, left);
+    }
+  }
+  const [first, ...others] = starts.values();
+  return others.map((left) => left - first);
+});
+
 suite('a common mistake', (test) => {
   test('opens from its title with the cause and both versions of the code on one screen', async ({ page, open }) => {
     await open('learn/reference/common-mistakes.html');
@@ -54,6 +72,27 @@ suite('a common mistake', (test) => {
     await live(page);
     await assertAccessible(page);
   }, LAPTOP);
+
+  test('wraps its code on a phone with a hanging indent, and copies it unchanged', async ({ page, context, open }) => {
+    await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+    for (const name of ['m18-unknown-not-undone', 'checkout-no-lock']) {
+      await open(`learn/mistakes/${name}.html`);
+      const listings = page.locator('.code-fix pre');
+      assert.deepEqual(await clipped(listings), []);
+
+      const hangs = await listings.locator('code > *').evaluateAll(hangingIndents);
+      assert.ok(hangs.length > 0 && hangs.every((pixels) => pixels > 0), `${name}: ${hangs}`);
+
+      const markdown = await readFile(new URL(`../../learn/course/mistakes/${name}.md`, import.meta.url), 'utf8');
+      for (const code of await listings.locator('code').all()) {
+        await code.evaluate((element) => getSelection().selectAllChildren(element));
+        await page.keyboard.press('ControlOrMeta+C');
+        const copied = (await page.evaluate(() => navigator.clipboard.readText())).trimEnd();
+        assert.equal(copied, (await code.textContent()).trimEnd());
+        assert.ok(markdown.includes(copied), copied);
+      }
+    }
+  }, PHONE);
 
   test('shows the harm in the picture, and the sequence diagram on request', async ({ page, open }) => {
     await open('learn/mistakes/m14-refunded-twice.html#run-1');

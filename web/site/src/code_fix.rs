@@ -1,8 +1,6 @@
 //! The `code-fix` block: the wrong and the right Python for a mistake, with the differing lines
 //! marked. `tests/oracles/fixes` runs the code.
 
-use std::fmt::Write as _;
-
 use serde::Deserialize;
 
 use crate::{body::escaped, difference, highlight};
@@ -50,11 +48,18 @@ impl CodeFix {
         let [removed, added] = difference::marks(&lines[0], &lines[1]);
         let wrong = self.wrong.html("Wrong", "del", &removed);
         let right = self.right.html("Right", "ins", &added);
-        let listing = |language: &str, code: &str| {
-            format!(r#"<pre><code class="language-{language}">{}</code></pre>"#, escaped(code))
+        let listing = |language: &str, code: &str, highlight: fn(&str) -> String| {
+            let lines: String =
+                code.split_inclusive('\n').map(|text| line("span", text, highlight)).collect();
+            // The first class keeps `highlight::page` from highlighting the code again.
+            format!(r#"<pre><code class="lines language-{language}">{lines}</code></pre>"#)
         };
-        let also = self.also.as_deref().map(|code| listing("python", code)).unwrap_or_default();
-        let tables = listing("sql", &self.tables);
+        let also = self
+            .also
+            .as_deref()
+            .map(|code| listing("python", code, highlight::python))
+            .unwrap_or_default();
+        let tables = listing("sql", &self.tables, highlight::sql);
 
         Ok(format!(
             r#"<figure class="code-fix"><div>{wrong}{right}</div>{also}{tables}<figcaption>The code uses Python’s <code>sqlite3</code>, in which <code>with db</code> is one transaction. Its SQL is also right in PostgreSQL at read committed.</figcaption></figure>"#
@@ -66,12 +71,19 @@ impl Version {
     /// Renders the code, with each line that `marks` selects in the element `tag`.
     fn html(&self, label: &str, tag: &str, marks: &[bool]) -> String {
         let mut lines = String::new();
-        for (line, is_marked) in self.code.split_inclusive('\n').zip(marks) {
+        for (text, is_marked) in self.code.split_inclusive('\n').zip(marks) {
             let tag = if *is_marked { tag } else { "span" };
-            let _ = write!(lines, "<{tag}>{}</{tag}>", highlight::python(line));
+            lines += &line(tag, text, highlight::python);
         }
 
         let result = escaped(&self.result);
         format!("<div><b>{label}</b><pre><code>{lines}</code></pre><p>{result}</p></div>")
     }
+}
+
+/// Renders a line of code with the width of its indentation, from which the style sheet indents the
+/// rest of a line that wraps.
+fn line(tag: &str, text: &str, highlight: fn(&str) -> String) -> String {
+    let indent = text.len() - text.trim_start_matches(' ').len();
+    format!(r#"<{tag} style="--indent:{indent}ch">{}</{tag}>"#, highlight(text))
 }

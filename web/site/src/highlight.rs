@@ -58,7 +58,7 @@ fn other_code(code: &str, language: Lang) -> String {
 
 /// Highlights SQL, which the library lacks. The lessons write keywords in capitals, so no list of
 /// them is needed.
-fn sql(mut code: &str) -> String {
+pub(crate) fn sql(mut code: &str) -> String {
     let is_word = |char: char| char.is_alphanumeric() || char == '_';
     let mut html = String::new();
     while let Some(first) = code.chars().next() {

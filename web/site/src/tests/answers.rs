@@ -63,9 +63,12 @@ fn code_has_its_differing_lines_marked_and_must_be_short() {
     let html =
         |right: &str| toml::from_str::<code_fix::CodeFix>(&block(right)).expect("valid").html();
 
-    let marked = html("a\nc\n").expect("it is short");
-    for part in ["<span>a\n</span><del>b\n</del>", "<span>a\n</span><ins>c\n</ins>", "<p>&lt;</p>"]
-    {
+    let marked = html("a\n  c\n").expect("it is short");
+    for part in [
+        "<span style=\"--indent:0ch\">a\n</span><del style=\"--indent:0ch\">b\n</del>",
+        "<span style=\"--indent:0ch\">a\n</span><ins style=\"--indent:2ch\">  c\n</ins>",
+        "<p>&lt;</p>",
+    ] {
         assert!(marked.contains(part), "{marked}");
     }
     assert!(html(&"a\n".repeat(16)).is_err_and(|why| why.contains("at most 15 lines")));
