@@ -35,6 +35,13 @@ impl RuleReport {
         };
         let RuleChange { sentence, mut details, qualifications, .. } = change;
 
+        // “Your run still blocks” needs no sentence that was already true of the previous run.
+        let is_blocked = |run: &Run| run.explanation().result == Ending::Blocked;
+        if let Some(old) = previous.filter(|old| is_blocked(old) && is_blocked(run)) {
+            let known = RuleChange::between(&old.trace, &old.trace).details;
+            details.retain(|detail| qualifications.contains(detail) || !known.contains(detail));
+        }
+
         let demonstration = Demonstration::of(&run.trace);
         if let Some(ChangedRule { name, .. }) = mistake {
             let is_old =

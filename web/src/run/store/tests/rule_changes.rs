@@ -179,6 +179,13 @@ fn the_report_keeps_a_moved_crash_but_drops_the_ordinary_ending() {
 }
 
 #[test]
+fn the_report_says_once_that_a_run_still_blocks() {
+    let RuleReport { headline, details, .. } = report(&chosen(&blocked(), "Wait, and ask nobody"));
+    assert_eq!(headline, "Your run still blocks.");
+    assert_eq!(details, "In total, apart from retries, this run takes 6 messages instead of 9.");
+}
+
+#[test]
 fn a_phone_is_told_the_harm_of_a_mistake() {
     let sheet = RuleSheet::of(blocked().run.scenario()).expect("the run has a sheet");
     let mut choices = sheet.lines().flat_map(|line| &line.choices);
