@@ -13,6 +13,7 @@ mod profiles;
 mod saga_stages;
 mod shape;
 mod sources;
+mod styles;
 mod words;
 
 use sources::Source;
@@ -52,6 +53,11 @@ fn the_boundaries_of_the_core_are_those_of_the_architecture() {
 #[test]
 fn web_imports_follow_the_layers() {
     check(layers::forbidden_imports);
+}
+
+#[test]
+fn safari_keeps_every_style() {
+    check(styles::dropped_by_safari);
 }
 
 #[test]

@@ -44,10 +44,11 @@ use crate::{
         controls::{footer::footer, help::Help, notices::notice_with},
         elsewhere::lab_link,
         parting,
+        window::use_is_wide,
     },
 };
 use batch::ManyRuns;
-use controls::{choices, top_bar, transport};
+use controls::{choices, steps, top_bar, transport};
 use cost::CostView;
 use details::AllMeasures;
 use headline::headline;
@@ -80,11 +81,13 @@ pub fn Compare() -> Html {
     }
 }
 
-/// Renders the runs that the URL names, with their shared controls.
+/// Renders the runs that the URL names, with their shared controls. The narrow layout has those
+/// after the runs, so that the outcomes and the picture are on the first screen.
 #[component]
 fn SideBySide() -> Html {
     let state: UseReducerHandle<State> = use_reducer(first_state);
     let (theme, on_theme) = use_theme();
+    let is_wide = use_is_wide();
     use_address(&state);
     use_focus_on_screen(state.is_presented(), ());
 
@@ -117,6 +120,7 @@ fn SideBySide() -> Html {
     let caveats: Vec<_> = state.panes.iter().map(batch_caveat).collect();
     let has =
         |family| state.panes.iter().any(|it| Family::of(it.state.run.scenario()) == Some(family));
+    let steps = || steps(&state, &in_all, choices(&state));
     html! {
         <div class="app compare">
             <style>{ STYLE }{ parting::STYLE }</style>
@@ -127,11 +131,17 @@ fn SideBySide() -> Html {
                 }
                 <div class="first-screen">
                     { headline(&state) }
-                    { toolbar(&state, &in_all) }
+                    if is_wide {
+                        { toolbar(&state, &in_all) }
+                    }
                     if state.panes.len() > 1 {
                         { tabs(&state) }
                     }
                     <div class="panes">{ for state.panes.iter().enumerate().map(pane) }</div>
+                    if !is_wide {
+                        { toolbar(&state, &in_all) }
+                        { steps() }
+                    }
                     if has(Family::PaxosCommit) && (has(Family::TwoPhase) || has(Family::ThreePhase)) {
                         <p class="about">{ "The model of Paxos Commit sends no final ACKs, so other protocols count theirs separately." }</p>
                     }
@@ -144,7 +154,7 @@ fn SideBySide() -> Html {
                 }
                 { footer() }
             </main>
-            { transport(&state, &in_all, choices(&state)) }
+            { transport(&state, &in_all, if is_wide { steps() } else { html! {} }) }
             <Help />
             { live_line(&state) }
         </div>

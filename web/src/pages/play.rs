@@ -16,12 +16,12 @@ use crate::{
             panel::{Column, Details, Panel},
             system::Family,
         },
-        store::{Action, Dispatch, State},
+        store::{Action, Dispatch, Notice, State},
     },
     widgets::{
         controls::{
-            help::RunHelp, live_line::live_line, notices::notice, picker::Picker, top_bar::top_bar,
-            transport::beat_controls,
+            help::RunHelp, live_line::live_line, notices::notice_with, picker::Picker,
+            top_bar::top_bar, transport::beat_controls,
         },
         counters::{MessageCount, StageCounters},
         dashboard::{dashboard, focus_fault_buttons},
@@ -89,7 +89,7 @@ pub fn Play(props: &PlayProps) -> Html {
                 <div class="play-side">
                     { side_column(state, &at, is_wide, &dispatch, worker) }
                     if let Some(shown) = &state.notice {
-                        { notice(&shown.words, &dispatch) }
+                        { notice(shown, &dispatch) }
                     }
                 </div>
             </main>
@@ -103,6 +103,19 @@ pub fn Play(props: &PlayProps) -> Html {
             <RunHelp run={run.clone()} />
         </div>
     }
+}
+
+/// Renders a notice, with Undo if it offers that.
+fn notice(notice: &Notice, dispatch: &Dispatch) -> Html {
+    let onclick = dispatch.on_click(Action::Undo).reform(|event| {
+        // The button is about to disappear.
+        focus::give_first(".play-button");
+        event
+    });
+    let undo = html! {
+        if notice.offers_undo { <button type="button" class="plain" {onclick}>{ "Undo" }</button> }
+    };
+    notice_with(&notice.words, undo, dispatch)
 }
 
 /// Renders the buttons that choose an example and open the settings. The narrow layout has them
@@ -143,12 +156,15 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
     let run = &state.run;
     let is_store = Family::of(run.scenario()) == Some(Family::Isolation);
     let is_at_end = state.cursor == run.end();
+    let run_next =
+        is_store.then(|| lazy(Lazy::RunNext(run.clone(), state.cursor, dispatch.clone())));
 
     html! {
         <div class={classes!("story", is_at_end.then_some("is-at-end"), is_store.then_some("is-store"))}>
             { dashboard(at, dispatch) }
             { lean_scene(state, at, dispatch) }
             if !is_wide {
+                { run_next.clone() }
                 { conclusion(state, is_wide, dispatch) }
             }
             <div class="transport" role="group" aria-label="Transport">
@@ -160,8 +176,8 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
                     <MessageCount at={at.clone()} convention={state.view.convention} />
                 }
                 { lazy(Lazy::CrashMap(run.clone(), dispatch.clone())) }
-                if is_store {
-                    { lazy(Lazy::RunNext(run.clone(), state.cursor, dispatch.clone())) }
+                if is_wide {
+                    { run_next }
                 }
             </div>
             if run.capabilities().has_costs() {

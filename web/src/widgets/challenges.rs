@@ -22,6 +22,7 @@ use crate::{
         model::{panel::Column, system::Family},
         store::{Action, Dispatch, State},
     },
+    widgets::window::show_picture,
 };
 use details::Detail;
 use marks::{Marks, use_marks};
@@ -164,8 +165,17 @@ impl ListModel {
             let link = Box::new(Link::new(challenge.start(state.run.scenario())));
             // A store waits for the user to choose the order of its statements.
             let play = *family != Family::Isolation && !reduced_motion();
+            let replaces_run = link.scenario != *state.run.scenario();
             dispatch.dispatch(Action::Open { link, play });
+            if replaces_run {
+                dispatch.dispatch(Action::OfferUndo("The challenge replaced your run.".into()));
+            }
+            show_picture();
         }
+    }
+
+    fn announcement(&self, index: usize) -> String {
+        format!("Solved: {}.", self.challenges[index].title)
     }
 
     fn harder_url(&self) -> String {
@@ -192,7 +202,7 @@ fn List(ListProps { page, on_hide }: &ListProps) -> Html {
     });
 
     let solved = model.attempts.iter().rposition(|attempt| *attempt == Attempt::Solved);
-    let announcement = solved.map(|index| format!("Solved: {}.", model.challenges[index].title));
+    let announcement = solved.filter(|_| page.is_wide).map(|index| model.announcement(index));
 
     html! {
         <>
@@ -253,7 +263,13 @@ fn credit(model: &ListModel) {
     for (index, attempt) in model.attempts.into_iter().enumerate() {
         match attempt {
             _ if model.mark(index) == Some(Mark::Solved) => continue,
-            Attempt::Solved => model.marks.set(model.challenges[index], Mark::Solved),
+            Attempt::Solved => {
+                model.marks.set(model.challenges[index], Mark::Solved);
+                // The narrow layout has the list below the edge of the screen.
+                if !model.page.is_wide {
+                    model.page.dispatch.dispatch(Action::Say(model.announcement(index).into()));
+                }
+            }
             Attempt::OutsideRules(Breach::Fault(_))
             | Attempt::AtModelLimit
             | Attempt::ChangedRule

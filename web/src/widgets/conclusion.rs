@@ -2,7 +2,6 @@
 
 mod actions;
 mod alternatives;
-mod brief;
 mod retry;
 mod script;
 mod terms;
@@ -29,7 +28,6 @@ use crate::{
     widgets::{rich_text::with_whole_amounts, twins, window::show_picture},
 };
 pub(super) use actions::leave;
-use brief::Brief;
 use terms::Terms;
 
 /// The styles, bundled with this code to keep them out of the first load.
@@ -115,9 +113,9 @@ pub(crate) struct ConclusionProps {
     /// Whether the cause is hidden until the user asks for it.
     #[prop_or_default]
     pub(crate) folded: bool,
-    /// Whether only the outcome and the primary action are shown until the user asks for the rest.
+    /// Whether the conclusion stands under the picture, as in Play's narrow layout.
     #[prop_or_default]
-    pub(crate) brief: bool,
+    pub(crate) narrow: bool,
     /// Whether the tag is left out, because the page shows it elsewhere.
     #[prop_or_default]
     pub(crate) untagged: bool,
@@ -129,7 +127,7 @@ pub(crate) struct ConclusionProps {
 /// Renders the outcome of a run, its cause, its fix or safeguard, and the next actions.
 #[component]
 pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
-    let ConclusionProps { run, offer, folded, brief, .. } = props;
+    let ConclusionProps { run, offer, folded, narrow, .. } = props;
     let offers_everything = *offer == Offer::Everything;
     let alternatives = use_analysis(run, *offer != Offer::Nothing, Alternatives::of);
     let retry = use_analysis(run, offers_everything, Retry::of);
@@ -195,7 +193,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         "conclusion",
         format!("is-{class}"),
         folded.then_some("is-folded"),
-        brief.then_some("is-brief"),
+        narrow.then_some("is-stacked"),
         is_pending.then_some("is-pending")
     );
 
@@ -203,28 +201,27 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let fix = if fix_search.is_pending() { Poll::Pending } else { Poll::Ready(fix) };
     let actions =
         actions::actions(props, room, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
+    // The home page has nothing to explain, so its invitation to break the run comes first.
+    let (invitation, actions) =
+        if *narrow && run.is_home() { (Some(actions), None) } else { (None, Some(actions)) };
 
     html! {
         <div {class} role="group" aria-label="Outcome">
             <style>{ STYLE }</style>
-            if *brief {
-                <Brief {tag} {outcome} {actions}>{ script::remarks(props) }{ reasons }{ question }</Brief>
-            } else if *folded {
+            if *folded {
                 <details>
                     <summary>{ tag }{ " " }<b>{ outcome }</b>{ " " }<u>{ "Why?" }</u></summary>
                     { reasons }
                 </details>
                 { script::remarks(props) }
-                { question }
-                { actions }
             } else {
-                { tag }
-                <p class="conclusion-outcome">{ outcome }</p>
+                <div class="conclusion-verdict">{ tag }{ " " }<p class="conclusion-outcome">{ outcome }</p></div>
+                { invitation }
                 { script::remarks(props) }
                 <div class="conclusion-reasons">{ reasons }</div>
-                { question }
-                { actions }
             }
+            { question }
+            { actions }
         </div>
     }
 }

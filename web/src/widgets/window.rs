@@ -18,7 +18,7 @@ pub fn stage_room() -> Size {
         let caption = ((height * 89 + 500) / 1000).clamp(63, 89);
         Size { width: width - side - 46, height: height - caption - 274 }
     } else {
-        Size { width: width - 18, height: (height - 420).clamp(260, 530) }
+        Size { width: width - 18, height: (height - 440).clamp(260, 530) }
     }
 }
 

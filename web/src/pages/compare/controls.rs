@@ -14,8 +14,9 @@ use crate::{
     routes::{compare::settings::Settings, theme::Theme},
     run::store::{Action as RunAction, Dispatch},
     widgets::controls::{
-        exports::{present, present_button},
+        exports::{files, present_button, presenting},
         field::SelectField,
+        files_menu::site_entries,
         header::header,
         icon::{Icon, IconButton, icon},
         screens::screens,
@@ -23,7 +24,7 @@ use crate::{
     },
 };
 
-/// Renders the header.
+/// Renders the header. The narrow layout has its rarer tools in a menu.
 pub(super) fn top_bar(
     state: &UseReducerHandle<State>,
     theme: Theme,
@@ -38,13 +39,14 @@ pub(super) fn top_bar(
 
     let first = state.lineup.faults_of();
     let code = Link::new(first.clone()).code();
+    let menu = html! { <><ul>{ presenting(in_all) }</ul>{ site_entries(theme, on_theme) }</> };
     let tools = html! {
         <nav class="tools" aria-label="Tools">
             <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
                 disabled={!state.can_undo()} onclick={act(Action::All(RunAction::Undo))} />
             <Showing state={state.clone()} dispatch={in_all.clone()} />
             { present_button(in_all) }
-            <button type="button" class="narrow-only" onclick={present(in_all)}>{ "Present" }</button>
+            <div class="narrow-only">{ files("Present, search, help and theme", menu) }</div>
         </nav>
     };
     header(screens("Compare", &code), tools, theme, on_theme)
@@ -56,9 +58,15 @@ pub(super) fn transport(state: &State, in_all: &Dispatch, more: Html) -> Html {
     html! {
         <footer class="transport" aria-label="Playback">
             <div class="transport-row">{ buttons(state.is_playing(), ends, in_all) }{ slider(state, in_all) }</div>
-            <div class="steps">{ stepper(format!("tick {}", state.at().0), ends, in_all) }{ more }</div>
+            { more }
         </footer>
     }
+}
+
+/// Renders the current tick and the arrows for single steps, followed by `more`.
+pub(super) fn steps(state: &State, in_all: &Dispatch, more: Html) -> Html {
+    let ends = (state.row == 0, state.row == state.end());
+    html! { <div class="steps">{ stepper(format!("tick {}", state.at().0), ends, in_all) }{ more }</div> }
 }
 
 /// Renders the shared slider and marks the first difference.

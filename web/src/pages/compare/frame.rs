@@ -5,7 +5,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{
-    controls::transport,
+    controls::{steps, transport},
     hooks::use_playback,
     live_line::live_line,
     shown,
@@ -92,7 +92,7 @@ pub fn Frame(props: &FrameProps) -> Html {
             </header>
             { shown::told(state) }
             { shown::runs(state, Some(&on_run)) }
-            { transport(state, &in_all, html! {}) }
+            { transport(state, &in_all, steps(state, &in_all, html! {})) }
             { live_line(state) }
         </>
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{scenario::FIRST, story::Beat};
+use coordinator_core::story::Beat;
 use yew::prelude::*;
 
 use crate::{
@@ -36,7 +36,7 @@ pub(super) fn Headline(HeadlineProps { run }: &HeadlineProps) -> Html {
     let headline::Headline { title, problem, about } = headline::Headline::of(run);
     let class = classes!(
         "play-title",
-        is_home_run(run).then_some("is-first"),
+        run.is_home().then_some("is-first"),
         (title.len() > LONG_TITLE).then_some("is-long")
     );
 
@@ -65,8 +65,7 @@ pub(super) fn story(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
     html! { <Beats run={run.clone()} {told} dispatch={dispatch.clone()} /> }
 }
 
-/// Renders the pair of the twin on the stage, or else the conclusion once it is due. That is brief in
-/// the narrow layout.
+/// Renders the pair of the twin on the stage, or else the conclusion once it is due.
 pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> Option<Html> {
     if let Some((_, twins)) = state.twin() {
         let pair =
@@ -79,7 +78,7 @@ pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> O
         dispatch: dispatch.clone(),
         offer: Offer::Everything,
         folded: false,
-        brief: !is_wide,
+        narrow: !is_wide,
         untagged: false,
         on_line: None,
     };
@@ -96,14 +95,10 @@ pub(super) fn challenges(state: &State, is_wide: bool, dispatch: &Dispatch) -> H
 /// Renders the link to the course, if the run is that of the home page.
 pub(super) fn start_course(run: &Run) -> Html {
     html! {
-        if is_home_run(run) {
+        if run.is_home() {
             <a class="start-course" href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
         }
     }
-}
-
-fn is_home_run(run: &Run) -> bool {
-    run.entry.is_some_and(|entry| entry.id == FIRST.id)
 }
 
 #[derive(PartialEq, Properties)]
@@ -117,10 +112,6 @@ struct BeatsProps {
 /// Lists the beats so far. Each one moves the cursor to its stop.
 #[component]
 fn Beats(BeatsProps { run, told, dispatch }: &BeatsProps) -> Html {
-    if *told == 0 {
-        return html! { <p class="beats-so-far about">{ "The story appears here as the run plays." }</p> };
-    }
-
     let first = told.saturating_sub(MAX_BEATS);
     let item = |beat: &Beat| {
         let words = Some(beat.description()).filter(|words| !words.is_empty());

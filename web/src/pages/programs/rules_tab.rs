@@ -16,7 +16,11 @@ use super::{
     state::{Action, State, Tab},
     task_result::{self, with_code},
 };
-use crate::{editor::task::use_hints, platform::focus, widgets::rich_text::rich};
+use crate::{
+    editor::{part::Part, task::use_hints},
+    platform::focus,
+    widgets::rich_text::rich,
+};
 
 /// The properties of the [`RulesTab`].
 #[derive(Clone, PartialEq, Properties)]
@@ -45,6 +49,13 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
         let is_hidden = |element: Element| element.matches("[hidden] *").unwrap_or(false);
         if *tab == Tab::Run && (focus::is_lost() || focus::active().is_some_and(is_hidden)) {
             focus::give_first("#task-run-panel");
+        }
+    });
+
+    // On a phone, the run begins below the header and the editor.
+    use_effect_with(state.front == Part::Run, |is_in_front| {
+        if *is_in_front {
+            focus::show_first(".task-pane");
         }
     });
 

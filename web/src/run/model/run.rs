@@ -151,6 +151,11 @@ impl Run {
         self.scenario().design().is_some()
     }
 
+    /// Returns whether the run is that of the home page.
+    pub(crate) fn is_home(&self) -> bool {
+        self.entry.is_some_and(|entry| entry.id == FIRST.id)
+    }
+
     /// Makes the explanation describe one of these properties, if the run violates any. A search
     /// calls this on the run that it has found, before anything has read the explanation.
     pub(crate) fn explain(&self, properties: &[&str]) {

@@ -187,6 +187,8 @@ pub enum Action {
     ShowPanel(u8),
     /// Shows a notice about an operation outside the store.
     Say(Rc<str>),
+    /// Shows a persistent notice about the last change of the run, with a button that undoes it.
+    OfferUndo(Rc<str>),
     /// Shows an error from an operation outside the store.
     Complain(Rc<str>),
     /// Dismisses this temporary notice, if it is still shown.

@@ -129,6 +129,7 @@ impl Action {
             | Self::ShowDialog(_)
             | Self::ShowPanel(_)
             | Self::Say(_)
+            | Self::OfferUndo(_)
             | Self::Complain(_)
             | Self::Forget(_) => Kind::View,
         }

@@ -20,12 +20,14 @@ pub struct Notice {
     pub words: Rc<str>,
     /// Whether the notice persists until it is closed or another action occurs.
     pub stays: bool,
+    /// Whether the notice has a button that undoes the action.
+    pub(crate) offers_undo: bool,
 }
 
 impl Notice {
     /// Creates a persistent notice.
     pub fn that_stays(words: impl Into<Rc<str>>) -> Self {
-        Self { words: words.into(), stays: true }
+        Self { words: words.into(), stays: true, offers_undo: false }
     }
 
     /// Returns whether this is a temporary notice with the given text.
@@ -35,7 +37,7 @@ impl Notice {
 
     /// Creates a temporary notice.
     pub fn that_goes(words: impl Into<Rc<str>>) -> Self {
-        Self { words: words.into(), stays: false }
+        Self { words: words.into(), stays: false, offers_undo: false }
     }
 }
 
@@ -77,6 +79,7 @@ impl State {
             Some(first) => Notice {
                 words: format!("{} {}", first.words, more.words).into(),
                 stays: first.stays || more.stays,
+                ..first
             },
             None => more,
         });

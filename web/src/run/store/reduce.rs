@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_core::{event::Event, protocol::ProcessId};
 use yew::Reducible;
 
-use super::{Action, FaultButton, Kind, MenuRequest, Selection, State, kind::Origin};
+use super::{Action, FaultButton, Kind, MenuRequest, Notice, Selection, State, kind::Origin};
 use crate::routes::Screen;
 
 impl Reducible for State {
@@ -70,6 +70,9 @@ impl State {
                 }
             }
             Action::Say(sentence) => self.say(sentence),
+            Action::OfferUndo(sentence) => {
+                self.notice = Some(Notice { offers_undo: true, ..Notice::that_stays(sentence) });
+            }
             Action::Complain(sentence) => self.refuse(&sentence),
             Action::Forget(sentence) => {
                 self.notice.take_if(|notice| notice.goes_with(&sentence));

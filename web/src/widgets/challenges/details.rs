@@ -1,5 +1,7 @@
 //! The hint of a challenge, and the checker's attempt at it.
 
+use std::rc::Rc;
+
 use coordinator_core::{report::SearchResult, scenario::Link};
 use coordinator_learn::progress::Mark;
 use coordinator_worker::messages::Checked;
@@ -11,7 +13,7 @@ use crate::{
     routes,
     run::{
         challenge::{Challenge, mark_of},
-        model::{labels, search_state::Stage},
+        model::{labels, run::Run, search_state::Stage},
         store::{Action, Dispatch},
     },
     widgets::window::show_picture,
@@ -42,6 +44,8 @@ pub(super) struct DetailsProps {
     pub(super) on_mark: Callback<Mark>,
     /// Opens the same challenge in a system with a mistake.
     pub(super) on_mistake: Callback<&'static Challenge>,
+    /// The run on screen, which the checker's run replaces.
+    pub(super) run: Rc<Run>,
     pub(super) dispatch: Dispatch,
 }
 
@@ -63,10 +67,11 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
     });
 
     let on_mark = props.on_mark.clone();
+    let run = props.run.clone();
     let dispatch = props.dispatch.clone();
     use_effect_with(checked.cloned(), move |checked| {
         if let Some(checked) = checked {
-            conclude(checked, &on_mark, &dispatch);
+            conclude(checked, &run, &on_mark, &dispatch);
         }
     });
 
@@ -116,7 +121,7 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
 }
 
 /// Marks the challenge if the search has settled it, and plays the run that it found.
-fn conclude(checked: &Checked, on_mark: &Callback<Mark>, dispatch: &Dispatch) {
+fn conclude(checked: &Checked, run: &Run, on_mark: &Callback<Mark>, dispatch: &Dispatch) {
     let Some(mark) = mark_of(checked.report.result) else { return };
     on_mark.emit(mark);
 
@@ -126,9 +131,13 @@ fn conclude(checked: &Checked, on_mark: &Callback<Mark>, dispatch: &Dispatch) {
     {
         let play = !reduced_motion();
         let link = Link { cursor: None, ..found };
+        let replaces_run = link.scenario != *run.scenario();
         dispatch.dispatch(Action::Open { link: Box::new(link), play });
         if !play {
             dispatch.dispatch(Action::End);
+        }
+        if replaces_run {
+            dispatch.dispatch(Action::OfferUndo("The checker’s run replaced yours.".into()));
         }
         show_picture();
     }

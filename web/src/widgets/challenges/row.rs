@@ -69,7 +69,7 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
             }
             if is_current {
                 <Details {challenge} {mark} detail={model.detail()} {on_hint} {on_mark} {on_mistake}
-                    dispatch={model.page.dispatch.clone()} />
+                    run={model.page.state.run.clone()} dispatch={model.page.dispatch.clone()} />
             }
         </li>
     }

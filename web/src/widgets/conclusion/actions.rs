@@ -3,7 +3,7 @@
 use std::task::Poll;
 
 use coordinator_core::{
-    scenario::{FIRST, Fault, Link, Scenario},
+    scenario::{Fault, Link, Scenario},
     simulate::continued,
     story::{Alternatives, Ending, Fix, Retry},
 };
@@ -31,7 +31,7 @@ pub(super) fn actions(
     alternatives: Option<&Alternatives>,
     retry: Option<&Retry>,
 ) -> Html {
-    let ConclusionProps { run, offer, brief, .. } = props;
+    let ConclusionProps { run, offer, narrow, .. } = props;
     let is_pending = fix.is_pending();
     let fix = if let Poll::Ready(found) = fix { found } else { None };
 
@@ -57,7 +57,7 @@ pub(super) fn actions(
     if continued(&run.trace).is_some() {
         buttons.insert(0, ("Continue".into(), Action::Continue { play: !reduced_motion() }));
     }
-    if *brief && buttons.is_empty() {
+    if *narrow && buttons.is_empty() {
         buttons.push(fallback(run, alternatives));
     }
 
@@ -188,7 +188,7 @@ fn everything(
     all
 }
 
-/// Returns the action for a brief conclusion that has no other: the first fix of an anomaly, or
+/// Returns the action for a narrow conclusion that has no other: the first fix of an anomaly, or
 /// else a replay.
 fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) {
     match alternatives.and_then(|all| all.rows.iter().find(|row| row.is_fix)) {
@@ -199,7 +199,7 @@ fn fallback(run: &Run, alternatives: Option<&Alternatives>) -> (String, Action) 
 
 fn further_reading(run: &Run) -> Option<(&'static str, String)> {
     // The first run's lesson is the start of the course, which the page already links to.
-    if run.entry.is_some_and(|entry| entry.id == FIRST.id) {
+    if run.is_home() {
         None
     } else if run.is_design() {
         Some(("Open the design", routes::design::of_run(&Link::new(run.scenario().clone()))))

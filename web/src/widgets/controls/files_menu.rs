@@ -13,7 +13,7 @@ use super::{
 use crate::{
     hooks::use_keys::HELP_DIALOG,
     platform::{dialog, worker::WorkerHandle},
-    routes::{SEARCH_PAGE, compare::many_runs, comparison},
+    routes::{SEARCH_PAGE, compare::many_runs, comparison, theme::Theme},
     run::store::{Action, Dispatch},
     widgets::design_link::DesignLink,
 };
@@ -56,15 +56,22 @@ pub fn FilesMenu(props: &ExportsProps) -> Html {
                 <input type="file" accept=".json,application/json" {onchange} />
             </label>
             <p class="about">{ "You can also open a run by pasting or dropping a file or link onto the page." }</p>
-            <ul class="site-entries">
-                <li><a href={SEARCH_PAGE}>{ "Search" }</a></li>
-                <li><button type="button" onclick={|_| open_help()}>{ "Help" }</button></li>
-                { colours(*theme, on_theme) }
-            </ul>
+            { site_entries(*theme, on_theme) }
             if *has_footer {
                 <div class="site-footer">{ footer_links() }</div>
             }
         </>
+    }
+}
+
+/// Renders the entries for Search, Help and the theme.
+pub(crate) fn site_entries(theme: Theme, on_theme: &Callback<()>) -> Html {
+    html! {
+        <ul class="site-entries">
+            <li><a href={SEARCH_PAGE}>{ "Search" }</a></li>
+            <li><button type="button" onclick={|_| open_help()}>{ "Help" }</button></li>
+            { colours(theme, on_theme) }
+        </ul>
     }
 }
 

@@ -1,6 +1,5 @@
 //! The header of Play and Check, with the run picker, Undo, Share and a menu.
 
-use coordinator_core::scenario::FIRST;
 use yew::prelude::*;
 
 use super::{
@@ -62,8 +61,7 @@ pub fn top_bar(
     };
 
     let play = screen_link(Screen::Play.name(), state.screen.plays(), Screen::Play, state);
-    let is_home =
-        state.screen == Screen::Play && state.run.entry.is_some_and(|entry| entry.id == FIRST.id);
+    let is_home = state.screen == Screen::Play && state.run.is_home();
     html! {
         <header class="top-bar">
             { if is_home { brand_at_home() } else { brand() } }

@@ -106,7 +106,8 @@ impl Lines<'_> {
                         <span class="rule-warning">{ "Warning: " }{ warning.text }</span>
                     }
                     for mark in marks() {
-                        <b class={class_of(mark)}>{ &mark.label }</b>
+                        // A visible “Now: …” would move the lines below it at every step.
+                        <b class={classes!(class_of(mark), (mark.kind == RuleMarkKind::Acts).then_some("visually-hidden"))}>{ &mark.label }</b>
                     }
                 </dd>
             </div>
