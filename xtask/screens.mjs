@@ -5,17 +5,14 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { launch } from '../tests/e2e/harness/browser.mjs';
 import { startSearch } from '../tests/e2e/harness/check.mjs';
+import { PHONE, SIZES } from '../tests/e2e/harness/layout.mjs';
 import { finishAnimations } from '../tests/e2e/harness/patience.mjs';
 import { button, chooseFamily, crashMap, family, showCrashMap, showPanel } from '../tests/e2e/harness/play.mjs';
 import { checkSolution } from '../tests/e2e/harness/programs.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
 import { DIST } from '../tests/e2e/harness/suite.mjs';
 
-const DEVICES = {
-  desktop: { viewport: { width: 1440, height: 900 } },
-  laptop: { viewport: { width: 1280, height: 720 } },
-  phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 },
-};
+const DEVICES = { ...SIZES, phone: { ...PHONE, deviceScaleFactor: 2 } };
 const openMenu = (name) => async (page) => {
   await page.getByRole('button', { name }).first().focus();
   await page.keyboard.press('Enter');

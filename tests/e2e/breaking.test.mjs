@@ -1,12 +1,12 @@
 // A run is broken where it is seen: by mouse, by keyboard, by touch. `tests/browser/faults.rs` has every fault.
 import assert from 'node:assert/strict';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
   button, choose, endsAs, menu, menuTakesKeys, message, onStage, pill, process, said, seek, slider, stage, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const LOST_VOTE = /YES from Inventory to Checkout is (lost|dropped)/;
 const focused = (page) => page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '');
 

@@ -1,6 +1,7 @@
 // What a process can know at a step.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, process } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -35,8 +36,8 @@ suite('what a process can know', (test) => {
     await open(DECIDED);
     await choose(page, process(page, 'p2'), 'Show only the events it could know about');
     await words(page).waitFor({ state: 'visible' });
-    await eventually(async () => assert.ok((await words(page).boundingBox()).y < 844));
+    await eventually(async () => assert.ok((await words(page).boundingBox()).y < PHONE.viewport.height));
     await button(page, 'Show all events').click();
     await words(page).waitFor({ state: 'detached' });
-  }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  }, PHONE);
 });

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { settled } from './harness/patience.mjs';
 import { button, cardsShow, choose, endsAs, family, faultButton, link, playToEnd, revealFault, seek, stage, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const KEY = 'coordinator-learn';
 
 const list = (page) => page.getByRole('region', { name: 'Challenges' });
@@ -96,7 +96,6 @@ suite('the challenges', (test) => {
       assert.equal(await marks(page), undefined);
       await showsProblem('must commit in every database or in none');
 
-      if (options.isMobile) await button(page, 'Why?').click();
       await button(page, 'Same crash in Paxos Commit').click();
       await showsProblem('acceptors store the votes, and any majority');
       await page.keyboard.press('End');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { goTo } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, counters, family, fragment, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -10,7 +11,6 @@ import { suite } from './harness/suite.mjs';
 
 const COST = 'compare.html#/compare?table=cost';
 const DESKTOP = { viewport: { width: 1280, height: 720 } };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 /** @type {(page: Page, protocol: string) => import('playwright-core').Locator} */
 const messages = (page, protocol) => page.getByRole('row', { name: protocol }).getByRole('cell').first();

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, fragment, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -9,7 +10,6 @@ import { suite } from './harness/suite.mjs';
 const OVERVIEW = 'compare.html#/compare';
 const TITLE = 'Which protocol survives which failure?';
 const STILL = { reducedMotion: 'reduce' };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const heading = (page, name) => page.getByRole('heading', { name });
 const map = (page, name) => page.getByRole('slider', { name: `Crash map of ${name}` });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { closeShare, compareRun, downloadAs, openShare } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { addressAfter, button, card, cardsShow, fragment, link, menu, menuTakesKeys, showPanel, showSteps, tapThrough } from './harness/play.mjs';
@@ -11,7 +12,6 @@ import { suite } from './harness/suite.mjs';
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
 const CALM = 'compare.html#/compare/2pc-commit,3pc';
 const BLOCKED = /(p1, p2 and p3|Inventory, Payment and Shipping) are blocked\./;
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const pane = (page, nth) => page.getByRole('main').getByRole('region').nth(nth);
 const process = (page, nth, name) => pane(page, nth).getByRole('button', { name: new RegExp(`^Process ${name}, `) });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
   button, card, cardsShow, choose, counters, faultChips, lastStep, library, link, menu, menuTakesKeys, message, revealFault,
@@ -10,7 +11,6 @@ import {
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
-const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const numbers = (page) => counters(page).locator('> li > b').allTextContents();
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 
@@ -45,7 +45,7 @@ suite('the Play screen', (test) => {
     for (let size = 3; size < 6; size += 1) await button(page, 'Add a database').click();
     await page.keyboard.press('End');
     await becomes(dots, [6, 6, 6, 6]);
-    await page.setViewportSize({ width: 390, height: 844 });
+    await page.setViewportSize(PHONE.viewport);
     await becomes(() => beats.allTextContents(), ['6', '6', '6', '6']);
 
     // Only some beats of this run have room for their dots.

@@ -1,5 +1,6 @@
 // The sequence diagram, live and as a figure, measured in the browser's own fonts.
 import assert from 'node:assert/strict';
+import { PHONE } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { suite } from './harness/suite.mjs';
@@ -98,7 +99,7 @@ suite('the sequence diagram', (test) => {
     const picture = page.locator('.picture').first();
     await picture.scrollIntoViewIfNeeded();
     for (const width of [1440, 768, 390]) {
-      await page.setViewportSize({ width, height: 844 });
+      await page.setViewportSize({ ...PHONE.viewport, width });
       const measure = (/** @type {HTMLImageElement} */ it) => {
         const room = it.closest('.picture').clientWidth;
         return it.naturalWidth > 0 && it.naturalWidth <= room && it.clientWidth === room;

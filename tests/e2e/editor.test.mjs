@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { caretAfter, editor, markedLines, selection, setSource, source } from './harness/editor.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -103,7 +104,7 @@ suite('the editor', (test) => {
     await page.getByRole('button', { name: /^Error, line/ }).waitFor();
     await settled(page);
     assert.ok(await isInView(page, page.locator('.cm-lintRange-error').first()));
-  }, { ...STILL, viewport: { width: 390, height: 844 } });
+  }, { ...STILL, viewport: PHONE.viewport });
 
   test('finds text that is scrolled out of view', async ({ page, open }) => {
     await open('lab.html#/lab/');

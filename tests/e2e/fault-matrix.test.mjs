@@ -1,11 +1,11 @@
 // The fault matrix: its stored results, the details of a cell, and checking cells again.
 import assert from 'node:assert/strict';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, endsAs, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const TABLE = '#/table/2pc-commit';
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const cells = (page, name) => page.getByRole('region', { name: 'Cells' }).getByRole('button', { name });
 const cell = (page, name) => cells(page, new RegExp(`: ${name};`));

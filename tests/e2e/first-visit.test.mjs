@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, finishAnimations, settled } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, firstRunPlayed, outcome, playToEnd, process, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -12,7 +13,7 @@ const FIRST_BEAT_MS = 2_000;
 const GOOD_SHIFT = 0.1;
 // Where less motion is asked for the run does not play by itself, and stays as it was drawn.
 const WINDOWS = [
-  { name: 'a phone', viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' },
+  { name: 'a phone', viewport: PHONE.viewport, colorScheme: 'dark', reducedMotion: 'reduce' },
   { name: 'a laptop', viewport: { width: 1440, height: 900 }, colorScheme: 'light', reducedMotion: 'reduce' },
   { name: 'a large screen', viewport: { width: 1920, height: 1080 }, colorScheme: 'light', reducedMotion: 'reduce' },
 ];
@@ -35,7 +36,7 @@ async function openWithoutProgram(page, url) {
  */
 function watchPlaces() {
   window.places = () => {
-    const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .system-row, .play-title, .dashboard, .cost-row, .tabs, .transport')];
+    const seen = [...document.querySelectorAll('.node, .picker, .screens, .scene, .system-row, .play-title, .dashboard, .cost-row, .tabs, .transport, .transport-row')];
     const rows = seen.filter((element) => element.checkVisibility()).map((element) => {
       const { x, y, width, height } = element.getBoundingClientRect();
       return [element.className.split(' ')[0], ...[x, y, width, height].map(Math.round)];

@@ -3,12 +3,11 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { caretAfter, editor, markedLines, select, selection, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { live, record, tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, endsAs, fragment, lastStep, slider, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
-
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const problems = (page) => page.getByRole('region', { name: 'Errors and warnings' });
 const check = (page) => page.getByRole('region', { name: 'Check' });

@@ -1,12 +1,12 @@
 // The lessons' Break it exercises, solved as their last hints say, and without single steps.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
+import { PHONE } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { settled } from './harness/patience.mjs';
 import { button, choose, faultButton } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: 'reduce' };
 const LAPTOP = { viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' };
 const RAIL_HEIGHT = 48;
 const LESSONS = new URL('../../learn/course/tasks/', import.meta.url);

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { source } from './harness/editor.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block, exercises, live, prove, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, card, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const STILL = { reducedMotion: 'reduce' };
 const TASK = 'learn/tasks/two-phase-commit.html';
 const rail = (page) => page.getByRole('navigation', { name: 'Task progress' });

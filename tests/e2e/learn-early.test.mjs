@@ -1,6 +1,7 @@
 // What a learner does in an exercise before the application has loaded.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block, record } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
@@ -47,7 +48,7 @@ suite('an exercise that is not ready', (test) => {
 
     await load();
     await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
-  }, { hasTouch: true, viewport: { width: 390, height: 844 } });
+  }, { hasTouch: true, viewport: PHONE.viewport });
 
   test('grades a number that was entered, although the learner has scrolled on', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
 import { openShare } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link, showPanel } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const search = (page) => page.getByRole('search');
 const question = (page) => page.getByRole('searchbox', { name: 'Ask a question' });
 const answers = (page) => search(page).getByRole('listitem');
@@ -160,7 +160,7 @@ suite('a task that a visitor makes', (test) => {
     await button(page, 'Copy homework link').click();
     await eventually(async () => assert.equal(await page.evaluate(() => navigator.clipboard.readText()), address));
 
-    const student = await (await browserContext({ reducedMotion: 'reduce', viewport: { width: 390, height: 664 } })).newPage();
+    const student = await (await browserContext({ reducedMotion: 'reduce', viewport: PHONE.viewport })).newPage();
     await student.goto(address);
     await student.getByText('Take p1 away.').waitFor();
     await student.getByText('You may crash a process.').waitFor();

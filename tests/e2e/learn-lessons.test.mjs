@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block, record } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, card, faultButton, link } from './harness/play.mjs';
@@ -43,7 +44,7 @@ suite('a lesson', (test) => {
     await button(page, '▶ Play again').press('Enter');
     assert.deepEqual(await statesAt(0), ['Not yet', 'Not yet', 'Not yet']);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-  }, { ...MOTION, viewport: { width: 390, height: 844 } });
+  }, { ...MOTION, viewport: PHONE.viewport });
 
   test('has legible code and maps in the dark theme, and a segment opens its run', async ({ page, open }) => {
     await open(TASK_2);
@@ -61,7 +62,7 @@ suite('a lesson on a phone', (test) => {
     await page.getByRole('heading', { name: 'The rules as code' }).click();
     const hidden = await page.locator('.folded[open] > pre:has(.language-python)').evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
     assert.deepEqual(hidden, [0, 0]);
-  }, { javaScriptEnabled: false, viewport: { width: 390, height: 844 } });
+  }, { javaScriptEnabled: false, viewport: PHONE.viewport });
 });
 
 suite('an exercise', (test) => {

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
 import { setSource } from './harness/editor.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
 import { STILL, check, showsSource, taskSource } from './harness/programs.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const stops = (page, state = '') => page.locator(`.course a${state} .path-number`).allTextContents();
 
 suite('the path through the course', (test) => {

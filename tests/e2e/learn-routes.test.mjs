@@ -1,13 +1,13 @@
 // The fast track, the 30-minute interview path, the lesson on isolation levels, and the catalogue of common mistakes.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const NO_SCRIPT = { javaScriptEnabled: false };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
 const position = (page, text) => page.getByRole('navigation', { name: 'Your path' }).getByText(text).waitFor();

@@ -1,12 +1,12 @@
 // The rule sheets in Learn: in a lesson, in the search, on the page of a mistake, and in a hunt.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, faultButton, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, reducedMotion: 'reduce' };
 const LAPTOP = { viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' };
 const LESSON = 'learn/tasks/two-phase-commit.html#the-rules';
 const HUNT = 'learn/challenges/hunt-two-phase-commit.html#hunt-1';

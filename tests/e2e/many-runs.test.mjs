@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { followMenuLink } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { tabTo } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, fragment, link, slider } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 const PAIR = 'compare.html#/compare/2pc-commit,3pc?runs=1000&latency=exponential-10&crash=100';
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 const batch = (page) => page.getByRole('region', { name: 'Many runs' });
 const row = (page, name) => batch(page).getByRole('row', { name });

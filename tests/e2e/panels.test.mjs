@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { pressInMenu } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, choose, family, fragment, library, panelButton, pill, process, seek, showPanel, step, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -233,7 +234,7 @@ suite('the panels', (test) => {
     await button(page, 'Menu').click();
     await page.locator('#exports').getByRole('button', { name: 'Branches' }).click();
     await page.getByRole('heading', { name: 'Runs in this session' }).waitFor();
-  }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  }, PHONE);
 
   test('a screen that is gone to has the focus, though it is still on its way', async ({ page, open }) => {
     let go;

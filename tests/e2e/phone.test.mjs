@@ -1,14 +1,18 @@
-// Play's first screen on a phone.
+// Play on a phone: its first screen, its playback bar and its notices.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { DEVICES } from './harness/layout.mjs';
+import { LANDSCAPE, PHONE, outOfView } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, chooseFamily, endsAs, faultChips, firstRunPlayed, lastStep, outcome, seek, slider, step,
+  button, cardsShow, chooseFamily, endsAs, choose, faultChips, firstRunPlayed, fragment, lastStep, outcome, revealFault, seek, showPanel,
+  slider, step,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const ENDING = ['.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
+const ENDING = ['.stage-slot', '.conclusion-outcome', '.play-button', '.message-count'];
+/** A zoomed laptop, and a phone whose keyboard is open. */
+const LOW_WINDOWS = [{ width: 640, height: 360 }, { width: 390, height: 330 }];
+const BAR = '.transport-row';
 
 async function boxOf(page, selector) {
   await settled(page);
@@ -19,11 +23,37 @@ async function boxOf(page, selector) {
 async function assertOnFirstScreen(page, selectors) {
   await settled(page);
   assert.equal(await page.getByRole('main').evaluate((main) => main.scrollTop), 0);
+  assert.deepEqual(await page.evaluate(outOfView, selectors), []);
+}
 
-  for (const selector of selectors) {
-    const { y, height } = await page.locator(selector).boundingBox();
-    assert.ok(y + height <= page.viewportSize().height, `${selector} ends at ${y + height} px`);
+/** Runs in the page. Names the focused control if the bar, a notice or the picture of the landscape layout lies over it. */
+function coveredFocus() {
+  const focused = document.activeElement;
+  const own = focused.getBoundingClientRect();
+  const view = document.querySelector('main').getBoundingClientRect();
+  const fixed = [...document.querySelectorAll('.transport-row, .message-count, .notice, .stage-slot')]
+    .filter((part) => getComputedStyle(part).position === 'fixed' && !part.contains(focused));
+
+  // A browser does not scroll a control that is partly in view, so only that part counts.
+  const isScrolled = focused.closest('main') && !focused.closest('.transport-row, .notice, .stage-slot');
+  const [top, bottom] = isScrolled ? [Math.max(own.top, view.top), Math.min(own.bottom, view.bottom)] : [own.top, own.bottom];
+  const covers = (part) => {
+    const box = part.getBoundingClientRect();
+    return box.left < own.right - 1 && own.left < box.right - 1 && box.top < bottom - 1 && top < box.bottom - 1;
+  };
+  const isCovered = focused !== document.body && (bottom < top || fixed.some(covers));
+  return isCovered ? [focused.ariaLabel ?? focused.textContent] : [];
+}
+
+/** Presses a key until the focus has passed every control, and names the covered ones. */
+async function coveredStops(page, key) {
+  const covered = [];
+  const stops = await page.locator('a[href], button, input, select, summary, [tabindex="0"]').filter({ visible: true }).count();
+  for (let stop = 0; stop <= stops; stop += 1) {
+    await page.keyboard.press(key);
+    covered.push(...await page.evaluate(coveredFocus));
   }
+  return covered;
 }
 
 async function goToEnd(page) {
@@ -34,7 +64,7 @@ async function goToEnd(page) {
 
 suite('on a phone', (test) => {
   for (const [name, largest] of [['2PC', 32], ['3PC', 32], ['Paxos Commit', 32], ['Saga', 32], ['Isolation', 8]]) {
-    test(`${name} ends with its picture, verdict, next action and message count on the first screen`, async ({ page, open }) => {
+    test(`${name} ends with its picture, verdict and message count on the first screen`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
       await chooseFamily(page, name);
       await goToEnd(page);
@@ -44,7 +74,7 @@ suite('on a phone', (test) => {
       await page.keyboard.press('Enter');
       await goToEnd(page);
       await assertOnFirstScreen(page, ENDING);
-    }, DEVICES.phone);
+    }, PHONE);
   }
 
   test('the next actions move neither the picture nor the controls', async ({ page, open }) => {
@@ -61,7 +91,7 @@ suite('on a phone', (test) => {
       assert.deepEqual(await places(), before);
     }
     await cardsShow(page, 'Aborted');
-  }, DEVICES.phone);
+  }, PHONE);
 
   test('a notice neither covers nor moves the picture', async ({ page, open }) => {
     await firstRunPlayed(page, open);
@@ -72,19 +102,124 @@ suite('on a phone', (test) => {
     const notice = await boxOf(page, '.notice');
     assert.ok(notice.y >= 0 && notice.y + notice.height <= picture.y);
     assert.deepEqual(await boxOf(page, '.stage-slot'), picture);
-  }, DEVICES.phone);
+  }, PHONE);
 
-  test('the reasons unfold under the picture, and an action returns to the first screen', async ({ page, open }) => {
+  test('a cause is one touch target, and an action returns to the first screen', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@4294967295');
     await endsAs(page, 'Blocked');
-    await button(page, 'Why?').tap();
+    await settled(page);
+
+    const cause = outcome(page).getByRole('listitem').first();
+    const label = await cause.getByRole('button').getAttribute('aria-label');
+    const { x, y } = await cause.boundingBox();
+    await page.touchscreen.tap(x + 10, y + 10);
+    await eventually(async () => assert.equal(`Show step ${await step(page)}`, label));
+    await assertOnFirstScreen(page, ['.stage-slot', '.now-words']);
     await assertAccessible(page);
 
-    await outcome(page).getByRole('button', { name: /^Show step/ }).first().tap();
-    await eventually(async () => assert.ok((await step(page)) < (await lastStep(page))));
-    await slider(page).scrollIntoViewIfNeeded();
     await button(page, 'Same crash in Paxos Commit').tap();
     await outcome(page).waitFor({ state: 'detached' });
     await assertOnFirstScreen(page, ['.stage-slot', '.play-button']);
-  }, DEVICES.phone);
+  }, PHONE);
+
+  test('the causes come before the actions and the challenge, except on the first page', async ({ page, open }) => {
+    async function assertOrder(selectors) {
+      const tops = [];
+      for (const selector of selectors) tops.push((await boxOf(page, selector)).y);
+      assert.deepEqual(tops, tops.toSorted((one, other) => one - other));
+    }
+
+    await firstRunPlayed(page, open);
+    await assertOnFirstScreen(page, [...ENDING, '.conclusion .primary']);
+    await assertOrder(['.conclusion-outcome', '.conclusion .primary', '.conclusion ol', '.challenges']);
+
+    await button(page, 'Now crash Checkout').tap();
+    await goToEnd(page);
+    await assertOrder(['.conclusion-outcome', '.conclusion ol', '.conclusion .primary', '.challenges']);
+  }, PHONE);
+
+  test('the clients of a store can take another turn after the user has seen the end', async ({ page, open }) => {
+    await open('#/play/kv-lost-update@45');
+    await outcome(page).waitFor();
+    await seek(page, 0);
+    await assertOnFirstScreen(page, ['.stage-slot', '.now-words', '.run-next button']);
+  }, PHONE);
+
+  test('a solved challenge is announced in view', async ({ page, open }) => {
+    await open('#/play/2pc-commit@0');
+    await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
+    await goToEnd(page);
+    await page.locator('.notice').getByText('Solved: Make the order abort.').waitFor();
+    await assertOnFirstScreen(page, ['.notice', '.protocol-button', ...ENDING]);
+  }, PHONE);
+
+  test('a challenge that replaces the run says so, and offers Undo', async ({ page, open }) => {
+    await open('#/play/2pc-coordinator-crash@50');
+    await button(page, 'Make the order abort').tap();
+    await page.locator('.notice').getByText('The challenge replaced your run.').waitFor();
+    assert.deepEqual(await page.evaluate(outOfView, ['.notice', '.stage-slot']), []);
+    await assertAccessible(page);
+
+    await button(page.locator('.notice'), 'Undo').tap();
+    await endsAs(page, 'Blocked');
+    await eventually(async () => assert.match(await fragment(page), /2pc-coordinator-crash@50/));
+    assert.equal(await page.locator('.notice').count(), 0);
+  }, PHONE);
+});
+
+suite('the playback bar of a narrow window', (test) => {
+  for (const [name, device] of Object.entries({ portrait: PHONE, landscape: LANDSCAPE })) {
+    test(`steps through the run under each tab in ${name}, and leaves the end of the page in view`, async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@50');
+      for (const panel of ['Rules', 'Diagram', 'Story']) {
+        await showPanel(page, panel);
+        await settled(page);
+        await page.getByRole('main').evaluate((main) => main.scrollTo(0, main.scrollHeight));
+        assert.deepEqual(await page.evaluate(outOfView, ['.play-button', '.beats']), [], panel);
+
+        const end = await boxOf(page, '#panel');
+        assert.ok(end.y + end.height <= (await boxOf(page, BAR)).y, panel);
+        const before = await step(page);
+        await button(page, 'Previous beat').tap();
+        await eventually(async () => assert.ok((await step(page)) < before));
+      }
+    }, device);
+  }
+
+  test('stays above the safe area', async ({ page, context, open }) => {
+    const inset = 34;
+    await open('#/play/2pc-coordinator-crash@50');
+    const session = await context.newCDPSession(page);
+    await session.send('Emulation.setSafeAreaInsetsOverride', { insets: { bottom: inset } });
+
+    for (const selector of ['.play-button', '.beats', '.message-count', 'main']) {
+      const { y, height } = await boxOf(page, selector);
+      assert.ok(y + height <= PHONE.viewport.height - inset, selector);
+    }
+  }, PHONE);
+
+  for (const viewport of LOW_WINDOWS) {
+    test(`covers no focused control at ${viewport.width}×${viewport.height}, and neither does a notice`, async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@50/10');
+      await page.locator('.rule').first().waitFor();
+      await settled(page);
+      assert.deepEqual(await coveredStops(page, 'Tab'), []);
+
+      // A link to a step after the end brings a notice that stays.
+      await open('#/play/3pc-split-brain@999/10');
+      await page.locator('.notice').waitFor();
+      await settled(page);
+      assert.deepEqual(await coveredStops(page, 'Shift+Tab'), []);
+      await assertAccessible(page);
+    }, { viewport });
+  }
+
+  for (const address of ['embed.html#/embed/2pc-commit', 'learn/tasks/two-phase-commit.html#run-1']) {
+    test(`is not fixed to the window in ${address}`, async ({ page, open }) => {
+      await open(address);
+      await slider(page).first().waitFor();
+      const isFixed = (element) => element !== null && (getComputedStyle(element).position === 'fixed' || isFixed(element.parentElement));
+      assert.equal(await page.evaluate(`const isFixed = ${isFixed}; isFixed(document.querySelector('.play-button'))`), false);
+    }, PHONE);
+  }
 });

@@ -1,23 +1,20 @@
 // Library runs fit Play's frame at their end. `SWEEP` opens all of them, rather than a sample.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { SIZES, clipped } from './harness/layout.mjs';
+import { LIBRARY_RUNS } from './harness/library.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, card, choose, faultButton, outcome, showCrashMap } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const LIBRARY = readFileSync(new URL('../../core/src/scenario/library.txt', import.meta.url), 'utf8');
-/** An entry starts with its id, after a blank line. */
-const ALL = ['2pc-commit', ...[...LIBRARY.matchAll(/\n\n([a-z0-9][\w-]*)/g)].map(([, id]) => id)];
 /** Each family, with the longest causes and the most chips. */
 const SAMPLE = ['2pc-commit', '3pc-split-brain', 'paxos-commit-partition', 'm29-undone-says-done', 'saga-events-stuck', 'kv-no-read-wait',
   'm10-old-coordinator', 'workflow-parallel', 'kv-lost-update'];
-const RUNS = process.env.SWEEP ? ALL : SAMPLE;
+const RUNS = process.env.SWEEP ? LIBRARY_RUNS : SAMPLE;
 
 /** A user's own protocol shows its name instead of the controls. */
 const SYSTEM = ['.families', '#variant', '.size'].map((control) => `${control}, .own-system`);
 const ON_DESKTOP = [...SYSTEM, '.fault-buttons', '.stage-counters', '.conclusion-outcome', '.conclusion .actions'];
-const ON_PHONE = ['.play-problem, .own-system', '.protocol-button, .own-system', '.size, .own-system', '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.conclusion .primary', '.play-button', '.message-count'];
+const ON_PHONE = ['.play-title', '.protocol-button, .own-system', '.size, .own-system', '.fault-buttons', '.stage-slot', '.conclusion-outcome', '.play-button', '.message-count'];
 const PARTS = `.own-system, .families, #variant, .protocol-button, .size, .run-tools > button, .picker, .dashboard > h2, .fault-buttons, .fault-hint, .fault-chips,
   .stage-slot, .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > button, .tabs,
   .message-count, .play-title, .play-problem, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice`;
@@ -62,7 +59,7 @@ const CHECKS = {
 
 suite('a library run at its end', (test) => {
   test('is one of the library', async () => {
-    assert.deepEqual(SAMPLE.filter((id) => !ALL.includes(id)), []);
+    assert.deepEqual(SAMPLE.filter((id) => !LIBRARY_RUNS.includes(id)), []);
   });
 
   test('keeps the labels of the acceptors clear of the votes and their arrows at N = 32', async ({ page, open }) => {

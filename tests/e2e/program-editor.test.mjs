@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { outline } from '../../web/editor/supplied.js';
 import { assertAccessible } from './harness/axe.mjs';
 import { editor, markedLines, select, selection, setSource, source } from './harness/editor.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, tab } from './harness/play.mjs';
 import { STILL, check, chooseFromFiles, showsSource, taskSource } from './harness/programs.mjs';
@@ -10,7 +11,6 @@ import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
-const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, hasTouch: true };
 const TO_REPLACE = 'Replace this line';
 
 /** @param {number} number */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { markedLines, selection, setSource } from './harness/editor.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, cardsShow, crashMap, endsAs, link, outcome, stage, step, tab } from './harness/play.mjs';
@@ -53,7 +54,7 @@ suite('programming tasks', (test) => {
     await page.getByText('This is your solution of task 1, in place of').waitFor();
   }, STILL);
 
-  for (const viewport of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {
+  for (const viewport of [{ width: 1280, height: 720 }, PHONE.viewport]) {
     test(`a grade shows its progress and Stop at a width of ${viewport.width}`, async ({ page, open }) => {
       await open(task(10));
       await setSource(page, `for (;;);\n${taskSource(10, 'answer')}`);

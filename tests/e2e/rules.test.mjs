@@ -1,8 +1,8 @@
 // The Rules tab: its marks, its menus, and the reason under the caption.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { SIZES, overlapping } from './harness/layout.mjs';
-import { eventually } from './harness/patience.mjs';
+import { FONTS, SIZES, overlapping } from './harness/layout.mjs';
+import { eventually, settled } from './harness/patience.mjs';
 import { button, cardsShow, chooseFamily, faultChips, fragment, lastStep, settings, showPanel, slider, stage, step, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -19,7 +19,6 @@ const isInSheet = (element) => {
   return own.top >= room.top - 1 && own.bottom <= room.bottom + 1;
 };
 
-const FONTS = ['Roboto', 'DejaVu Sans'];
 /** The runs whose rules need no scrolling in each window. */
 const FITTING = {
   laptop: ['2pc-commit', '2pc-coordinator-crash'],
@@ -74,6 +73,24 @@ suite('the rules', (test) => {
           for (const font of FONTS) assert.equal(await page.locator('.rule-sheet').evaluate(overflowIn, font), 0, `${run} in ${font}`);
         }
       }
+    }, SIZES[size]);
+  }
+
+  for (const size of ['desktop', 'phone']) {
+    test(`stay in their places while the lit line changes, on a ${size}`, async ({ page, open }) => {
+      const heights = () => sheet(page).locator('.rule').evaluateAll((rules) => rules.map((rule) => rule.offsetHeight));
+      await open('#/play/2pc-commit@0/10');
+      await sheet(page).locator('.rule').first().waitFor();
+      const before = await heights();
+
+      const lit = new Set();
+      while ((await step(page)) < (await lastStep(page))) {
+        await button(page, 'Next beat').click();
+        await settled(page);
+        assert.deepEqual(await heights(), before);
+        for (const condition of await sheet(page).locator('.rule.acts > dt').allTextContents()) lit.add(condition);
+      }
+      assert.ok(lit.size > 2);
     }, SIZES[size]);
   }
 

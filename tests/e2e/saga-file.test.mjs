@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { editor, markedLines, selection, setSource } from './harness/editor.mjs';
 import { downloadAs, goTo, sharedLink } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, choose, fragment, link, process, seek, showPanel, stage, step } from './harness/play.mjs';
 import { STILL, download, file, showsSource } from './harness/programs.mjs';
@@ -186,5 +187,5 @@ suite('saga definitions in the Lab', (test) => {
     await button(cards(page).first(), /^Line/).tap();
     await eventually(async () => assert.notEqual(await selection(page), ''));
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
-  }, { ...STILL, hasTouch: true, viewport: { width: 390, height: 844 } });
+  }, { ...STILL, hasTouch: true, viewport: PHONE.viewport });
 });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { addressAfter, button, endsAs, fragment, outcome, problem, showPanel, stage, tab } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -70,7 +71,7 @@ suite('the script editor', (test) => {
 });
 
 suite('the retry of a refused client', (test) => {
-  for (const [name, viewport] of Object.entries({ laptop: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } })) {
+  for (const [name, viewport] of Object.entries({ laptop: { width: 1280, height: 720 }, phone: PHONE.viewport })) {
     test(`reaches the right balance on a ${name}, also from its link`, async ({ page, open }) => {
       await open('#/play/kv-first-updater-wins@0');
       await page.keyboard.press('End');

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
 import { closeShare, downloadAs, openShare, pressInMenu } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { addressAfter, button, fragment, outcome, process, seek, showPanel, showSteps, slider, step, tapThrough } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -139,7 +140,7 @@ suite('a run that is shown to others', (test) => {
     await button(page, 'Present').tap();
     await tapThrough(page);
     await page.locator('main.play').waitFor();
-  }, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  }, PHONE);
 
   test('can be read from the last row', async ({ page, open }) => {
     await open('#/present/2pc-coordinator-crash@22');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, lastStep, playToEnd, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -59,5 +60,5 @@ suite('a run of the store', (test) => {
     const fits = (element) => element.scrollWidth <= element.clientWidth && element.getBoundingClientRect().right <= innerWidth;
     for (const part of [levels(page), descriptions]) assert.ok(await part.evaluate(fits), `${part} fits`);
     await assertAccessible(page);
-  }, { reducedMotion: 'reduce', viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  }, PHONE);
 });

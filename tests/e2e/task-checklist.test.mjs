@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { markedLines, setSource } from './harness/editor.mjs';
-import { eventually } from './harness/patience.mjs';
+import { PHONE, outOfView } from './harness/layout.mjs';
+import { eventually, settled } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, stage, step, tab } from './harness/play.mjs';
 import { STILL, check, checkSolution, showsSource, taskSource, variables } from './harness/programs.mjs';
 import { suite } from './harness/suite.mjs';
@@ -10,7 +11,6 @@ import { suite } from './harness/suite.mjs';
 /** @typedef {import('playwright-core').Page} Page */
 
 const LAPTOP = { ...STILL, viewport: { width: 1280, height: 720 } };
-const PHONE = { ...STILL, viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 /** @param {number} number */
 const task = (number) => `lab.html#/program/task/${number}/javascript`;
@@ -25,6 +25,18 @@ const reason = (page) => page.getByRole('region', { name: 'Broken rule' });
 const marks = async (page) => (await page.locator('.line-mark').allTextContents()).map((text) => text.replace(': ', ''));
 
 /**
+ * Returns the classes of the elements outside the editor that scroll.
+ * @param {Page} page
+ */
+const scrolling = (page) =>
+  page.locator('main, .task-pane *').evaluateAll((elements) =>
+    elements
+      .filter((element) => /auto|scroll/.test(getComputedStyle(element).overflow))
+      .filter((element) => element.scrollHeight > element.clientHeight + 1 || element.scrollWidth > element.clientWidth + 1)
+      .map((element) => element.className)
+      .join());
+
+/**
  * Asserts that the goal, the count and the main button are in view, and that at most one element outside the editor scrolls.
  * @param {Page} page
  */
@@ -34,13 +46,17 @@ async function assertLayout(page) {
     const box = await part.boundingBox();
     assert.ok(box.y >= 0 && box.y + box.height <= height && box.x + box.width <= width, String(part));
   }
+  assert.match(await scrolling(page), /^(task-panel|task-run)?$/);
+}
 
-  const bars = await page.locator('main, .task-pane *').evaluateAll((elements) =>
-    elements
-      .filter((element) => /auto|scroll/.test(getComputedStyle(element).overflow))
-      .filter((element) => element.scrollHeight > element.clientHeight + 1 || element.scrollWidth > element.clientWidth + 1)
-      .map((element) => element.className));
-  assert.match(bars.join(), /^(task-panel|task-run)?$/);
+/**
+ * Asserts that the count, the picture, its caption and Play are in view, and that only the page as a whole scrolls.
+ * @param {Page} page
+ */
+async function assertWholeRun(page) {
+  await settled(page);
+  assert.deepEqual(await page.evaluate(outOfView, ['.rule-count', '.stage-slot', '.now-words', '.play-button']), []);
+  assert.equal(await scrolling(page), 'task-parts shows-run');
 }
 
 suite('the checklist of a task', (test) => {
@@ -139,7 +155,10 @@ suite('the checklist of a task', (test) => {
   }, LAPTOP);
 
   for (const [name, options] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
-    test(`on a ${name}, the goal, the count and the main button stay in view in every tab`, async ({ page, open }) => {
+    // A phone gives a run the room of the header.
+    const assertRunLayout = options.hasTouch ? assertWholeRun : assertLayout;
+
+    test(`on a ${name}, each tab keeps its main parts in view`, async ({ page, open }) => {
       const press = options.hasTouch ? 'tap' : 'click';
       await open(task(2));
       await assertLayout(page);
@@ -148,10 +167,12 @@ suite('the checklist of a task', (test) => {
 
       await button(page, 'Watch it happen')[press]();
       await variables(page).waitFor();
-      await assertLayout(page);
+      await assertRunLayout(page);
       await button(page, 'Explain this run')[press]();
-      await assertLayout(page);
+      await assertRunLayout(page);
       await assertAccessible(page);
+      await page.getByTitle('Move by single steps')[press]();
+      await button(page, 'Next step').waitFor();
 
       await tab(page, 'API')[press]();
       await page.getByRole('heading', { name: 'In this task' }).waitFor();

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, cardsShow, choose, endsAs, faultButton, faultChips, menu, message, process, stage, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 /** Longer than the arrivals of a frame take. */
 const LANDED_MS = 1_000;
 

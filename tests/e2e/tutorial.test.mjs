@@ -27,10 +27,10 @@ suite('the first tutorial', (test) => {
     ];
     assert.equal(quotations.length, quotedSteps.length);
     assert.deepEqual(matches(/\*(.+?)\*/g), [
-      'Why?', 'Saga', // Only on a phone.
+      'Saga', // Only on a phone.
       "Why can't they just decide?", 'Abort anyway?', 'Back to your run',
       'Rules', 'Abort alone', 'Watch it break', 'Back to your run', 'Undo',
-      'Story', 'Same crash in Paxos Commit', 'Why?', 'Saga', 'Restart Checkout', 'Share', 'Copy link', 'Embed', 'Save as HTML',
+      'Story', 'Same crash in Paxos Commit', 'Saga', 'Restart Checkout', 'Share', 'Copy link', 'Embed', 'Save as HTML',
     ]);
 
     await open(new URL(matches(/`(http:.+?)`/g)[0]).hash);

@@ -20,7 +20,6 @@ suite('twins', (test) => {
       await settled(page);
       const before = await databases(page);
 
-      if (size === 'phone') await button(page, 'Why?').click();
       await button(page, WHY).press('Enter');
       await stage(page).getByText('the order is already aborted').waitFor();
       await eventually(async () => assert.deepEqual(await shaded(page), [true, false]));

@@ -5,6 +5,7 @@ import { startSearch } from './harness/check.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { openCheck } from './harness/header.mjs';
+import { PHONE } from './harness/layout.mjs';
 import { block, live, prove, tabTo } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
@@ -13,7 +14,6 @@ import {
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const PASSES = /^No property can be violated/;
 const HAS_CAVEATS = /^Pass, with caveats\. No property can be violated/;
 const FAILS = /^A property can be violated/;

@@ -1,12 +1,11 @@
 // The protocol's name, the chips and a saga's keys are not cut, in a narrow font or in a wide one.
 import assert from 'node:assert/strict';
-import { SIZES, clipped } from './harness/layout.mjs';
+import { FONTS, PHONE, SMALL_PHONE, clipped, useFont } from './harness/layout.mjs';
 import { lastStep, slider } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
-const FONTS = ['Roboto', 'DejaVu Sans'];
 const LONG_VARIANTS = { 'paxos-commit-replicated-happy': 'Faster Paxos Commit', 'saga-completed': 'Choreographed, parallel compensation' };
 const CHIPS = '.fault-chips, .fault-chips li, .fault-chips li > :first-child, .shared-faults';
 const NAME = '.protocol-button, .protocol-button > span, .protocol-button small, .fault-buttons > [popovertarget]';
@@ -20,9 +19,9 @@ const NAME = '.protocol-button, .protocol-button > span, .protocol-button small,
 async function assertWhole(page, selector, widths = [390, 360]) {
   await page.locator(selector).first().waitFor();
   for (const width of widths) {
-    await page.setViewportSize({ width, height: 844 });
+    await page.setViewportSize({ ...PHONE.viewport, width });
     for (const font of FONTS) {
-      await page.evaluate((name) => document.documentElement.style.setProperty('--font', `"${name}", sans-serif`), font);
+      await useFont(page, font);
       const cut = await clipped(page.locator(selector));
       assert.deepEqual(cut, [], `${page.url()} in ${font} at ${width} cuts ${cut}`);
     }
@@ -37,7 +36,7 @@ suite('nothing is cut', (test) => {
       await page.locator('#variant').selectOption({ label: variant });
       await page.locator('.protocol-button').getByText(variant).waitFor();
       await assertWhole(page, NAME);
-    }, SIZES.phone);
+    }, PHONE);
   }
 
   for (const run of ['paxos-commit-partition', 'm4-aborts-alone']) {
@@ -45,7 +44,7 @@ suite('nothing is cut', (test) => {
       await open(`#/play/${run}`);
       await page.locator('.fault-chips li').nth(1).waitFor();
       await assertWhole(page, `${NAME}, ${CHIPS}`);
-    }, SIZES.phone);
+    }, PHONE);
   }
 
   test('from the chips of a comparison', async ({ page, open }) => {
@@ -59,5 +58,5 @@ suite('nothing is cut', (test) => {
     await slider(page).fill(String(await lastStep(page)));
     await page.getByText('none for Release').waitFor();
     await assertWhole(page, '.saga-service .saga-chip', [360]);
-  }, { ...SIZES.phone, viewport: { width: 360, height: 844 } });
+  }, SMALL_PHONE);
 });

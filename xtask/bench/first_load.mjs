@@ -1,10 +1,11 @@
 // The first load on a slow line: when a run is seen, and when it can be used. A phone's window, a processor slowed
 // down, and a host that sends what it sends gzipped.
+import { DEVICES } from '../../tests/e2e/harness/layout.mjs';
 import { timeLoad } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 import { median } from './parts.mjs';
 
-const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, hasTouch: true, isMobile: true };
+const PHONE = { ...DEVICES.phone, deviceScaleFactor: 2 };
 const SLOWER = 4;
 const ROUNDS = 3;
 const MAP_GOAL_S = 10;

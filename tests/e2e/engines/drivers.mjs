@@ -8,7 +8,7 @@ import WebSocket from 'ws';
 import { PATIENCE_MS, eventually, setTimeLimits } from '../harness/patience.mjs';
 import { scratchFolder } from '../harness/scratch.mjs';
 
-const SIZE = { width: 1280, height: 800 };
+export const SIZE = { width: 1280, height: 800 };
 /** The path of the oldest Firefox that the README names, if `cargo xtask test engines` could download it. */
 export const { OLDEST_FIREFOX } = process.env;
 /** With its optimising compiler, Firefox 128 sometimes stops loading WebAssembly on two busy cores. */
@@ -23,11 +23,12 @@ export const ENGINES = [
 
 /**
  * A page, and what both protocols can do with it. What `run` runs in the page gets and answers JSON; `press` takes a
- * character, or one of WebDriver's names for a key.
+ * character, or one of WebDriver's names for a key. `resize` sets the size of the page, as far as the window allows.
  */
 class Visit {
-  constructor({ open, evaluate, act, screenshot }) {
+  constructor({ open, evaluate, act, screenshot, resize }) {
     this.screenshot = screenshot;
+    this.resize = resize;
     this.open = async (url) => {
       await open(url);
       await this.run(setTimeLimits);
@@ -126,6 +127,7 @@ async function startFirefox(program, preferences = '') {
       return result.value && JSON.parse(result.value);
     },
     act: (actions) => send('input.performActions', { context, actions }),
+    resize: (viewport) => send('browsingContext.setViewport', { context, viewport }),
     screenshot: async () => Buffer.from((await send('browsingContext.captureScreenshot', { context })).data, 'base64'),
   });
 }
@@ -159,6 +161,10 @@ async function startWebKit() {
     open: (url) => session('POST', '/url', { url }),
     evaluate: (expression) => session('POST', '/execute/sync', { script: `return ${expression}`, args: [] }),
     act: (actions) => session('POST', '/actions', { actions }),
+    async resize({ width, height }) {
+      const toolbar = await session('POST', '/execute/sync', { script: 'return outerHeight - innerHeight', args: [] });
+      await session('POST', '/window/rect', { width, height: height + toolbar });
+    },
     screenshot: async () => Buffer.from(await session('GET', '/screenshot'), 'base64'),
   });
 }

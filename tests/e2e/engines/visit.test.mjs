@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
-import { ENGINES, OLDEST_FIREFOX, stop } from './drivers.mjs';
+import { ENGINES, OLDEST_FIREFOX, SIZE, stop } from './drivers.mjs';
+import { LANDSCAPE, PHONE, outOfView } from '../harness/layout.mjs';
 import { eventually } from '../harness/patience.mjs';
 import { serve } from '../harness/server.mjs';
 import { DIST } from '../harness/suite.mjs';
@@ -35,9 +36,10 @@ for (const { name, isOldest, start } of ENGINES) {
       await stop();
       await server?.close();
     });
-    const screen = (title, address, act) => test(title, async (context) => {
+    const screen = (title, address, act, restore) => test(title, async (context) => {
       if (missing && process.env.REQUIRE_ENGINES) assert.fail(missing);
       if (missing) return context.skip(missing);
+      if (restore) context.after(restore);
       const visited = async () => {
         await visit.open(server.url + address);
         await act();
@@ -90,6 +92,23 @@ for (const { name, isOldest, start } of ENGINES) {
       await visit.press(END);
       await visit.sees('Restart Checkout');
     });
+    for (const [shape, { viewport }] of Object.entries({ narrow: PHONE, low: LANDSCAPE })) {
+      screen(`a ${shape} window explains a run, and plays it under the rules`, '#/play/2pc-coordinator-crash@50', async () => {
+        const shows = (...parts) => eventually(async () => assert.deepEqual(await visit.run(outOfView, parts), []));
+        await visit.resize(viewport);
+        await shows('.stage-slot', '.is-stacked .conclusion-outcome', '.conclusion-reasons li', '.play-button');
+
+        await visit.click('.conclusion button', 'Show step');
+        await eventually(async () => assert.ok(await position() < 50));
+        const atCause = await position();
+
+        await visit.click('[role=tab]', 'Rules');
+        await visit.click('summary', 'Assumptions');
+        await shows('.rule-sheet summary', '.play-button');
+        await visit.click('button', 'Next beat');
+        await eventually(async () => assert.ok(await position() > atCause));
+      }, () => visit.resize(SIZE));
+    }
     screen('a search finds a run', '#/check/2pc-commit', async () => {
       await visit.click('summary', 'Advanced');
       await visit.click('button', 'Start');

@@ -1,10 +1,23 @@
 // Window sizes, and checks for text that is clipped or covered.
 
-export const DEVICES = {
-  desktop: { viewport: { width: 1440, height: 900 } },
-  phone: { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true },
-};
+/** The page that a browser's bars leave of a phone's screen of 390×844. */
+export const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+export const SMALL_PHONE = { ...PHONE, viewport: { ...PHONE.viewport, width: 360 } };
+export const LANDSCAPE = { ...PHONE, viewport: { width: 750, height: 342 } };
+
+export const DEVICES = { desktop: { viewport: { width: 1440, height: 900 } }, phone: PHONE };
 export const SIZES = { ...DEVICES, laptop: { viewport: { width: 1280, height: 720 } } };
+
+/** A narrow font and a wide one. */
+export const FONTS = ['Roboto', 'DejaVu Sans'];
+
+/**
+ * Sets the font of the page.
+ * @param {import('playwright-core').Page} page
+ * @param {string} font
+ */
+export const useFont = (page, font) =>
+  page.evaluate((name) => document.documentElement.style.setProperty('--font', `"${name}", sans-serif`), font);
 
 /** Returns the text of each element that does not fit its box. */
 export const clipped = (elements) =>
@@ -120,3 +133,22 @@ export const cardPlaces = (stage) =>
       const y = box.y + scrollY + card.closest('main').scrollTop;
       return [box.x + scrollX, y, box.width].map(Math.round).join(' ');
     }));
+
+/**
+ * Runs in the page. Returns those of the selectors whose first element is not wholly in view: it is missing, it
+ * leaves the window, a scrolling area cuts it off, or something lies over its upper or lower edge.
+ * @param {string[]} selectors
+ */
+export function outOfView(selectors) {
+  const isInView = (element) => {
+    const boxes = [...element.getClientRects()];
+    const isInWindow = ({ left, top, right, bottom }) => left > -1 && top > -1 && right < innerWidth + 1 && bottom < innerHeight + 1;
+    const isOnTop = ({ x, top, bottom, width }) =>
+      [top + 2, bottom - 2].every((y) => element.contains(document.elementFromPoint(x + width / 2, y)));
+    return boxes.length > 0 && boxes.every((box) => isInWindow(box) && isOnTop(box));
+  };
+  return selectors.filter((selector) => {
+    const element = document.querySelector(selector);
+    return !element || !isInView(element);
+  });
+}
