@@ -86,6 +86,12 @@ suite('a shared comparison on a phone', (test) => {
     await assertAccessible(page);
   }, PHONE);
 
+  test('keeps the picture beside the outcomes in landscape, also on a large phone', async ({ page, open }) => {
+    await open(COMPARISON);
+    const large = { ...LANDSCAPE, viewport: { width: 863, height: 360 } };
+    assert.deepEqual(await hiddenParts(page, [LANDSCAPE, large], ['.front', '.in-front .stage-slot', '.play-button']), []);
+  }, LANDSCAPE);
+
   test('starts at the beginning without a step, and keeps every tool within reach', async ({ page, open }) => {
     await open(COMPARISON.replace(/\?.*/, ''));
     assert.equal(await position(page).inputValue(), '0');

@@ -150,6 +150,10 @@ suite('on a phone', (test) => {
     await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
     await goToEnd(page);
     await page.locator('.notice').getByText('Solved: Make the order abort.').waitFor();
+    // A drag moves the cursor again after the goal is reached.
+    await button(page, 'Previous').first().tap();
+    await page.keyboard.press('End');
+    await page.locator('.notice').getByText('Solved: Make the order abort.').waitFor();
     await assertOnFirstScreen(page, ['.notice', '.protocol-button', ...ENDING]);
   }, PHONE);
 

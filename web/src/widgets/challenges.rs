@@ -252,7 +252,23 @@ fn use_list_model(page: &ChallengesProps) -> Rc<ListModel> {
 
     let judged = model.clone();
     use_effect_with((challenges, attempts), move |_| credit(&judged));
+
+    // Each move of the cursor removes a notice, so a drag must not end the announcement.
+    let judged = model.clone();
+    use_effect_with((attempts, *cursor), move |_| announce_in_view(&judged));
     model
+}
+
+/// Shows a solved challenge as a notice in the narrow layout, which has the list below the edge of
+/// the screen. A notice that the user has yet to close is not replaced.
+fn announce_in_view(model: &ListModel) {
+    let ChallengesProps { state, is_wide, dispatch, .. } = &model.page;
+    if *is_wide || state.notice.as_ref().is_some_and(|notice| notice.stays) {
+        return;
+    }
+    if let Some(index) = model.attempts.iter().rposition(|attempt| *attempt == Attempt::Solved) {
+        dispatch.dispatch(Action::Say(model.announcement(index).into()));
+    }
 }
 
 /// Ticks the challenges that the user has newly solved, and shows the last one that they reached.
@@ -263,13 +279,7 @@ fn credit(model: &ListModel) {
     for (index, attempt) in model.attempts.into_iter().enumerate() {
         match attempt {
             _ if model.mark(index) == Some(Mark::Solved) => continue,
-            Attempt::Solved => {
-                model.marks.set(model.challenges[index], Mark::Solved);
-                // The narrow layout has the list below the edge of the screen.
-                if !model.page.is_wide {
-                    model.page.dispatch.dispatch(Action::Say(model.announcement(index).into()));
-                }
-            }
+            Attempt::Solved => model.marks.set(model.challenges[index], Mark::Solved),
             Attempt::OutsideRules(Breach::Fault(_))
             | Attempt::AtModelLimit
             | Attempt::ChangedRule

@@ -17,6 +17,8 @@ pub fn stage_room() -> Size {
         let side = ((width * 31 + 50) / 100).clamp(320, 480);
         let caption = ((height * 89 + 500) / 1000).clamp(63, 89);
         Size { width: width - side - 46, height: height - caption - 274 }
+    } else if width >= 640 && height <= 520 {
+        Size { width: (width * 52 / 100).min(width - 334), height: height - 44 }
     } else {
         Size { width: width - 18, height: (height - 440).clamp(260, 530) }
     }
@@ -43,6 +45,8 @@ pub(crate) fn use_is_wide() -> bool {
 
 /// Scrolls just enough to reveal the picture of Play or Present. Does nothing on other pages.
 pub(crate) fn show_picture() {
+    // In landscape, the picture is fixed, but its caption scrolls.
+    focus::show_first(".play .narration");
     focus::show_first(":is(.play, .present) .stage-slot");
 }
 

@@ -25,6 +25,7 @@ use crate::{
         scene::{caption, summary},
         space_time::SpaceTime,
         stage::Stage,
+        window::use_is_wide,
     },
 };
 
@@ -59,6 +60,7 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
     let locked_longest = use_memo(run.clone(), |run| locked_longest(&run.trace));
+    let is_wide = use_is_wide();
 
     let on_run = {
         let dispatch = dispatch.clone();
@@ -81,7 +83,9 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
 
     html! {
         <section {class} aria-label={name_of(&pane)}>
-            { head(props) }
+            if is_wide {
+                { head(props) }
+            }
             <div class="pane-words">
                 if let Some(caveat) = caveat(&pane) {
                     <p class="caveat">{ caveat }</p>
@@ -107,6 +111,9 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
                 }
             </div>
             { rows(&at, *locked_longest) }
+            if !is_wide {
+                { head(props) }
+            }
             if let Some(request) = state.menu.clone() {
                 <ActionMenu run={run.clone()} {cursor} {request} past_of={state.past_of}
                     button={state.fault_button} dispatch={on_run} />
