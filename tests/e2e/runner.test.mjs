@@ -155,6 +155,21 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
         assert.match(output, /the function starts real I\/O/);
       });
     } else {
+      test('starts without compiling any standard module', async () => {
+        // An engine of another owner is new, so it has imported only what every start does.
+        const { source } = atTop(`import sys
+files = [getattr(module, "__file__", None) or "" for module in sys.modules.values()]
+print(*(file for file in files if ".zip/" in file), sep="\\n")`);
+        const { printed } = await page.evaluate(executeInPage, { language, source, owner: 3, request: RUN });
+        assert.ok(printed.some((file) => file.endsWith('/json/decoder.pyc')), printed.join());
+        assert.deepEqual(printed.filter((file) => !file.endsWith('.pyc')), []);
+      });
+
+      test('quotes the source of a standard module in a traceback', async () => {
+        const { printed } = await run(atTop('import json, traceback\ntry: json.loads("")\nexcept ValueError: traceback.print_exc()').source);
+        assert.match(printed.join('\n'), /File "\/lib\/python\d+\.zip\/json\/decoder\.py", line \d+, in raw_decode\n +raise JSONDecodeError/);
+      });
+
       test('does not inherit files, or the modules imported from them', async () => {
         const { source } = atTop(`import os, sys
 assert "helper" not in sys.modules
@@ -201,8 +216,8 @@ suite('the download of Python', (test) => {
     await page.evaluate((names) => Promise.all(names.map((name) => caches.open(name))), [older, otherSite]);
     const { error } = await page.evaluate(executeInPage, { language: 'python', source: EXAMPLES.python, request: RUN });
     assert.equal(error.name, 'PythonMissing');
-    const { cached, bytes } = await status(page);
-    assert.deepEqual([cached, requests], [false, []]);
+    const { cached, outdated, bytes } = await status(page);
+    assert.deepEqual([cached, outdated, requests], [false, true, []]);
 
     const loaded = (await page.evaluate(downloadInPage)).map((report) => report.loaded);
     assert.deepEqual(loaded, loaded.toSorted((one, other) => one - other));
@@ -210,7 +225,7 @@ suite('the download of Python', (test) => {
     const sizes = await Promise.all(requests.map(async (request) => (await (await fetch(request.url())).arrayBuffer()).byteLength));
     assert.equal(sizes.reduce((sum, size) => sum + size), bytes);
     await page.reload();
-    assert.equal((await status(page)).cached, true);
+    assert.deepEqual(await status(page), { cached: true, outdated: false, bytes });
     const names = await page.evaluate(() => caches.keys());
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
   });

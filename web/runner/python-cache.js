@@ -43,11 +43,13 @@ async function save(folder, name, content) {
   }
 }
 
-/** @param {string} folder */
-async function deleteOtherVersions(folder) {
+/**
+ * Returns the names of the caches that hold other versions of Python.
+ * @param {string} folder
+ */
+async function otherVersions(folder) {
   const names = (await globalThis.caches?.keys().catch(() => undefined)) ?? [];
-  const others = names.filter((name) => name.startsWith(PREFIX) && name !== PREFIX + folder);
-  await Promise.allSettled(others.map((name) => caches.delete(name)));
+  return names.filter((name) => name.startsWith(PREFIX) && name !== PREFIX + folder);
 }
 
 /**
@@ -81,11 +83,12 @@ async function verify({ name, sha256 }, content) {
   }
 }
 
-/** Returns whether Python has been downloaded, and its uncompressed size. */
+/** Returns whether this version of Python has been downloaded, whether another version has, and the uncompressed size. */
 export async function pythonStatus() {
   const { folder, files } = await manifest();
   const found = await Promise.all(files.map(({ name }) => saved(folder, name)));
-  return { cached: found.every(Boolean), bytes: sizeOf(files) };
+  const outdated = (await otherVersions(folder)).length > 0;
+  return { cached: found.every(Boolean), outdated, bytes: sizeOf(files) };
 }
 
 /**
@@ -95,7 +98,7 @@ export async function pythonStatus() {
  */
 export async function downloadPython(onProgress, signal) {
   const { folder, files } = await manifest();
-  await deleteOtherVersions(folder);
+  await Promise.allSettled((await otherVersions(folder)).map((name) => caches.delete(name)));
   const total = sizeOf(files);
   let loaded = 0;
   onProgress?.(loaded, total);

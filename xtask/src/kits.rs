@@ -14,6 +14,7 @@ use crate::process::{output_of, run};
 use crate::{python, tools};
 
 const BROWSER_HOST: &str = "web/runner/sandbox/host.py";
+const BYTECODE: &str = "web/runner/bytecode/library.py";
 /// The folder for generated starters and answers. The configuration in `tests/tidy/lint` also names it.
 const GENERATED: &str = "target/tasks";
 /// The generated Rust programs that the gate compiles: those of tasks 2 and 4.
@@ -67,6 +68,7 @@ fn lint_python(environment: &Environment) -> Result<()> {
             "tests/sagas/saga_code",
             "xtask",
             BROWSER_HOST,
+            BYTECODE,
         ],
     )?;
     mypy(environment, &["tests/oracles/designs"])?;
@@ -75,8 +77,8 @@ fn lint_python(environment: &Environment) -> Result<()> {
     mypy(environment, &["--exclude=temporal", "program/kits"])?;
     // The Temporal SDK uses syntax that Python 3.9 lacks.
     mypy(environment, &["--python-version=3.11", "program/kits"])?;
-    // It runs only in Pyodide, and needs a newer Python than the kit does.
-    mypy(environment, &["--python-version=3.12", BROWSER_HOST])
+    // These run only in Pyodide, and need a newer Python than the kit does.
+    mypy(environment, &["--python-version=3.12", BROWSER_HOST, BYTECODE])
 }
 
 fn ruff(environment: &Environment, words: &[&str]) -> Result<()> {

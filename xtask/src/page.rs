@@ -4,6 +4,7 @@ mod editor;
 mod html;
 mod imports;
 pub(crate) mod preview;
+mod pyodide;
 mod release;
 mod runner;
 mod scripts;

@@ -68,7 +68,7 @@ export default [
   // Programs run in Node.js and in browsers. A handler need not use the parameters that the kit passes to it.
   { files: ['program/**/*.mjs', 'target/tasks/*.mjs'], rules: { 'no-unused-vars': ['error', { args: 'none' }] } },
   { files: ['program/kits/javascript/saga.mjs'], languageOptions: { globals: { console: 'readonly' } } },
-  { files: ['js/**/*.{js,mjs}'], languageOptions: { globals: globals.nodeBuiltin } },
+  { files: ['js/**/*.{js,mjs}', 'web/runner/bytecode/*.mjs'], languageOptions: { globals: globals.nodeBuiltin } },
   // Tests and benchmarks run in Node.js and pass functions to the browser.
   {
     files: ['tests/**/*.{js,mjs}', 'xtask/**/*.mjs'],

@@ -15,6 +15,9 @@ pub(crate) enum Python {
     Failed(String),
     /// The download has this many bytes. The last attempt may have failed.
     Missing(u32, Option<String>),
+    /// The browser has only the Python of another version of the site. The download has this many
+    /// bytes.
+    Outdated(u32),
     /// The number of bytes loaded, and the total.
     Loading(u32, u32),
     Ready,
@@ -37,6 +40,7 @@ pub(crate) fn use_engine(
             if language == Language::Python {
                 set.emit(match runner::python_status().await {
                     Ok(status) if status.cached => Python::Ready,
+                    Ok(status) if status.outdated => Python::Outdated(status.bytes),
                     Ok(status) => Python::Missing(status.bytes, None),
                     Err(error) => Python::Failed(error.message),
                 });
@@ -71,24 +75,35 @@ pub(crate) fn download(python: &Python, set: Callback<Python>) -> Html {
                 <button type="button" onclick={set.reform(|_| Python::Unknown)}>{ "Try again" }</button>
             </div>
         },
-        Python::Missing(bytes, error) => html! {
-            <div class="told python-download">
-                if let Some(error) = error {
-                    <p role="alert">{ error }</p>
-                } else {
-                    <p>{ "To run and check Python in this browser, download it once." }</p>
-                }
-                <button type="button" class="primary" onclick={start(set, *bytes)}>
-                    { format!("Download Python ({} MB)", megabytes(*bytes)) }
-                </button>
-            </div>
-        },
+        Python::Missing(bytes, Some(error)) => {
+            offer(html! { <p role="alert">{ error }</p> }, *bytes, set)
+        }
+        Python::Missing(bytes, None) => {
+            let reason = "To run and check Python in this browser, download it once.";
+            offer(html! { <p>{ reason }</p> }, *bytes, set)
+        }
+        Python::Outdated(bytes) => {
+            let reason = "This site now uses another build of Python than the one that you \
+                downloaded. Download Python again, also for offline use.";
+            offer(html! { <p>{ reason }</p> }, *bytes, set)
+        }
         Python::Loading(loaded, total) => html! {
             <div class="told python-download">
                 <p>{ format!("Downloading Python: {} of {} MB", megabytes(*loaded), megabytes(*total)) }</p>
                 <progress aria-label="Python download" value={loaded.to_string()} max={total.to_string()} />
             </div>
         },
+    }
+}
+
+fn offer(reason: Html, bytes: u32, set: Callback<Python>) -> Html {
+    html! {
+        <div class="told python-download">
+            { reason }
+            <button type="button" class="primary" onclick={start(set, bytes)}>
+                { format!("Download Python ({} MB)", megabytes(bytes)) }
+            </button>
+        </div>
     }
 }
 

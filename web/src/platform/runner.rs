@@ -69,6 +69,8 @@ impl Owner {
 pub(crate) struct PythonStatus {
     /// Whether Python is in the browser's cache.
     pub(crate) cached: bool,
+    /// Whether the cache has the Python of another version of the site.
+    pub(crate) outdated: bool,
     /// The size of the download.
     pub(crate) bytes: u32,
 }

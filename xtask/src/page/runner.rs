@@ -3,15 +3,14 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use tinyjson::JsonValue;
 
 use super::scripts::{esbuild, licences};
-use super::source;
+use super::{pyodide, source};
 use crate::environment::Environment;
 use crate::files::root;
-use crate::npm::lock;
 use crate::process::run;
 
 /// The crate of the search. It is compiled together with the worker, so that they share the core.
@@ -21,21 +20,12 @@ pub(super) const MODULE: &str = "runner";
 pub(super) const WASM: &str = "runner_bg.wasm";
 /// The folder in the site. The caller puts [`WASM`] into it.
 pub(super) const FOLDER: &str = "runner";
-/// The start of the URL of Pyodide's files, which the page downloads and caches only on request.
-pub(super) const PYTHON: &str = "runner/pyodide-";
+/// The folder of the scripts and their npm packages.
+pub(super) const SOURCES: &str = "web/runner";
 
-const SOURCES: &str = "web/runner";
 /// The packages and scopes in `paste.js`. Only Sucrase's command line needs its other dependencies.
 const PARSER_PACKAGES: [&str; 5] =
     ["acorn", "sucrase", "@jridgewell/", "lines-and-columns", "ts-interface-checker"];
-/// The files that Pyodide needs, and whether each is binary. A host may rewrite the others, so they get no checksum.
-const PYTHON_FILES: [(&str, bool); 5] = [
-    ("pyodide.mjs", false),
-    ("pyodide.asm.mjs", false),
-    ("pyodide-lock.json", false),
-    ("pyodide.asm.wasm", true),
-    ("python_stdlib.zip", true),
-];
 
 /// Writes everything but the WebAssembly of the search. `bindings` is wasm-bindgen's output folder.
 pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> Result<()> {
@@ -50,7 +40,7 @@ pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> 
     fs::write(folder.join("runner.html"), frame)?;
     write_saga_kits(environment, &folder)?;
     write_parser(environment, &folder)?;
-    write_python(site)
+    pyodide::write(environment, &folder)
 }
 
 /// Writes the module that parses and surveys pasted JavaScript and TypeScript.
@@ -90,35 +80,4 @@ fn frame(template: &str, script: &str) -> Result<String> {
     let attribute =
         format!(r#"src="data:text/javascript;base64,{}""#, BASE64_STANDARD.encode(script));
     Ok(template.replace(placeholder, &attribute))
-}
-
-/// Copies Pyodide into a folder that is named after its version, and lists its files in `python.json`.
-fn write_python(site: &Path) -> Result<()> {
-    let packages = lock::packages(&root().join(SOURCES))?;
-    let package = packages.iter().find(|package| package.name == "pyodide");
-    let package = package.with_context(|| format!("{SOURCES} must depend on pyodide"))?;
-    let folder = site.join(format!("{PYTHON}{}", package.version));
-    fs::create_dir_all(&folder)?;
-    let mut entries = Vec::new();
-    for (name, is_binary) in PYTHON_FILES {
-        let file = root().join(SOURCES).join(&package.path).join(name);
-        let content = fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
-        entries.push(entry(name, &content, is_binary));
-        fs::write(folder.join(name), content)?;
-    }
-    let notice = source("web/runner/pyodide-notice.txt")?.replace("{version}", &package.version);
-    fs::write(folder.join("NOTICE.txt"), notice)?;
-    let manifest =
-        format!(r#"{{"folder":"pyodide-{}","files":[{}]}}"#, package.version, entries.join(","));
-    Ok(fs::write(site.join(FOLDER).join("python.json"), manifest)?)
-}
-
-/// Returns a file's entry in `python.json`, which `web/runner/python-cache.js` reads.
-fn entry(name: &str, content: &[u8], has_checksum: bool) -> String {
-    let checksum = if has_checksum {
-        format!(r#","sha256":"{}""#, BASE64_STANDARD.encode(hmac_sha256::Hash::hash(content)))
-    } else {
-        String::new()
-    };
-    format!(r#"{{"name":"{name}","bytes":{}{checksum}}}"#, content.len())
 }
