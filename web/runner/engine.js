@@ -96,7 +96,7 @@ export class Engine {
     const [frame, script, search] = await Promise.all([frameWindow(), workerScript(), searchModule()]);
     if (this.hasEnded) return;
     frame.postMessage(script, location.origin, [this.#messages.port2, this.#control.port2]);
-    await this.#send('start', { language, search, files, hashSeed }, undefined, Object.values(files));
+    await this.#send('start', { language, search: search.bytes, files, hashSeed }, undefined, Object.values(files));
   }
 
   /**

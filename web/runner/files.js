@@ -44,7 +44,15 @@ export async function download(path, read, signal) {
 /** The bundle of `sandbox/`. A worker cannot fetch anything itself. */
 export const workerScript = once(() => download('sandbox.js', (response) => response.text()));
 
-export const searchModule = once(() => download('runner_bg.wasm', (response) => response.arrayBuffer()));
+/**
+ * The search's WebAssembly. An engine has another origin, so it can be sent only the bytes. While the page holds the
+ * compiled module, however, Chromium gives its optimised code to each engine that compiles the same bytes.
+ */
+export const searchModule = once(async () => {
+  const bytes = await download('runner_bg.wasm', (response) => response.arrayBuffer());
+  // The engines report a module that does not compile.
+  return { bytes, compiled: WebAssembly.compile(bytes).catch(() => undefined) };
+});
 
 /** @param {string} path */
 const sagaKit = (path) => once(() => download(path, (response) => response.text()));
