@@ -8,7 +8,8 @@ use serde_json::Value;
 use super::{
     Content,
     wire::{
-        Declarations, External, LogMode, ProgramSource, Recording, Repeats, Replies, canonical,
+        Declarations, External, LogMode, ParsedReplies, ProgramSource, Recording, Repeats, Replies,
+        canonical,
     },
 };
 use crate::protocol::Program;
@@ -23,6 +24,7 @@ impl Program {
         Ok(Self::of_external(External {
             declarations,
             replies,
+            parsed: ParsedReplies::default(),
             is_recording: false,
             step_limit: None,
             bare_messages: Vec::new(),

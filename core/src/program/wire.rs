@@ -6,6 +6,7 @@
 
 mod greeting;
 mod json;
+mod parsed;
 mod recording;
 mod repeats;
 mod reply;
@@ -21,6 +22,7 @@ use alloc::{
 use crate::protocol::Setup;
 pub(crate) use greeting::{ANY_EXTERNAL, Declarations, EXTERNAL, LogMode};
 pub use json::canonical;
+pub(crate) use parsed::{Occasion, ParsedReplies};
 pub(super) use recording::Recording;
 pub(crate) use repeats::{MAX_RECORD_COPIES, PROBED_COPIES, Repeat, Repeats};
 pub use reply::Body;
@@ -62,6 +64,7 @@ pub trait Replies: Send + Sync {
 pub(crate) struct External {
     pub(crate) declarations: Declarations,
     pub(crate) replies: Arc<dyn Replies>,
+    pub(crate) parsed: ParsedReplies,
     /// Whether the replies come from a recording, which lacks those that its run does not need.
     pub(crate) is_recording: bool,
     /// The number of steps after which a recording stops its run, if that run would never end.

@@ -9,7 +9,7 @@ use alloc::{string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
 use crate::{
-    program::wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Reply, State},
+    program::wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Occasion, Reply, State},
     protocol::{
         self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
         Protocol, ProtocolInfo, Purpose, RecordInfo, Status, WorkOutcome,
@@ -80,12 +80,12 @@ impl protocol::Machine for External {
             wire::boot_request(&cx.external().declarations, cx.setup, cx.me, &cx.given(log));
         let mut node = Node { state: None, halt: None, timers: 0, line: None };
 
-        match cx.exchange(&request, 0) {
+        match cx.exchange(request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
             Ok(reply) if reply.effects.is_empty() => {
-                (node.state, node.line) = (Some(Arc::new(reply.state)), reply.line);
+                (node.state, node.line) = (Some(reply.state.clone()), reply.line);
             }
             Ok(reply) => {
                 let line = reply.effects.iter().find_map(Effect::line);
@@ -112,7 +112,7 @@ impl protocol::Machine for External {
             attempt = timer.attempt;
             node.timers &= !bit(timer.kind);
         }
-        node.apply(cx.exchange(&request, attempt), out);
+        node.apply(cx.exchange(request, attempt), out);
     }
 
     fn status(_cx: Cx<'_>, node: &Node) -> Status {
@@ -158,14 +158,15 @@ impl Protocol for External {
 }
 
 impl Node {
-    fn apply(&mut self, reply: Result<Reply, Halt>, out: &mut Out) {
+    fn apply(&mut self, reply: Result<Arc<Reply>, Halt>, out: &mut Out) {
         match reply.and_then(|reply| self.follow_timers(reply)) {
-            Ok(Reply { state, effects, entry_notes, line, .. }) => {
-                out.effects_mut().extend(effects);
+            Ok(reply) => {
+                let Reply { state, effects, entry_notes, line, .. } = &*reply;
+                out.effects_mut().extend_from_slice(effects);
                 if self.state.as_ref().is_none_or(|it| it.status.state != state.status.state) {
-                    out.effects_mut().extend(entry_notes.into_iter().map(Effect::Note));
+                    out.effects_mut().extend(entry_notes.iter().cloned().map(Effect::Note));
                 }
-                (self.state, self.line) = (Some(Arc::new(state)), line);
+                (self.state, self.line) = (Some(state.clone()), *line);
             }
             Err(halt) => {
                 (self.halt, self.line) = (Some(halt), None);
@@ -177,7 +178,7 @@ impl Node {
 
     /// Records the timers that a reply starts and stops. Fails if `awaits` has failed for a timer
     /// that is left running.
-    fn follow_timers(&mut self, reply: Reply) -> Result<Reply, Halt> {
+    fn follow_timers(&mut self, reply: Arc<Reply>) -> Result<Arc<Reply>, Halt> {
         for effect in &reply.effects {
             match effect {
                 Effect::Arm(timer) => self.timers |= bit(timer.kind),
@@ -224,10 +225,16 @@ impl<'a> protocol::Context<'a, External> {
         given
     }
 
-    fn exchange(self, request: &str, attempt: u8) -> Result<Reply, Halt> {
-        let wire::External { declarations, replies, .. } = self.external();
-        let reply = replies.reply(request).ok_or(Halt::NoReply)?;
-        let reply = Reply::parse(&reply, declarations, (self.setup, self.me), attempt);
-        reply.map_err(|failure| Halt::Broken(Arc::new(failure)))
+    fn exchange(self, request: String, attempt: u8) -> Result<Arc<Reply>, Halt> {
+        let wire::External { declarations, replies, parsed, .. } = self.external();
+        // Ask even if the reply has been parsed, because its source records and limits each use.
+        let text = replies.reply(&request).ok_or(Halt::NoReply)?;
+
+        let occasion = Occasion { request, attempt, participants: self.setup.participants };
+        let reply = parsed.get(occasion, &text, || {
+            let reply = Reply::parse(&text, declarations, (self.setup, self.me), attempt);
+            reply.map(Arc::new).map_err(Arc::new)
+        });
+        reply.map_err(Halt::Broken)
     }
 }

@@ -8,7 +8,7 @@ use core::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::Value;
 
-use super::{Declarations, Exchange, External, Repeats, Replies, canonical};
+use super::{Declarations, Exchange, External, ParsedReplies, Repeats, Replies, canonical};
 
 /// The request of the optional line that limits the length of the run. No process makes it.
 const STEP_LIMIT: &str = r#"{"limit":"steps"}"#;
@@ -78,6 +78,7 @@ impl Recording {
             declarations,
             step_limit: replies.get(STEP_LIMIT).and_then(|limit| steps(limit)),
             replies: Arc::new(Self { replies, misses: AtomicU32::new(0) }),
+            parsed: ParsedReplies::default(),
             is_recording: true,
             bare_messages,
             repeats: Repeats::default(),

@@ -126,7 +126,7 @@ pub(crate) struct Failure {
 
 /// A valid reply.
 pub(crate) struct Reply {
-    pub(crate) state: State,
+    pub(crate) state: Arc<State>,
     pub(crate) effects: Vec<Effect<Message, Record>>,
     /// The notes to emit if the process has just entered its state.
     pub(crate) entry_notes: Vec<Note>,
@@ -181,7 +181,7 @@ impl Reply {
         }
 
         let awaits_failures = reader.awaits_failures(&reply["awaits"], handler);
-        Ok(Self { state, effects, entry_notes, line: handler, awaits_failures })
+        Ok(Self { state: Arc::new(state), effects, entry_notes, line: handler, awaits_failures })
     }
 }
 

@@ -1,13 +1,20 @@
 //! Builds requests in canonical form. They have no `id`, so that equal requests have equal text.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
 
 use super::{
     Declarations,
     greeting::SCRIPT,
     reply::{Message, Record},
 };
-use crate::protocol::{Input, Operation, ProcessId, Setup, Timer, Work, WorkOutcome};
+use crate::protocol::{Input, ProcessId, Setup, Timer, Work, WorkOutcome};
+
+/// The room that is reserved for the parts of a request other than its input and its state.
+const USUAL_OVERHEAD: usize = 192;
 
 /// Returns the request that starts a process from its log.
 pub(crate) fn boot_request(
@@ -16,7 +23,9 @@ pub(crate) fn boot_request(
     me: ProcessId,
     log: &[Record],
 ) -> String {
-    let input = format!(r#"{{"boot":[{}]}}"#, joined(log.iter().map(|it| (*it.json).into())));
+    let mut input = String::from(r#"{"boot":["#);
+    push_separated(&mut input, log, |input, record| input.push_str(&record.json));
+    input.push_str("]}");
     request(declarations, setup, me, "null", &input)
 }
 
@@ -31,7 +40,7 @@ pub(crate) fn step_request(
     let input = match input {
         Input::Start => r#"{"start":true}"#.into(),
         Input::Message { from, message } => {
-            format!(r#"{{"body":{},"src":"{}"}}"#, message.json, setup.name(*from))
+            [r#"{"body":"#, &message.json, r#","src":""#, setup.name(*from), "\"}"].concat()
         }
         Input::Finished { work, outcome } => finished(*work, *outcome),
         Input::Timeout(Timer { kind, attempt }) => {
@@ -57,7 +66,8 @@ fn finished(work: Work, outcome: WorkOutcome) -> String {
     format!(r#"{{"finished":"{name}","outcome":"{outcome}"{step}}}"#)
 }
 
-// Declared names and process names contain no character that JSON would escape.
+// A search builds a request at each use of a reply, so this allocates little. Declared names and
+// process names contain no character that JSON would escape.
 fn request(
     declarations: &Declarations,
     setup: &Setup,
@@ -65,38 +75,60 @@ fn request(
     state: &str,
     input: &str,
 ) -> String {
+    let mut text = String::with_capacity(input.len() + state.len() + USUAL_OVERHEAD);
+    text.extend([r#"{"input":"#, input, r#","node":""#, setup.name(me), r#"","nodes":{"#]);
+
     let mut roles: Vec<_> = declarations.roles.iter().collect();
     roles.sort_unstable_by_key(|it| it.name);
-    let nodes = joined(roles.iter().map(|it| {
-        let names =
-            setup.with_role(it.role).into_iter().map(|id| format!("\"{}\"", setup.name(id)));
-        format!(r#""{}":[{}]"#, it.name, joined(names))
-    }));
+    push_separated(&mut text, roles, |text, role| {
+        text.extend(["\"", role.name, "\":["]);
+        push_separated(text, setup.with_role(role.role), |text, id| {
+            text.extend(["\"", setup.name(id), "\""]);
+        });
+        text.push(']');
+    });
 
     let role = declarations.role(setup.processes[me.index()].role).map_or("", |it| it.name);
-    let (node, script) = (setup.name(me), script(setup));
-    format!(
-        r#"{{"input":{input},"node":"{node}","nodes":{{{nodes}}},"role":"{role}",{script}"state":{state}}}"#
-    )
+    text.extend([r#"},"role":""#, role, "\","]);
+    push_script(&mut text, setup);
+    text.extend([r#""state":"#, state, "}"]);
+    text
 }
 
-/// Returns the `script` field with its comma, or nothing if the run has no script.
-fn script(setup: &Setup) -> String {
+/// Appends the `script` field with its comma, if the run has a script.
+fn push_script(text: &mut String, setup: &Setup) {
     if setup.script.transactions.is_empty() {
-        return String::new();
+        return;
     }
 
-    let operation = |it: &Operation| {
-        let word =
-            |words: &[&'static str], index| words.get(usize::from(index)).copied().unwrap_or("");
-        format!(r#"["{}","{}"]"#, word(SCRIPT.verbs, it.verb), word(SCRIPT.objects, it.object))
-    };
-    let transactions = (1..).zip(&setup.script.transactions).map(|(number, operations)| {
-        format!(r#""T{number}":[{}]"#, joined(operations.iter().map(operation)))
-    });
-    format!(r#""script":{{{}}},"#, joined(transactions))
+    let word =
+        |words: &[&'static str], index: u8| words.get(usize::from(index)).copied().unwrap_or("");
+    text.push_str(r#""script":{"#);
+    push_separated(
+        text,
+        (1_usize..).zip(&setup.script.transactions),
+        |text, (number, operations)| {
+            text.extend(["\"T", &number.to_string(), "\":["]);
+            push_separated(text, operations, |text, operation| {
+                let verb = word(SCRIPT.verbs, operation.verb);
+                text.extend(["[\"", verb, "\",\"", word(SCRIPT.objects, operation.object), "\"]"]);
+            });
+            text.push(']');
+        },
+    );
+    text.push_str("},");
 }
 
-fn joined(items: impl Iterator<Item = String>) -> String {
-    items.collect::<Vec<_>>().join(",")
+/// Appends items with `push`, and commas between them.
+fn push_separated<T>(
+    text: &mut String,
+    items: impl IntoIterator<Item = T>,
+    push: impl Fn(&mut String, T),
+) {
+    for (index, item) in items.into_iter().enumerate() {
+        if index > 0 {
+            text.push(',');
+        }
+        push(text, item);
+    }
 }
