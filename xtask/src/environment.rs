@@ -88,13 +88,14 @@ impl Environment {
         Ok(command)
     }
 
-    /// Like `own`, but the program gets only the processor time that others leave, if `nice` is available.
+    /// Like `own`, but the program gets a third of the processor time of others, if `nice` is available. At the lowest
+    /// priority, any other work on the machine would starve it.
     pub(crate) fn at_low_priority(&self, program: &str) -> Result<Command> {
         if cfg!(unix)
             && let Some(nice) = which("nice")
         {
             let mut command = self.own(nice)?;
-            command.args(["-n", "19", program]);
+            command.args(["-n", "5", program]);
             return Ok(command);
         }
         self.own(program)

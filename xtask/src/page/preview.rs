@@ -83,7 +83,7 @@ impl Preview {
         progress(Part::COMPILING);
 
         let build = |variant, modules: &[Module], folder: &Path| {
-            modules::compile(environment, variant, modules)?;
+            modules::compile(environment, variant, modules, progress)?;
             progress("Generating JavaScript bindings");
             modules::bind(environment, modules, folder)
         };

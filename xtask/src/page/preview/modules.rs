@@ -5,6 +5,7 @@ use std::thread;
 
 use anyhow::Result;
 
+use super::Progress;
 use crate::environment::Environment;
 use crate::files::built;
 use crate::page::{runner, wasm};
@@ -74,6 +75,7 @@ pub(super) fn compile(
     environment: &Environment,
     variant: Variant,
     modules: &[Module],
+    progress: Progress<'_>,
 ) -> Result<()> {
     let mut cargo = wasm::compile(environment, PROFILE, &PACKAGES)?;
     cargo.args(variant.arguments());
@@ -88,6 +90,7 @@ pub(super) fn compile(
     thread::scope(|scope| {
         let tool = scope.spawn(|| run(&mut tool));
         run(&mut cargo)?;
+        progress("Compiling the generator of JavaScript bindings");
         tool.join().expect("errors are returned")
     })
 }
