@@ -101,7 +101,16 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
     let Analysed { machine, inputs, uses, reliance } =
         state_machine(root, source, saved, &mut common)?;
     let reliance = RefCell::new(reliance);
-    let (names, loops) = (roles::names(&machine), loops::loops(&machine));
+    let names = roles::names(&machine);
+    // Lowering would report this too, but only after minutes of inferring roles. A machine without
+    // steps is no saga, so it is skipped whatever its size.
+    if let Some((excess, _)) = machine.tasks().nth(Workflow::MAX_TASKS)
+        && roles::has_obvious_step(&machine, &names, &|task| saved.get(&source.name, task))
+    {
+        return Err(lower::too_large(&machine.states[excess]));
+    }
+
+    let loops = loops::loops(&machine);
     let imported = import::readings((&source.name, source.line), saved, |reading, result| {
         let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
         result.assumptions = roles.table(&machine);

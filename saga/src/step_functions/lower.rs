@@ -11,6 +11,7 @@ use coordinator_workflow::{
     StateId, Task, TaskId,
 };
 use instances::instances;
+pub(super) use instances::too_large;
 
 use super::{
     choices, endings,

@@ -14,6 +14,7 @@ mod reversal;
 
 use std::collections::{BTreeMap, btree_map::Entry};
 
+use effect::Effect;
 use inference::Inference;
 pub(super) use reversal::may_undo;
 
@@ -71,6 +72,20 @@ fn descriptive_name(machine: &StateMachine, state: &State) -> Name {
     let is_described = is_silent && label.has_verb() && is_only_caller(&resource.function);
 
     if is_settled || is_described { label } else { own }
+}
+
+/// Returns whether every reading has a step: a task that may have an effect, on a successful path
+/// that avoids all recovery.
+pub(super) fn has_obvious_step(machine: &StateMachine, names: &[Name], saved: &Saved<'_>) -> bool {
+    let assumption = |id: usize| saved(&machine.states[id].name);
+    let may_recover = |id: &usize| {
+        names[*id].is_negative() || assumption(*id).is_some_and(|it| !it.role.is_step())
+    };
+    let forward = machine.successful(&(0..names.len()).filter(may_recover).collect());
+
+    machine.tasks().any(|(id, task)| {
+        forward.contains(&id) && !matches!(Effect::of(&names[id], task), Effect::None(_))
+    })
 }
 
 /// Returns the values that are missing in a reading. It asks only about transitions that lack

@@ -1,8 +1,9 @@
 //! Definitions that are rejected, and the lines of their errors.
 
-use serde_json::json;
+use coordinator_saga::Model;
+use serde_json::{Value, json};
 
-use crate::{branch, error, task};
+use crate::{branch, error, machine, task};
 
 #[test]
 fn an_error_in_a_state_has_its_line() {
@@ -80,4 +81,28 @@ fn nested_maps_are_refused_before_they_multiply() {
         json!([{ "ErrorEquals": ["States.ALL"], "Next": "Undo" }]);
     definition["States"]["Undo"] = task("", json!({}));
     assert!(error(&definition.to_string()).1.contains("counting each Map item"));
+}
+
+/// Returns a sequence of tasks that are called `verb` and a number.
+fn sequence(verb: &str, tasks: usize) -> Value {
+    let mut definition = json!({ "StartAt": format!("{verb}1") });
+    for number in 1..=tasks {
+        let next = if number < tasks { format!("{verb}{}", number + 1) } else { String::new() };
+        definition["States"][format!("{verb}{number}")] = task(&next, json!({}));
+    }
+    definition
+}
+
+#[test]
+fn too_many_tasks_are_refused_before_any_role_is_inferred() {
+    let machine = machine(&sequence("Book", 251));
+
+    let Model::Invalid(error) = machine.model else { panic!("the definition was accepted") };
+    assert!(error.message.contains("more than 250 tasks"), "{error}");
+    assert!(machine.assumptions.is_empty());
+}
+
+#[test]
+fn a_machine_that_only_reads_is_skipped_whatever_its_size() {
+    assert!(matches!(machine(&sequence("Get", 251)).model, Model::NotASaga(_)));
 }

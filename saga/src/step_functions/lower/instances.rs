@@ -28,6 +28,16 @@ fn has_independent_items(machine: &StateMachine, roles: &Roles, id: usize, map: 
     roles.iter().all(is_inside) && (map.tolerance == Tolerance::All || !members.any(can_fail))
 }
 
+/// Returns the error for a definition that exceeds a limit at this state.
+pub(in crate::step_functions) fn too_large(state: &syntax::State) -> Error {
+    let (tasks, states) = (Workflow::MAX_TASKS, Workflow::MAX_STATES);
+    let message = format!(
+        "the definition has more than {tasks} tasks or {states} states, counting each Map item: \
+         check a part of it"
+    );
+    Error::new(state.line, 0, message)
+}
+
 /// Returns the copies of all states, in the order of the source.
 pub(super) fn instances(
     machine: &StateMachine,
@@ -42,15 +52,7 @@ pub(super) fn instances(
         all.extend(paths.iter().map(|path| (id, path.clone())));
         let tasks = all.iter().filter(|(id, _)| roles.rows.contains_key(id)).count();
         if tasks > Workflow::MAX_TASKS || all.len() > Workflow::MAX_STATES {
-            let (tasks, states) = (Workflow::MAX_TASKS, Workflow::MAX_STATES);
-            return Err(Error::new(
-                state.line,
-                0,
-                format!(
-                    "the definition has more than {tasks} tasks or {states} states, counting each Map item: \
-                     check a part of it"
-                ),
-            ));
+            return Err(too_large(state));
         }
 
         if let Body::Map(map) = &state.body {
