@@ -150,9 +150,9 @@ suite('on a phone', (test) => {
     await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
     await goToEnd(page);
     await page.locator('.notice').getByText('Solved: Make the order abort.').waitFor();
-    // A drag moves the cursor again after the goal is reached.
-    await button(page, 'Previous').first().tap();
-    await page.keyboard.press('End');
+    // Each move of the cursor removes a notice, and a drag makes many moves.
+    await seek(page, 0);
+    await goToEnd(page);
     await page.locator('.notice').getByText('Solved: Make the order abort.').waitFor();
     await assertOnFirstScreen(page, ['.notice', '.protocol-button', ...ENDING]);
   }, PHONE);
