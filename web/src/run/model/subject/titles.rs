@@ -63,6 +63,7 @@ const STORES: &[Title] = &[
 /// and in every order.
 pub(super) const SCRIPTS: &[Title] = &[
     ("checkout-2pc", "Checkout with two-phase commit"),
+    ("checkout-2pc-one-request", "Checkout with one request to each database"),
     ("checkout-2pc-last-item", "Two customers and one item, with two-phase commit"),
     ("checkout-2pc-queue", "Four customers order the same item"),
     ("kv-two-transactions", "Two shards and two transactions that share y"),
