@@ -58,6 +58,10 @@ class Postgres:
 
     executescript = execute
 
+    @property
+    def in_transaction(self):
+        return self.connection.info.transaction_status.name != "IDLE"
+
     def __enter__(self):
         return self
 
@@ -164,6 +168,22 @@ class Case(unittest.TestCase):
     def is_waiting(self):
         with contextlib.closing(self.connect()) as db:
             return db.execute("SELECT 1 FROM pg_locks WHERE NOT granted").fetchone()
+
+
+class Service(Case):
+    """Makes its calls as a service would: on one connection, which stays open."""
+
+    def setUp(self):
+        super().setUp()
+        self.db = self.connect()
+        self.addCleanup(self.db.close)
+
+    def use(self, function, *arguments):
+        """Calls a function, which must end its transaction even if it raises an exception."""
+        try:
+            return function(self.db, *arguments)
+        finally:
+            self.assertFalse(self.db.in_transaction, f"{function.__name__} left a transaction open")
 
 
 def run_script(db, sql):

@@ -1,12 +1,12 @@
-"""The wrong and the right code of the five common mistakes: `cargo xtask test fixes sql`."""
+"""The wrong and the right code of the five common mistakes, in crashes and races: `cargo xtask test fixes sql`."""
 
 import itertools
 
 from printed import Case, Crash, Page
 
-ORDER, CARD, PRICE = 42, 1, 30
+ORDER, KEY, CARD, PRICE = 42, "attempt 1", 1, 30
 RETRIED = Page("m14-refunded-twice")
-CHARGE = (RETRIED.right["charge"], ORDER, CARD, PRICE)
+CHARGE = (RETRIED.right["charge"], KEY, CARD, PRICE)
 
 
 class Payment(Case):
@@ -18,31 +18,42 @@ class Payment(Case):
 
 class ChargedTwice(Payment):
     page = RETRIED
+    rows = Payment.rows + "INSERT INTO sagas (id) VALUES (42);"
+    pay = (page.right["pay"], ORDER, CARD, PRICE)
 
     def test_a_retry_charges_again_only_in_the_wrong_version(self):
-        for version, paid in [(self.page.wrong, 60), (self.page.right, 30)]:
+        for call, paid in [((self.page.wrong["charge"], CARD, PRICE), 60), (CHARGE, 30)]:
             self.reset()
-            replies = [self.call(version["charge"], ORDER, CARD, PRICE) for _ in range(2)]
+            replies = [self.call(*call) for _ in range(2)]
             self.assertEqual((replies, self.paid()), (["done", "done"], paid))
 
     def test_a_retry_after_a_crash_charges_once(self):
         for _ in self.crashes(*CHARGE):
             self.assertEqual((self.call(*CHARGE), self.paid()), ("done", 30))
 
-    def test_a_refusal_is_stored_too_and_another_order_has_another_key(self):
+    def test_a_refusal_is_stored_too_but_only_for_its_key(self):
         charge = self.page.right["charge"]
-        self.assertEqual(self.call(charge, ORDER, CARD, 101), "refused")
+        self.assertEqual(self.call(charge, KEY, CARD, 101), "refused")
         self.call(lambda db: db.executescript("BEGIN; UPDATE cards SET credit = 200; COMMIT;"))
-        self.assertEqual([self.call(charge, order, CARD, 101) for order in (ORDER, 43)], ["refused", "done"])
+        self.assertEqual([self.call(charge, key, CARD, 101) for key in (KEY, "attempt 2")], ["refused", "done"])
 
     def test_two_copies_at_once_charge_once(self):
         for replies in self.races(CHARGE, CHARGE):
             self.assertEqual((replies, self.paid()), (("done", "done"), 30))
 
     def test_two_orders_at_once_do_not_overdraw_the_card(self):
-        first, second = ((self.page.right["charge"], order, CARD, 60) for order in (1, 2))
+        first, second = ((self.page.right["charge"], key, CARD, 60) for key in "ab")
         for replies in self.races(first, second):
             self.assertEqual((sorted(replies), self.paid()), (["done", "refused"], 60))
+
+    def test_a_key_is_sent_only_once_it_is_logged(self):
+        for _, sent in self.crashes(*self.pay):
+            self.assertIn(sent, [None, self.call(*self.pay)])
+            self.assertEqual([self.call(*self.pay)], self.select("SELECT key, card, amount FROM sagas"))
+
+    def test_two_clicks_at_once_start_one_attempt(self):
+        for first, second in self.races(self.pay, self.pay):
+            self.assertEqual([first, second], self.select("SELECT key, card, amount FROM sagas") * 2)
 
 
 class Broker:
@@ -106,8 +117,8 @@ class LostEvent(Case):
 
 class CancelledButCharged(Payment):
     page = Page("m18-unknown-not-undone")
-    rows = Payment.rows + "INSERT INTO sagas VALUES (42, 'charge');"
-    refund = (page.right["refund"], ORDER, CARD, PRICE)
+    rows = Payment.rows + f"INSERT INTO sagas VALUES (42, 'charge', '{KEY}', 1, 30);"
+    refund = (page.right["refund"], KEY)
 
     def send_logged_command(self):
         [(command,)] = self.select("SELECT command FROM sagas")
@@ -119,11 +130,11 @@ class CancelledButCharged(Payment):
         for version, ending in [(self.page.wrong, ("release", 30)), (self.page.right, ("refund", 0))]:
             self.reset()
             self.call(*CHARGE)
-            self.call(version["on_charge_timeout"], ORDER)
+            self.call(version["on_charge_timeout"], KEY)
             self.assertEqual((self.send_logged_command(), self.paid()), ending)
 
     def test_a_timeout_is_logged_despite_a_crash_and_a_late_one_changes_nothing(self):
-        timeout = (self.page.right["on_charge_timeout"], ORDER)
+        timeout = (self.page.right["on_charge_timeout"], KEY)
         for _ in self.crashes(*timeout):
             self.call(*timeout)
             self.assertEqual(self.send_logged_command(), "refund")
@@ -140,12 +151,13 @@ class CancelledButCharged(Payment):
 
             for _ in self.crashes(*self.refund, prepare=prepare):
                 self.call(*self.refund)
-                self.assertEqual([self.call(*CHARGE) for _ in range(after)], ["refused"] * after)
+                reply = "refunded" if before else "refused"
+                self.assertEqual([self.call(*CHARGE) for _ in range(after)], [reply] * after)
                 self.assertEqual(self.paid(), 0)
 
     def test_a_refused_charge_is_not_refunded(self):
-        self.call(RETRIED.right["charge"], ORDER, CARD, 101)
-        self.call(self.page.right["refund"], ORDER, CARD, 101)
+        self.call(RETRIED.right["charge"], KEY, CARD, 101)
+        self.call(*self.refund)
         self.assertEqual(self.paid(), 0)
 
     def test_a_refund_can_race_with_its_charge_or_its_copy(self):
