@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
 import { PHONE, clipped } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
+import { eventually } from './harness/patience.mjs';
 import { button, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -30,6 +31,20 @@ suite('a comparison', (test) => {
     await assertAccessible(page);
     await link(page.locator('.comparison[open]'), 'Crash both, side by side').click();
     await page.waitForURL(/compare\.html#\/compare\/2pc-coordinator-crash/);
+  }, LAPTOP);
+
+  test('of 2PC and a saga has the figures that its run of one whole order shows', async ({ page, open }) => {
+    await open(`${COMPARISONS}#two-phase-commit-or-a-saga`);
+    const row = (name) => page.locator('.comparison[open]').getByRole('row', { name });
+    const [ticks] = await row(/^The longest lock.*Equally long/).locator('.number').allTextContents();
+    const messages = await row(/^Messages/).locator('.number').allTextContents();
+
+    await link(page, 'Watch one whole order').click();
+    const shown = (name) => page.locator('.pane-rows > div', { hasText: name }).locator('dd').allTextContents();
+    await page.locator('.pane-rows').first().waitFor();
+    await page.keyboard.press('End');
+    await eventually(async () => assert.deepEqual(await shown('Longest lock'), Array(2).fill(`Locked for ${ticks} ticks`)));
+    assert.deepEqual(await shown('Messages'), messages);
   }, LAPTOP);
 
   test('folds the table of all variants, whose cells open the fault matrix', async ({ page, open }) => {
@@ -118,6 +133,23 @@ suite('an interview question', (test) => {
 
     await link(question(page), 'Full answer').click();
     await page.getByRole('group', { name: 'Sequence diagram' }).first().waitFor();
+  }, { ...PHONE, javaScriptEnabled: false });
+
+  test('among the first nine also reveals its answer in one click, and repeats no id', async ({ page, url }) => {
+    await page.goto(`${url}learn/interview/index.html`);
+    const folds = await page.getByRole('region', { name: 'Prepare in 30 minutes' }).locator('details').all();
+    assert.equal(folds.length, 9);
+    for (const fold of folds) {
+      await fold.locator('summary').click();
+      const listed = page.locator('.question', { has: page.getByText(await fold.locator('summary').textContent(), { exact: true }) });
+      assert.equal(await fold.locator('p').first().innerText(), await listed.locator('p').first().textContent());
+    }
+    const ids = await page.locator('[id]').evaluateAll((all) => all.map((it) => it.id));
+    assert.equal(new Set(ids).size, ids.length);
+
+    await link(folds[8], 'Full answer').click();
+    await page.getByText('Question 9 of 9').first().waitFor();
+    await page.locator('#answer').waitFor();
   }, { ...PHONE, javaScriptEnabled: false });
 
   test('opens from a link, and its page switches between two runs', async ({ page, open }) => {

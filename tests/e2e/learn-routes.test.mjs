@@ -25,7 +25,7 @@ suite('a path', (test) => {
   test('leads through the interview questions, and survives Back, a reload and sharing', async ({ page, url, browserContext }) => {
     await page.goto(`${url}learn/interview/index.html`);
     const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
-    const questions = await overview.getByRole('listitem').allTextContents();
+    const questions = await overview.locator('summary').allTextContents();
     await link(page, 'Start with question 1').click();
     for (const [index, question] of questions.entries()) {
       await position(page, `Question ${index + 1} of 9`);

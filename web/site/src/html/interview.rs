@@ -83,12 +83,17 @@ pub(super) fn path(pages: &[(Page, Body)]) -> String {
     let path = Path::interview();
     let [questions @ .., design, sheet] = &path.stops[..] else { return String::new() };
     let url = |stop: &Stop| format!("{TO_LEARN}{}", path.address(stop.slug));
-    let link = |stop: &Stop| {
+    // The full list repeats these questions, so only it has their ids and the drill's attributes.
+    let fold = |stop: &Stop| {
         let (page, _) = pages.iter().find(|(page, _)| stop.is(page))?;
-        Some(format!(r#"<a href="{}">{}</a>"#, url(stop), escaped(&page.front.title)))
+        let (title, summary) = (escaped(&page.front.title), escaped(&page.front.summary));
+        Some(format!(
+            r#"<details class="folded"><summary>{title}</summary><p>{summary}</p><p><a href="{}#answer">Full answer</a></p></details>"#,
+            url(stop)
+        ))
     };
 
-    let links = items(questions.iter().filter_map(link));
+    let folds = items(questions.iter().filter_map(fold));
     let for_drill =
         items(questions.iter().map(|stop| format!(r#"<a href="{}.html"></a>"#, stop.slug)));
     let count = questions.len();
@@ -96,7 +101,7 @@ pub(super) fn path(pages: &[(Page, Body)]) -> String {
     let [answering, designing, reviewing] = MINUTES;
     format!(
         r#"<section class="block short-path" aria-labelledby="30-minutes"><h2 id="30-minutes">Prepare in 30 minutes</h2>
-<div><h3>Answer {count} questions <span>{answering} minutes</span></h3><ol>{links}</ol><ol class="path-questions" hidden>{for_drill}</ol>
+<div><h3>Answer {count} questions <span>{answering} minutes</span></h3><ol>{folds}</ol><ol class="path-questions" hidden>{for_drill}</ol>
 <p><a class="button" href="{start}">Start with question 1</a></p></div>
 <div><h3>Design a checkout <span>{designing} minutes</span></h3>
 <p>Sketch your own design, then <a href="{design}">defend it against simulated failures</a>.</p>
