@@ -110,6 +110,6 @@ suite('a shared comparison on a phone', (test) => {
     await button(page, 'Theme: light').waitFor();
     await assertAccessible(page);
     await button(page, 'Help').tap();
-    await page.getByRole('dialog', { name: 'Help' }).waitFor();
+    await page.getByRole('dialog', { name: 'How to use Coordinator' }).waitFor();
   }, PHONE);
 });

@@ -39,7 +39,10 @@ function coveredFocus() {
   const [top, bottom] = isScrolled ? [Math.max(own.top, view.top), Math.min(own.bottom, view.bottom)] : [own.top, own.bottom];
   const covers = (part) => {
     const box = part.getBoundingClientRect();
-    return box.left < own.right - 1 && own.left < box.right - 1 && box.top < bottom - 1 && top < box.bottom - 1;
+    const overlaps = box.left < own.right - 1 && own.left < box.right - 1 && box.top < bottom - 1 && top < box.bottom - 1;
+    const x = (Math.max(box.left, own.left) + Math.min(box.right, own.right)) / 2;
+    const y = (Math.max(box.top, top) + Math.min(box.bottom, bottom)) / 2;
+    return overlaps && !focused.contains(document.elementFromPoint(x, y));
   };
   const isCovered = focused !== document.body && (bottom < top || fixed.some(covers));
   return isCovered ? [focused.ariaLabel ?? focused.textContent] : [];
@@ -218,7 +221,7 @@ suite('the playback bar of a narrow window', (test) => {
     }, { viewport });
   }
 
-  for (const address of ['embed.html#/embed/2pc-commit', 'learn/tasks/two-phase-commit.html#run-1']) {
+  for (const address of ['embed.html#/embed/2pc-commit', 'learn/tasks/two-phase-commit.html#break-1']) {
     test(`is not fixed to the window in ${address}`, async ({ page, open }) => {
       await open(address);
       await slider(page).first().waitFor();

@@ -50,12 +50,13 @@ async function assertLayout(page) {
 }
 
 /**
- * Asserts that the count, the picture, its caption and Play are in view, and that only the page as a whole scrolls.
+ * Asserts that the count, Play and some parts of the run are in view, and that only the page as a whole scrolls.
  * @param {Page} page
+ * @param {string[]} parts
  */
-async function assertWholeRun(page) {
+async function assertWholeRun(page, parts) {
   await settled(page);
-  assert.deepEqual(await page.evaluate(outOfView, ['.rule-count', '.stage-slot', '.now-words', '.play-button']), []);
+  assert.deepEqual(await page.evaluate(outOfView, ['.rule-count', ...parts, '.play-button']), []);
   assert.equal(await scrolling(page), 'task-parts shows-run');
 }
 
@@ -167,9 +168,9 @@ suite('the checklist of a task', (test) => {
 
       await button(page, 'Watch it happen')[press]();
       await variables(page).waitFor();
-      await assertRunLayout(page);
+      await assertRunLayout(page, ['.stage-slot', '.now-words']);
       await button(page, 'Explain this run')[press]();
-      await assertRunLayout(page);
+      await assertRunLayout(page, ['.conclusion-outcome', '.conclusion-reasons li']);
       await assertAccessible(page);
       await page.getByTitle('Move by single steps')[press]();
       await button(page, 'Next step').waitFor();
