@@ -156,9 +156,10 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       });
     } else {
       test('starts without compiling any standard module', async () => {
-        // An engine of another owner is new, so it has imported only what every start does.
+        // An engine of another owner is new, so it has imported only what every start does. A frozen module has a
+        // file name but is not read from that file, so only the origin counts.
         const { source } = atTop(`import sys
-files = [getattr(module, "__file__", None) or "" for module in sys.modules.values()]
+files = [getattr(module.__spec__, "origin", None) or "" for module in sys.modules.values()]
 print(*(file for file in files if ".zip/" in file), sep="\\n")`);
         const { printed } = await page.evaluate(executeInPage, { language, source, owner: 3, request: RUN });
         assert.ok(printed.some((file) => file.endsWith('/json/decoder.pyc')), printed.join());

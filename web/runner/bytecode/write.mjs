@@ -12,6 +12,8 @@ const pyodide = await loadPyodide({ env: { PYTHONHASHSEED: '0' } });
 const host = pyodide.toPy({ __name__: 'coordinator_host' });
 pyodide.runPython(read('../sandbox/host.py'), { globals: host });
 host.get('Host')(read('../../../program/kits/python/coordinator.py'), console.error);
+// Loading a program clears the caches of the import system, which imports `importlib.metadata`.
+pyodide.runPython('import importlib; importlib.invalidate_caches()');
 const modules = pyodide.runPython('import sys; list(sys.modules.values())');
 
 pyodide.runPython(read('library.py'));
