@@ -2,6 +2,7 @@
 
 use base64::{Engine as _, prelude::BASE64_URL_SAFE_NO_PAD};
 use coordinator_core::{scenario::Scenario, simulate::simulate};
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -13,6 +14,7 @@ use crate::{
 
 /// The format version, which is the first character of a link code.
 const VERSION: char = '1';
+const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 /// The maximum length of a link, in bytes.
 pub const MAX_LENGTH: usize = 6_000;
 /// The maximum length of the instructions, in characters.
@@ -122,7 +124,7 @@ impl TaskLink {
 
         let mut payload = postcard::to_allocvec(self).expect("every field of a task serialises");
         payload.extend(truncated(title).bytes());
-        let mut bytes = crc32fast::hash(&payload).to_le_bytes().to_vec();
+        let mut bytes = CRC.checksum(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
 
         let code = format!("{VERSION}{}", BASE64_URL_SAFE_NO_PAD.encode(bytes));
@@ -150,7 +152,7 @@ impl TaskLink {
         let damaged = || TaskLinkError::Damaged(code.chars().count());
         let bytes = BASE64_URL_SAFE_NO_PAD.decode(characters.as_str()).map_err(|_| damaged())?;
         let (check, payload) = bytes.split_first_chunk::<4>().ok_or_else(damaged)?;
-        if u32::from_le_bytes(*check) != crc32fast::hash(payload) {
+        if u32::from_le_bytes(*check) != CRC.checksum(payload) {
             return Err(damaged());
         }
 

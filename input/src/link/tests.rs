@@ -5,10 +5,11 @@ use super::*;
 /// Returns a valid code that ends with `last`.
 fn code_ending_with(last: char) -> String {
     use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+    use crc::{CRC_32_ISO_HDLC, Crc};
 
     let code = |byte: u8| {
         let data = [7, 7, 7, 7, byte];
-        let sum = crc32fast::hash(&data).to_le_bytes();
+        let sum = Crc::<u32>::new(&CRC_32_ISO_HDLC).checksum(&data).to_le_bytes();
         format!("1{}", URL_SAFE_NO_PAD.encode([&sum[..], &data].concat()))
     };
     (0..=u8::MAX).map(code).find(|code| code.ends_with(last)).unwrap()

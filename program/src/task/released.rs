@@ -2,6 +2,10 @@
 //!
 //! Nothing in such a file distinguishes its outdated specification or hints from a teacher's own.
 
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
+
+const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
+
 /// The checksum of each file in `tests/compatibility/*/tasks`.
 #[rustfmt::skip]
 const CHECKSUMS: &[u32] = &[
@@ -21,7 +25,7 @@ pub(super) fn is_released(text: &str) -> bool {
 }
 
 fn checksum(text: &str) -> u32 {
-    crc32fast::hash(text.trim_start_matches('\u{feff}').trim().as_bytes())
+    CRC.checksum(text.trim_start_matches('\u{feff}').trim().as_bytes())
 }
 
 #[cfg(test)]

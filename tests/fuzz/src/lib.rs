@@ -9,7 +9,10 @@ mod targets;
 
 use std::{fs, io, path::Path};
 
+use crc::{CRC_32_ISO_HDLC, Crc};
 use targets::{designs, goals, lab, links, pasted, recordings, sagas, scenarios, wire};
+
+const CRC: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
 
 const TARGETS: [&Target; 9] = [
     &links::TARGET,
@@ -45,7 +48,7 @@ impl Target {
         let corpus = folder.join("corpus");
         fs::create_dir_all(&corpus)?;
         for seed in (self.seeds)() {
-            fs::write(corpus.join(format!("seed-{:08x}", crc32fast::hash(&seed))), seed)?;
+            fs::write(corpus.join(format!("seed-{:08x}", CRC.checksum(&seed))), seed)?;
         }
         let words = samples::keywords(self.sources);
         let lines: String = words.iter().flat_map(|word| ["\"", word, "\"\n"]).collect();

@@ -11,7 +11,7 @@ use coordinator_input::{is_link, repair_link};
 use miniz_oxide::deflate::compress_to_vec;
 
 use super::{SEPARATOR, split_once};
-use crate::{Target, checks, samples};
+use crate::{CRC, Target, checks, samples};
 
 pub(crate) const TARGET: Target = Target {
     name: "links",
@@ -58,7 +58,7 @@ fn code(input: &[u8]) -> String {
         Some([before, &compress(program), after].concat())
     });
     let payload = compressed.as_deref().unwrap_or(input);
-    let checksum = crc32fast::hash(payload).to_le_bytes();
+    let checksum = CRC.checksum(payload).to_le_bytes();
     format!("1{}", URL_SAFE_NO_PAD.encode([&checksum, payload].concat()))
 }
 
