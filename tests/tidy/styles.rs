@@ -1,4 +1,4 @@
-//! Declarations that a supported version of Safari ignores. WebKitGTK is newer, so no browser test finds them.
+//! Declarations that a supported version of Safari ignores. The tested engine is newer, so no browser test finds them.
 use crate::Complaint;
 use crate::sources::Source;
 

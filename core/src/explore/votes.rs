@@ -196,7 +196,7 @@ impl Exploration for EveryVote {
         let progress = together(&self.progress, search.advance(states));
         self.is_approximate |= self.counted_restarts() != before;
         self.reached.extend(search.reached());
-        self.undeclared_decider = self.undeclared_decider.or(search.undeclared_decider());
+        self.undeclared_decider = self.undeclared_decider.or_else(|| search.undeclared_decider());
 
         let (answer, unproved) = self.result(&mut *search);
         match answer {

@@ -108,7 +108,8 @@ pub(super) fn first_cursor(target: &Target, trace: &Trace) -> Option<u32> {
     let is_final = |property: &&Property| property.reason.termination().is_some();
     let never_ends =
         is_unfinished && violations(target, trace, &Verdict::at(trace, end)).iter().any(is_final);
-    TraceState::first(trace, end, |state| target.is_reached(state)).or(never_ends.then_some(end))
+    TraceState::first(trace, end, |state| target.is_reached(state))
+        .or_else(|| never_ends.then_some(end))
 }
 
 /// Returns the violated properties that a target covers. Safety violations come first, and

@@ -164,7 +164,7 @@ impl Node {
                 let Reply { state, effects, entry_notes, line, .. } = &*reply;
                 out.effects_mut().extend_from_slice(effects);
                 if self.state.as_ref().is_none_or(|it| it.status.state != state.status.state) {
-                    out.effects_mut().extend(entry_notes.iter().cloned().map(Effect::Note));
+                    out.effects_mut().extend(entry_notes.iter().copied().map(Effect::Note));
                 }
                 (self.state, self.line) = (Some(state.clone()), *line);
             }

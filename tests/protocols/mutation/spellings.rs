@@ -36,14 +36,15 @@ struct Results {
 /// Returns `None` if the program does not compile.
 fn check(program: &Outline, budget: &str) -> Option<Results> {
     let program = Program::parse(&program.to_string()).ok()?;
-    let scenario = Draft::of_program(&program, 2).build().unwrap();
-    let mut query =
-        SearchSettings::parse(&format!("{budget}&votes=all&goal=violated")).unwrap().of(scenario);
+    let scenario = Draft::of_program(&program, 2).build().expect("the size is valid");
+    let mut query = SearchSettings::parse(&format!("{budget}&votes=all&goal=violated"))
+        .expect("the settings are valid")
+        .of(scenario);
     query.limits.states = STATES;
 
-    let mut check = Check::new(&query).unwrap();
+    let mut check = Check::new(&query).expect("the query is valid");
     check.finish();
-    let rows = CheckReport::new(&check).unwrap().properties;
+    let rows = CheckReport::new(&check).expect("the check has ended").properties;
     let ids =
         |result| rows.iter().filter(|it| it.result == result).map(|it| it.id.clone()).collect();
     Some(Results { violated: ids(PropertyResult::Violated), holding: ids(PropertyResult::Holds) })

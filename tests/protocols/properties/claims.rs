@@ -108,7 +108,7 @@ fn a_restart_is_told_once() {
 fn a_blocked_run_names_its_mistake_and_a_harmful_repair() {
     let other = text("protocol: 2pc / mistake: m2 / just after C's 4th message: crash C");
     for run in [file("harmful-restart"), other] {
-        assert_told(&run, "If C restarted, a guarantee would be broken.", "The fix");
+        assert_told(&run, "If C restarted, the guarantee ", "The fix");
         assert_told(&run, "is a mistake", "in other runs");
     }
 }

@@ -32,6 +32,7 @@ pub struct Monitor {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "searches clone monitors, and a box would allocate")]
 enum Memory {
     AtomicCommit(atomic_commit::Observations),
     Transactions(transactions::Observations),

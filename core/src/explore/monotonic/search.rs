@@ -222,12 +222,13 @@ impl Space {
         let Builder { global, monitors, setup, .. } = &self.model.builder;
         if global.is_none() {
             let summary = self.model.summary(&state.locals);
-            self.undeclared_decider = self.undeclared_decider.or(summary.undeclared_decider());
+            self.undeclared_decider =
+                self.undeclared_decider.or_else(|| summary.undeclared_decider());
             return self.conflicts.suspected(summary);
         }
 
         let monitor = monitors.known.value(state.monitor);
-        self.undeclared_decider = self.undeclared_decider.or(monitor.undeclared_decider());
+        self.undeclared_decider = self.undeclared_decider.or_else(|| monitor.undeclared_decider());
 
         let new = &monitors.known.values()[self.violated.len()..];
         self.violated.extend(new.iter().map(|it| it.violated(setup)));

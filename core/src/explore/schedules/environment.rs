@@ -188,7 +188,8 @@ impl EnvironmentTable {
         let number = self.known.number(environment);
         if number as usize == self.facts.len() {
             let EnvironmentState { monitor, left, .. } = self.known.value(number);
-            self.undeclared_decider = self.undeclared_decider.or(monitor.undeclared_decider());
+            self.undeclared_decider =
+                self.undeclared_decider.or_else(|| monitor.undeclared_decider());
             let mut allowed = FAULTS.iter().filter(|info| left.count(info.kind) > 0);
             self.facts.push(Facts {
                 violated: monitor.violated(setup),

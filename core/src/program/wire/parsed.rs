@@ -1,9 +1,7 @@
 //! Keeps the replies that have been parsed, because the searches of a grade use each one many times.
 
-use alloc::{string::String, sync::Arc};
+use alloc::{collections::BTreeMap, string::String, sync::Arc};
 
-use hashbrown::HashMap;
-use rustc_hash::FxBuildHasher;
 use spin::mutex::SpinMutex;
 
 use super::{Failure, Reply};
@@ -16,7 +14,7 @@ const MAX_BYTES: usize = 8 << 20;
 pub(crate) type Parsed = Result<Arc<Reply>, Arc<Failure>>;
 
 /// Everything that the meaning of a reply depends on, apart from the program's declarations.
-#[derive(PartialEq, Eq, Hash)]
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Occasion {
     /// The request, which names the process and all others.
     pub(crate) request: String,
@@ -32,7 +30,7 @@ pub(crate) struct ParsedReplies(SpinMutex<Cache>);
 
 #[derive(Default)]
 struct Cache {
-    replies: HashMap<Occasion, Parsed, FxBuildHasher>,
+    replies: BTreeMap<Occasion, Parsed>,
     bytes: usize,
 }
 

@@ -85,7 +85,7 @@ fn planted(
                 for replacement in replacements(line, &declared) {
                     let mut program = template.clone();
                     let mut seen = 0;
-                    blocks(program.roles().nth(number).unwrap(), &mut |block| {
+                    blocks(program.roles().nth(number).expect("the role exists"), &mut |block| {
                         match &replacement {
                             _ if seen != wanted => {}
                             Some(text) => block[place].text.clone_from(text),

@@ -58,7 +58,7 @@ impl Spelling {
                 Self::ExtraState => add_state(role),
                 Self::NeutralEndInFirstRole if number > 0 => {}
                 Self::NeutralEnd | Self::NeutralEndInFirstRole => {
-                    end_neutral(role, &["on ", "fn "])
+                    end_neutral(role, &["on ", "fn "]);
                 }
                 Self::NeutralEndOnBoot => end_neutral(role, &["on boot"]),
                 Self::ExtraRecord => add_record(role),
@@ -216,17 +216,25 @@ fn split(role: &mut Block) {
 
     let declared = states(role);
     for (original, copy) in copies {
-        let (_, attributes) = declared.iter().find(|(name, _)| *name == original).unwrap();
+        let (_, attributes) =
+            declared.iter().find(|(name, _)| *name == original).expect("the state is declared");
         add_copy(role, &original, &copy, attributes);
     }
 }
 
 fn merge(role: &mut Block) {
     let declared = states(role);
-    let number = |state: &str| declared.iter().position(|(name, _)| name == state).unwrap();
+    let number = |state: &str| {
+        declared.iter().position(|(name, _)| name == state).expect("the state is declared")
+    };
     let merged = |state: &str| {
         let (_, attributes) = &declared[number(state)];
-        declared.iter().find(|(_, other)| other == attributes).unwrap().0.clone()
+        declared
+            .iter()
+            .find(|(_, other)| other == attributes)
+            .expect("the state is declared")
+            .0
+            .clone()
     };
 
     each_block(role, &mut |block| {
@@ -279,7 +287,8 @@ fn rename(role: &mut Block) {
     let declared = states(role);
     let undecided = declared.iter().position(|(_, it)| it.starts_with("undecided"));
     let renamed = |state: &str| {
-        let number = declared.iter().position(|(name, _)| name == state).unwrap();
+        let number =
+            declared.iter().position(|(name, _)| name == state).expect("the state is declared");
         if Some(number) == undecided { "RECOVERING".into() } else { format!("Q{number}") }
     };
 

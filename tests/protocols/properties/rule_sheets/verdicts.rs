@@ -82,7 +82,7 @@ fn faults_before_the_first_difference_keep_their_steps() {
 fn harm_that_waits_for_a_restart_is_harm() {
     let trace = text("protocol: 2pc / mistake: m1 / just before p2's 1st log write: crash p2");
     let warning = Safeguard::observed(&trace).expect("it has a mistake");
-    assert_has(&warning, "if Payment restarts, this run breaks a guarantee.");
+    assert_has(&warning, "if Payment restarts, this run breaks the guarantee ");
 
     let shown = Demonstration::of(&trace).expect("the restart breaks it");
     assert_eq!(

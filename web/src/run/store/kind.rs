@@ -69,6 +69,7 @@ pub(crate) enum Pace {
 
 impl Action {
     /// Returns the part of the state that the action changes.
+    #[expect(clippy::match_same_arms, reason = "the actions are grouped by their subject")]
     pub(crate) const fn kind(&self) -> Kind {
         match *self {
             Self::Edit(..)
@@ -111,6 +112,8 @@ impl Action {
             Self::Slower => Kind::Pace(Pace::Slower),
             Self::SetSpeed(place) => Kind::Pace(Pace::Set(place)),
 
+            Self::Say(_) | Self::OfferUndo(_) | Self::Complain(_) => Kind::View,
+
             Self::Go(_)
             | Self::Enable(_)
             | Self::Ask(_)
@@ -128,9 +131,6 @@ impl Action {
             | Self::Count(_)
             | Self::ShowDialog(_)
             | Self::ShowPanel(_)
-            | Self::Say(_)
-            | Self::OfferUndo(_)
-            | Self::Complain(_)
             | Self::Forget(_) => Kind::View,
         }
     }

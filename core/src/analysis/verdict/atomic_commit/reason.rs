@@ -132,12 +132,9 @@ impl AtomicCommitReason {
                 "No other transaction changed a participant's rows while that participant was in doubt."
                     .into()
             }
-            Self::ForgottenInDoubt { process, step, in_doubt } => format!(
-                "{}, while {} still in doubt. If asked now, {} would report the opposite outcome.",
-                did(process, "forgot its decision", step),
-                subject(trace, in_doubt, "was", "were"),
-                name(process),
-            ),
+            Self::ForgottenInDoubt { process, step, in_doubt } => {
+                forgotten_in_doubt(trace, process, step, in_doubt)
+            }
             Self::Forgetting(_) if trace.setup.declares_no_forgetting() => {
                 NO_FORGETTING.into()
             }
@@ -146,6 +143,20 @@ impl AtomicCommitReason {
             }
         }
     }
+}
+
+fn forgotten_in_doubt(
+    trace: &Trace,
+    process: ProcessId,
+    step: u32,
+    in_doubt: ProcessSet,
+) -> String {
+    let name = trace.setup.name(process);
+    format!(
+        "{name} forgot its decision in step {}, while {} still in doubt. If asked now, {name} would report the opposite outcome.",
+        step + 1,
+        subject(trace, in_doubt, "was", "were"),
+    )
 }
 
 /// The status of non-triviality (AC4 or S8). This property requires a commit unless a failure

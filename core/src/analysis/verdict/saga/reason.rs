@@ -112,19 +112,7 @@ impl SagaReason {
                 let detail = first.map_or_else(String::new, |first| format!(": {first}"));
                 format!("This saga allows its compensations to run in any order{detail}.")
             }
-            Self::Late(place) => {
-                let (forward, backward) = names.step(place.step);
-                let earlier = if place.is_only_released(trace) {
-                    "released its reservation".into()
-                } else {
-                    format!("acknowledged {backward}")
-                };
-                format!(
-                    "{forward}{} took effect at step {} of the run, after its service had {earlier}.",
-                    names.of_saga(place.saga),
-                    place.at + 1,
-                )
-            }
+            Self::Late(place) => names.late(place),
             Self::NoneLate => "No step took effect after its compensation.".into(),
             Self::NoneBegun => "No saga has begun.".into(),
             Self::Parked(saga) => {
@@ -160,6 +148,20 @@ struct Names<'a> {
 }
 
 impl Names<'_> {
+    fn late(self, place: Place<u32>) -> String {
+        let (forward, backward) = self.step(place.step);
+        let earlier = if place.is_only_released(self.trace) {
+            "released its reservation".into()
+        } else {
+            format!("acknowledged {backward}")
+        };
+        format!(
+            "{forward}{} took effect at step {} of the run, after its service had {earlier}.",
+            self.of_saga(place.saga),
+            place.at + 1,
+        )
+    }
+
     fn effect(self, place: Place<u32>, compensation: bool) -> String {
         let (forward, backward) = self.step(place.step);
         format!("{}{}", if compensation { backward } else { forward }, self.of_saga(place.saga))
