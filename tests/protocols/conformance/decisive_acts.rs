@@ -4,7 +4,7 @@
 use coordinator_core::{
     scenario::{Link, Scenario, entry},
     simulate::simulate,
-    story::{Explanation, with_faults},
+    story::{Explanation, Twins, with_faults},
 };
 
 const TOO_SHORT: &str = "was too short";
@@ -64,6 +64,93 @@ fn a_short_timeout_is_the_cause_in_every_protocol() {
 fn a_vote_that_reaches_the_acceptors_after_a_new_ballot_shows_a_short_timeout() {
     let slow = text("protocol: paxos-commit / slow: participant 3, 10 times");
     assert_told(&slow, &["L's timeout of 60 ticks was too short", "from p3 reached a"], &[]);
+}
+
+#[test]
+fn a_short_timeout_names_slow_work_the_deciding_timer_and_the_first_copy() {
+    for (run, sentence) in [
+        ("2pc / work-ticks: 100", "C's timeout of 60 ticks was too short: p3 was still working"),
+        (
+            "saga-orchestrated / work-ticks: 100",
+            "s1 was still working, and finished only after 110",
+        ),
+        ("paxos-commit / slow: participant 2, 30 times", "L's timeout of 60 ticks was too short"),
+        ("saga-orchestrated / latency: 300", "reached it only after 426 ticks"),
+    ] {
+        assert_told(&text(&format!("protocol: {run}")), &[sentence], &["p2's timeout"]);
+    }
+}
+
+fn faulty(protocol: &str, faults: &[&str]) -> Scenario {
+    with_faults(&text(&format!("protocol: {protocol}")), faults).expect("the faults are valid")
+}
+
+#[test]
+fn a_crash_is_told_with_the_message_that_its_machine_missed() {
+    let leader = faulty("paxos-commit", &["crash L at tick 5 for 20 ticks"]);
+    assert_told(&leader, &["While a1 was down, it missed BEGIN-COMMIT", "What happens"], &[]);
+
+    let crashes = ["crash s2 at tick 0 for 300 ticks", "crash s1 at tick 36 for 300 ticks"];
+    let events = faulty("saga-choreographed / mistake: m21", &crashes);
+    assert_told(&events, &["s2 crashed. While it was down, it missed “T1 done” from s1"], &[]);
+
+    let crashes = ["crash s3 at tick 12 for 80 ticks", "crash O at tick 75 for 80 ticks"];
+    let commands = faulty("saga-orchestrated / mistake: x16", &crashes);
+    assert_told(&commands, &["s3 was down when T3 arrived"], &[]);
+}
+
+#[test]
+fn a_decision_after_a_restart_is_not_taken_for_that_of_the_blocked() {
+    let store = faulty("kv", &["crash T2 at tick 56 for 40 ticks"]);
+    assert_told(&store, &["until T2 restarted with an empty log. T2 then decided to abort."], &[]);
+}
+
+#[test]
+fn a_twin_is_not_blamed_on_a_fault_that_matters_only_later() {
+    let run = faulty("saga-orchestrated", &["isolate s2", "delay T1 to s1 by 150 ticks"]);
+    let [own, _] = Twins::of(&simulate(&run)).expect("step 1 is in doubt").runs;
+    assert!(own.sentence.contains("delayed") && !own.sentence.contains("missed T2"), "{own:?}");
+}
+
+#[test]
+fn the_undo_that_was_never_sent_is_named() {
+    let timed_out = ["sent C1 to s1, but did not send the compensation of step 2."];
+    assert_told(&named("m18-unknown-not-undone"), &timed_out, &[]);
+    assert_told(&named("m20-gives-up"), &["sent C1 to s1, but did not send C2 again."], &[]);
+    assert_told(&named("saga-unknown-outcome"), &[], &["did not send"]);
+}
+
+#[test]
+fn a_crash_before_a_resend_does_not_deny_the_first_send() {
+    let run = text(
+        "protocol: saga-orchestrated / after step 6: crash O / at tick 21: recover O / after step 10: crash O",
+    );
+    assert_told(&run, &["after it sent T1 to s1", "before it sent T1 to s1 again"], &[]);
+}
+
+#[test]
+fn a_short_timeout_is_blamed_if_a_repeat_overtakes_the_reply() {
+    let run = text("protocol: saga-choreographed / latency: 5 to 60 / seed: 3");
+    let late = "the receipt of T2 done from s3 reached it only after 79 ticks";
+    assert_told(&run, &["s2's timeout of 60 ticks was too short", late], &[]);
+}
+
+#[test]
+fn a_timeout_is_not_blamed_for_an_earlier_no_vote() {
+    for protocol in ["2pc", "3pc"] {
+        let settings = "votes: no, yes, yes / slow: participant 2, 20 times";
+        assert_told(
+            &text(&format!("protocol: {protocol} / {settings}")),
+            &[],
+            &["p2's timeout of"],
+        );
+    }
+}
+
+#[test]
+fn work_that_ends_is_not_said_to_start() {
+    let words = ["finishes the work to execute step 1 without saving it yet"];
+    assert_told(&named("m28-undo-overtakes-work"), &words, &["starts to execute"]);
 }
 
 #[test]
@@ -155,7 +242,7 @@ fn a_punctual_message_is_not_called_late() {
 #[test]
 fn an_acknowledgement_is_told_before_it_arrives() {
     let run = text("protocol: 2pc / mistake: m33 / force-ticks: 15");
-    let story = ["had not logged it", "sent ACK to C.", "C received ACK"];
+    let story = ["had not been logged by", "sent ACK to C.", "C received ACK"];
     assert_told(&run, &story, &["still waiting"]);
 }
 

@@ -36,7 +36,10 @@ fn edited(source: &str, edits: &[(&str, &str)]) -> Scenario {
 }
 
 fn check(scenario: &Scenario, settings: &str) -> JobReport {
-    let mut job = Job::check(scenario.clone()).trust_timers(true).set("votes", "all").unwrap();
+    let mut job = Job::check(scenario.clone())
+        .trust_timers(true)
+        .set("votes", "all")
+        .expect("the setting is valid");
     for setting in settings.split_whitespace() {
         let (name, value) = setting.split_once('=').expect("a setting has a value");
         job = job.set(name, value).expect("the setting is valid");
@@ -278,7 +281,10 @@ fn a_record_after_the_acknowledgement_is_named_as_the_reason() {
     let edits = [("  end: end", "  end, noted: end"), (ack, &format!("{ack}    append noted\n"))];
     let story = Explanation::of(&counterexample(&edited(template("2pc"), &edits), "")).to_string();
     assert!(story.contains("has written its last record"), "{story}");
-    assert!(!story.contains("had not logged it"), "{story}");
+    assert!(
+        !story.contains("had not logged it") && !story.contains("had not been logged"),
+        "{story}"
+    );
 }
 
 #[test]

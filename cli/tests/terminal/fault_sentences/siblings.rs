@@ -176,6 +176,27 @@ fn no_example_reverses_a_negation_or_splits_a_group() {
     }
 }
 
+#[test]
+fn no_example_drops_or_replaces_the_moment() {
+    let refusal = |line| with_faults(&run("2pc"), &[line]).unwrap_err();
+    let in_state = refusal("the coordinator crashes in the WAIT state");
+    assert!(in_state.to_lowercase().contains("works is `crash c in state wait`"), "{in_state}");
+
+    for line in [
+        "the coordinator crashes during lunch",
+        "crash p1 when the moon rises",
+        "crash C on receiving YES",
+        "crash C as it commits",
+        "C crashes having logged commit",
+        "the coordinator crashes mid-commit",
+        "crash C between its two sends",
+        "p1 dies upon voting",
+        "C crashes after it logs commit, then p1 crashes 50 ticks later",
+    ] {
+        assert!(!refusal(line).contains("of this kind"), "{}", refusal(line));
+    }
+}
+
 /// The protocol, the earlier line, the refused sentence, and the example in its error.
 const REFUSED: &str = "\
 2pc||delay p1's vote by 100|delay YES from p1 to C by 100 ticks
@@ -188,10 +209,8 @@ const REFUSED: &str = "\
 2pc||p1 is partitioned after it votes|partition p1 from the others after it votes
 2pc||cut the link between C and p2 at tick 20|partition C from p2 at tick 20
 2pc|crash p1 after it votes & |reboot p1|restart p1
-2pc||C crashes after it logs commit, then p1 crashes 50 ticks later|crash p1 after it votes
 saga-orchestrated|shipping refuses & |the refund fails|C1 fails
-saga-orchestrated||duplicate the request to s2|duplicate T2 from O to s2
-saga-choreographed||s2 crashes before it publishes its event|crash s2 at tick 20";
+saga-orchestrated||duplicate the request to s2|duplicate T2 from O to s2";
 
 #[test]
 fn an_error_shows_a_working_sentence_of_the_same_kind() {

@@ -19,7 +19,7 @@ use crate::{
             as_written, link,
             variation::{Faults, differences, is_safe_when_corrected},
         },
-        statement::blocked::{is_broken, repaired_runs},
+        statement::blocked::{broken_guarantee, is_broken, repaired_runs},
     },
     trace::Trace,
 };
@@ -99,8 +99,9 @@ impl Safeguard {
         repaired.retain(|(_, run)| is_broken(run));
         let may_break = is_untested || !repaired.is_empty();
         let harmed = repaired.iter().find(|(_, run)| is_safe_when_corrected(run));
-        let effect = if let Some((repairs, _)) = harmed {
-            &format!("if {repairs}, this run breaks a guarantee")
+        let harmed = harmed.and_then(|(repairs, run)| Some((repairs, broken_guarantee(run)?)));
+        let effect = if let Some((repairs, guarantee)) = harmed {
+            &format!("if {repairs}, this run breaks the guarantee {guarantee}")
         } else if may_break || is_open(trace, &verdict) || early_stop(trace).is_some() {
             "it can break a guarantee, and this run has not finished"
         } else {

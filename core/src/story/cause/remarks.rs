@@ -9,7 +9,10 @@ use crate::{
     fault::Fault,
     protocol::{Decision, Level, OutcomeStatus, Phase, ProcessId, ProcessSet},
     story::{
-        facts::faults::left_down,
+        facts::{
+            events::{crashed, inbox},
+            faults::left_down,
+        },
         statement::{
             Statement,
             disturbance::Disturbance,
@@ -46,14 +49,7 @@ pub(super) fn add<'a>(
         let awaited: Vec<_> = own.filter_map(|found| found.message).collect();
         match &placed.statement {
             Statement::Crashed(crash) => {
-                // It goes without saying that a process that stays down misses its messages.
-                if let Some(lost) = awaited.iter().find(|lost| lost.to == crash.process)
-                    && !left_down(run.trace).contains(lost.to)
-                {
-                    parts.push(missed(run.trace, lost, placed.step));
-                } else {
-                    parts.extend(missed_request(run.trace, crash.process, placed.step));
-                }
+                parts.extend(missed_in_crash(run.trace, &awaited, placed.step));
                 parts.extend(restarted(ProcessSet::one(crash.process)));
             }
             Statement::CrashedTogether(who) => parts.extend(restarted(*who)),
@@ -115,20 +111,43 @@ fn longer_doubt<'a>(trace: &Trace, who: ProcessSet, blocked: u32) -> Option<Stat
     Some(Statement::InDoubt { who, ticks, is_minimum })
 }
 
-/// Returns the first request that a shard or the timestamp service misses after its crash in a
-/// step. A store's own account mentions no messages.
-fn missed_request(trace: &Trace, server: ProcessId, step: u32) -> Option<Statement<'_>> {
-    if Level::of(&trace.setup).is_none() || trace.setup.leaders().contains(server) {
-        return None;
+/// Names the most telling message that a machine misses after its crash in a step: an `awaited`
+/// message, or else the first that the protocol needs and that never arrives.
+fn missed_in_crash<'a>(
+    trace: &'a Trace,
+    awaited: &[&'a MessageView],
+    crash: u32,
+) -> Option<Statement<'a>> {
+    let victims = crashed(trace.events_of(crash));
+    // It goes without saying that a process that stays down misses its messages.
+    let restarted = victims.without(left_down(trace));
+    if let Some(lost) = awaited.iter().find(|lost| restarted.contains(lost.to)) {
+        return Some(missed(trace, lost, crash));
     }
-    let lost = lost_in_outage(trace, server, step).find(|lost| lost.phase != Phase::Decision)?;
-    Some(missed(trace, lost, step))
+
+    let is_store = Level::of(&trace.setup).is_some();
+    let is_telling = |lost: &&MessageView| {
+        // A store's own account mentions no messages, so any request to a server is news.
+        if is_store {
+            return !trace.setup.leaders().contains(lost.to) && lost.phase != Phase::Decision;
+        }
+        let is_routine =
+            matches!(lost.phase, Phase::Acknowledgement | Phase::Receipt | Phase::Recovery);
+        let mut received = inbox(trace, lost.to, trace.len());
+        !is_routine
+            && restarted.contains(lost.to)
+            && !received.any(|other| (other.from, &other.name) == (lost.from, &lost.name))
+    };
+    let lost = victims.into_iter().flat_map(|victim| lost_in_outage(trace, victim, crash));
+    Some(missed(trace, lost.filter(is_telling).min_by_key(|lost| lost.sent_in)?, crash))
 }
 
 /// Names a message that its receiver missed after the step `crash`, with every sender of an equal one.
 fn missed<'a>(trace: &Trace, lost: &'a MessageView, crash: u32) -> Statement<'a> {
     let equal = lost_in_outage(trace, lost.to, crash).filter(|other| other.name == lost.name);
-    Statement::Missed(&lost.name, equal.map(|other| other.from).chain([lost.from]).collect())
+    let from = equal.map(|other| other.from).chain([lost.from]).collect();
+    let who = (crashed(trace.events_of(crash)).len() > 1).then_some(lost.to);
+    Statement::Missed { who, name: &lost.name, from }
 }
 
 /// Returns the messages that reach a process between the step `crash` and its next restart.

@@ -325,7 +325,9 @@ fn never_asked<'a>(
     if has_arrived(trace, who, name) || effects.contains(&job) {
         return None;
     }
-    Some(Fact::NeverAsked { who, name, job })
+    let mut copies = trace.messages.iter().filter(|sent| sent.to == who && sent.name == name);
+    let was_down = copies.any(|sent| matches!(sent.fate, Fate::Lost(_, Loss::ReceiverDown)));
+    Some(Fact::NeverAsked { who, name, job, was_down })
 }
 
 /// Returns whether a process receives a message of this name at any time in the run.

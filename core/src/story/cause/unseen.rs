@@ -7,6 +7,7 @@ use crate::{
     analysis::verdict::Verdict,
     event::Event,
     protocol::ProcessSet,
+    simulate::simulate_prefix,
     story::{
         beats::Beat,
         statement::{Statement, consensus::Fact},
@@ -14,13 +15,15 @@ use crate::{
     trace::Trace,
 };
 
-/// Returns the sentences of a run's cause that describe its first `cursor` steps, except those
+/// Returns the sentences of the cause of a run's first `cursor` steps, except those
 /// about the observers themselves.
 pub(crate) fn sentences(trace: &Trace, observers: ProcessSet, cursor: u32) -> Vec<String> {
+    // A cause of the whole run could blame a fault that has done nothing yet.
+    let trace = &simulate_prefix(&trace.scenario, cursor);
     let is_unseen = |placed: &&Placed<'_>| {
         let mut actors = trace.events_of(placed.step).iter().filter_map(Event::process);
         let is_own = actors.any(|id| observers.contains(id));
-        placed.step < cursor && is_news(&placed.statement, observers, is_own)
+        is_news(&placed.statement, observers, is_own)
     };
 
     let verdict = Verdict::at(trace, trace.len());

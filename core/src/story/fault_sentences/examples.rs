@@ -42,7 +42,7 @@ fn works(phrase: &str, run: &Scenario) -> bool {
 }
 
 /// Appends a sentence for the kind of fault that a line suggests to its error. The sentence keeps the
-/// processes of the line, and its moment if that works.
+/// processes of the line and its moment, because a fault at another moment is another experiment.
 pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<String> {
     let (text, setup) = (spaced(line), run.setup());
     let all: Vec<&str> = text.split_whitespace().take(grammar::MAX_WORDS).collect();
@@ -58,7 +58,14 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
         None => (words, String::new()),
     };
 
-    let start = (0..words.len()).find(|at| grammar::begins_moment(words, *at));
+    let begins_moment = |at: &usize| {
+        let word = words[*at];
+        let is_about_crash = has_any(&words[..*at], "crash|crashes|crashed|kill|dies");
+        grammar::begins_moment(words, *at)
+            || is_any(word, "in|during|until|midway|halfway|upon|having")
+            || (is_about_crash && (is_any(word, "on|as|between") || word.starts_with("mid")))
+    };
+    let start = (0..words.len()).find(begins_moment);
     let (fault, moment) = words.split_at(start.unwrap_or(words.len()));
     // The forms cannot express failed work, a negation or a group.
     if has_any(fault, "fails|failed|except|but|not|never|doesn't|don't|didn't|won't")
@@ -87,19 +94,34 @@ pub(super) fn of_same_kind(why: &str, line: &str, run: &Scenario) -> Option<Stri
         .replace("{p}", setup.name(first))
         .replace("{q}", second.map_or("the others", |id| setup.name(id)));
 
-    let own = joined(moment.split(|word| is_any(word, ",|and")).next()?);
-    let tick = format!("at tick {}", number.unwrap_or(20));
-    let usual = if number.is_some() { tick.as_str() } else { "after it votes" };
+    let moments = moments(moment.split(|word| is_any(word, ",|and")).next()?, number);
     let mut examples = Vec::from([example.clone()]);
     examples.extend(run.info().timers.iter().map(|timer| example.replace("{t}", &timer.awaits)));
     examples.dedup();
     let (examples, length) = (&examples, &length);
-    let mut sentences = [own.as_str(), usual, &tick].into_iter().flat_map(|moment| {
+    let mut sentences = moments.iter().flat_map(|moment| {
         examples.iter().map(move |example| format!("{example}{length} {moment}"))
     });
     let sentence = sentences.find(|sentence| works(sentence, run))?;
     let stop = if why.ends_with('?') { "" } else { "." };
     Some(format!("{why}{stop} One fault of this kind that works is `{}`", sentence.trim_end()))
+}
+
+/// Returns the spellings of the user's moment to try. Only a line without a moment gets another.
+fn moments(own: Words<'_>, number: Option<u16>) -> Vec<String> {
+    if let Some(holes) = capture("in the * state", own).or_else(|| capture("in *", own)) {
+        return Vec::from([joined(own), format!("in state {}", joined(holes[0]))]);
+    }
+    if let Some(holes) = capture("after * tick|ticks", own) {
+        return Vec::from([joined(own), format!("at tick {}", joined(holes[0]))]);
+    }
+    if !own.is_empty() {
+        return Vec::from([joined(own)]);
+    }
+
+    let tick = format!("at tick {}", number.unwrap_or(20));
+    let usual = if number.is_some() { tick.clone() } else { "after it votes".into() };
+    Vec::from([String::new(), usual, tick])
 }
 
 /// Appends the setting that a line describes, such as a slow participant, to its error.

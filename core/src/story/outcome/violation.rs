@@ -15,7 +15,7 @@ use crate::{
             order::{Count, Harm, Order, Stock, is_undone},
             saga::service,
         },
-        words::{MAX_STEPS, agree, group, list, subject},
+        words::{MAX_STEPS, agree, any_of, group, list, subject},
     },
     trace::Trace,
 };
@@ -250,6 +250,9 @@ fn forgotten(trace: &Trace, process: ProcessId, step: u32, in_doubt: ProcessSet)
     let lead = format!("{} forgot its decision, although", setup.display_name(process));
     let unlogged = in_doubt.without(logged);
     if !unlogged.is_empty() {
+        if unlogged.len() > 1 {
+            return format!("{lead} it had not been logged by {}.", any_of(setup, unlogged));
+        }
         return format!("{lead} {} had not logged it.", group(setup, unlogged));
     }
 

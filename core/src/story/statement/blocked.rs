@@ -7,7 +7,7 @@ use alloc::{format, string::String, vec::Vec};
 use missing::Missing;
 
 use crate::{
-    analysis::verdict::{Blocking, Verdict},
+    analysis::verdict::{Blocking, Property, Verdict},
     protocol::{ProcessId, ProcessSet},
     scenario::Fault,
     simulate::early_stop,
@@ -38,14 +38,14 @@ pub(crate) enum Standstill {
     Unfinished(Repairs),
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Obstacle {
     /// Replays show that these repairs end the wait.
     Awaits(Repairs),
     /// These repairs are outstanding, but no replay shows that they end the wait.
     Outstanding(Repairs),
-    /// These repairs are outstanding, and a replay with them violates a property.
-    Harmful(Repairs),
+    /// These repairs are outstanding, and a replay with them violates the property with this title.
+    Harmful(Repairs, String),
 }
 
 /// Some restarts, and perhaps the end of a partition.
@@ -96,7 +96,7 @@ impl Standstill {
     /// among the steps `told` will do.
     pub(crate) fn causes(&self, trace: &Trace, told: &[u32]) -> Vec<u32> {
         use Obstacle::{Awaits, Harmful, Outstanding};
-        let (Self::Blocked(_, Awaits(repairs) | Outstanding(repairs) | Harmful(repairs), _)
+        let (Self::Blocked(_, Awaits(repairs) | Outstanding(repairs) | Harmful(repairs, _), _)
         | Self::Unfinished(repairs)) = self
         else {
             return Vec::new();
@@ -192,9 +192,16 @@ fn orphans(trace: &Trace, verdict: &Verdict) -> Option<ProcessSet> {
 /// Returns whether a replay violates a property. The anomalies that a store's level allows do not
 /// count.
 pub(crate) fn is_broken(replay: &Trace) -> bool {
+    broken_guarantee(replay).is_some()
+}
+
+/// Returns the title of the property for which a replay [is broken](is_broken).
+pub(crate) fn broken_guarantee(replay: &Trace) -> Option<String> {
     let is_store = !replay.setup.script.transactions.is_empty();
-    (!is_store || mistake::has_bug(replay))
-        && Verdict::at(replay, replay.len()).violated().is_some()
+    if is_store && !mistake::has_bug(replay) {
+        return None;
+    }
+    Verdict::at(replay, replay.len()).violated().map(Property::title)
 }
 
 /// Replays a run with all the repairs that it lacks, and then with each one alone. Each replay comes
@@ -217,14 +224,16 @@ pub(crate) fn repaired_runs(trace: &Trace) -> Vec<(String, Trace)> {
 impl Obstacle {
     fn outstanding(all: &[Fault], replayer: &mut Replayer<'_>) -> Self {
         let repairs = Repairs::together(all);
-        let is_harmful =
-            !all.is_empty() && replayer.with_repairs(all).as_ref().is_some_and(is_broken);
-        if is_harmful { Self::Harmful(repairs) } else { Self::Outstanding(repairs) }
+        let replay = if all.is_empty() { None } else { replayer.with_repairs(all) };
+        match replay.as_ref().and_then(broken_guarantee) {
+            Some(guarantee) => Self::Harmful(repairs, guarantee),
+            None => Self::Outstanding(repairs),
+        }
     }
 
-    fn words(self, trace: &Trace) -> String {
+    fn words(&self, trace: &Trace) -> String {
         let setup = &trace.setup;
-        match self {
+        match *self {
             Self::Awaits(repairs) if repairs.are_alternatives => {
                 format!("until {}", repairs.words(trace, Tense::Present))
             }
@@ -235,8 +244,8 @@ impl Obstacle {
                     repairs.words(trace, Tense::Past)
                 )
             }
-            Self::Harmful(repairs) => format!(
-                "{}. If {}, a guarantee would be broken",
+            Self::Harmful(repairs, ref guarantee) => format!(
+                "{}. If {}, the guarantee {guarantee} would be broken",
                 Self::Outstanding(repairs).words(trace),
                 repairs.words(trace, Tense::Past)
             ),

@@ -121,6 +121,7 @@ impl<'a> Crash<'a> {
             after: Moment::after(self.trace, reaction).filter(|moment| !is_lost(moment)),
             before: self.next().map(|(effect, _)| effect.clone()),
             unsent: self.unsent(),
+            is_resend: self.is_resend(),
             is_disk_error: !matches!(fault(self.trace, self.step), Some(Fault::Crash(_))),
             lost: self.lost.iter().map(|(_, name)| *name).collect(),
             others: self.victims().without(ProcessSet::one(self.process)),
@@ -158,6 +159,18 @@ impl<'a> Crash<'a> {
             _ => None,
         };
         self.discarded.iter().filter_map(receiver).collect()
+    }
+
+    /// Returns whether the process had sent that message to one of those receivers before.
+    fn is_resend(&self) -> bool {
+        let Some((Planned::Send { name, .. }, _)) = self.next() else { return false };
+        let receivers = self.unsent();
+        self.trace.messages.iter().any(|sent| {
+            sent.sent_in < self.step
+                && sent.from == self.process
+                && sent.name == *name
+                && receivers.contains(sent.to)
+        })
     }
 
     /// Marks the line after which the process crashed, and the lines of the discarded effects.
@@ -208,6 +221,7 @@ pub(crate) struct Crashed<'a> {
     after: Option<Moment<'a>>,
     before: Option<Planned>,
     unsent: ProcessSet,
+    is_resend: bool,
     is_disk_error: bool,
     /// The unforced records that were lost.
     lost: Vec<&'a str>,
@@ -329,7 +343,8 @@ impl Crashed<'_> {
             Some(Planned::Work(_)) | None => None,
         };
         if let Some(clause) = before {
-            sentence.extend([but, " before ", &clause]);
+            let again = if self.is_resend { " again" } else { "" };
+            sentence.extend([but, " before ", &clause, again]);
         }
 
         if self.is_disk_error {

@@ -13,6 +13,7 @@ use crate::{
         words::{MAX_STEPS, agree, list, message, number, subject},
     },
     trace::Trace,
+    vocabulary::saga::{Call, SagaMessage},
 };
 
 const RETRIABLE: &str = ". The step is retriable, so a refusal counts as a temporary failure";
@@ -42,6 +43,8 @@ pub(crate) enum Fact<'a> {
         name: &'a str,
         had_reply: bool,
         next: Next<'a>,
+        /// The step that may be in effect, but whose compensation is never sent from here on.
+        abandoned: Option<u8>,
     },
     /// A service did not repeat the work for a message that it had handled before, or whose work
     /// `is_running`.
@@ -85,6 +88,8 @@ pub(crate) enum Fact<'a> {
         who: ProcessId,
         name: &'a str,
         job: Job,
+        /// Whether a copy of the message was lost because the service was down.
+        was_down: bool,
     },
     StaysDown {
         who: ProcessId,
@@ -142,8 +147,9 @@ impl Fact<'_> {
             Self::Retried { who, name, had_reply, times } => {
                 retried(trace, who, name, had_reply, times)
             }
-            Self::GaveUp { who, name, had_reply, next } => {
-                gave_up(trace, who, name, had_reply, next)
+            Self::GaveUp { who, name, had_reply, next, abandoned } => {
+                let omission = abandoned.map(|step| unsent_undo(trace, name, step));
+                gave_up(trace, who, name, had_reply, next) + &omission.unwrap_or_default()
             }
             Self::Recognised { who, name, is_running } => {
                 let response = match (is_running, has_events) {
@@ -214,7 +220,13 @@ impl Fact<'_> {
                 label(name),
                 if is_retry { " again" } else { "" }
             ),
-            Self::NeverAsked { who, name, job } => {
+            Self::NeverAsked { who, name, job, was_down: true } if !has_events => format!(
+                "{} was down when {} arrived, so it never {}",
+                actor(who),
+                label(name),
+                job.done(trace)
+            ),
+            Self::NeverAsked { who, name, job, .. } => {
                 let lacks = if has_events { "acts only on" } else { "never got" };
                 format!("{} {lacks} {}, so it never {}", actor(who), label(name), job.done(trace))
             }
@@ -308,6 +320,16 @@ fn gave_up(trace: &Trace, who: ProcessId, name: &str, had_reply: bool, next: Nex
         Next::Park => format!("{start}, and handed the saga to an operator"),
         Next::End => format!("{start}, and ended the saga"),
     }
+}
+
+/// Returns the clause about the compensation of a step that does not follow the timeout of `name`.
+fn unsent_undo(trace: &Trace, name: &str, step: u8) -> String {
+    let is_undo =
+        trace.setup.saga_message(name) == Some(SagaMessage::Command(Call::Compensation(step)));
+    if is_undo {
+        return format!(", but did not send {} again", message(trace, name));
+    }
+    format!(", but did not send {}", call(trace, step, true))
 }
 
 fn nothing_to_undo(trace: &Trace, who: ProcessId, step: u8, guard: Guard) -> String {

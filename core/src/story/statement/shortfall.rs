@@ -9,7 +9,7 @@ use crate::{
     words::counted,
 };
 
-/// A timer that fired before an awaited message arrived.
+/// A timer that fired before the exchange that it waited for could end.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Shortfall<'a> {
     /// The step in which the timer fired.
@@ -18,21 +18,33 @@ pub(crate) struct Shortfall<'a> {
     pub(crate) timer: u8,
     /// The length of the timer.
     pub(crate) ticks: u32,
-    pub(crate) message: &'a MessageView,
-    /// The ticks from the start of the timer until the message arrived.
+    pub(crate) slow: Slow<'a>,
+    /// The ticks from the start of the timer until the message arrived or the work ended.
     pub(crate) needed: u32,
+}
+
+/// The part of an exchange that had not ended when the timer fired.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Slow<'a> {
+    Message(&'a MessageView),
+    /// The local work of this process.
+    Work(ProcessId),
 }
 
 impl Shortfall<'_> {
     pub(crate) fn words(self, trace: &Trace) -> String {
         let name = |id| trace.setup.display_name(id);
-        let receiver = if self.message.to == self.who { "it" } else { name(self.message.to) };
+        let other = |id| if id == self.who { "it" } else { name(id) };
+        let late = match self.slow {
+            Slow::Message(MessageView { name: kind, from, to, .. }) => {
+                format!("{} from {} reached {}", message(trace, kind), name(*from), other(*to))
+            }
+            Slow::Work(id) => format!("{} was still working, and finished", other(id)),
+        };
         format!(
-            "{}'s timeout of {} was too short: {} from {} reached {receiver} only after {}",
+            "{}'s timeout of {} was too short: {late} only after {}",
             name(self.who),
             counted(self.ticks as usize, "tick"),
-            message(trace, &self.message.name),
-            name(self.message.from),
             counted(self.needed as usize, "tick")
         )
     }

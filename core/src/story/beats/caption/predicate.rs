@@ -61,12 +61,7 @@ impl Subject<'_> {
             Action::TimeOut(Some(timer)) => self.timeout(timer),
             Action::TimeOut(None) => format!("wait{s}"),
             Action::Work(work, outcome) => self.work(work, outcome),
-            Action::Unsaved { work, is_saved_later } => {
-                let (one, many) =
-                    if is_saved_later { ("starts", "start") } else { ("tries", "try") };
-                let (verb, object) = work_words(self.trace, self.who, work);
-                format!("{} to {verb} {object}", agree(self.who, one, many))
-            }
+            Action::Unsaved { work, is_saved_later } => self.unsaved(work, is_saved_later),
             Action::Change { saga, step, change } => self.change(saga, step, change),
             Action::SaveKey => format!("log{s} the request's key"),
             Action::Confirm(name) => format!("only confirm{s} {}", label(setup, name)),
@@ -140,6 +135,20 @@ impl Subject<'_> {
             (_, WorkOutcome::Refused) => format!("refuse{s} to {verb} {object}"),
             (_, WorkOutcome::Failed) => format!("fail{s} to {verb} {object}"),
         }
+    }
+
+    fn unsaved(&self, work: Work, is_saved_later: bool) -> String {
+        let (verb, object) = work_words(self.trace, self.who, work);
+        if !is_saved_later {
+            return format!("{} to {verb} {object}", agree(self.who, "tries", "try"));
+        }
+
+        let begins = |event: &Event| matches!(event, Event::WorkBegan { process, work: begun } if self.who.contains(*process) && *begun == work);
+        if self.steps.clone().flat_map(|step| self.trace.events_of(step)).any(begins) {
+            return format!("start{} to {verb} {object}", self.s());
+        }
+        let finishes = agree(self.who, "finishes", "finish");
+        format!("{finishes} the work to {verb} {object} without saving it yet")
     }
 
     fn change(&self, saga: u8, step: u8, change: Change) -> String {

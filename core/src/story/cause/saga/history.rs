@@ -185,7 +185,26 @@ impl<'a> History<'a> {
             None => reaction.decision.map(|_| Next::End)?,
         };
 
-        Some(Fact::GaveUp { who, name, had_reply, next })
+        let goes_on = !had_reply && matches!(next, Next::Send(..) | Next::End);
+        let abandoned = self.abandoned_step(reaction, name).filter(|_| goes_on);
+        Some(Fact::GaveUp { who, name, had_reply, next, abandoned })
+    }
+
+    /// Returns the step of the unanswered command `name`, if the orchestrator sends no compensation
+    /// for that step in this reaction or a later one.
+    fn abandoned_step(&self, reaction: &Reaction<'_>, name: &str) -> Option<u8> {
+        let setup = &self.trace.setup;
+        let SagaMessage::Command(Call::Step(step) | Call::Compensation(step)) =
+            setup.saga_message(name)?
+        else {
+            return None;
+        };
+
+        let undo = Some(SagaMessage::Command(Call::Compensation(step)));
+        let mut later = self.trace.messages.iter().filter(|sent| sent.sent_in >= reaction.step);
+        let is_sent = later
+            .any(|sent| sent.from == reaction.process && setup.saga_message(&sent.name) == undo);
+        (!is_sent).then_some(step)
     }
 
     /// Recognises a service that answers a command or an event without working.
