@@ -28,7 +28,7 @@ use crate::{
     answer::{Problem, note, warn},
     lab,
 };
-pub(crate) use advice::{advice, launch, misplaced};
+pub(crate) use advice::{advice, definition_in_code, launch, misplaced};
 pub(crate) use file::{bytes, warn_of_ignored_lines};
 pub(crate) use link::{instead_of_file, refuse_settings};
 pub(crate) use pasted::Pasted;
@@ -329,7 +329,10 @@ fn from_file(path: &str) -> Result<Input, Problem> {
         _ if FenceError::of(&text).is_some() => why,
         Kind::Lab => lab::mistakes(&name, &errors),
         Kind::Scenario => why,
-        other => misplaced(path, other).unwrap_or(why),
+        other => match definition_in_code(other, &text) {
+            Some(error) => Problem::new(format_args!("{name}: line {}: {error}", error.line)),
+            None => misplaced(path, other).unwrap_or(why),
+        },
     })?;
     lab::warn_of_overrides(&name, &program);
     let run = Draft::of_program(&program, PARTICIPANTS).build();

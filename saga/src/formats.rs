@@ -63,7 +63,10 @@ pub(crate) fn read_with_answers(
     }
 
     let format = roots.iter().find_map(detect).map(Importer::format);
-    let format = format.ok_or_else(|| explain(unsupported::unknown(first.line)))?;
+    let unknown = || {
+        unsupported::embedded_definition(source).unwrap_or_else(|| unsupported::unknown(first.line))
+    };
+    let format = format.ok_or_else(|| explain(unknown()))?;
 
     let mut machines: Vec<Imported> = Vec::new();
     for root in &roots {

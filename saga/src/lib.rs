@@ -81,5 +81,5 @@ pub use review::{
 pub use sarif::{SarifLog, sarif};
 pub use shared::Attachment;
 pub use templates::{TEMPLATES, Template};
-pub use unsupported::is_unsupported_format;
+pub use unsupported::{embedded_definition, is_unsupported_format};
 pub use yaml::{MAX_BYTES, MAX_COPIES, MAX_DEPTH, decode};

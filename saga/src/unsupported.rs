@@ -10,6 +10,27 @@ pub fn is_unsupported_format(source: &str) -> bool {
     by_text(source).is_some()
 }
 
+/// Returns the advice for a text that is no definition itself, if it contains a Step Functions
+/// definition. The line is that of `StartAt`.
+#[doc(hidden)] // Only for the CLI and the web app.
+pub fn embedded_definition(text: &str) -> Option<Error> {
+    let line_of = |key| (1..).zip(text.lines()).find(|(_, line)| has_whole_key(line, key));
+    let (line, _) = line_of("StartAt")?;
+    let advice = "a Step Functions definition starts here, but it is not read inside other code or \
+        data: check the definition alone, as JSON or YAML";
+    (line_of("States").is_some() && line_of("Type").is_some()).then(|| Error::new(line, 0, advice))
+}
+
+/// Returns whether a word, and not just the end of a longer name, is followed by `:` or `=`.
+fn has_whole_key(line: &str, key: &str) -> bool {
+    line.match_indices(key).any(|(at, _)| {
+        let before = &line[..at];
+        let after = line[at + key.len()..].trim_start_matches(['"', '\'', '\\', ' ', '\t']);
+        !before.ends_with(|letter: char| letter.is_alphanumeric() || letter == '_')
+            && after.starts_with([':', '='])
+    })
+}
+
 /// Recognises a file that is not YAML or JSON by its text.
 pub(crate) fn by_text(source: &str) -> Option<Error> {
     let line_of = |text: &str| {

@@ -18,6 +18,13 @@ pub(crate) fn misplaced(path: &str, kind: Kind) -> Option<Problem> {
     Some(Problem::new(format_args!("{} is {kind}: {advice}", file::name(path))))
 }
 
+/// Returns the error for source code that contains a Step Functions definition. The advice for code
+/// would have the function around it checked instead.
+pub(crate) fn definition_in_code(kind: Kind, text: &str) -> Option<coordinator_saga::Error> {
+    let is_code = matches!(kind, Kind::Code(_) | Kind::OtherCode);
+    coordinator_saga::embedded_definition(text).filter(|_| is_code)
+}
+
 /// Returns a clause that says what to do with a file, or `None` if its kind is unknown.
 pub(crate) fn advice(path: &str, kind: Kind) -> Option<String> {
     let file = argument(path);

@@ -185,6 +185,9 @@ impl<'a> Source<'a> {
             if kind == Kind::SagaDefinition {
                 return None;
             }
+            if let Some(error) = input::definition_in_code(kind, &self.text) {
+                return Some(error);
+            }
             let advice = input::advice(self.file, kind)?;
             Some(Error::new(0, 0, format!("this is {kind}: {advice}")))
         };

@@ -216,3 +216,20 @@ fn the_link_of_any_page_gets_an_answer() {
         say(&[group, "check", &design_link()]).is_refused_with(&["`coordinator check LINK`"]);
     }
 }
+
+#[test]
+fn a_definition_inside_code_is_named_by_its_line() {
+    let code = "import json\n\ndef create():\n    return json.dumps({\n        'StartAt': 'A', 'States': {'A': {'Type': 'Succeed'}}})\n";
+    let path = file("definition-in-code.py", code.as_bytes());
+    for verb in [&["check"][..], &["saga", "check"]] {
+        let error = say(&[verb, &[&*path]].concat()).exits(2).err;
+        assert!(error.contains("5: a Step Functions definition starts here"), "{error}");
+    }
+}
+
+#[test]
+fn a_name_that_ends_like_a_key_is_no_definition() {
+    let code = "const jobStartAt = Date.now();\nconst validStates = ['a'];\nconst jobType = 1;\n";
+    let error = say(&["check", &file("no-definition.js", code.as_bytes())]).exits(2).err;
+    assert!(!error.contains("Step Functions definition starts"), "{error}");
+}

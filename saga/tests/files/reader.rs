@@ -187,6 +187,11 @@ fn other_formats_are_named() {
         ("specVersion: '0.8'\nstates: [{name: A}]", 1, "Serverless Workflow is not supported"),
         ("document: {dsl: 1.0.0}\ndo: []", 1, "Serverless Workflow is not supported"),
         ("\nresource \"aws_sfn_state_machine\" \"a\" {\n  name = \"a\"\n}", 2, "Terraform"),
+        (
+            "shop:\n  order:\n    StartAt: A\n    States: {A: {Type: Succeed}}\n",
+            3,
+            "check the definition alone",
+        ),
         ("import * as sfn from 'aws-cdk-lib/aws-stepfunctions';", 1, "cdk synth"),
         ("Dear reader", 1, "expected a saga file"),
     ] {
