@@ -229,8 +229,9 @@ impl Job {
     pub fn finish_task(&self, replies: &[String]) -> Result<TaskReport, Error> {
         match (self.finish(replies)?, self.report.clone()) {
             (Outcome::Task(_), Some(mut report)) => {
-                if let Some(logs) = self.session.program().log_bound() {
-                    report.bounds = format!("{} {}", report.bounds, sentence(logs));
+                if let Some(Error(logs)) = self.session.program().log_bound().map(sentence) {
+                    report.bounds = format!("{} {logs}", report.bounds);
+                    report.exclusions.push(logs);
                 }
                 let source = self.session.program().source();
                 if source.is_some_and(|source| source.language == "javascript") {

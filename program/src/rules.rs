@@ -40,10 +40,10 @@ pub(crate) use clock::caveat as clock_caveat;
 pub(crate) use lines::Marking;
 pub use lines::{LineStatus, MarkedLine};
 pub(crate) use probe::{Coverage, LONG_LOG, MAX_RESTARTS, Probe, RoleCoverage};
-use process::Watched;
+use process::{Process, Watched};
 use reaction::Breach;
 pub use report::BrokenRule;
-pub(crate) use runs::{JudgedRun, RunSearch, error_in_run, first_in_run, rule_of_error};
+pub(crate) use runs::{JudgedRun, RunSearch, cause_of_error, first_in_run, rule_of_error};
 
 /// The task in which processes crash, but no message is lost or repeated.
 const STORE_TASK: u8 = 5;
@@ -90,6 +90,11 @@ impl Step {
 
     fn is_restart(&self) -> bool {
         self.input.get("boot").is_some()
+    }
+
+    /// Returns whether this is the boot before the transaction, which no crash has caused.
+    fn is_first_start(&self) -> bool {
+        self.is_restart() && self.before.process == Process::default()
     }
 }
 

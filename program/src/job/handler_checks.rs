@@ -39,6 +39,8 @@ pub(super) struct HandlerChecks {
     pub(super) warning: Option<BrokenRule>,
     /// A sentence about the inputs that the rules were checked on.
     pub(super) bounds: Option<String>,
+    /// A sentence for each kind of input that the rules were not checked on.
+    pub(super) exclusions: Vec<String>,
     /// A sentence about a timer whose handler no rule has judged.
     pub(super) timer_caveat: Option<String>,
     /// The coverage of the probe, and whether it has ended without finding a broken rule.
@@ -206,6 +208,7 @@ impl HandlerChecks {
         }
 
         self.bounds = Some(bounds(probe, &rules::scope(number, sizes))?);
+        self.exclusions = exclusions(probe);
         self.gaps = gaps(probe);
         if probe.untried.is_empty() && probe.varied.is_empty() && !probe.is_cut_off {
             return Ok(Break(graded(None)));
@@ -241,7 +244,7 @@ impl HandlerChecks {
         let run = &grade.run.as_ref()?.scenario;
         let judged = JudgedRun::new(session, task, run)?;
         let cause =
-            rules::error_in_run(session, task, run).or_else(|| judged.cause(session, hinted));
+            rules::cause_of_error(session, task, run).or_else(|| judged.cause(session, hinted));
         let is_explained = cause.is_some();
 
         let (finding, link) = cause.or_else(|| judged.earliest(session))?;
@@ -298,6 +301,24 @@ fn gaps(probe: &Probe) -> Vec<String> {
         gaps.push(" The program has too many states for every sequence of inputs. Give each variable a maximum.".into());
     }
     gaps
+}
+
+/// Returns the parts of [`bounds`] that this program has caused, apart from a timer, which has a
+/// caveat.
+fn exclusions(probe: &Probe) -> Vec<String> {
+    let mut exclusions = Vec::new();
+    if probe.is_cut_off {
+        exclusions.push("The rules were checked only on the shortest sequences of inputs.".into());
+    }
+
+    let extended: Vec<_> = probe.untried.union(&probe.varied).copied().collect();
+    if !extended.is_empty() {
+        exclusions.push(format!(
+            "The program adds fields to {}, so the rules were checked only with the contents seen in runs.",
+            listed(&extended, "and")
+        ));
+    }
+    exclusions
 }
 
 /// Describes what a pass covers, or returns an error if that is nothing.

@@ -20,6 +20,10 @@ use crate::{
 /// The number of slices after which one check is slow, which is a few seconds of work.
 const PATIENCE: u32 = 1_000;
 
+/// The end of the description of a rule whose breach has done no harm in any search.
+const DEPARTURE: &str = "This task requires the behaviour that the rule describes. The searches \
+    found no run in which your code does harm, but they cover only a few processes and faults.";
+
 /// The results of a task's checks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskOutcome {
@@ -41,6 +45,12 @@ pub struct TaskReport {
     pub outcome: TaskOutcome,
     /// The [bounds](Task::bounds) of the checks.
     pub bounds: String,
+    /// The first sentence of `bounds`, which states the sizes and the faults of the searches.
+    #[serde(default)]
+    pub bounds_summary: String,
+    /// A sentence for each limit in `bounds` that applies to this program but not to every other.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exclusions: Vec<String>,
     /// The program's own error, with its process and line, if that is why a check has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
@@ -86,6 +96,20 @@ impl TaskReport {
 fn is_hint_of_course(text: &str) -> bool {
     let hints = Task::all().iter().flat_map(|task| &task.hints);
     hints.flat_map(|hint| [&hint.nudge, &hint.point, &hint.act]).flatten().any(|own| own == text)
+}
+
+/// Returns whether a broken rule is all that is wrong: every other check of this program has run
+/// and passed. An error is never just a departure from the specification.
+fn is_departure(task: &Task, rule: &BrokenRule, checks: &[CheckOutcome]) -> bool {
+    // A teacher's task may have no check that looks for harm.
+    let searches_for_harm = task.checks.iter().any(|check| {
+        let is_exhaustive = matches!(check.method(), Ok(Some(Method { runs: Runs::All, .. })));
+        is_exhaustive && !check.finds && !check.baseline
+    });
+    let mut own = checks.iter().filter(|check| !check.baseline);
+    searches_for_harm
+        && !rule.is_error
+        && own.all(|it| it.result == CheckResult::Passed || it.breaks_only_a_rule())
 }
 
 /// The result of one check of a task.
@@ -175,8 +199,8 @@ impl TaskRun {
         })
     }
 
-    /// Returns the bounds of the checks, without the directed scenarios that did not occur.
-    fn bounds(&self, grades: &[Grade]) -> String {
+    /// Returns the bounds of the searches, without the directed scenarios that did not occur.
+    fn bounds_summary(&self, grades: &[Grade]) -> String {
         let checks = self.task.checks.iter().zip(grades);
         let is_void = |(check, grade): &(&TaskCheck, &Grade)| {
             let is_directed =
@@ -184,8 +208,7 @@ impl TaskRun {
             is_directed && grade.mark == Mark::Passed && grade.why.is_some()
         };
         let checks = checks.filter(|it| !is_void(it)).map(|it| it.0.clone()).collect();
-        let searches = Task { checks, ..self.task.clone() }.bounds();
-        [searches].into_iter().chain(self.handlers.bounds.clone()).collect::<Vec<_>>().join(" ")
+        Task { checks, ..self.task.clone() }.bounds()
     }
 
     pub(super) fn progress(&self) -> JobProgress {
@@ -251,16 +274,28 @@ impl TaskRun {
         let has = |mark| grades.iter().any(|it| it.mark == mark);
         let passed = has(Mark::Passed) && !has(Mark::Failed) && !has(Mark::Inconclusive);
         let checks = self.task.checks.iter().zip(&grades);
-        let checks = checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
+        let checks: Vec<_> =
+            checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
+
         let broken_rule = self.handlers.broken_rule.clone();
-        let broken_rule = broken_rule.or_else(|| rule_of_error(session, &self.task, &grades));
+        let mut broken_rule = broken_rule.or_else(|| rule_of_error(session, &self.task, &grades));
+        if let Some(rule) =
+            broken_rule.as_mut().filter(|rule| is_departure(&self.task, rule, &checks))
+        {
+            rule.what = format!("{} {DEPARTURE}", rule.what);
+        }
         let error = broken_rule.as_ref().and_then(|rule| rule.error.clone()).or_else(|| {
             let is_error = |grade: &&Grade| grade.mark == Mark::Failed && grade.because == "RUNS";
             grades.iter().find(is_error)?.why.clone()
         });
+
+        let bounds_summary = self.bounds_summary(&grades);
+        let bounds = [&bounds_summary].into_iter().chain(&self.handlers.bounds);
         Ok(Some(TaskReport {
             outcome: TaskOutcome { number: self.task.number, passed, checks },
-            bounds: self.bounds(&grades),
+            bounds: bounds.cloned().collect::<Vec<_>>().join(" "),
+            bounds_summary,
+            exclusions: self.handlers.exclusions.clone(),
             error,
             broken_rule,
             warning: self.handlers.warning.clone(),

@@ -28,7 +28,8 @@ pub struct MarkedLine {
     /// If the line was not reached, the id of the broken line that is most likely in the way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waits_for: Option<String>,
-    /// Whether the line was not reached in all of its cases, but holds in those that were.
+    /// Whether the line was not reached in all of its cases, but holds in those that were, and the
+    /// program has had an effect that the line requires.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_right_so_far: bool,
     /// If the line is broken, a reaction that breaks it. Only the task's own
@@ -143,10 +144,9 @@ impl Marking {
             coverage.filter(|it| !line.rules.iter().any(|id| it.undecided.contains(&**id)));
         let is_tried =
             coverage.is_some_and(|it| it.is_clean() || required::are_tried(self.task, line, it));
-        let is_begun = coverage.is_some_and(|coverage| {
-            let cases = required::cases(self.task, line);
-            cases.iter().any(|(rule, case)| coverage.has_applied(rule, case))
-        });
+        // Applying a rule is not enough, because an empty handler obeys every prohibition.
+        let is_begun =
+            coverage.is_some_and(|it| line.rules.iter().any(|id| it.served.contains(&**id)));
 
         let (status, waits_for) = if broken_rule.is_some() {
             (LineStatus::Broken, None)

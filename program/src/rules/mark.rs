@@ -5,6 +5,7 @@
 //! line at all. The choice therefore compares the wrong reaction with other reactions of the same
 //! process, which the rules also judge.
 
+mod near_miss;
 mod outline;
 mod path;
 
@@ -23,6 +24,7 @@ use super::{
     slip::{OF_STATE, UNKNOWN_NAME},
 };
 use crate::{Language, Session, Task};
+use near_miss::NearMiss;
 use outline::{Function, Line, literals};
 pub(super) use path::line_of;
 use path::{Behaviour, Fault, Path};
@@ -39,6 +41,14 @@ pub(super) struct Mark<'a> {
     pub(super) skipped: Option<u32>,
     /// The learner's other functions that the handler has called in that reaction.
     pub(super) others: Vec<&'a str>,
+    /// The string in `line` that is probably misspelt, if that is why the line is marked.
+    pub(super) near_miss: Option<NearMiss<'a>>,
+}
+
+impl<'a> Mark<'a> {
+    const fn at(function: Option<&'a str>, line: Option<u32>) -> Self {
+        Self { function, line, skipped: None, others: Vec::new(), near_miss: None }
+    }
 }
 
 /// The functions of a program.
@@ -98,6 +108,12 @@ impl<'a> Code<'a> {
         let effect = finding.breach.effect.and_then(|at| effects_of(reply).get(at));
         let wrong = effect.or_else(|| reply.get("error").map(|_| reply)).and_then(line_of);
 
+        // An error knows its own line, and a warning is no reason to suspect a slip.
+        let is_silent = reply.get("error").is_none() && !finding.breach.is_warning;
+        if is_silent && let Some(mark) = self.near_miss(session, finding) {
+            return Some(mark);
+        }
+
         let mut mark = None;
         if !self.functions.is_empty() {
             session.replies().speculate_aside(&mut || {
@@ -111,8 +127,7 @@ impl<'a> Code<'a> {
                 Some(effect) if step == last => effect,
                 _ => &finding.history[step].reply,
             };
-            let function = self.function_of(place);
-            Some(Mark { function, line: line_of(place), skipped: None, others: Vec::new() })
+            Some(Mark::at(self.function_of(place), line_of(place)))
         })
     }
 }
@@ -208,6 +223,7 @@ impl<'a, 'b> Inquiry<'a, 'b> {
             line: condition.or(line),
             skipped: condition.and(line),
             others: others.map(|other| name(*other)).collect(),
+            near_miss: None,
         }
     }
 

@@ -272,10 +272,11 @@ impl Probe {
         let undecided = judgement.offence().cloned().filter(|_| {
             self.samples.is_none() && self.depends_on_bodies(session, search, (index, &input))
         });
-        let Judgement { applied, breaches } = judgement;
+        let Judgement { applied, served, breaches } = judgement;
 
         let coverage = self.coverage_of(search);
         coverage.note((&before, &watched), allowed, applied);
+        coverage.served.extend(served);
         coverage.is_partial |= is_wrong;
         coverage.undecided.extend(undecided.as_ref().map(|breach| breach.rule));
 

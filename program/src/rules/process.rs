@@ -103,6 +103,8 @@ pub(super) fn effects_of(reply: &Value) -> &[Value] {
 #[derive(Default)]
 pub(super) struct Judgement {
     pub(super) applied: Vec<&'static str>,
+    /// The rules for which the reaction has a required effect.
+    pub(super) served: Vec<&'static str>,
     pub(super) breaches: Vec<Breach>,
 }
 
@@ -240,6 +242,7 @@ impl Watched {
             reaction.breaches = vec![Breach::of_error(reaction.handled.unwrap_or(NOTHING_ELSE))];
         }
         self.monitor = (reaction.is_specified && !has_failed).then_some(monitor);
-        Judgement { applied: reaction.applied, breaches: reaction.breaches }
+        let Reaction { applied, served, breaches, .. } = reaction;
+        Judgement { applied, served, breaches }
     }
 }

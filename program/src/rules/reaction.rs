@@ -91,6 +91,8 @@ pub(super) struct Reaction<'a> {
     pub(super) breaches: Vec<Breach>,
     /// The rules that have been applied, whether or not they are broken.
     pub(super) applied: Vec<&'static str>,
+    /// The rules for which the handler has had a required effect.
+    pub(super) served: Vec<&'static str>,
     /// The rule that the input is about.
     pub(super) handled: Option<&'static str>,
     /// Whether the specification determines what the process must do from now on.
@@ -118,6 +120,7 @@ impl<'a> Reaction<'a> {
             after,
             breaches: Vec::new(),
             applied: Vec::new(),
+            served: Vec::new(),
             handled: None,
             is_specified: true,
             is_cycle: false,
@@ -210,6 +213,12 @@ impl<'a> Reaction<'a> {
         self.breaches.iter().any(|breach| !breach.is_warning)
     }
 
+    /// Notes that the selected rule requires an effect, if the handler has had that effect.
+    fn credit(&mut self, effect: Option<usize>) -> &mut Self {
+        self.served.extend(effect.map(|_| self.rule));
+        self
+    }
+
     /// Records a breach of the selected rule.
     pub(super) fn breaks(&mut self, effect: Option<usize>, must: impl Into<String>) -> &mut Self {
         self.breaches.push(self.breach(effect, must.into()));
@@ -282,13 +291,12 @@ impl<'a> Reaction<'a> {
 
     pub(super) fn sends_with(&mut self, to: &str, kind: &str, fields: &Value) -> &mut Self {
         let is_kind = |it: &Value| kind_of(&it["body"]) == kind;
-        if self
-            .find(|it| it["dest"] == to && is_kind(it) && has_fields(&it["body"], fields))
-            .is_none()
-        {
+        let sent =
+            self.find(|it| it["dest"] == to && is_kind(it) && has_fields(&it["body"], fields));
+        if sent.is_none() {
             self.breaks(self.find(is_kind), format!("send {} to {to}", label(kind, fields)));
         }
-        self
+        self.credit(sent)
     }
 
     pub(super) fn sends_to_all(
@@ -297,11 +305,11 @@ impl<'a> Reaction<'a> {
         kind: &str,
     ) -> &mut Self {
         let missed: Vec<_> = to.into_iter().filter(|to| !self.has_sent(to, kind)).collect();
-        if !missed.is_empty() {
-            let effect = self.find(|it| kind_of(&it["body"]) == kind);
-            self.breaks(effect, format!("send {kind} to {}", listed(&missed, "and")));
+        let effect = self.find(|it| kind_of(&it["body"]) == kind);
+        if missed.is_empty() {
+            return self.credit(effect);
         }
-        self
+        self.breaks(effect, format!("send {kind} to {}", listed(&missed, "and")))
     }
 
     pub(super) fn never_sends(&mut self, kinds: &[&str]) -> &mut Self {
@@ -328,10 +336,9 @@ impl<'a> Reaction<'a> {
     }
 
     pub(super) fn writes(&mut self, kind: &str) -> &mut Self {
-        if self.written(kind).is_some() {
-            self
-        } else {
-            self.breaks(None, format!("write `{kind}`"))
+        match self.written(kind) {
+            None => self.breaks(None, format!("write `{kind}`")),
+            effect => self.credit(effect),
         }
     }
 
@@ -361,18 +368,18 @@ impl<'a> Reaction<'a> {
             let when =
                 first.map(|it| format!(" before it sends {}", kind_of(&self.effects[it]["body"])));
             let must = format!("force `{}`{}", label(record, fields), when.unwrap_or_default());
-            self.lacks(Lack::Record, self.written(record).or(first), &must);
+            return self.lacks(Lack::Record, self.written(record).or(first), &must);
         }
-        self
+        self.credit(self.written(record))
     }
 
     pub(super) fn performs(&mut self, work: &str, step: Option<usize>) -> &mut Self {
         let started = self.effects.iter().filter(|it| it.get("perform").is_some());
+        let effect = self.find(|it| it.get("perform").is_some());
         match started.collect::<Vec<_>>()[..] {
-            [it] if it["perform"] == work && it["step"] == json!(step) => self,
+            [it] if it["perform"] == work && it["step"] == json!(step) => self.credit(effect),
             _ => {
                 let step = step.map(|it| format!(" with the step {it}")).unwrap_or_default();
-                let effect = self.find(|it| it.get("perform").is_some());
                 self.breaks(effect, format!("perform `{work}`{step}, once"))
             }
         }
@@ -409,7 +416,7 @@ impl<'a> Reaction<'a> {
     /// Requires that a timer is running when the handler ends.
     pub(super) fn waits(&mut self) -> &mut Self {
         if !self.after.timers.is_empty() {
-            return self;
+            return self.credit(self.find(|it| it.get("arm").is_some()));
         }
         self.lacks(Lack::Timer, self.find(|it| it.get("disarm").is_some()), "leave a timer running")
     }

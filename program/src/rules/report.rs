@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::{
     Finding, Step,
     body::{kind_of, label, literal, plain, record_of},
-    mark::{Code, line_of},
+    mark::{Code, Mark, line_of},
     process::effects_of,
     reaction::Breach,
     slip::{OF_STATE, UNKNOWN_NAME},
@@ -139,7 +139,8 @@ impl Writer<'_> {
 
     /// Returns a sentence about a reaction, with the line and the function of each effect if
     /// `with_lines` is set.
-    fn reaction(&self, Step { input, reply, .. }: &Step, with_lines: bool) -> String {
+    fn reaction(&self, step: &Step, with_lines: bool) -> String {
+        let reply = &step.reply;
         // The line of an error may be in any function.
         let handler = if reply.get("error").is_some() { None } else { self.function(reply) };
 
@@ -174,7 +175,12 @@ impl Writer<'_> {
             None => listed(&effects, "and"),
         };
         let subject = handler.map_or_else(|| "its handler".into(), |it| format!("`{it}`"));
-        format!("When {} {}, {subject} {did}.", self.name, self.input(input))
+        let input = if step.is_first_start() {
+            "started with an empty log".into()
+        } else {
+            self.input(&step.input)
+        };
+        format!("When {} {input}, {subject} {did}.", self.name)
     }
 
     /// Describes a timeout that has left the variables wrong for the `next` reaction or a later one.
@@ -254,14 +260,10 @@ impl Finding {
         let rule = self.blamed_rule();
         let mut what = format!("{} {}", writer.reaction(last, true), demand(&self.breach));
         let slip_line = mark.line.filter(|_| is_unlocated(&last.reply));
-        if let Some(line) = line_of_error(&last.reply).filter(|line| Some(*line) != mark.line) {
-            what = format!("{what} The error came from line {line}.");
+        for remark in remarks_on_lines(&mark, &last.reply) {
+            what = format!("{what} {remark}");
         }
-        if let Some(line) = mark.skipped {
-            what =
-                format!("{what} Line {line} did not run, so check the conditions that lead to it.");
-        }
-        if let Some(restart) = restart {
+        if let Some(restart) = restart.filter(|_| mark.near_miss.is_none()) {
             let log = writer.input(&earlier[restart].input);
             what = format!(
                 "{what} The check found this only after a restart, so something was probably not saved or not restored. It {log}."
@@ -306,6 +308,24 @@ impl Finding {
             error: writer.error(&last.reply, slip_line),
         })
     }
+}
+
+/// Returns the sentences that point to lines of the code.
+fn remarks_on_lines(mark: &Mark<'_>, reply: &Value) -> Vec<String> {
+    let mut remarks = Vec::new();
+    if let Some(line) = line_of_error(reply).filter(|line| Some(*line) != mark.line) {
+        remarks.push(format!("The error came from line {line}."));
+    }
+    if let Some(line) = mark.skipped {
+        remarks.push(format!("Line {line} did not run, so check the conditions that lead to it."));
+    }
+    if let (Some(line), Some(miss)) = (mark.line, &mark.near_miss) {
+        let (written, name) = (miss.written, &miss.name);
+        remarks.push(format!(
+            "Line {line} tests for `{written}`, which is not declared. Did you mean `{name}`?"
+        ));
+    }
+    remarks
 }
 
 /// Returns the sentence that says what the reaction should have been.

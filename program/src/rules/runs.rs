@@ -16,11 +16,14 @@ use serde_json::{Value, json};
 
 use super::{
     Finding, MAX_STEPS, Probe, Step,
-    process::Watched,
+    process::{Watched, effects_of},
     reaction::{Breach, NOTHING_ELSE},
     slip,
 };
-use crate::{BrokenRule, Session, Task, task::Runs};
+use crate::{
+    BrokenRule, Session, Task,
+    task::{Runs, checklist_of},
+};
 pub(crate) use search::RunSearch;
 
 /// A run, and every breach of a rule in it.
@@ -146,9 +149,31 @@ pub(crate) fn first_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
     JudgedRun::new(session, task, run)?.earliest(session)
 }
 
+/// Returns the reaction to blame for a run's first error, and a link that opens the run there. If
+/// a message has caused the error, and sending that message broke a rule, the sender is blamed.
+pub(crate) fn cause_of_error(
+    session: &Session,
+    task: u8,
+    run: &Scenario,
+) -> Option<(Finding, Link)> {
+    let error = error_in_run(session, task, run)?;
+    let (receiver, end) = (&error.0.name, error.1.cursor?);
+    let input = &error.0.history.last()?.input;
+
+    let judged = JudgedRun::new(session, task, run)?;
+    let has_sent_it = |offence: &Offence| {
+        let reply = &judged.processes[&offence.name].1[offence.reactions - 1].reply;
+        let effect = offence.breach.effect.and_then(|at| effects_of(reply).get(at));
+        offence.cursor < end
+            && input["src"] == *offence.name
+            && effect.is_some_and(|it| it["dest"] == **receiver && it["body"] == input["body"])
+    };
+    judged.first(session, has_sent_it).or(Some(error))
+}
+
 /// Returns the reaction in which one of the learner's processes has a run's first error, and a link
 /// that opens the run there.
-pub(crate) fn error_in_run(session: &Session, task: u8, run: &Scenario) -> Option<(Finding, Link)> {
+fn error_in_run(session: &Session, task: u8, run: &Scenario) -> Option<(Finding, Link)> {
     let scenario =
         Draft { program: Some(session.program().clone()), ..run.draft() }.build().ok()?;
     let trace = simulate_prefix(&scenario, MAX_STEPS);
@@ -165,22 +190,26 @@ pub(crate) fn error_in_run(session: &Session, task: u8, run: &Scenario) -> Optio
 
         let (before, input) = (watched.clone(), request["input"].clone());
         watched.react(watched.recognise(&input).as_ref(), &input, &reply);
-        if cursor > 0 {
-            history.push(Step { before, input, reply });
-            last_request = request;
-        }
+        // The first start is listed only if the process got no further.
+        history.retain(|step: &Step| !step.is_first_start());
+        history.push(Step { before, input, reply });
+        last_request = request;
     }
 
     // The reply itself has no error if the core has rejected one of its effects.
     let Step { before, input, reply } = history.last_mut()?;
     *reply = slip::error_of(session, &trace.setup, &last_request, reply).unwrap_or(error);
     let breach = before.clone().react(before.recognise(input).as_ref(), input, reply).pop();
+    // No rule judges a first start, but its code is that of a restart.
+    let is_listed = |rule: &&str| checklist_of(task).is_some_and(|it| it.line_of(rule).is_some());
+    let restoring = before.restoring_rule().filter(|_| input.get("boot").is_some());
+    let rule = restoring.filter(is_listed).unwrap_or(NOTHING_ELSE);
     let finding = Finding {
         task,
         request: last_request,
         scenario: Draft { interventions: Vec::new(), ..scenario.draft() }.build().ok()?,
         name,
-        breach: breach.unwrap_or_else(|| Breach::of_error(NOTHING_ELSE)),
+        breach: breach.unwrap_or_else(|| Breach::of_error(rule)),
         history,
         needs_restart: false,
     };
@@ -230,7 +259,7 @@ pub(crate) fn rule_of_error(
     }
 
     let run = grade.run.as_ref()?;
-    let (finding, link) = error_in_run(session, number, &run.scenario)
+    let (finding, link) = cause_of_error(session, number, &run.scenario)
         .or_else(|| first_in_run(session, number, &run.scenario))?;
     finding.report(session, Some(&link))
 }

@@ -1,5 +1,5 @@
-//! Formats the results of a task. A failure starts with the broken rule and the learner's line, and
-//! the run and the list of rules follow.
+//! Formats the results of a task. A terminal shows the end of a long text, so a failure ends with
+//! the broken rule and the learner's line, and a pass with its limits.
 
 use std::fmt::Write;
 
@@ -28,13 +28,7 @@ impl Text<'_> {
         let report = &self.graded.task;
         let body = failed_check(&report.outcome)
             .map_or_else(|| self.all_checks(), |failed| self.failure(failed));
-        let notices: String = self
-            .notices()
-            .flat_map(|(heading, notice)| {
-                ["\n".into(), wrapped(&format!("{heading}: {notice}"), WIDTH)]
-            })
-            .collect();
-        let text = format!("Task {}: {}\n{notices}{body}", self.task.number, self.task.title);
+        let text = format!("Task {}: {}\n{body}", self.task.number, self.task.title);
 
         let caveat = match report.caveats.first() {
             Some(caveat) if report.warning.is_none() => caveat,
@@ -51,12 +45,15 @@ impl Text<'_> {
         self.graded.task.broken_rule.as_ref().is_some_and(|rule| rule.is_error)
     }
 
-    /// Returns the heading and the text of each caveat, and of an error that breaks no rule. They
-    /// precede everything else.
+    /// Returns the heading and the text of each caveat, and of an error that breaks no rule.
     pub(super) fn notices(&self) -> impl Iterator<Item = (&'static str, &String)> {
         let report = &self.graded.task;
         let error = report.error.iter().filter(|_| !self.has_slip()).map(|error| ("Error", error));
         error.chain(report.caveats.iter().map(|caveat| ("Caveat", caveat)))
+    }
+
+    fn printed_notices(&self) -> String {
+        self.notices().map(|(heading, text)| paragraph(&format!("{heading}: {text}"))).collect()
     }
 
     /// Describes a pass or an inconclusive result.
@@ -65,31 +62,25 @@ impl Text<'_> {
         let checks = report.outcome.checks.iter();
         let mut text = String::from("\n");
         text.extend(checks.filter(|check| check.result != CheckResult::Skipped).map(check));
-        text.extend([self.warning(), self.checklist()]);
+        text.extend([self.checklist(), self.warning(), self.printed_notices()]);
 
         if !report.outcome.passed {
             return text + &self.counts();
         }
-        let _ = writeln!(text, "\nEvery check passed.\n{}", report.bounds);
+        text.extend(report.exclusions.iter().map(|exclusion| paragraph(exclusion)));
+        let _ = writeln!(text, "\nEvery check passed.\n{}", report.bounds_summary);
         text
     }
 
     fn failure(&self, failed: &CheckOutcome) -> String {
         let report = &self.graded.task;
         let broken = report.broken_rule.as_ref();
-        let mut text = broken.map(|rule| self.rule("Broken rule", rule)).unwrap_or_default();
-        for hint in &failed.hints {
-            let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
-            let advice =
-                format!("{}: {}", heading(hint, broken), advice.collect::<Vec<_>>().join(" "));
-            let _ = write!(text, "\n{}", wrapped(&advice, WIDTH));
-        }
+        let mut text = [self.checklist(), self.warning(), self.counts()].concat();
 
         let is_unmet = |check: &&CheckOutcome| {
             matches!(check.result, CheckResult::Failed | CheckResult::Inconclusive)
         };
         let (run, link) = self.run(failed);
-        text += "\n";
         for unmet in report.outcome.checks.iter().filter(is_unmet) {
             // The explanation of a check refers to its own run, which may have been left out.
             let is_shown =
@@ -99,12 +90,15 @@ impl Text<'_> {
             text += &check(&CheckOutcome { why, ..unmet.clone() });
         }
 
-        text.extend([run, self.warning(), self.checklist(), self.counts()]);
-        if report.error.is_some() && !self.has_slip() {
-            text += "Start with the error above.\n";
-        } else if broken.is_some() {
-            text += "Start with the broken rule at the top.\n";
+        text += &run;
+
+        for hint in &failed.hints {
+            let advice = [&hint.nudge, &hint.point].into_iter().flatten().map(String::as_str);
+            let advice = advice.collect::<Vec<_>>().join(" ");
+            text += &paragraph(&format!("{}: {advice}", heading(hint, broken)));
         }
+        text += &self.printed_notices();
+        text.extend(broken.map(|rule| self.rule("Broken rule", rule)));
         text
     }
 
@@ -152,27 +146,27 @@ impl Text<'_> {
 
     /// Quotes a rule, shows the marked line, and describes the reaction.
     fn rule(&self, heading: &str, rule: &BrokenRule) -> String {
-        let is_own = rule.task == self.task.number;
-        let origin = if is_own { String::new() } else { format!(" of task {}", rule.task) };
-        let quotation = format!("{heading}{origin}: “{}”", rule.sentence);
-        let mut text = format!("\n{}", wrapped(&quotation, WIDTH));
-        if let Some(place) = place(rule) {
-            let _ = writeln!(text, "\nLine {place}:");
-        }
-        text.extend(self.source.zip(rule.line).map(|(source, line)| excerpt(source, line)));
-        text.extend(["\n", &wrapped(&rule.what, WIDTH)]);
-
+        // The variables come first, because there may be a screenful of them.
+        let mut text = String::new();
         if !rule.variables.is_empty() {
-            text += "\nVariables before this reaction:\n";
+            text += "\nVariables before the reaction below:\n";
         }
         for variable in &rule.variables {
             let _ = writeln!(text, "  {variable}");
         }
-        text
+
+        let is_own = rule.task == self.task.number;
+        let origin = if is_own { String::new() } else { format!(" of task {}", rule.task) };
+        text += &paragraph(&format!("{heading}{origin}: “{}”", rule.sentence));
+        if let Some(place) = place(rule) {
+            let _ = writeln!(text, "\nLine {place}:");
+        }
+        text.extend(self.source.zip(rule.line).map(|(source, line)| excerpt(source, line)));
+        text + &paragraph(&rule.what)
     }
 
     fn warning(&self) -> String {
-        let describe = |rule| self.rule("Warning about this rule", rule) + &earlier(rule);
+        let describe = |rule| earlier(rule) + &self.rule("Warning about this rule", rule);
         self.graded.task.warning.as_ref().map(describe).unwrap_or_default()
     }
 
@@ -202,9 +196,14 @@ fn heading(hint: &Hint, broken: Option<&BrokenRule>) -> String {
     let Some(marked) = broken.and_then(|rule| rule.role.as_deref()) else { return "Hint".into() };
     match hint.when.split_once(": ").and_then(|(_, pattern)| pattern.split(", ").next()) {
         Some(role) if role == marked => "Hint".into(),
-        Some(role) => format!("Hint about the {role}, not about the {marked}'s line above"),
-        None => "Hint about the failed check below".into(),
+        Some(role) => format!("Hint about the {role}, not about the {marked}'s line below"),
+        None => "Hint about the failed check above".into(),
     }
+}
+
+/// Returns wrapped text after a blank line.
+fn paragraph(text: &str) -> String {
+    format!("\n{}", wrapped(text, WIDTH))
 }
 
 fn parse(link: &str) -> Option<Link> {
@@ -244,7 +243,7 @@ pub(super) fn place(rule: &BrokenRule) -> Option<String> {
 fn earlier(rule: &BrokenRule) -> String {
     let mut text = String::new();
     if !rule.earlier.is_empty() {
-        text += "\nThese reactions came before the rule was broken. The specification allows their inputs.\n";
+        text += "\nThese reactions came before the rule below was broken. The specification allows their inputs.\n";
     }
     for (number, reaction) in (1..).zip(&rule.earlier) {
         let _ = writeln!(text, "{number:4}. {reaction}");

@@ -136,7 +136,7 @@ fn a_log_is_printed_as_the_program_receives_it() {
 }
 
 #[test]
-fn a_report_leads_with_an_undeclared_record_and_its_line() {
+fn a_report_ends_with_an_undeclared_record_and_its_line() {
     let upper =
         ("force(outcome.lower())\n        self.begin", "force(outcome)\n        self.begin");
     let project = solution("upper-record", 2, &[upper]);
@@ -146,7 +146,8 @@ fn a_report_leads_with_an_undeclared_record_and_its_line() {
         .exits(1)
         .out;
 
-    assert!(out.lines().nth(2).unwrap().starts_with("Broken rule"), "{out}");
+    let last_screen: Vec<_> = out.lines().rev().take(24).collect();
+    assert!(last_screen.iter().any(|line| line.starts_with("Broken rule")), "{out}");
     assert!(out.contains(&format!("\nLine {line}, in `decide`:")), "{out}");
     let page = fs::read_to_string(page).unwrap();
     assert!(page.contains("The record type <code>COMMIT</code> is not declared"), "{page}");

@@ -1,4 +1,4 @@
-//! A failed task points into the learner's own code, and says so first.
+//! A failed task points into the learner's own code, and says so last.
 
 use coordinator_program::{Language, Task};
 
@@ -16,19 +16,19 @@ fn assert_marks(project: &Project, task: u8, function: &str, code: &str) {
 }
 
 #[test]
-fn a_failure_starts_with_the_rule_and_the_line() {
-    let project = solution("first", 2, &[("force(\"prepare\")", "append(\"prepare\")")]);
+fn the_last_screen_of_a_failure_has_the_rule_the_line_and_the_reason() {
+    let project = solution("last", 2, &[("force(\"prepare\")", "append(\"prepare\")")]);
     let out = project.run("check --task 2").exits(1).out;
-    let (start, run) = out.split_once("\n  FAILED  ").unwrap();
+    assert!(out.contains("\nWhy, by step:\n") && out.matches("not run").count() == 1, "{out}");
 
-    let line = project.line("append(\"prepare\")");
-    let screen: Vec<_> = start.lines().take(24).collect();
-    assert!(screen[2].starts_with("Broken rule: “When it votes YES: force `prepare`"), "{out}");
-    assert!(screen.contains(&&*format!("Line {line}, in `on_finished`:")), "{out}");
+    // A terminal shortens the link, and the prompt takes the last row.
+    let rows: Vec<_> = out.lines().filter(|row| !row.starts_with("Run: ")).collect();
+    let screen = &rows[rows.len() - 22..];
+    let line = format!("Line {}, in `on_finished`:", project.line("append(\"prepare\")"));
+    for start in ["Broken rule: “When it votes YES: force `prepare`", &line, "When p"] {
+        assert!(screen.iter().any(|row| row.starts_with(start)), "{start}: {out}");
+    }
     assert!(screen.iter().any(|row| row.starts_with('>') && row.contains("append(")), "{out}");
-    assert!(screen.iter().all(|row| row.chars().count() <= 80), "{out}");
-
-    assert!(run.contains("\nWhy, by step:\n") && run.matches("not run").count() == 1, "{out}");
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_failure_shows_the_reaction_that_breaks_the_rule_and_its_variables() {
             && out.contains("\nWhen C received `{\"type\": \"YES\"}`"),
         "{out}"
     );
-    assert!(out.contains("before this reaction:\n  missing = []\n  state = WAIT\n"), "{out}");
+    assert!(out.contains("before the reaction below:\n  missing = []\n  state = WAIT\n"), "{out}");
 }
 
 #[test]

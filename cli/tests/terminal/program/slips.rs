@@ -101,3 +101,63 @@ fn a_run_fails_at_the_line_that_enters_an_undeclared_state() {
         assert!(out.contains(&format!("C fails at line {}.", project.line(slip.2))), "{out}");
     }
 }
+
+/// Returns the broken rule of a task's answer after one edit, and the number of the edited line.
+fn broken_rule(language: Language, task: u8, (old, new): (&str, &str)) -> (Value, usize) {
+    let answer = Task::numbered(task).unwrap().answer(language);
+    let name = format!("slip-{task}-{}", new.replace(|it: char| !it.is_alphanumeric(), ""));
+    let project = Project::new(&name, language, &edited(answer, &[(old, new)]));
+    let mut report = project.run(&format!("check --task {task} --json")).exits(1).json();
+    (report["task"]["broken_rule"].take(), project.line(new.lines().last().unwrap()))
+}
+
+#[test]
+fn a_misspelt_name_in_a_comparison_is_marked_and_gets_a_suggestion() {
+    for (language, edit, name) in [
+        (Language::Python, ("kind == \"INQUIRY\"", "kind == \"ENQUIRY\""), "INQUIRY"),
+        (Language::Python, ("last == \"prepare\"", "last == \"prepared\""), "prepare"),
+        (Language::JavaScript, ("'READY') this.ask()", "'REDY') this.ask()"), "READY"),
+    ] {
+        let (rule, line) = broken_rule(language, 2, edit);
+        assert_eq!(rule["line"], line, "{rule}");
+        assert!(rule["what"].as_str().unwrap().contains(&format!("mean `{name}`?")), "{rule}");
+    }
+}
+
+#[test]
+fn a_near_miss_neither_fails_a_solution_nor_draws_an_unrelated_mark() {
+    let answer = Task::numbered(1).unwrap().answer(Language::Python);
+    let unused = ("elif kind == \"NO\" and", "elif kind not in (\"ACKS\",) and kind == \"NO\" and");
+    let project = Project::new("near-miss", Language::Python, &edited(answer, &[unused]));
+    project.run("check --task 1").exits(0);
+
+    let wrong = ("self.decide(\"COMMIT\")", "self.decide(\"ABORT\")  # Wrong");
+    let project = Project::new("near-miss", Language::Python, &edited(answer, &[unused, wrong]));
+    assert!(!project.run("check --task 1").exits(1).out.contains("Did you mean"));
+}
+
+#[test]
+fn a_string_that_the_program_assigns_is_no_near_miss() {
+    let own_word = "verdict = \"prepared\" if outcome == \"yes\" else \"refused\"\n            \
+        assert verdict == \"prepared\"\n            self.append(\"prepare\")";
+    let (rule, _) = broken_rule(Language::Python, 2, ("self.force(\"prepare\")", own_word));
+    assert!(!rule["what"].as_str().unwrap().contains("Did you mean"), "{rule}");
+}
+
+#[test]
+fn an_error_at_the_first_start_says_that_the_log_was_empty() {
+    let boot = "def on_boot(self, log: list[Body]) -> None:\n        self.step = 0";
+    let (rule, line) = broken_rule(Language::Python, 13, (boot, &format!("{boot}; log[-1]")));
+    assert_eq!((&rule["rule"], &rule["line"]), (&"resume".into(), &line.into()), "{rule}");
+    assert!(
+        rule["what"].as_str().unwrap().starts_with("When O started with an empty log"),
+        "{rule}"
+    );
+}
+
+#[test]
+fn a_forgotten_field_is_blamed_on_its_sender() {
+    let edit = ("\"CONFIRMED\", step=step)", "\"CONFIRMED\")  # Forgotten");
+    let (rule, line) = broken_rule(Language::Python, 15, edit);
+    assert_eq!(rule["line"], line, "{rule}");
+}

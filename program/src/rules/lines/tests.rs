@@ -120,6 +120,9 @@ fn every_line_has_required_cases_unless_its_message_is_optional() {
     assert_eq!(without, ["15 ignore-failure"]);
 }
 
+/// The task and the id of each unreached line for which the starter has a required effect.
+const PARTLY_SUPPLIED: [(u8, &str); 0] = [];
+
 fn assert_starter_has_work_left(number: u8) {
     let lines = marks(number, task(number).starter(Language::Python));
     let broken = ids(&lines, LineStatus::Broken);
@@ -128,6 +131,11 @@ fn assert_starter_has_work_left(number: u8) {
         let is_explained = marked.waits_for.as_ref().is_some_and(|id| broken.contains(id));
         assert!(is_explained, "task {number}: {}", marked.line.id);
     }
+
+    let begun = lines.iter().filter(|marked| marked.is_right_so_far);
+    let begun: Vec<_> = begun.map(|marked| (number, &*marked.line.id)).collect();
+    let supplied: Vec<_> = PARTLY_SUPPLIED.into_iter().filter(|it| it.0 == number).collect();
+    assert_eq!(begun, supplied);
 }
 
 #[test]
@@ -136,6 +144,11 @@ fn every_starter_breaks_a_line_for_which_the_unreached_ones_wait() {
     for task in Task::all() {
         assert_starter_has_work_left(task.number);
     }
+}
+
+#[test]
+fn an_empty_restart_handler_is_not_right_so_far() {
+    assert_starter_has_work_left(2);
 }
 
 #[test]

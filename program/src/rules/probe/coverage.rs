@@ -16,6 +16,8 @@ pub(crate) type Coverage = BTreeMap<String, RoleCoverage>;
 pub(crate) struct RoleCoverage {
     /// The rules that were applied in each case.
     pub(in crate::rules) applied: BTreeMap<String, BTreeSet<&'static str>>,
+    /// The rules for which some reaction has had a required effect.
+    pub(in crate::rules) served: BTreeSet<&'static str>,
     /// Whether a sequence was left out, because of a breach, a limit or an untried message.
     pub(in crate::rules) is_partial: bool,
     /// The rules that are broken only for some bodies of a message.

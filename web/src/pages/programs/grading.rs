@@ -30,6 +30,8 @@ pub(super) struct TaskReport {
     /// The checks that were requested, and a sentence that states their bounds.
     pub(super) selection: Checks,
     pub(super) bounds: String,
+    /// A sentence for each further limit of a pass that this solution has caused.
+    pub(super) exclusions: Vec<String>,
     /// The sentence of the specification that the solution breaks, and one that it breaks only if
     /// read strictly.
     pub(super) broken_rule: Option<BrokenRule>,
@@ -50,7 +52,8 @@ impl TaskReport {
         Self {
             checks: reply.outcome.checks,
             selection,
-            bounds: reply.bounds,
+            bounds: reply.bounds_summary,
+            exclusions: reply.exclusions,
             broken_rule: reply.broken_rule,
             warning: reply.warning,
             lines: reply.lines,

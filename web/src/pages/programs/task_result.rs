@@ -130,6 +130,9 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
             }
             { for report.warning.iter().map(|rule| broken_rule::note(state, rule, true, html! {})) }
             if has_passed {
+                for exclusion in &report.exclusions {
+                    <p class="about">{ with_code(exclusion) }</p>
+                }
                 <p class="about">
                     { &report.bounds }{ " " }
                     if report.selection == Checks::Usual {
