@@ -59,7 +59,7 @@ pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
 pub use facts::source_mark::{SourceMark, SourceMarkKind};
-pub use fault_sentences::{with_faults, with_faults_noting};
+pub use fault_sentences::{is_fault_sentence, with_faults, with_faults_noting};
 pub use outcome::Ending;
 use outcome::{design::DesignNarrator, store::Store};
 pub(crate) use words::{after_comma, agree, group, message, subject};

@@ -3,10 +3,14 @@
 use std::collections::BTreeSet;
 
 use coordinator_workflow::{Finding, Workflow};
+use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use serde::{Deserialize, Serialize};
 use similar::TextDiff;
 
 use crate::{AssumptionRow, error::printable};
+
+/// The checksum of a source, and of a finding in SARIF.
+pub(crate) const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 
 /// An edit that was checked to remove findings without adding a defect, a question or a doubt
 /// about the data.
@@ -109,7 +113,7 @@ impl Fix {
 }
 
 fn fingerprint(source: &str) -> (usize, u32) {
-    (source.len(), crc32fast::hash(source.as_bytes()))
+    (source.len(), CRC.checksum(source.as_bytes()))
 }
 
 fn distinct<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<&'a str> {

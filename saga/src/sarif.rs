@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::{
     AcceptedFinding, Caveat, Error, FindingReport, MachineReport, MachineReview, Question, Report,
-    Review, Verdict, error::with_visible_direction,
+    Review, Verdict, edit::CRC, error::with_visible_direction,
 };
 
 const SCHEMA: &str =
@@ -216,7 +216,7 @@ impl SarifLog {
 
     fn add(&mut self, file: &File<'_>, entry: Entry<'_>) {
         let Entry { rule, level, text, line, column, machine, subject } = entry;
-        let hash = crc32fast::hash([&file.uri, machine, &rule.id, subject].join("\0").as_bytes());
+        let hash = CRC.checksum([&file.uri, machine, &rule.id, subject].join("\0").as_bytes());
         // The count keeps results distinct even if their hashes collide.
         let count = self.hashes.entry(hash).and_modify(|it| *it += 1).or_insert(1);
 

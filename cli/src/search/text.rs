@@ -67,7 +67,7 @@ impl Report {
         let sentence = if self.is_model_limit { MODEL_LIMIT } else { &self.sentence };
         let worst = self.job.caveats.iter().min_by_key(|caveat| caveat.undecided);
         let rejection =
-            worst.and_then(|caveat| Some((caveat, verdict?.rejection(finding(caveat))?)));
+            worst.and_then(|caveat| Some((caveat, verdict?.rejection(caveat.finding())?)));
         let mut lines = match (rejection, verdict) {
             (Some((caveat, first)), _) if is_beyond_bounds(caveat) => {
                 beyond_bounds.retain(|other| other.kind != caveat.kind);
@@ -280,11 +280,6 @@ impl Report {
 /// Returns the phrases of the interventions that only reorder the events of a linked run.
 fn ordering_of(link: &str) -> Vec<String> {
     Link::parse(link).map(|link| ordering(&link.scenario)).unwrap_or_default()
-}
-
-/// Returns the sentence of a caveat without the pass that it qualifies.
-fn finding(caveat: &ScriptCaveat) -> &str {
-    caveat.sentence.split_once(" as written, but ").map_or(&caveat.sentence, |(_, finding)| finding)
 }
 
 /// Returns whether a note qualifies the headline of a store's script.

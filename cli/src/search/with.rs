@@ -1,7 +1,11 @@
 //! Applies `check --with`. A value that the search would ignore is an error, because a pass would
 //! then seem to cover it.
 
-use coordinator_core::{explore::Query, scenario::Scenario, story::with_faults};
+use coordinator_core::{
+    explore::Query,
+    scenario::Scenario,
+    story::{is_fault_sentence, with_faults},
+};
 
 use crate::{
     answer::{Problem, note},
@@ -84,7 +88,7 @@ fn with_vote(scenario: &Scenario, line: &str) -> Result<Option<Scenario>, Proble
         return Ok(None);
     }
     match with_faults(scenario, &[line]) {
-        Err(why) if why.starts_with(&format!("`{line}`: ")) => {
+        Err(why) if is_fault_sentence(scenario, line) => {
             Err(Problem::new(format_args!("{why} (a search takes only options and votes)")))
         }
         read => Ok(read.ok().filter(|changed| changed.interventions == scenario.interventions)),

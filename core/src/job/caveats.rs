@@ -30,6 +30,17 @@ pub struct ScriptCaveat {
     pub link: Option<String>,
 }
 
+/// The words between a pass and the caveat that qualifies it.
+pub(super) const AS_WRITTEN_BUT: &str = " as written, but ";
+
+impl ScriptCaveat {
+    /// Returns the caveat in words, without the pass that it qualifies. Only for the command line.
+    #[doc(hidden)]
+    pub fn finding(&self) -> &str {
+        self.sentence.split_once(AS_WRITTEN_BUT).map_or(&self.sentence, |(_, finding)| finding)
+    }
+}
+
 /// The subject of a [`ScriptCaveat`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]

@@ -2,7 +2,7 @@
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use super::{JobReport, ScriptCaveat, SearchCaveatKind};
+use super::{JobReport, ScriptCaveat, SearchCaveatKind, caveats::AS_WRITTEN_BUT};
 use crate::{
     analysis::{
         script_warning::{ScriptWarning, ScriptWarningKind},
@@ -154,7 +154,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     let undecided = |writes: &[ConditionalWrite], reason: &str| {
         let names = names(workload, writes);
         let sentence =
-            format!("{lead} as written, but the search without {names} is inconclusive: {reason}.");
+            format!("{lead}{AS_WRITTEN_BUT}the search without {names} is inconclusive: {reason}.");
         open_caveat(sentence)
     };
 
@@ -169,7 +169,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
                 kind: SearchCaveatKind::SkippedWrite,
                 undecided: false,
                 sentence: format!(
-                    "{lead} as written, but {} {}.",
+                    "{lead}{AS_WRITTEN_BUT}{} {}.",
                     harm(check, run),
                     if_unmatched(workload, writes)
                 ),
@@ -187,7 +187,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     if let Some(warning) = unsettled(searches) {
         report.warnings.push(warning);
         report.caveats.push(open_caveat(format!(
-            "{lead} as written, but the check could not decide whether that holds if a write with “if” matches no row."
+            "{lead}{AS_WRITTEN_BUT}the check could not decide whether that holds if a write with “if” matches no row."
         )));
     }
     report.caveats.sort_by_key(|caveat| caveat.undecided);

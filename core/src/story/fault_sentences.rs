@@ -110,6 +110,18 @@ pub fn with_faults_noting(
     Ok(changed)
 }
 
+/// Returns whether a line has the form of a sentence about a fault or a vote, even if
+/// [`with_faults`] refuses it. Only for the command line.
+#[doc(hidden)]
+pub fn is_fault_sentence(scenario: &Scenario, line: &str) -> bool {
+    let setup = scenario.setup();
+    let fault = grammar::read(line, Names { setup: &setup, info: scenario.info() });
+    let rest_after_votes = votes::apply(&mut scenario.clone(), line);
+    !matches!(fault, Err(None))
+        || rest_after_votes != Ok(Some(line.into()))
+        || votes::unknown_voter(line, &setup).is_some()
+}
+
 /// Returns whether one of the interventions from index `first` on is due at tick 0, before there is
 /// a message or a fault for it to act on. That is the case if its line has no trigger.
 fn has_premature_fault(scenario: &Scenario, first: usize) -> bool {

@@ -172,6 +172,12 @@ pub(super) struct Node {
     pub(super) has_replacement: bool,
 }
 
+impl Node {
+    pub(super) const fn result(&self) -> Option<usize> {
+        self.result.0
+    }
+}
+
 #[derive(Deserialize, PartialEq, Eq)]
 #[serde(tag = "on", rename_all = "kebab-case", deny_unknown_fields)]
 pub(super) enum Edge {

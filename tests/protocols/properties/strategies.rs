@@ -11,6 +11,7 @@ use coordinator_core::{
     },
 };
 use coordinator_tests::draft;
+use crc::{CRC_32_ISO_HDLC, Crc};
 use proptest::{collection::vec, prelude::*, strategy::Union};
 
 /// What an adversary may do: the literature's classes of faults.
@@ -378,7 +379,7 @@ fn lost_log(processes: u8) -> impl Strategy<Value = Vec<Intervention>> {
 
 /// The code that holds these bytes, with a right checksum.
 pub(crate) fn code_of(payload: &[u8]) -> String {
-    let mut bytes = crc32fast::hash(payload).to_le_bytes().to_vec();
+    let mut bytes = Crc::<u32>::new(&CRC_32_ISO_HDLC).checksum(payload).to_le_bytes().to_vec();
     bytes.extend(payload);
     format!("1{}", URL_SAFE_NO_PAD.encode(bytes))
 }

@@ -155,10 +155,10 @@ fn tabs(state: &Store) -> Vec<(&'static str, bool, Callback<MouseEvent>)> {
 /// Renders the editor. It stays mounted while another pane is in front, so that it keeps its undo
 /// history.
 fn source_pane(state: &State, annotations: &Annotations, on_change: Callback<String>) -> Html {
-    let error = if let Some((line, message)) = state.check.error()
+    let error = if let Some(error) = state.check.error()
         && !languages::is_beside_the_point(&state.draft)
     {
-        Some((line, AttrValue::from(message.to_owned())))
+        Some((error.line, AttrValue::from(error.message.to_owned())))
     } else {
         None
     };

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::{MAX_RECORDING, PREFIX, Recording, Role, Value, malformed};
+use super::{MAX_RECORDING, Node, PREFIX, Recording, Role, Value, malformed};
 use crate::{CodeError, Error, code::tasks::MAX_FAILURES, error::printable};
 
 const MAX_NODES: usize = 200_000;
@@ -90,7 +90,7 @@ impl Recording {
             }
         }
 
-        let results = self.nodes.iter().map(|it| it.result.0);
+        let results = self.nodes.iter().map(Node::result);
         let used = self.calls.iter().map(|it| it.values.0).chain(results).chain([self.inputs.0]);
         if let Some(index) = used.flatten().find(|it| *it >= self.values.0.len()) {
             return Err(format!("value {index} does not exist"));

@@ -23,7 +23,7 @@ impl Annotations {
     /// Marks the open row, or the selected finding and its fix, or else the first question or gap.
     /// An outdated result has no marks.
     pub(super) fn new(check: &Check) -> Self {
-        let error = check.error().map(|(line, _)| line);
+        let error = check.error().map(|error| error.line);
         let (Some(machine), None) = (check.current(), error) else {
             return Self { lines: Vec::new(), focus: error };
         };

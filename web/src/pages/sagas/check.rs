@@ -27,7 +27,7 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    fn new((result, review): (MachineResult, &MachineReview)) -> Self {
+    fn new(result: MachineResult, review: &MachineReview) -> Self {
         let MachineResult { definition, reactions, attachment, is_pending } = result;
         let workflow = definition.map(|it| match reactions {
             Some(reactions) => Workflow::with_reactions(it, reactions),
@@ -57,9 +57,9 @@ impl Machine {
         finding < self.report().defects.len()
     }
 
-    /// Returns the finding that a plain function does not survive a crash, and its position.
-    pub(super) fn crash(&self) -> Option<(usize, &FindingReport)> {
-        self.findings().enumerate().find(|it| it.1.kind == FindingKind::MustNotCrash)
+    /// Returns the position of the finding that a plain function does not survive a crash.
+    pub(super) fn crash(&self) -> Option<usize> {
+        self.findings().position(|finding| finding.kind == FindingKind::MustNotCrash)
     }
 
     /// Returns the rows of the failure table. Only code has one.
@@ -99,7 +99,8 @@ impl Machine {
                 continue;
             }
             let fix = self.fix(index);
-            match cards.iter_mut().find(|it| fix.is_some() && self.fix(it[0]) == fix) {
+            let shares_fix = |card: &[usize]| card.iter().all(|other| self.fix(*other) == fix);
+            match cards.iter_mut().find(|card| fix.is_some() && shares_fix(card)) {
                 Some(card) => card.push(index),
                 None => cards.push(vec![index]),
             }
@@ -131,6 +132,25 @@ pub(super) struct FindingKey {
     /// The name of the state whose text contains the finding's line.
     state: Option<String>,
     message: String,
+}
+
+/// The order in which machines deserve to be shown, from first to last.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    Selected,
+    Defects,
+    Invalid,
+    Inconclusive,
+    Caveats,
+    Passed,
+    NotASaga,
+}
+
+/// An error that the editor can mark.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct LineError<'a> {
+    pub(super) line: u32,
+    pub(super) message: &'a str,
 }
 
 /// The reason why a check has no result.
@@ -185,16 +205,15 @@ impl Check {
 
     /// Returns the selected machine, or else the one that most needs attention.
     pub(super) fn machine(&self) -> Option<&Rc<Machine>> {
-        let rank = |machine: &&Rc<Machine>| match machine.report().verdict {
-            _ if self.selected.as_ref() == Some(&machine.report().name) => 0,
-            Verdict::Defects => 1,
-            Verdict::Invalid => 2,
-            Verdict::Inconclusive => 3,
-            Verdict::Passed if machine.review.has_caveats() => 4,
-            Verdict::Passed => 5,
-            Verdict::NotASaga => 6,
-        };
-        self.machines.iter().min_by_key(rank)
+        self.machines.iter().min_by_key(|machine| match machine.report().verdict {
+            _ if self.selected.as_ref() == Some(&machine.report().name) => Priority::Selected,
+            Verdict::Defects => Priority::Defects,
+            Verdict::Invalid => Priority::Invalid,
+            Verdict::Inconclusive => Priority::Inconclusive,
+            Verdict::Passed if machine.review.has_caveats() => Priority::Caveats,
+            Verdict::Passed => Priority::Passed,
+            Verdict::NotASaga => Priority::NotASaga,
+        })
     }
 
     pub(super) fn select_machine(&mut self, index: usize) {
@@ -219,16 +238,20 @@ impl Check {
         Some(self.machine()?.key(self.selected_finding()?))
     }
 
-    /// Returns the line and message of the error in the current source or its selected machine.
-    pub(super) fn error(&self) -> Option<(u32, &str)> {
+    /// Returns the error in the current source or its selected machine.
+    pub(super) fn error(&self) -> Option<LineError<'_>> {
         let error = if let Some(Problem::Definition(error)) = &self.problem {
-            (error.line, &*error.message)
+            LineError { line: error.line, message: &error.message }
         } else {
-            let report =
-                Some(self.machine()?.report()).filter(|it| it.verdict == Verdict::Invalid)?;
-            (report.line, &*report.summary)
+            let report = self.machine()?.report();
+            if report.verdict != Verdict::Invalid {
+                return None;
+            }
+            LineError { line: report.line, message: &report.summary }
         };
-        (error.0 > 0 && !self.is_stale()).then_some(error)
+        // Lines count from 1, and an error about the whole source has none.
+        let has_line = error.line > 0;
+        (has_line && !self.is_stale()).then_some(error)
     }
 
     /// Returns the selected machine, if its result is final and belongs to the current input.
@@ -238,8 +261,11 @@ impl Check {
 
     /// Replaces the result with the reason why the current revision could not be recorded.
     pub(super) fn fail(&mut self, problem: Problem) {
-        (self.answered, self.problem) = (Some(self.revision), Some(problem));
-        (self.machines, self.review, self.is_fixing) = (Vec::new(), None, false);
+        self.answered = Some(self.revision);
+        self.problem = Some(problem);
+        self.machines.clear();
+        self.review = None;
+        self.is_fixing = false;
     }
 
     /// Returns whether the latest check has ended because Python was not downloaded.
@@ -269,12 +295,17 @@ impl Check {
 
         let before = if self.is_stale() { None } else { self.machine().cloned() };
         self.answered = Some(self.revision);
-        (self.machines, self.review, self.states) = (Vec::new(), None, 0);
+        self.machines.clear();
+        self.review = None;
+        self.states = 0;
         self.problem = match answer {
             Ok(Answer::Read { review, saved, machines, is_fixing }) => {
                 let machines = machines.into_iter().zip(&review.machines);
-                self.machines = machines.map(Machine::new).map(Rc::new).collect();
-                (self.review, self.saved) = (Some(review.into()), Some(saved.into()));
+                self.machines = machines
+                    .map(|(result, review)| Rc::new(Machine::new(result, review)))
+                    .collect();
+                self.review = Some(review.into());
+                self.saved = Some(saved.into());
                 self.is_fixing = is_fixing;
                 None
             }
@@ -291,7 +322,7 @@ impl Check {
         }
 
         before.zip(self.machine()).is_none_or(|(before, now)| {
-            (before.report(), before.is_pending) != (now.report(), now.is_pending)
+            before.report() != now.report() || before.is_pending != now.is_pending
         })
     }
 
@@ -342,7 +373,7 @@ mod tests {
             serde_json::to_string(&Answer::BadDefinition(Error::new(3, 1, "wrong"))).unwrap();
         let mut check = Check::default();
         assert!(check.is_stale() && check.hear(Ok(Reply::Saga { json, ended: true })));
-        assert_eq!(check.error(), Some((3, "wrong")));
+        assert_eq!(check.error(), Some(LineError { line: 3, message: "wrong" }));
         check.revision += 1;
         assert!(check.is_stale() && check.error().is_none());
     }

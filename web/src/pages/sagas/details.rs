@@ -57,7 +57,7 @@ pub(super) fn view(props: &FindingsProps) -> Html {
 
 /// Returns the requirements of each service. Surviving a crash is not one of them.
 fn services(machine: &Machine) -> impl Iterator<Item = &ServiceRequirements> {
-    let crash = machine.crash().and_then(|it| it.0.checked_sub(machine.report().defects.len()));
+    let crash = machine.crash().and_then(|at| at.checked_sub(machine.report().defects.len()));
     machine.review.services.iter().filter(move |it| it.requirements != crash.as_slice())
 }
 

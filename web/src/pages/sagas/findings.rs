@@ -93,6 +93,7 @@ pub(super) fn Findings(props: &FindingsProps) -> Html {
                 </p>
             }
             { problem(props) }
+            { unread_definition(props) }
             { code::waiting(props) }
             if props.detail.is_none() {
                 <div class="saga-results" inert={check.is_stale()}>{ machine.map(|it| results(props, it)) }</div>
@@ -142,6 +143,15 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
 
 fn message(class: &'static str, text: &str, actions: &Html) -> Html {
     html! { <div class={classes!("saga-card", class)}><p>{ prose(text) }</p><div class="saga-actions">{ actions.clone() }</div></div> }
+}
+
+/// Renders the note about a Step Functions definition inside code, which no verdict covers.
+fn unread_definition(props: &FindingsProps) -> Option<Html> {
+    let code = props.draft.as_ref().filter(|it| it.language().is_some() || it.is_foreign())?;
+    let note = coordinator_saga::embedded_definition(&code.source)?;
+    // A format such as Terraform has its own advice.
+    let is_advised = code.is_foreign() && coordinator_saga::is_unsupported_format(&code.source);
+    (!is_advised).then(|| message("", &labels::capitalized(&note.message), &props.line(note.line)))
 }
 
 /// Renders the reason why there is no result.
@@ -239,7 +249,9 @@ fn summary(props: &FindingsProps, machine: &Machine, has_gap: bool) -> Html {
             message("", &format!("{summary}. {}", details::bounds(props.settings)), &calm)
         }
         // The summary says more than the headline only if the search was incomplete.
-        Verdict::Defects if report.summary.contains(';') => message("", &report.summary, &html! {}),
+        Verdict::Defects if machine.review.stopped_early || !machine.review.gaps.is_empty() => {
+            message("", &report.summary, &html! {})
+        }
         Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},
     }
 }
@@ -267,7 +279,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
         gaps.map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
 
     let crashed = if report.verdict == Verdict::Passed { machine.crash() } else { None };
-    let checks = manual_checks::view(props, machine, crashed.map(|(index, _)| index));
+    let checks = manual_checks::view(props, machine, crashed);
     // Without a defect, the verdict rests on these, so they come first.
     let caveats = html! { <>{ gaps }{ caveats::view(props, &machine.review) }{ checks }</> };
     let is_secondary = has_findings || !questions.is_empty();
@@ -290,7 +302,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             }
             { questions.first().map(|first| question(props, first, questions.len())) }
             { below }
-            { crashed.map(|(index, finding)| crash(props, index, finding)) }
+            { crashed.and_then(|index| Some(crash(props, index, machine.findings().nth(index)?))) }
             { acceptance::list(props, machine) }
             { acceptance::warnings(props, machine) }
         </>
