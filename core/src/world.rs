@@ -120,6 +120,7 @@ impl<P: Machine> World<P> {
         input: Input<P::Message, P::Timer>,
         out: &mut dyn Observer,
     ) {
+        // Only `Action::Begin` can reach a process that is down. The other actions check first.
         let Some(running) = &mut self.nodes[id.index()].running else {
             return;
         };
@@ -195,6 +196,7 @@ impl<P: Machine> World<P> {
     ) -> Result<(), ActionError> {
         let flight = self.network.flight(id).ok_or(ActionError::NotInFlight)?;
         let (from, to) = (flight.from, flight.to);
+        // Processes on one machine need no link to reach each other, so no cut separates them.
         if !setup.share_host(from, to) && !self.network.connects(from, to) {
             return self.lose(id, Loss::Cut, out);
         }

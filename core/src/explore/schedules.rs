@@ -214,6 +214,7 @@ impl Schedules {
             },
             outcomes,
             is_truncated: false,
+            // Tables already merge the states that differ only in such records.
             forgets_repeats: RepeatRule::new(&setup, &query.budget) == RepeatRule::Capped
                 && !matches!(recipe.reduction, Reduction::Tables(_)),
             initial: [0; _],
@@ -281,10 +282,10 @@ impl Schedules {
 
     /// Returns the first busy process whose crash would stop no other.
     fn busy_alone(&self, state: &Row) -> Option<ProcessId> {
-        let halts = self.rest(state).left.halts();
+        let may_crash = self.rest(state).left.halts();
         self.setup.ids().find(|id| {
             self.node(state, *id).activity == Activity::Busy
-                && (!halts || self.machine(*id).len() == 1)
+                && (!may_crash || self.machine(*id).len() == 1)
         })
     }
 

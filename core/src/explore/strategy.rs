@@ -132,6 +132,7 @@ impl Strategy {
             method => method,
         };
 
+        // `Reduced` computes the tables too, after which any claim would start a proof.
         let claim = if method == Method::Reduced { None } else { Claim::of(&query, &target) };
         if method == Method::Monotonic && claim.is_none() {
             return Err(not_applicable(
@@ -197,8 +198,9 @@ impl Strategy {
 
     /// Returns whether a smaller model might still answer the query.
     fn needs_smaller_model(&self) -> bool {
-        self.method != Method::Monotonic
-            && self.limit.is_none_or(|it| matches!(it, QueryLimit::States | QueryLimit::Memory))
+        let searches_budget = self.method != Method::Monotonic;
+        let is_size_limit = |limit| matches!(limit, QueryLimit::States | QueryLimit::Memory);
+        searches_budget && self.limit.is_none_or(is_size_limit)
     }
 
     fn restart(&mut self, reduction: Reduction) {
@@ -226,6 +228,7 @@ impl Strategy {
         let (tables, confirms) = (tables.map(Rc::new), self.method == Method::Monotonic);
         match &tables {
             Ok(tables) => self.restart(Reduction::Tables(tables.clone())),
+            // `Reduced` has no search yet, whereas `Automatic` restarted when the tables began.
             Err(_) if self.method == Method::Reduced => self.restart(Reduction::Undeliverable),
             Err(_) => {}
         }
@@ -256,7 +259,8 @@ impl Strategy {
 
     /// Gives the helper its turn, and returns the memory that it uses in addition to the search.
     fn help(&mut self) -> u64 {
-        if !self.needs_smaller_model() && self.claim.is_none() {
+        let has_use_for_tables = self.needs_smaller_model() || self.claim.is_some();
+        if !has_use_for_tables {
             self.helper = Helper::Done;
         }
 
@@ -266,6 +270,7 @@ impl Strategy {
             if self.defers_tables && self.search.is_some() { EXTERNAL_TURN } else { TURN };
 
         match &mut self.helper {
+            // The exact search may have hit a limit before it reached the threshold.
             Helper::Waiting if self.search.is_none() || is_large => {
                 self.restart(Reduction::Undeliverable);
                 self.tabulate();
@@ -287,6 +292,7 @@ impl Strategy {
                 let (progress, answer) =
                     turn.unwrap_or((self.progress, QueryResult::Limit(QueryLimit::Tables)));
 
+                // The statistics must describe the method that answers the query.
                 if is_alone || answer == QueryResult::None {
                     self.progress = progress;
                     self.reached.extend(proof.reached());
@@ -294,6 +300,7 @@ impl Strategy {
                 }
 
                 match answer {
+                    // The memory of a proof that runs alone is in `self.progress` already.
                     QueryResult::Unfinished => return if is_alone { 0 } else { progress.bytes },
                     QueryResult::None => (self.answer, self.proved) = (answer, self.claim),
                     answer if is_alone => self.answer = answer,
@@ -342,6 +349,7 @@ impl Strategy {
 
         let helper_bytes = self.help();
         let bytes = helper_bytes + if self.search.is_some() { self.progress.bytes } else { 0 };
+        // The search and the helper each limit only their own memory, not the sum.
         if helper_bytes > 0 && bytes > self.query.limits.bytes {
             self.helper = Helper::Done;
         }
@@ -384,6 +392,7 @@ impl Exploration for Strategy {
             }
         }
 
+        // An inconclusive search may prove some properties, but none counts until `RUNS` holds.
         if let (QueryResult::Limit(limit), Some(_)) = (&self.answer, &self.runs) {
             self.give_up(*limit);
         }
@@ -394,6 +403,7 @@ impl Exploration for Strategy {
         }
 
         let workflow = self.query.scenario.program.as_ref().and_then(Program::workflow);
+        // The search follows only one branch of each choice, so it may have missed a run.
         if self.answer == QueryResult::None && workflow.is_some_and(Workflow::has_choices) {
             self.give_up(QueryLimit::Choices);
         }

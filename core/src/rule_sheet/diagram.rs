@@ -11,7 +11,7 @@ use core::{fmt::Write, ops::Range};
 use super::{RuleFirings, wording_of};
 use crate::{
     event::Event,
-    protocol::{ProcessId, ProcessSet, Role},
+    protocol::{Decision, ProcessId, ProcessSet, Purpose, Role},
     scenario::Scenario,
     story::{agree, subject},
     trace::Trace,
@@ -172,7 +172,7 @@ impl Place {
         let state = match event {
             Event::Crashed { .. } => return Some(Self { is_up: false, ..self }),
             // The status would skip a state if one reaction writes two records.
-            Event::Wrote { name, .. } => state_of_record(name)?,
+            Event::Wrote { name, purpose, .. } => state_of_record(*purpose, name)?,
             Event::Changed { status, .. } => {
                 match State::of_status(Role::Participant, &status.state)? {
                     // The status does not tell the two apart.
@@ -194,14 +194,16 @@ impl Place {
     }
 }
 
-fn state_of_record(name: &str) -> Option<State> {
-    Some(match name {
-        "prepare" => State::Prepared,
-        "pre-commit" => State::PreCommitted,
-        "commit" => State::Committed,
-        "abort" => State::Aborted,
-        _ => return None,
-    })
+/// Returns the state that a database enters by writing a record, if the record changes its state.
+fn state_of_record(purpose: Purpose, name: &str) -> Option<State> {
+    match purpose {
+        Purpose::Prepare => Some(State::Prepared),
+        Purpose::PreCommit => Some(State::PreCommitted),
+        // Both outcomes have one purpose, and their records are named after them.
+        Purpose::Decision if name == Decision::Commit.name() => Some(State::Committed),
+        Purpose::Decision => Some(State::Aborted),
+        _ => None,
+    }
 }
 
 impl Cause {

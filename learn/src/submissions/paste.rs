@@ -46,22 +46,33 @@ pub(super) enum Target {
     Nothing,
 }
 
+/// A link on a line, and the name that stands beside it.
+struct NamedLink {
+    name: String,
+    target: Target,
+}
+
 impl Paste {
     /// Reads a text with any line endings. Blank lines are skipped, but keep their numbers.
     pub fn read(text: &str) -> Self {
         let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
         let mut all = lines.zip(1..).flat_map(|(text, line)| {
-            read_line(text).into_iter().map(move |(name, target)| Submission { line, name, target })
+            read_line(text).into_iter().map(move |NamedLink { name, target }| Submission {
+                line,
+                name,
+                target,
+            })
         });
         let submissions = all.by_ref().take(MAX_SUBMISSIONS).collect();
-        Self { submissions, stopped_at: all.next().map(|it| it.line) }
+        Self { submissions, stopped_at: all.next().map(|unread| unread.line) }
     }
 }
 
 /// Returns the name and the target of each submission on a line.
-fn read_line(mut rest: &str) -> Vec<(String, Target)> {
-    // Each link has the text between it and the previous one.
-    let (mut links, mut words) = (Vec::<(String, Target)>::new(), Vec::new());
+fn read_line(mut rest: &str) -> Vec<NamedLink> {
+    // At first, the name of each link is the text between that link and the previous link.
+    let mut links: Vec<NamedLink> = Vec::new();
+    let mut words = Vec::new();
     let mut has_other = false;
 
     while links.len() <= MAX_SUBMISSIONS
@@ -79,43 +90,45 @@ fn read_line(mut rest: &str) -> Vec<(String, Target)> {
             target => {
                 let text = name(&std::mem::take(&mut words));
                 // An e-mail may repeat a link after its text.
-                if !text.is_empty() || links.last().is_none_or(|it| it.1 != target) {
-                    links.push((text, target));
+                if !text.is_empty() || links.last().is_none_or(|last| last.target != target) {
+                    links.push(NamedLink { name: text, target });
                 }
             }
         }
     }
 
     words.push(rest);
-    let last = name(&words);
+    let trailing = name(&words);
     match &mut links[..] {
-        [] if has_other => links.push((last, Target::Other)),
-        [] if last.is_empty() => {}
-        [] => links.push((last, Target::Nothing)),
-        [(text, _)] => *text = name(&[text, &last]),
-        several => name_each(several, last),
+        [] if has_other => links.push(NamedLink { name: trailing, target: Target::Other }),
+        [] if trailing.is_empty() => {}
+        [] => links.push(NamedLink { name: trailing, target: Target::Nothing }),
+        [only] => only.name = name(&[&only.name, &trailing]),
+        [first, ..] if first.name.is_empty() => name_by_text_after(&mut links, trailing),
+        _ => name_by_text_before(&mut links),
     }
     links
 }
 
-/// Names each of several links by the text before it or, if the line starts with a link, by the
-/// text after it. Links with no text between them share a name.
-fn name_each(links: &mut [(String, Target)], last: String) {
-    let mut current = last;
-    if links[0].0.is_empty() {
-        for (text, _) in links.iter_mut().rev() {
-            let before = std::mem::replace(text, current.clone());
-            if !before.is_empty() {
-                current = before;
-            }
+/// Names the links of a line that starts with a link. Links with no text between them share a name.
+fn name_by_text_after(links: &mut [NamedLink], trailing: String) {
+    let mut text_after = trailing;
+    for link in links.iter_mut().rev() {
+        let text_before = std::mem::replace(&mut link.name, text_after.clone());
+        if !text_before.is_empty() {
+            text_after = text_before;
         }
-    } else {
-        for (text, _) in links {
-            if text.is_empty() {
-                text.clone_from(&current);
-            }
-            current.clone_from(text);
+    }
+}
+
+/// Names the links of a line that starts with a name. Links with no text between them share a name.
+fn name_by_text_before(links: &mut [NamedLink]) {
+    let mut latest_name = String::new();
+    for link in links {
+        if link.name.is_empty() {
+            link.name.clone_from(&latest_name);
         }
+        latest_name.clone_from(&link.name);
     }
 }
 

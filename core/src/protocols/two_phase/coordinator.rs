@@ -166,6 +166,7 @@ impl Coordinator {
         self.state = State::Wait;
         let asked = cx.setup.with_role(Role::Participant).without(self.voted());
         self.asked = asked.union(self.voted());
+        // The initiator may be the only participant, and its vote has been counted already.
         if asked.is_empty() {
             return self.decide(cx, out);
         }
@@ -233,6 +234,7 @@ impl Coordinator {
     /// R* 3: every participant only read, so there is no second phase, and nothing to remember.
     fn end_read_only(&mut self, cx: Cx<'_>, out: &mut Out) {
         out.cite(Clause::AllRead);
+        // A restart would abort if the log still ended with the collecting record.
         if cx.config.presumption == Presumption::Commit {
             out.append(Record::End);
         }

@@ -98,7 +98,7 @@ impl Participant {
                 Self::inquire(cx, Wait::Decision.into(), out);
             }
             // XA: a decision for a transaction that has not been recovered yet gets an error, which
-            // is not an ACK.
+            // is not an ACK. A peer's answer to an inquiry needs no reply.
             (State::Restarting, Input::Message { from: COORDINATOR, message: Commit | Abort }) => {
                 out.cite(Clause::StillRecovering).send(COORDINATOR, Unknown);
             }
@@ -209,6 +209,7 @@ impl Participant {
             State::Done => (Read, Clause::ReadAgain),
             State::Decided(Decision::Abort) => (No, Clause::NoAgain),
             State::Unknown => (No, Clause::NoRecord),
+            // The vote is still to come, is no longer needed, or is in a log that is not read yet.
             State::Initial
             | State::Preparing
             | State::Decided(Decision::Commit)
@@ -303,6 +304,7 @@ impl Participant {
     fn answer_inquiry(&mut self, cx: Cx<'_>, from: ProcessId, out: &mut Out) {
         match self.state {
             State::Initial => self.abort(cx, out.cite(Clause::AbortForPeer)),
+            // No further request will come, so the participant must send its NO now.
             State::Preparing => self.vote_no(cx, out.cite(Clause::AbortForPeer)),
             State::Decided(_) => {
                 out.cite(Clause::AnswerPeer);

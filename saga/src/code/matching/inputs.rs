@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     CodeError,
-    code::recording::{Edge, FailureKind, Role, To},
+    code::recording::{Edge, FailureKind, Node, Role, To},
 };
 
 impl<'a> Matcher<'a> {
@@ -17,11 +17,13 @@ impl<'a> Matcher<'a> {
         edge: &Edge,
         path: &mut Path<'a>,
     ) -> Result<Option<usize>, CodeError> {
-        let is_call = |it: usize| self.declared.get(it).is_some_and(Option::is_some);
+        let is_declared = |call: usize| self.declared.get(call).is_some_and(Option::is_some);
         let is_fault = match edge {
             Edge::Failure { .. } | Edge::Cancel { .. } => true,
+            // A timer has fired before a pending call has returned.
             Edge::Result { call, .. } => {
-                !is_call(*call) && path.pending.iter().any(|it| is_call(it.matched.call))
+                !is_declared(*call)
+                    && path.pending.iter().any(|pending| is_declared(pending.matched.call))
             }
             _ => false,
         };
@@ -35,25 +37,31 @@ impl<'a> Matcher<'a> {
         };
         let pending = path.finish(call)?;
         if matches!(edge, Edge::Result { .. }) {
-            let child = if let To::Node(it) = to { self.recording.nodes.get(it) } else { None };
-            self.returned(&pending, index, child.and_then(|it| it.result.0), &mut path.ledger);
+            let child = if let To::Node(next) = to { self.recording.nodes.get(next) } else { None };
+            let result = child.and_then(Node::result);
+            let is_first_sample = index == 0;
+            self.returned(&pending, is_first_sample, result, &mut path.ledger);
         } else if pending.is_first
             && let Some(failure) = self.recording.calls[call].failures.get(index)
             && matches!(failure.kind, FailureKind::Refusal | FailureKind::Negative)
         {
-            path.ledger.requests[pending.requests[0]].progress = Progress::Refused;
+            // Only the refusal of a first attempt shows that the request has had no effect.
+            let request = pending.requests[0];
+            path.ledger.requests[request].progress = Progress::Refused;
         }
         Ok(Some(pending.index))
     }
 
+    /// Records the result of a call. The first of the call's sample results is the usual one, and a
+    /// later sample stands for an answer such as "still running" or "not found".
     fn returned(
         &self,
         pending: &Pending,
-        sample: usize,
+        is_first_sample: bool,
         result: Option<usize>,
         ledger: &mut Ledger<'a>,
     ) {
-        let role = self.declared[pending.matched.call].map(|it| it.role);
+        let role = self.declared[pending.matched.call].map(|declared| declared.role);
         if role == Some(Role::NoEffect) {
             ledger.queried.extend(result);
         }
@@ -69,11 +77,11 @@ impl<'a> Matcher<'a> {
             match role {
                 Some(Role::Step) => {
                     request.progress =
-                        if sample == 0 { Progress::Returned } else { Progress::Polled };
+                        if is_first_sample { Progress::Returned } else { Progress::Polled };
                     request.results.extend(result);
                 }
                 Some(Role::Compensation) => request.is_undone |= !pending.matched.blind,
-                _ => request.found = if sample == 0 { result } else { None },
+                _ => request.found = if is_first_sample { result } else { None },
             }
         }
     }

@@ -5,7 +5,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
 };
 
-use crate::code::recording::{Kit, Recording, Value};
+use crate::code::recording::{Kit, Node, Recording, Value};
 
 /// The maximum number of parts and comparisons for one recording.
 const MAX_WORK: usize = 50_000_000;
@@ -97,7 +97,7 @@ impl<'a> Values<'a> {
         let mut texts = BTreeMap::new();
         let mut measures = Set::new();
         let mut named_ids = Set::new();
-        let mut others: Set = recording.nodes.iter().filter_map(|node| node.result.0).collect();
+        let mut others: Set = recording.nodes.iter().filter_map(Node::result).collect();
         let mut paths = Set::new();
 
         for (index, value) in table.iter().enumerate() {

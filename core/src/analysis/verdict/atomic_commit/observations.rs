@@ -126,6 +126,7 @@ impl Observations {
                 let overwritten = self.overwritten.filter(|(id, _)| *id == from);
                 self.trespass = self.trespass.or(overwritten);
                 self.unprotected.remove(from);
+                // A participant that left before its vote had promised nothing at that time.
                 if self.standings[from.index()] == OutcomeStatus::NotInvolved {
                     self.leave(setup, from);
                 }
@@ -145,6 +146,7 @@ impl Observations {
             Event::Changed { process, ref status, .. } => self.change(setup, process, status, step),
             Event::Crashed { process, .. } => self.keeping.set(process, false),
             Event::Recovered { .. } => self.expects_placeholder = true,
+            // The placeholder of a restart shows no locks, even if the recovered state holds them.
             Event::RivalWrote { process }
                 if self.in_doubt().without(self.booting).contains(process) =>
             {
@@ -159,6 +161,7 @@ impl Observations {
         let was = core::mem::replace(&mut self.standings[process.index()], now);
         self.locking.set(process, status.locks);
 
+        // The protocol did not choose the placeholder, so it must not count as an end of doubt.
         if core::mem::take(&mut self.expects_placeholder) {
             self.booting.insert(process);
             self.presuming.remove(process);
@@ -167,10 +170,12 @@ impl Observations {
         self.booting.remove(process);
         self.unprotected.set(process, !status.locks && self.votes.is_about_to_vote(process));
 
+        // A program stops keeping its decision by leaving its `keeps` state, even without a note.
         if !setup.may_keep_decision(process, &status.state) {
             self.keeping.remove(process);
         }
 
+        // A READ vote is not logged, so after a restart the voter may presume the wrong outcome.
         if let OutcomeStatus::Decided(decision) = now
             && !self.votes.read.contains(process)
         {
@@ -186,6 +191,7 @@ impl Observations {
             self.presume(process, presumption, step);
         }
 
+        // Only a decision may end doubt, so a return to `Undecided` can hide a decision.
         let ends_doubt = (was, now) == (OutcomeStatus::InDoubt, OutcomeStatus::Undecided);
         if now == OutcomeStatus::NotInvolved || presumption.is_some() || ends_doubt {
             self.leave(setup, process);
@@ -197,14 +203,17 @@ impl Observations {
     fn leave(&mut self, setup: &Setup, process: ProcessId) {
         // A coordinator that has only heard NO may end undecided, because nobody needs the outcome.
         let is_needed = self.logged_only.contains(process) && !self.in_doubt().is_empty();
+        // Only a built-in protocol is trusted to show each of its decisions in a state.
         if !setup.is_built_in() && (self.promised.contains(process) || is_needed) {
-            self.undeclared_decider.get_or_insert(setup.processes[process.index()].role);
+            let role = setup.processes[process.index()].role;
+            self.undeclared_decider.get_or_insert(role);
         }
     }
 
     fn decide(&mut self, setup: &Setup, process: ProcessId, decision: Decision, step: u32) {
         self.promised.remove(process);
         self.logged_only.remove(process);
+        // A repeated commit counts too, because the work may have been lost since the first.
         if decision == Decision::Commit && self.votes.lost_work.contains(process) {
             self.committed_lost_work.get_or_insert((process, step));
         }
@@ -223,6 +232,7 @@ impl Observations {
         }
 
         let participants = setup.with_role(Role::Participant);
+        // A last resource may commit before it sends its vote, so its commit counts as its YES.
         if participants.contains(process) && setup.is_last_resource(process) {
             self.votes.yes.insert(process);
         }

@@ -34,6 +34,7 @@ impl Votes {
         let (set, process) = match *event {
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } => (&mut self.yes, from),
             Event::Sent { from, vote: Some(WorkOutcome::ReadOnly), .. } => (&mut self.read, from),
+            // A NO gives up the work, so a later YES is false unless the process prepares again.
             Event::Sent { from, vote: Some(_), .. } => return self.roll_back(from),
             Event::WorkEnded { process, work, outcome } => match (work, outcome) {
                 (_, WorkOutcome::Refused | WorkOutcome::Failed) => (&mut self.refused, process),
@@ -90,6 +91,7 @@ impl Votes {
 
     /// Returns the processes whose YES does not match their local work.
     pub(super) const fn untrue(&self) -> ProcessSet {
+        // A process that only read has nothing to lose, so it may vote YES instead of READ.
         self.yes.without(self.prepared).without(self.only_read)
     }
 
