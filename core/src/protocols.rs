@@ -383,7 +383,8 @@ impl ProtocolId {
 /// The mistakes that a protocol's options make.
 impl ProtocolId {
     /// Returns the mistakes that options make. A mistake that the option `mistake` names comes
-    /// first, followed by those of other options, such as three-phase commit's `rule: naive`.
+    /// first, followed by those of other options, such as three-phase commit's `rule: naive`. Ask here
+    /// which mistakes a run has, because reading the option `mistake` would miss the others.
     pub fn mistakes(self, options: Options) -> impl Iterator<Item = &'static MistakeInfo> {
         self.mistaken_settings(options).map(|setting| setting.info)
     }

@@ -3,6 +3,8 @@
 //! Each step applies the first intervention whose trigger has fired. If there is none, it executes
 //! the next scheduled event, in `(tick, sequence)` order. A scenario produces the same trace on
 //! every platform.
+//!
+//! A run can be replayed action by action, which the detection of blocked processes depends on.
 
 mod anchor;
 mod blocked;

@@ -37,6 +37,9 @@ impl Draft {
 impl Capabilities<'_> {
     /// Returns the family whose properties, words and picture apply, or `None` for a service
     /// design.
+    ///
+    /// Ask here, and not in a protocol's metadata. The metadata of a design holds a placeholder,
+    /// because [`ProtocolFamily`] has no variant for designs.
     pub const fn family(self) -> Option<ProtocolFamily> {
         if self.kind.has_decisions() { Some(self.family) } else { None }
     }

@@ -5,6 +5,8 @@
 //! handler can undo the previous edit by reading stale props, and the page can be left before its
 //! URL is updated. Saving in handlers, as the Lab does, would solve only the last of these. Yew has
 //! no other way to force a render, so its version is pinned.
+//!
+//! Every entry point must call [`flush_on_events`] (`tests/e2e/slow-device.test.mjs`).
 
 use std::{
     pin::pin,

@@ -2,6 +2,9 @@
 //!
 //! Nothing is rendered per frame of an animation. Each move of the cursor renders only its changes,
 //! and the style sheet moves the messages.
+//!
+//! Adding a fault moves no process (`tests/e2e/stage-layout.test.mjs`). The layout depends only on the
+//! run's setup and the available space, so everything around the picture needs a fixed height.
 
 mod acceptors;
 mod arrival;

@@ -112,6 +112,9 @@ impl JobQueue {
     }
 
     /// Accepts a request to check a saga, or to stop.
+    ///
+    /// Only this method may start the check of a saga, and the queue holds its jobs as trait
+    /// objects. Otherwise the other worker would have to download the saga importers too.
     #[cfg(feature = "saga")]
     pub(crate) fn hear_saga(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
         match request {

@@ -11,7 +11,8 @@ use crate::{
 const REPLAYS: u64 = 4;
 
 /// Returns the run from which a scenario's interventions are translated. Its messages have labels,
-/// and its triggers, other than ticks, depend only on the steps in which they fired.
+/// and its triggers, other than ticks, depend only on the steps in which they fired. A translation
+/// therefore does not depend on how a trigger is written.
 ///
 /// A user's protocol keeps its event triggers, because its author may rename any message. So does a
 /// run that is too long for the replay budget.

@@ -4,6 +4,8 @@
 //! the settings of the run, and gives each observer the same events at the same ticks up to the horizon.
 //! Only faults and votes that they cannot see differ. The search is bounded, so finding no pair does not
 //! mean that a decision would be safe.
+//!
+//! Each twin is replayed before it is offered, and without a pair the page claims nothing.
 
 mod candidates;
 mod doubt;

@@ -2,6 +2,12 @@
 //!
 //! They are the sheet's own words. A process's status cannot serve, because it does not determine
 //! the rules: a database of three-phase commit is `READY` while it follows, leads or asks.
+//!
+//! A status is also part of a run's checksum, and so cannot be renamed to suit a sheet.
+//!
+//! Each rule stands under a heading that names its states, and says which state comes next. A process
+//! that follows those next states from the start must be in one of the heading's states whenever it
+//! uses the rule (`every_reaction_does_what_its_line_says`).
 
 use alloc::{string::String, vec::Vec};
 

@@ -1,6 +1,7 @@
 //! Recognises the actions and the state that refer to a run that has been replaced.
 //!
 //! A view is rendered some time after the state changes, so a click can still hit the previous run.
+//! An action whose target no longer exists is ignored.
 
 use coordinator_core::{
     protocol::{ProcessId, Setup},
