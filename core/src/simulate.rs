@@ -4,7 +4,8 @@
 //! the next scheduled event, in `(tick, sequence)` order. A scenario produces the same trace on
 //! every platform.
 //!
-//! A run can be replayed action by action, which the detection of blocked processes depends on.
+//! Applying a run's [`Action`]s to a new [`World`] must reproduce the run, because the detection of
+//! blocked processes replays them.
 
 mod anchor;
 mod blocked;

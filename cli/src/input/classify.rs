@@ -3,8 +3,8 @@
 //! Detection is lenient for a file that the user has named, because that file is meant as an input.
 //! A folder has other files too, so this module asks for more evidence.
 //!
-//! No other module classifies files. The check of a folder has a caveat if it skipped a file that
-//! resembles an input.
+//! No other module makes this decision for the files of a folder. The check of a folder has a caveat
+//! if it skipped a file that resembles an input.
 
 use std::{
     fmt::{self, Display, Formatter},

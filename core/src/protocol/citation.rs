@@ -3,8 +3,8 @@
 //! Citations are neither effects nor state, so no digest or search depends on them.
 //!
 //! Every effect of a built-in commit protocol or saga must follow a citation, so that Play can highlight
-//! the rule that caused it. Checksums and searches ignore citations. A rule's explanation states only
-//! what the process knew, so that it stays true under every fault and mistake.
+//! the rule that caused it. A rule's explanation states only what the process knew, so that it stays
+//! true under every fault and mistake.
 
 use arrayvec::ArrayVec;
 

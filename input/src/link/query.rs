@@ -2,7 +2,7 @@
 //!
 //! The readers of settings ignore a value that they cannot parse, so a link with a final full stop
 //! would open without its last setting. A setting that holds more than a name or a number must be
-//! listed here.
+//! listed in `Syntax::of`.
 
 use alloc::{format, string::String, vec::Vec};
 
