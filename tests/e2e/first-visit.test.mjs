@@ -14,6 +14,7 @@ const GOOD_SHIFT = 0.1;
 // Where less motion is asked for the run does not play by itself, and stays as it was drawn.
 const WINDOWS = [
   { name: 'a phone', viewport: PHONE.viewport, colorScheme: 'dark', reducedMotion: 'reduce' },
+  { name: 'a tall phone', viewport: { ...PHONE.viewport, height: 864 }, colorScheme: 'light', reducedMotion: 'reduce' },
   { name: 'a laptop', viewport: { width: 1440, height: 900 }, colorScheme: 'light', reducedMotion: 'reduce' },
   { name: 'a large screen', viewport: { width: 1920, height: 1080 }, colorScheme: 'light', reducedMotion: 'reduce' },
 ];

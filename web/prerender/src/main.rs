@@ -1,7 +1,7 @@
 //! Renders the first screen to HTML at build time, so that it is visible before the wasm module has loaded.
 //!
-//! The window size is unknown, so the output has a wide and a narrow network view, and CSS shows one of them. Process
-//! positions are interpolated to match the live layout.
+//! The window size is unknown, so the output has a network view for each range of sizes, and CSS shows one of them.
+//! Process positions are interpolated to match the live layout.
 
 use std::rc::Rc;
 
@@ -30,8 +30,14 @@ const WIDE: Windows = Windows {
     class: "wide-only",
     rooms: [Size { width: 948, height: 546 }, Size { width: 1_394, height: 717 }],
 };
-const NARROW: Windows = Windows {
-    class: "narrow-only",
+/// On a phone, the rows of cards lie at the top and the bottom of the view.
+const LOW: Windows = Windows {
+    class: "narrow-only low-only",
+    rooms: [Size { width: 372, height: 260 }, Size { width: 392, height: 340 }],
+};
+/// In a taller window, the rows stop moving apart and stay centred.
+const TALL: Windows = Windows {
+    class: "narrow-only tall-only",
     rooms: [Size { width: 372, height: 424 }, Size { width: 412, height: 512 }],
 };
 
@@ -63,9 +69,12 @@ fn inert(page: &str) -> Result<String> {
 async fn page() -> Result<String> {
     let page = drawn::<FirstPlay>(()).await;
     let stage = |room| drawn::<FirstStage>(FirstStageProps { room });
-    let [wide, narrow] = [stage(WIDE.rooms[0]).await, stage(NARROW.rooms[0]).await];
-    let stages = WIDE.placed(&wide)? + &NARROW.placed(&narrow)?;
-    exchanged(&page, &wide, &stages)
+
+    let mut stages = String::new();
+    for windows in [WIDE, LOW, TALL] {
+        stages += &windows.placed(&stage(windows.rooms[0]).await)?;
+    }
+    exchanged(&page, &stage(WIDE.rooms[0]).await, &stages)
 }
 
 async fn drawn<Component: BaseComponent>(props: Component::Properties) -> String {
