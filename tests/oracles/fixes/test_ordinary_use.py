@@ -64,7 +64,8 @@ class Paying(Service):
         charged, _ = self.attempt(GOOD_CARD)
         self.assertEqual((self.use(refund, declined), self.paid()), ("done", PRICE))
         self.assertEqual(([self.use(refund, charged) for _ in range(2)], self.paid()), (["done"] * 2, 0))
-        self.assertEqual(dict(self.select("SELECT key, reply FROM handled")), {declined: "refused", charged: "refunded"})
+        replies = dict(self.select("SELECT key, reply FROM handled"))
+        self.assertEqual(replies, {declined: "refused", charged: "refunded"})
 
     def test_a_negative_amount_is_an_error_and_the_connection_still_works(self):
         with self.assertRaisesRegex(Exception, "(?i)check constraint"):

@@ -279,8 +279,10 @@ fn crashes_are_introduced(cause: &[Cause]) -> bool {
 }
 
 /// Returns whether a run without an outcome says what would let it finish, if repairing everything does.
-fn stuck_run_has_remedy(trace: &Trace, Explanation { result, cause, .. }: &Explanation) -> bool {
-    if *result != Ending::Undecided {
+fn stuck_run_has_remedy(trace: &Trace, explanation: &Explanation) -> bool {
+    let Explanation { result, outcome, cause, .. } = explanation;
+    // A run that stopped early is not known to be stuck, so it offers its continuation instead.
+    if *result != Ending::Undecided || outcome.contains("The simulation stopped early") {
         return true;
     }
 
