@@ -334,7 +334,8 @@ impl<M: Machine> Outbox<M> {
         }
     }
 
-    /// Sends `message` again to each process of a set, lowest first.
+    /// Sends `message` again to each process of a set, lowest first. The trace counts a message as
+    /// a retransmission only if the sender has sent that process a message of the same name before.
     pub fn repeat(&mut self, to: ProcessSet, message: &M::Message) {
         for process in to {
             self.effects.push(Effect::Send { to: process, message: message.clone(), again: true });

@@ -157,7 +157,11 @@ fn cited(trace: &Trace, wording: &Wording) -> Vec<RuleFiring> {
 
         for (place, (.., citation)) in reaction.iter().enumerate() {
             let Some(line) = wording.line(citation.clause) else {
-                debug_assert!(false, "the sheet lacks clause {}", citation.clause);
+                debug_assert!(
+                    false,
+                    "the sheet lacks clause {} of `clauses!`, counted from 0: add its line, or widen the line's `only_if`",
+                    citation.clause
+                );
                 continue;
             };
             let end =
