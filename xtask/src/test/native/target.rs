@@ -65,6 +65,7 @@ impl Target {
     /// Runs the named tests. Their output is printed at the end, so that that of concurrent targets does not interleave.
     pub(super) fn run(&self, names: &[String], settings: Settings) -> Result<()> {
         let all = self.list("--include-ignored")?;
+        let mut has_failed = false;
         for batch in batches(names, &all) {
             let mut command = self.command()?;
             command.arg("--include-ignored");
@@ -84,8 +85,10 @@ impl Target {
                     first_unfinished(batch, &output).unwrap_or("a process that a test started");
                 bail!("in {}, {test} did not end within {}", self.name, shown(settings.limit));
             };
-            ensure!(status.success(), "tests failed in {}", self.name);
+            // The later batches still run, so that one failure hides no other.
+            has_failed |= !status.success();
         }
+        ensure!(!has_failed, "tests failed in {}", self.name);
         Ok(())
     }
 
