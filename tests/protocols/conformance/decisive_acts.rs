@@ -149,7 +149,7 @@ fn a_timeout_is_not_blamed_for_an_earlier_no_vote() {
 
 #[test]
 fn work_that_ends_is_not_said_to_start() {
-    let words = ["finishes the work to execute step 1 without saving it yet"];
+    let words = ["finishes the work to execute step 1 without logging it yet"];
     assert_told(&named("m28-undo-overtakes-work"), &words, &["starts to execute"]);
 }
 
@@ -272,4 +272,38 @@ fn a_client_does_not_read_an_answer_that_is_lost() {
         "#/play/1LjI0xwcAAmt2AQECAQEQBQIBAQABAgEBAAENVkFMVUUgYmFsYW5jZQENVkFMVUUgYmFsYW5jZRFHjYw7CsAgEESvMkWKSJpdS0NukQv460RhG6_votjbDI_hzQRffI0ZHy4mevGzg9xhtQZ9owqbHjAZNe2p2SRlcXqtm5kL7AALMg6pq8Um",
     );
     assert_told(&run, &["s1 reads balance for T2: $100", "is lost"], &["T2 reads balance"]);
+}
+
+#[test]
+fn a_timeout_before_a_partition_does_not_make_the_partition_a_cause() {
+    let run = linked(
+        "#/play/1wNsRVQkADHBheG9zLWNvbW1pdAICAAIDAwoAJwcE-wEBCgACBAAKAQUFAAoFBgcBAAIGBwEAC0wOgOem4Ac",
+    );
+    assert_told(&run, &["did not need", "partition"], &["which missed ABORT"]);
+}
+
+#[test]
+fn a_crash_is_not_blamed_for_a_message_that_a_longer_partition_stops() {
+    let run = linked("#/play/1nv2H8wgBAgIFBQoFAAICAAIAAgIACgAGBwQDAQoADwQCCgHiAQUCCy4Ov_zj8A4");
+    assert_told(&run, &["A partition separated p2", "p2 must wait"], &["it missed ABORT"]);
+}
+
+#[test]
+fn a_vote_that_is_lost_after_the_decision_is_not_the_effect_of_a_partition() {
+    let run = linked("#/play/1vLjyQQkAAmt2AgABCgAgBxAPAQoBRwgKADoHCBcBCgAyBAAKAcMBBQALSQ7Ulp_nCQ");
+    assert_told(&run, &["decided to abort", "A partition separated s2"], &["T1 missed YES"]);
+}
+
+#[test]
+fn a_repair_and_a_fault_in_the_same_tick_do_not_interrupt_a_block() {
+    let run = linked("#/play/1PprKMwkBAgIEAQIFBQoADgcBBgEKAdgBCAoAKQQACgGAAgUACzYOv97wlgE");
+    assert_told(&run, &["were blocked for 240 ticks"], &[]);
+}
+
+#[test]
+fn the_restart_of_a_machine_is_told_for_its_leader() {
+    let run = linked(
+        "#/play/14jpg7AoADHBheG9zLWNvbW1pdAICAAIDAwoAFwQDCgHiAQUDCgA7Bwj3AQEKAAcEBAoBDwUEC24O4LLXuQc",
+    );
+    assert_told(&run, &["taking L down with it. L restarted later."], &[]);
 }

@@ -132,9 +132,13 @@ fn has_true_pair(trace: &Trace) -> bool {
 
     // After its opening, a twin has only sentences of its own cause, and they include the decision.
     for (twin, verb) in twins.runs.iter().zip(["abort", "commit"]) {
-        let cause = Explanation::of(&simulate(twin.scenario())).summary();
+        let mut cause = Explanation::of(&simulate(twin.scenario())).summary();
         let (_, account) = twin.sentence.split_once(". ").unwrap_or_default();
         let is_saga = trace.scenario.info().family.info().has_steps;
+        if is_saga {
+            // A saga goes on after its doubt, so its final cause may concern a later step.
+            cause += &Explanation::of(&simulate_prefix(twin.scenario(), twin.cursor())).summary();
+        }
         let context = format!("{}\n{twins}\n{cause}", trace.scenario.to_text());
         assert!(account.split(". ").all(|sentence| cause.contains(sentence)), "{context}");
         assert!(is_saga || account.contains(verb), "{context}");

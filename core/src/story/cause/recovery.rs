@@ -28,7 +28,8 @@ pub(super) fn of(run: Run<'_>, step: u32) -> Option<Link<'_>> {
         let is_awaited =
             is_decision || (lost.phase == Phase::Voting && Level::of(&trace.setup).is_none());
         let decides_alone = |own: &Reaction<'_>| {
-            is_awaited && own.process == lost.to && own.is_timeout() && own.decision.is_some()
+            let is_later = own.process == lost.to && own.step > step;
+            is_awaited && is_later && own.is_timeout() && own.decision.is_some()
         };
         let alike = stopped(trace, step).filter(|other| other.phase == lost.phase);
         let missed: ProcessSet = alike.chain([lost]).map(|message| message.to).collect();

@@ -50,7 +50,9 @@ pub(super) fn add<'a>(
         match &placed.statement {
             Statement::Crashed(crash) => {
                 parts.extend(missed_in_crash(run.trace, &awaited, placed.step));
-                parts.extend(restarted(ProcessSet::one(crash.process)));
+                if untold.contains(crash.process) {
+                    parts.extend(restarted(crashed(run.trace.events_of(placed.step))));
+                }
             }
             Statement::CrashedTogether(who) => parts.extend(restarted(*who)),
             Statement::Disturbed(Disturbance::Partition { from, to, missed, .. }) => {

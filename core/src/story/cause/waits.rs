@@ -174,6 +174,16 @@ fn silencer<'a>(
     Some(Hindrance { step, message: None })
 }
 
+/// Returns whether a partition would have stopped a message whether or not its receiver had crashed:
+/// the receiver was running then, or when the partition stopped a later copy.
+fn partition_suffices(trace: &Trace, message: &MessageView) -> bool {
+    let is_copy = |other: &&MessageView| {
+        (other.from, other.to, &other.name) == (message.from, message.to, &message.name)
+            && other.sent_in >= message.sent_in
+    };
+    trace.messages.iter().filter(is_copy).any(|copy| is_cut_off(trace, copy))
+}
+
 /// Returns the fault that kept a message from arriving before the step `end`. Among overlapping
 /// partitions, it prefers one that is `told`, and then the first.
 fn stopper<'a>(
@@ -186,7 +196,7 @@ fn stopper<'a>(
     let step = match message.fate {
         Fate::Received(at) if at < end => return None,
         Fate::Lost(at, Loss::Dropped) if at < end => at,
-        Fate::Lost(at, Loss::Cut) if at < end && is_cut_off(trace, message) => (0..at)
+        Fate::Lost(at, Loss::Cut) if at < end && partition_suffices(trace, message) => (0..at)
             .rev()
             .take_while(|step| !trace.events_of(*step).contains(&Event::Healed))
             .filter(|step| trace.events_of(*step).iter().any(crosses))

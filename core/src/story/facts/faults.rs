@@ -128,11 +128,25 @@ pub(crate) fn open_repairs(trace: &Trace) -> Vec<Fault> {
 /// and the step of the repair. If that happens several times, it is the last one.
 pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
     let [.., (start, who), (end, after)] = trace.blocked[..] else { return None };
-    let ticks = trace.at(end).0.saturating_sub(trace.at(start).0);
-    if !after.is_empty() || who.is_empty() || ticks == 0 {
+    if !after.is_empty() || who.is_empty() || trace.at(end) <= trace.at(start) {
         return None;
     }
-    Some((who, ticks, end.checked_sub(1)?))
+
+    let (start, _) = trace.blocked[last_block(trace)];
+    Some((who, trace.at(end).0.saturating_sub(trace.at(start).0), end.checked_sub(1)?))
+}
+
+/// Returns the index in [`Trace::blocked`] at which the wait of [`unblocked`] begins. A repair that
+/// another fault follows in the same tick does not interrupt the wait.
+pub(crate) fn last_block(trace: &Trace) -> usize {
+    let mut index = trace.blocked.len().saturating_sub(2);
+    while let Some([.., (_, earlier), (repair, _), (fault, who)]) = trace.blocked.get(..=index)
+        && earlier == who
+        && trace.at(*repair) == trace.at(*fault)
+    {
+        index -= 2;
+    }
+    index
 }
 
 /// Returns the step of the crash whose restart ended the wait that [`unblocked`] returns.

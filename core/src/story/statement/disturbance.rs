@@ -4,7 +4,8 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::narrate,
-    protocol::{Phase, ProcessId, ProcessSet, WorkOutcome},
+    event::Event,
+    protocol::{OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
     scenario::Fault,
     story::{
         facts::{
@@ -181,10 +182,12 @@ impl<'a> Disturbance<'a> {
 }
 
 /// Returns the first message that a partition stops, if some of its receivers never get it. A
-/// receipt counts only if nothing else is stopped, and a NO comes before a YES.
+/// receipt counts only if nothing else is stopped, a NO comes before a YES, and a vote does not count
+/// once its receiver has decided.
 fn cut_off(trace: &Trace, step: u32) -> Option<Missed<'_>> {
-    let first = stopped(trace, step).min_by_key(|message| message.phase == Phase::Receipt)?;
-    let mut refusals = stopped(trace, step).filter(|sent| sent.vote == Some(WorkOutcome::Refused));
+    let awaited = || stopped(trace, step).filter(|message| !is_late_vote(trace, message));
+    let first = awaited().min_by_key(|message| message.phase == Phase::Receipt)?;
+    let mut refusals = awaited().filter(|sent| sent.vote == Some(WorkOutcome::Refused));
     let first = refusals.find(|no| first.vote.is_some() && no.to == first.to).unwrap_or(first);
     // A request that recovery repeats to others says little about the outcome.
     if first.phase == Phase::Recovery {
@@ -208,6 +211,16 @@ fn cut_off(trace: &Trace, step: u32) -> Option<Missed<'_>> {
     let is_ambiguous = first.vote.is_some() || copies().any(|sent| sent.from != first.from);
     let senders = is_ambiguous.then(|| trace.setup.ids().filter(|id| missed(*id) == who).collect());
     Some((name, senders, who))
+}
+
+/// Returns whether a message is a vote whose receiver had decided before the vote could arrive.
+fn is_late_vote(trace: &Trace, message: &MessageView) -> bool {
+    let is_decision = |event: &Event| {
+        matches!(event, Event::Changed { process, status, .. }
+            if *process == message.to && matches!(status.outcome_status, OutcomeStatus::Decided(_)))
+    };
+    message.vote.is_some()
+        && message.fate.step().is_some_and(|step| trace.events_until(step).iter().any(is_decision))
 }
 
 fn other(trace: &Trace, fault: Fault) -> String {

@@ -148,7 +148,7 @@ impl Subject<'_> {
             return format!("start{} to {verb} {object}", self.s());
         }
         let finishes = agree(self.who, "finishes", "finish");
-        format!("{finishes} the work to {verb} {object} without saving it yet")
+        format!("{finishes} the work to {verb} {object} without logging it yet")
     }
 
     fn change(&self, saga: u8, step: u8, change: Change) -> String {
