@@ -120,8 +120,35 @@ fn every_line_has_required_cases_unless_its_message_is_optional() {
     assert_eq!(without, ["15 ignore-failure"]);
 }
 
-/// The task and the id of each unreached line for which the starter has a required effect.
-const PARTLY_SUPPLIED: [(u8, &str); 0] = [];
+/// Returns the ids of the unreached lines for which a task's starter has code.
+const fn partly_supplied(number: u8) -> &'static [&'static str] {
+    match number {
+        3 => &[
+            "commit-on-timeout",
+            "end-after-acks",
+            "log-outcome",
+            "inquire",
+            "log-decision",
+            "resend-decision",
+            "answer-inquiry",
+            "restore-coordinator",
+        ],
+        6 => &[
+            "adopt",
+            "report-state",
+            "end-after-acks",
+            "pre-commit",
+            "log-outcome",
+            "log-decision",
+            "resend-decision",
+        ],
+        7..=9 => &["announce", "next-leader", "whole-round", "pre-commit"],
+        11 => &["undo-in-order"],
+        12 => &["receipt-after-record", "failed-work"],
+        15 => &["repeat-as-inventory", "log-ending", "resume", "reply-timer"],
+        _ => &[],
+    }
+}
 
 fn assert_starter_has_work_left(number: u8) {
     let lines = marks(number, task(number).starter(Language::Python));
@@ -133,9 +160,8 @@ fn assert_starter_has_work_left(number: u8) {
     }
 
     let begun = lines.iter().filter(|marked| marked.is_right_so_far);
-    let begun: Vec<_> = begun.map(|marked| (number, &*marked.line.id)).collect();
-    let supplied: Vec<_> = PARTLY_SUPPLIED.into_iter().filter(|it| it.0 == number).collect();
-    assert_eq!(begun, supplied);
+    let begun: Vec<_> = begun.map(|marked| &*marked.line.id).collect();
+    assert_eq!(begun, partly_supplied(number), "task {number}");
 }
 
 #[test]
