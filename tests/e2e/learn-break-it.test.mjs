@@ -47,10 +47,10 @@ const SOLUTIONS = {
   'checkout#break-1': [until('Checkout 1 sends Charge'), fault('Delay', 'Charge from Checkout 1')],
 };
 
-/** Asserts that the goal, the picture, the result and the controls fit below the rail, and that no text covers another. */
+/** Asserts that the goal, the picture, the result and the playback controls fit below the rail, and that no text covers another. */
 async function assertFits(exercise) {
   const box = (selector) => exercise.locator(selector).boundingBox();
-  const [goal, caption, result, controls] = await Promise.all(['.goal', '.now-words', '.player-result p', '.player-controls'].map(box));
+  const [goal, caption, result, controls] = await Promise.all(['.goal', '.now-words', '.player-result p', '.player-controls .stepper'].map(box));
 
   const height = controls.y + controls.height - goal.y;
   assert.ok(height <= exercise.page().viewportSize().height - RAIL_HEIGHT, `it needs ${height} pixels`);
