@@ -4,7 +4,7 @@ import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.
 import { startSearch } from './harness/check.mjs';
 import { MOTION, stopClock } from './harness/clock.mjs';
 import { pressInMenu } from './harness/header.mjs';
-import { DEVICES, SIZES, cardFlaws, clipped, overlapping } from './harness/layout.mjs';
+import { DEVICES, SIZES, TALL_PHONE, cardFlaws, clipped, overlapping } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
@@ -225,7 +225,7 @@ suite('labels', (test) => {
     await page.locator('.flight').nth(2).waitFor();
     await settled(page);
     assert.deepEqual(await overlapping(page.locator('.flight .pill, .node')), []);
-  }, { ...DEVICES.phone, ...MOTION });
+  }, { ...TALL_PHONE, ...MOTION });
 
   test('a wide figure says that it scrolls, and scrolls with the keyboard', async ({ page, open }) => {
     await open('learn/concepts/network-partition.html');

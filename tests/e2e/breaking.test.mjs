@@ -73,7 +73,7 @@ suite('breaking a run', (test) => {
     await eventually(async () => {
       const sheet = await menu(page).boundingBox();
       assert.ok(sheet.width > 340, `it is as wide as the screen: ${sheet.width}`);
-      assert.ok(sheet.y + sheet.height > 800, 'it stands at the bottom');
+      assert.ok(sheet.y + sheet.height > PHONE.viewport.height - 44, 'it stands at the bottom');
     });
     await menu(page).getByRole('menuitem', { name: 'Drop' }).tap();
     await eventually(async () => assert.match(await said(page), LOST_VOTE));

@@ -179,6 +179,7 @@ suite('runs beside each other', (test) => {
 
   test('is shown on a phone by taps', async ({ page, open }) => {
     await open(CRASH);
+    await button(page, 'Menu').tap();
     await button(page, 'Present').tap();
     await tapThrough(page);
     await slider(page).waitFor();

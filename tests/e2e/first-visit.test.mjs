@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
-import { PHONE } from './harness/layout.mjs';
+import { PHONE, TALL_PHONE } from './harness/layout.mjs';
 import { eventually, finishAnimations, settled } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, firstRunPlayed, outcome, playToEnd, process, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -14,7 +14,7 @@ const GOOD_SHIFT = 0.1;
 // Where less motion is asked for the run does not play by itself, and stays as it was drawn.
 const WINDOWS = [
   { name: 'a phone', viewport: PHONE.viewport, colorScheme: 'dark', reducedMotion: 'reduce' },
-  { name: 'a tall phone', viewport: { ...PHONE.viewport, height: 864 }, colorScheme: 'light', reducedMotion: 'reduce' },
+  { name: 'a tall phone', viewport: TALL_PHONE.viewport, colorScheme: 'light', reducedMotion: 'reduce' },
   { name: 'a laptop', viewport: { width: 1440, height: 900 }, colorScheme: 'light', reducedMotion: 'reduce' },
   { name: 'a large screen', viewport: { width: 1920, height: 1080 }, colorScheme: 'light', reducedMotion: 'reduce' },
 ];

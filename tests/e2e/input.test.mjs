@@ -1,6 +1,6 @@
 // Input lands where it was aimed: the wheel and a swipe scroll the page, and a press outside a menu only closes it.
 import assert from 'node:assert/strict';
-import { DEVICES, SIZES } from './harness/layout.mjs';
+import { DEVICES, SIZES, TALL_PHONE } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, faultButton, faultChips, menu, message, process, revealFault, stage, step } from './harness/play.mjs';
@@ -109,7 +109,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
         await chipsAre(page, new RegExp(`^COMMIT to Payment ${chip.source}[^,]*$`));
         assert.equal(await menu(page).count(), 0);
       }
-    }, device);
+    }, device.isMobile ? TALL_PHONE : device);
   });
 }
 

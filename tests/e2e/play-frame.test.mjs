@@ -28,8 +28,10 @@ function flaws({ inView, parts, whole }) {
   const hidden = inView.filter((selector) => !isInside(document.querySelector(selector).getBoundingClientRect()));
   const cut = whole.map((selector) => document.querySelector(selector)).filter((element) => element.scrollHeight > element.clientHeight + 1);
   const shown = [...document.querySelectorAll(parts)].filter((element) => element.checkVisibility());
-  const pairs = shown.flatMap((one, index) =>
-    shown.slice(0, index).filter((other) => overlap(one.getBoundingClientRect(), other.getBoundingClientRect())).map((other) => [one, other]));
+  // The page scrolls beneath a phone's playback bar.
+  const isFixed = (element) => getComputedStyle(element.closest('.transport-row') ?? element).position === 'fixed';
+  const collide = (one, other) => isFixed(one) === isFixed(other) && overlap(one.getBoundingClientRect(), other.getBoundingClientRect());
+  const pairs = shown.flatMap((one, index) => shown.slice(0, index).filter((other) => collide(one, other)).map((other) => [one, other]));
 
   return [
     ...hidden.map((selector) => `${selector} is out of view`),

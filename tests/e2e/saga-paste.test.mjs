@@ -118,6 +118,19 @@ async function checkCopiedTest(page, status) {
 }
 
 suite('a pasted function', (test) => {
+  test('keeps its verdict beside a note about the definition that it contains', async ({ page, open }) => {
+    const note = findings(page).getByText('A Step Functions definition starts here');
+    await start(page, open, SOUND);
+    await unsettled(page);
+    assert.equal(await note.count(), 0);
+
+    const definition = "  const flow = { StartAt: 'A', States: { A: { Type: 'Succeed' } } };\n";
+    await paste(page, SOUND.replace('\n', `\n${definition}`));
+    await note.waitFor();
+    await unsettled(page);
+    await button(findings(page).locator('.saga-card', { hasText: 'starts here' }), /line 2$/i).waitFor();
+  });
+
   test('has findings in each language, without an edit', async ({ page, open }) => {
     await start(page, open, PASTED['booking.py']);
     await button(page, /^Download Python/).click();

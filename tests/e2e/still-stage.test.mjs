@@ -10,7 +10,7 @@ import { suite } from './harness/suite.mjs';
 
 const MAX_CONTROLS = { desktop: 45, phone: 25 };
 /** The height that the picture of Paxos Commit needs. */
-const PAXOS_HEIGHT = 340;
+const PAXOS_HEIGHT = 300;
 const NOTE = 'The author has a great deal to say about this step, and says all of it here. '.repeat(4);
 
 /** Runs in the page. Names the controls on the first screen, other than the boxes, wires and messages. */

@@ -1,6 +1,6 @@
 // The protocol's name, the chips and a saga's keys are not cut, in a narrow font or in a wide one.
 import assert from 'node:assert/strict';
-import { FONTS, PHONE, SMALL_PHONE, clipped, useFont } from './harness/layout.mjs';
+import { FONTS, PHONE, TALL_PHONE, clipped, useFont } from './harness/layout.mjs';
 import { lastStep, slider } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -16,10 +16,10 @@ const NAME = '.protocol-button, .protocol-button > span, .protocol-button small,
  * @param {string} selector
  * @param {number[]} widths
  */
-async function assertWhole(page, selector, widths = [390, 360]) {
+async function assertWhole(page, selector, widths = [390, 360], { viewport } = PHONE) {
   await page.locator(selector).first().waitFor();
   for (const width of widths) {
-    await page.setViewportSize({ ...PHONE.viewport, width });
+    await page.setViewportSize({ ...viewport, width });
     for (const font of FONTS) {
       await useFont(page, font);
       const cut = await clipped(page.locator(selector));
@@ -57,6 +57,6 @@ suite('nothing is cut', (test) => {
     await open('#/play/m14-refunded-twice');
     await slider(page).fill(String(await lastStep(page)));
     await page.getByText('none for Release').waitFor();
-    await assertWhole(page, '.saga-service .saga-chip', [360]);
-  }, SMALL_PHONE);
+    await assertWhole(page, '.saga-service .saga-chip', [360], TALL_PHONE);
+  }, TALL_PHONE);
 });

@@ -3,6 +3,8 @@
 /** The page that a browser's bars leave of a phone's screen of 390×844. */
 export const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 export const SMALL_PHONE = { ...PHONE, viewport: { ...PHONE.viewport, width: 360 } };
+/** A phone whose picture is high enough to label each message of a broadcast. */
+export const TALL_PHONE = { ...PHONE, viewport: { ...PHONE.viewport, height: PHONE.viewport.height + 200 } };
 export const LANDSCAPE = { ...PHONE, viewport: { width: 750, height: 342 } };
 
 export const DEVICES = { desktop: { viewport: { width: 1440, height: 900 } }, phone: PHONE };
@@ -96,7 +98,14 @@ export const stageFlaws = (stage) =>
     });
 
     const flaws = cards.length ? [] : ['there are no cards'];
-    const report = (one, others) => flaws.push(...others.filter((other) => overlap(one.box, other.box)).map((other) => `“${one.name}” covers “${other.name}”`));
+    const covers = ({ button, box }, other) => {
+      if (!button?.matches('.power')) return overlap(box, other);
+      // A power button is a circle, so the corners of its box cover nothing.
+      const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+      const distance = Math.hypot(Math.max(other.left - x, 0, x - other.right), Math.max(other.top - y, 0, y - other.bottom));
+      return overlap(box, other) && distance < box.width / 2 - SLACK;
+    };
+    const report = (one, others) => flaws.push(...others.filter((other) => covers(one, other.box)).map((other) => `“${one.name}” covers “${other.name}”`));
     [...labels, ...controls].forEach((one, index, all) => report(one, [...all.slice(0, index), ...texts]));
     for (const label of labels) report(label, cards);
 
