@@ -43,6 +43,7 @@ class Visit {
 
   /** Waits until something on the page is called so, by its label or its text, and clicks on it. */
   async click(selector, name) {
+    let previous;
     const middle = await eventually(async () => {
       const found = await this.run((selector, name) => {
         const called = (one) => [one.getAttribute('aria-label'), one.textContent.trim()].some((it) => it?.startsWith(name));
@@ -52,6 +53,11 @@ class Visit {
         return box && [Math.round(box.x + box.width / 2), Math.round(box.y + box.height / 2)];
       }, selector, name);
       if (!found) throw new Error(`nothing is called “${name}”`);
+
+      // The page may still be rendering the previous click.
+      const hasMoved = String(found) !== previous;
+      previous = String(found);
+      if (hasMoved) throw new Error(`“${name}” keeps moving`);
       return found;
     });
     await this.clickAt(...middle);

@@ -93,7 +93,8 @@ for (const { name, isOldest, start } of ENGINES) {
       await visit.sees('Restart Checkout');
     });
     for (const [shape, { viewport }] of Object.entries({ narrow: PHONE, low: LANDSCAPE })) {
-      screen(`a ${shape} window explains a run, and plays it under the rules`, '#/play/2pc-coordinator-crash@50', async () => {
+      // The query makes the browser load the page afresh, without the previous scroll position.
+      screen(`a ${shape} window explains a run, and plays it under the rules`, `?${shape}#/play/2pc-coordinator-crash@50`, async () => {
         const shows = (...parts) => eventually(async () => assert.deepEqual(await visit.run(outOfView, parts), []));
         await visit.resize(viewport);
         await shows('.stage-slot', '.is-stacked .conclusion-outcome', '.conclusion-reasons li', '.play-button');
