@@ -2,6 +2,7 @@
 
 #[path = "00fc7335/api/applications.rs"] mod release_00fc7335;
 #[path = "1d24d1ab/api/applications.rs"] mod release_1d24d1ab;
+#[path = "2e9d9141/api/applications.rs"] mod release_2e9d9141;
 #[path = "51396db6/api/applications.rs"] mod release_51396db6;
 #[path = "61d0cad4/api/applications.rs"] mod release_61d0cad4;
 #[path = "6c311567/api/applications.rs"] mod release_6c311567;

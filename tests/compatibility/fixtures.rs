@@ -21,6 +21,7 @@ pub(crate) const V0_1_9: Release = Release(Cow::Borrowed("6c311567"));
 pub(crate) const V0_1_10: Release = Release(Cow::Borrowed("61d0cad4"));
 pub(crate) const V0_1_11: Release = Release(Cow::Borrowed("1d24d1ab"));
 pub(crate) const V0_1_12: Release = Release(Cow::Borrowed("ce964bb0"));
+pub(crate) const V0_1_13: Release = Release(Cow::Borrowed("2e9d9141"));
 
 /// The fixture directory of one release, which is named after its commit.
 pub(crate) struct Release(pub(crate) Cow<'static, str>);

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use crate::{
     fixtures::{
         Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11,
-        V0_1_12, parse, releases_with,
+        V0_1_12, V0_1_13, parse, releases_with,
     },
     subset::missing,
 };
@@ -116,7 +116,7 @@ fn shared_links_keep_their_run_position_and_notes() {
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
     for release in
-        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11, V0_1_12]
+        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11, V0_1_12, V0_1_13]
     {
         let links = site(&release).links;
         let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));

@@ -17,6 +17,8 @@ const CHECKSUMS: &[u32] = &[
     0x29e9_f75e, 0xcbb2_f4b4, 0x2b3c_a404, 0x1886_e80d, 0x0aea_d406,
     0xa129_4ff9, 0xfeb7_79d6, 0xd80c_d04c, 0x446a_15a4, 0xf24f_8948,
     0x2b86_6d8c, 0x7b61_2472, 0x11e2_7834, 0xcf22_bf57, 0xa435_ee05,
+    // 0.1.13
+    0x788f_2bfc,
 ];
 
 /// Returns whether a text, whose lines end in `\n`, is a released task file.
