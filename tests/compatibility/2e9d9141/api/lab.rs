@@ -5,5 +5,5 @@ use coordinator_lab::{Decision, Node, Program, Role, StateInfo};
 use std::iter::Iterator;
 use std::option::Option;
 
-callable!(Program::take_passed_states, fn(a: &'this Program, b: &mut Node) -> impl Iterator<Item = &'this StateInfo> + use<'_>; ['this]);
+callable!(Program::take_passed_states, fn(a: &'this Program, b: &mut Node) -> impl Iterator<Item = &'this StateInfo> + use<'this>; ['this]);
 function!(Program::presumption, fn(a: &Program, b: Role, c: &str) -> Option<Decision>);

@@ -86,7 +86,7 @@ export class Printer {
     return bounds.map((bound) => {
       const [kind, it] = tagged(bound);
       if (kind === 'outlives') return this.#lifetime(it);
-      if (kind === 'use') return `use<${it.map((/** @type {Json} */ name) => tagged(name)[1]).join(', ')}>`;
+      if (kind === 'use') return `use<${it.map((/** @type {Json} */ name) => this.#lifetime(tagged(name)[1])).join(', ')}>`;
       return (it.modifier === 'maybe' ? '?' : '') + this.#trait(it);
     }).join(' + ');
   }
