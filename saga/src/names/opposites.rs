@@ -7,6 +7,8 @@ use super::{
 
 /// Words that a compensation's name may add to its step's without changing what it does.
 const NEUTRAL: &str = "order issue process execute perform run all only again retry failed";
+/// Words that undo any action, unlike `refund` or `restock`.
+const ANY_UNDO: &str = "cancel compensate reverse revert rollback undo";
 /// Words for a payment, which stand for each other.
 const PAYMENT: &str = "payment pay charge debit bill billing capture card fund money withdraw \
     authorize authorise authorization";
@@ -67,6 +69,31 @@ impl Name {
             && differences.next().is_some_and(|(one, other)| are_antonyms(one, other))
             && differences.next().is_none()
             && !self.added_words(step).any(|word| is_in(STATUS, word))
+    }
+
+    /// Returns the verb in a name that only says which action it undoes, as `CompensateDebit` does.
+    pub(crate) fn undone_verb(&self) -> Option<&str> {
+        let [undoing, action] = &self.words[..] else { return None };
+        let verb = if action == "withdrawal" { "withdraw" } else { action };
+        (is_in(ANY_UNDO, undoing) && is_verb(verb) && !is_in(UNDO, verb)).then_some(verb)
+    }
+
+    /// Returns whether this name undoes an action that a step's name mentions.
+    pub(crate) fn undoes_word_of(&self, step: &Self) -> bool {
+        self.undone_verb().is_some_and(|verb| step.has_word(verb))
+    }
+
+    /// Returns whether this name undoes the action that is a step's verb.
+    pub(crate) fn undoes_verb_of(&self, step: &Self) -> bool {
+        self.undone_verb().is_some_and(|verb| step.verb.as_deref() == Some(verb))
+    }
+
+    /// Returns whether this name undoes the opposite of a step's verb, as `ReverseDebit` does for
+    /// `CreditReceiver`.
+    pub(crate) fn undoes_opposite_of(&self, step: &Self) -> bool {
+        self.undone_verb()
+            .zip(step.verb.as_deref())
+            .is_some_and(|(one, other)| are_antonyms(one, other))
     }
 
     /// Returns whether this name undoes the thing that a step's name is about, rather than a thing

@@ -88,13 +88,20 @@ fn a_no_overrides_an_inferred_pair() {
 fn a_verb_does_not_pair_a_task_that_names_another_step() {
     let definition = json!({ "StartAt": "PlaceOrder", "States": {
         "PlaceOrder": step("ApproveOrder", "CancelOrder"),
-        "ApproveOrder": step("", "CancelApprove"),
-        "CancelApprove": retried("Failed"),
+        "ApproveOrder": step("", "CancelApproveRequest"),
+        "CancelApproveRequest": retried("Failed"),
         "CancelOrder": retried("Failed"),
         "Failed": { "Type": "Fail" },
     }});
     assert_eq!(report(&definition).verdict, Verdict::Inconclusive);
-    assert_eq!(answered(&definition, "CancelApprove undoes PlaceOrder", false), Verdict::Defects);
+    assert_eq!(
+        answered(&definition, "CancelApproveRequest undoes PlaceOrder", false),
+        Verdict::Defects
+    );
+
+    // With only the verb, the name is clear, and needs no answer.
+    let clear = definition.to_string().replace("CancelApproveRequest", "CancelApprove");
+    assert_eq!(report(&serde_json::from_str(&clear).unwrap()).verdict, Verdict::Defects);
 }
 
 #[test]

@@ -189,3 +189,34 @@ fn a_misspelt_language_or_start_is_an_error() {
     assert!(error(include_str!("definitions/unknown-language.json")).1.contains("`JSONata`"));
     assert!(error(include_str!("definitions/start-at.json")).1.contains("`StartState`"));
 }
+
+const TRANSFER: &str = include_str!("definitions/transfer.asl.json");
+
+#[test]
+fn a_word_for_undoing_and_a_verb_pair_only_with_the_step_of_that_verb() {
+    for (first, second, undo) in [
+        ("DebitSender", "CreditReceiver", "CompensateDebit"),
+        ("Debit", "Credit", "UndoDebit"),
+        ("CreditReceiver2", "DebitSender2", "RollbackCredit"),
+        ("WithdrawFunds", "DepositFunds", "ReverseWithdrawal"),
+        ("ReserveStock", "ShipOrder", "CompensateReserve"),
+    ] {
+        let source = TRANSFER.replace("ReverseDebit", "@3").replace("CreditReceiver", "@2");
+        let source = source.replace("DebitSender", first).replace("@2", second).replace("@3", undo);
+        let result = checked(&source, &Assumptions::default());
+        assert_eq!(
+            (result.report.verdict, result.questions.len()),
+            (Verdict::Defects, 0),
+            "{undo}"
+        );
+    }
+}
+
+#[test]
+fn a_verb_that_two_earlier_steps_have_is_questioned() {
+    let open = checked(&TRANSFER.replace("CreditReceiver", "DebitFee"), &Assumptions::default());
+    assert!(
+        open.questions.iter().any(|question| question.claim.starts_with("ReverseDebit undoes"))
+    );
+    assert_ne!(open.report.verdict, Verdict::Passed);
+}

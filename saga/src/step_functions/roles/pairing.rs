@@ -88,6 +88,11 @@ impl<'a> Steps<'a> {
                 step,
                 "It runs only after a failure, and its name is the opposite of the step's name",
             ))
+        } else if let Some(step) = self.with_undone_verb(task) {
+            Some((
+                step,
+                "It runs only after a failure, and it names the verb of only this earlier step",
+            ))
         } else if name.undoes() {
             self.reversed_by(task).filter(|(step, _)| {
                 let step = &self.names[*step];
@@ -110,6 +115,15 @@ impl<'a> Steps<'a> {
         } else {
             None
         }
+    }
+
+    /// Returns the only earlier step whose verb a task names, as `CompensateDebit` does.
+    fn with_undone_verb(&self, task: usize) -> Option<usize> {
+        let name = &self.names[task];
+        let earlier = self.ids().filter(|step| self.precedes(*step, task));
+        let step = only(earlier.filter(|step| name.undoes_word_of(&self.names[*step])))?;
+        let other = &self.names[step];
+        (name.undoes_verb_of(other) && !name.cannot_return(other)).then_some(step)
     }
 
     /// Returns the earlier step that best shares a task's subject, or all of them if there is a

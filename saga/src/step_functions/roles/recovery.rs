@@ -162,7 +162,7 @@ impl Inference<'_> {
 
     fn is_candidate(&self, steps: &Steps<'_>, task: usize, step: usize, is_paired: bool) -> bool {
         let (name, other) = (&self.names[task], &self.names[step]);
-        let is_general = name.subject().is_empty();
+        let is_general = name.subject().is_empty() && name.undone_verb().is_none();
 
         let may_cover = if is_paired {
             let is_sequel =
@@ -177,7 +177,10 @@ impl Inference<'_> {
             // A change of status is a candidate only for a step that it may be about.
             !name.marks() || is_general || !other.writes() || name.shared_words(other) > 0
         };
-        may_cover && steps.precedes(step, task) && steps.fit(task, step) != Fit::Impossible
+        may_cover
+            && !name.undoes_opposite_of(other)
+            && steps.precedes(step, task)
+            && steps.fit(task, step) != Fit::Impossible
     }
 
     /// Gives the remaining tasks their roles.
