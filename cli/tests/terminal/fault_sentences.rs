@@ -311,3 +311,27 @@ fn a_key_is_logged_or_saved() {
         ],
     );
 }
+
+#[test]
+fn a_lost_log_follows_the_crash_of_its_process() {
+    let crash = "crash C after it sends COMMIT to p1";
+    let lines = [crash, "C loses its log after it crashes", "restart C"];
+    let meant = with_faults(&run("2pc-pa"), &lines).unwrap();
+    for typed in [
+        &[crash, "C loses its log", "restart C"][..],
+        &["C loses its log", "restart C", crash],
+        &[&format!("{crash}, then C loses its log, then restart C")],
+    ] {
+        let found = simulate(&with_faults(&run("2pc-pa"), typed).unwrap());
+        assert_eq!(found.events, simulate(&meant).events, "{typed:?}");
+    }
+
+    let timed = [
+        "at tick 100: crash p1",
+        "the log of p1 is set back to length 1",
+        "at tick 150: recover p1",
+    ];
+    assert_eq!(simulate(&with_faults(&run("2pc"), &timed).unwrap()).refused, []);
+    let why = with_faults(&run("2pc"), &["C loses its log"]).unwrap_err();
+    assert!(why.contains("add a crash of C"), "{why}");
+}

@@ -10,6 +10,7 @@ mod duration;
 mod event;
 mod examples;
 mod grammar;
+mod implied;
 mod messages;
 mod moment;
 mod peers;
@@ -137,9 +138,12 @@ fn has_premature_fault(scenario: &Scenario, first: usize) -> bool {
     indexes.any(|index| index >= first && is_suspect(&scenario.interventions[index]))
 }
 
-/// Returns whether a fault implies its moment: the sending of its message, or the fault it repairs.
+/// Returns whether a fault implies its moment: the sending of its message, the fault that it repairs,
+/// or the crash of the process whose log it damages.
 const fn has_own_moment<M>(fault: &Fault<ProcessId, ProcessSet, M>) -> bool {
-    fault.message().is_some() || matches!(fault, Fault::Recover(_) | Fault::Heal)
+    fault.message().is_some()
+        || matches!(fault, Fault::Recover(_) | Fault::Heal)
+        || matches!(fault, Fault::LoseLog(_) | Fault::SetBackLog { .. })
 }
 
 /// Completes the error of a line, given the run to which the line could not be added.

@@ -6,10 +6,9 @@ use core::cmp::max_by_key;
 use super::{
     activity::{Act, Activity},
     ambiguity,
-    claims::Claim,
-    duration::has_event,
     event::{Description, Object, Quantity, Side, Verb},
     grammar::{Message, ONE_MESSAGE, Request, When},
+    implied::{self, unrepaired},
     saga, states, totals,
 };
 use crate::{
@@ -72,11 +71,8 @@ pub(super) fn place(
             let timeout = u32::from(trace.scenario.environment.timeout_ticks);
             return later(unrepaired(activity, fault)?, TIMEOUTS_UNTIL_LATER * timeout);
         }
-        (When::Unstated, Fault::Recover(_) | Fault::Heal) => {
-            unrepaired(activity, fault).map_err(|why| with_crash(why, trace, request))? + 1
-        }
-        (When::Unstated, _) => match fault.message().and_then(|message| trace.message(*message)) {
-            Some(id) => trace.messages[id.index()].sent_in + 1,
+        (When::Unstated, _) => match implied::step(activity, request, fault)? {
+            Some(step) => step + 1,
             None => return given(Trigger::Tick(0)),
         },
         (When::After(first, second), _) => after(activity, first, second.as_ref())?,
@@ -100,12 +96,6 @@ pub(super) fn place(
     let trigger = trigger.unwrap_or_else(|| trace.trigger_at(cursor));
     let note = ambiguity::earlier_recipients(activity, &request.when);
     Ok(Placed { note, ..Placed::derived(trigger, fault, cursor) })
-}
-
-/// Adds the crash that a restart with a record implies to the error of that restart.
-fn with_crash(why: String, trace: &Trace, request: &Request) -> String {
-    let Some(Claim::Logged(id, record)) = request.claims.first() else { return why };
-    format!("{why}, as in `{} crashes with {} in its log`", trace.setup.name(*id), record.text)
 }
 
 /// Places the failed write that causes a crash. If the crash prevents something other than a write,
@@ -156,33 +146,6 @@ pub(super) fn lacks_target(activity: &Activity<'_>, request: &Request) -> bool {
         }
         _ => false,
     }
-}
-
-/// Returns the step of the crash that a restart repairs, or of the last partition that a heal does.
-fn unrepaired(activity: &Activity<'_>, fault: Fault) -> Result<u32, String> {
-    let trace = activity.trace;
-    if fault == Fault::Heal {
-        return (0..trace.len())
-            .rev()
-            .take_while(|step| !trace.events_of(*step).contains(&Event::Healed))
-            .find(|step| has_event(trace, *step, |event| matches!(event, Event::Cut { .. })))
-            .ok_or_else(|| "this run has no partition to heal; add one".into());
-    }
-    let Fault::Recover(process) = fault else {
-        return Err(
-            "only a restart or a heal can happen some ticks later; name an event, or a tick counted from the start"
-                .into(),
-        );
-    };
-
-    let last = activity
-        .by(process)
-        .filter(|act| matches!(act.verb, Verb::Crashes | Verb::Restarts))
-        .last();
-    last.filter(|act| act.verb == Verb::Crashes).map(|act| act.step).ok_or_else(|| {
-        let name = activity.trace.setup.name(process);
-        format!("{name} is not down in this run, so it cannot restart; add a crash of {name}")
-    })
 }
 
 /// Returns the cursor after `first`, and checks that `second` has yet to happen there.
