@@ -34,6 +34,8 @@ fn a_misspelt_scenario_line_gets_a_suggestion() {
         ("at tick 20: crahs C", "unknown fault `crahs C`. Did you mean `crash C`?"),
         ("partcipants: 2", "unknown setting `partcipants`. Did you mean `participants`?"),
         ("mistakes: m1", "unknown setting `mistakes`. Did you mean `mistake`?"),
+        ("acceptors: 1", "unknown setting `acceptors`; expected one of `presumption`, "),
+        ("whenever: crash C", "unknown trigger `whenever`; expected one of `after step "),
         ("at tick 20: crahs nobody", "unknown fault `crahs nobody`; expected one of"),
     ] {
         let error = Scenario::from_text(&format!("protocol: 2pc\n{line}")).expect_err(line);

@@ -23,7 +23,9 @@ pub(super) fn read(
     names: Names<'_>,
 ) -> Result<Intervention, String> {
     let Some(right) = right else { return sentence(left, names) };
-    let trigger = trigger(left, names)?;
+    // Only a fault can follow a trigger, so anything else is meant as a setting.
+    let is_setting = !begins_like_trigger(left) && read_fault(right, names) == Err(None);
+    let trigger = trigger_or_setting(left, names, is_setting)?;
     let fault = read_fault(right, names).map_err(|why| {
         why.unwrap_or_else(|| {
             let near = corrected(right, phrases::FAULTS, &|it| read_fault(it, names).is_ok());
@@ -34,18 +36,21 @@ pub(super) fn read(
 }
 
 pub(super) fn trigger(text: &str, names: Names<'_>) -> Result<Trigger, String> {
+    trigger_or_setting(text, names, false)
+}
+
+/// Reads a trigger. If the text is more likely an unknown setting, the error lists the settings.
+fn trigger_or_setting(text: &str, names: Names<'_>, is_setting: bool) -> Result<Trigger, String> {
     read_trigger(text, names).map_err(|why| {
         why.unwrap_or_else(|| {
-            let settings = SETTINGS.into_iter().chain(names.info.options.iter().map(|it| it.id));
-            let setting = nearest(&text.to_ascii_lowercase(), settings).map(String::from);
+            let options = names.info.options.iter().map(|option| option.id);
+            let settings: Vec<&str> = options.chain(SETTINGS).collect();
+            let setting = nearest(&text.to_ascii_lowercase(), settings.iter().copied());
             let trigger = corrected(text, phrases::TRIGGERS, &|it| read_trigger(it, names).is_ok());
-            let kind = match (&trigger, &setting) {
-                (Some(_), _) => "trigger",
-                (None, Some(_)) => "setting",
-                (None, None) if begins_like_trigger(text) => "trigger",
-                (None, None) => "setting or trigger",
-            };
-            unknown(kind, text, phrases::TRIGGERS, trigger.or(setting))
+            if trigger.is_none() && (is_setting || setting.is_some()) {
+                return unknown("setting", text, &settings, setting.map(String::from));
+            }
+            unknown("trigger", text, phrases::TRIGGERS, trigger)
         })
     })
 }
