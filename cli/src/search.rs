@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use coordinator_core::{
     analysis::verdict::Anomaly,
-    explore::{Goal, Query, QueryLimit},
+    explore::{Goal, Query, QueryError, QueryLimit},
     job::{Job, JobBuilder, JobReport, Options, SearchCaveatKind},
     protocol::Level,
     report::{NoteKind, SearchResult},
@@ -129,11 +129,23 @@ pub(crate) fn check(
     Ok(Outcome { verdict, report, answer })
 }
 
+/// Explains why a search cannot start. A coarser grain is advised only if the search would then start.
+fn refusal(settings: &JobBuilder, error: &QueryError) -> Problem {
+    if *error != QueryError::SymmetryWithCrashes {
+        return Problem::new(error);
+    }
+    match settings.clone().set("step", true).map(|coarser| coarser.start()) {
+        Ok(Ok(_)) => Problem::new(format_args!("{error}; to do so, add `--grain step`")),
+        Ok(Err(other)) => Problem::new(other),
+        Err(_) => Problem::new(error),
+    }
+}
+
 impl Report {
     /// Searches to the end, and returns the finished search along with its report.
     pub(crate) fn of(settings: &JobBuilder, base: &BaseUrl) -> Result<(Self, Job), Problem> {
         let start = Instant::now();
-        let mut job = settings.start().map_err(Problem::new)?;
+        let mut job = settings.start().map_err(|error| refusal(settings, &error))?;
         let mut line = progress::on_terminal();
         while !job.advance(SLICE) {
             let cases = || job.smaller_cases().iter().map(text::smaller_case).collect();

@@ -108,3 +108,14 @@ fn no_hint_suggests_flags_that_are_refused() {
     let out = say(&["check", "2pc", "--participants", "1", "--symmetry", "--timeouts", "1"]).out;
     assert!(out.contains("blocked` instead of `--symmetry` and `--timeouts`."), "{out}");
 }
+
+#[test]
+fn the_refusal_of_crashes_names_the_grain_only_where_that_helps() {
+    let check = |protocol| format!("check {protocol} --participants 2 --crashes 1 --symmetry");
+    command(&check("2pc")).is_refused_with(&["add `--grain step`"]);
+    command(&(check("2pc") + " --grain step")).exits(0);
+
+    let refusal = command(&check("saga-orchestrated"));
+    refusal.is_refused_with(&["interchangeable"]);
+    assert!(!refusal.err.contains("--grain"), "{}", refusal.err);
+}
