@@ -76,4 +76,14 @@ pub const TEMPLATES: &[Template] = &[
         name: "Parallel commits, with a bug",
         source: include_str!("../templates/parallel-commits-bug.lab"),
     },
+    Template {
+        id: "last-resource",
+        name: "Last resource",
+        source: include_str!("../templates/last-resource.lab"),
+    },
+    Template {
+        id: "last-resource-bug",
+        name: "Last resource, with a bug",
+        source: include_str!("../templates/last-resource-bug.lab"),
+    },
 ];

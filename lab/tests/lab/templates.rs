@@ -26,9 +26,11 @@ fn the_models_of_production_systems_are_shorter_than_two_phase_commit() {
 fn a_planted_bug_changes_only_a_few_lines() {
     let code = |id| template(id).lines().skip_while(|line| *line != "judge commit");
     let only_in = |one, other| code(one).filter(|line| code(other).all(|it| it != *line)).count();
-    for (correct, planted) in
-        [("percolator", "percolator-bug"), ("parallel-commits", "parallel-commits-bug")]
-    {
+    for (correct, planted) in [
+        ("percolator", "percolator-bug"),
+        ("parallel-commits", "parallel-commits-bug"),
+        ("last-resource", "last-resource-bug"),
+    ] {
         let changed = only_in(correct, planted) + only_in(planted, correct);
         assert!((1..=6).contains(&changed), "{planted} differs in {changed} lines");
     }

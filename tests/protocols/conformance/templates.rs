@@ -86,3 +86,19 @@ fn sagas_end() {
         assert_eq!(found(id, 2, RESTART, &Goal::Blocked), None, "{id}");
     }
 }
+
+#[test]
+fn a_last_resource_is_correct_alone_and_after_a_failed_prepare() {
+    let failure = Budget { work_failures: 1, ..Budget::NONE };
+    for (size, budget) in [(1, RESTART), (1, LOSS), (1, failure), (2, failure), (3, Budget::NONE)] {
+        assert_eq!(found("last-resource", size, budget, &Goal::Violated), None, "{size}, {budget}");
+    }
+}
+
+#[test]
+fn a_lost_reply_exposes_the_planted_bug_of_a_last_resource() {
+    for size in [1, 2] {
+        assert_eq!(found("last-resource-bug", size, Budget::NONE, &Goal::Violated), None);
+        assert_eq!(found("last-resource-bug", size, LOSS, &Goal::Violated), Some("AC1"));
+    }
+}

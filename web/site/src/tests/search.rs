@@ -120,3 +120,14 @@ fn a_query_for_an_algorithm_finds_its_rule_sheet() {
     let found = DIRECTORY.find("rules").entries;
     assert_eq!(found.iter().filter(|entry| entry.kind == "Rules").count(), 6);
 }
+
+#[test]
+fn the_words_of_bug_reports_find_a_lost_record_and_a_last_resource() {
+    assert!(first("synchronous_commit off").contains("mistakes/m2"));
+    assert!(first("last resource").contains("concepts/xa"));
+    for query in ["failover mirror", "failover to a replica"] {
+        let found = DIRECTORY.find(query);
+        let is_run = |address: &str| address.contains("2pc-log-set-back");
+        assert!(found.entries.iter().take(5).any(|entry| is_run(&entry.address)), "{query}");
+    }
+}
