@@ -1,7 +1,8 @@
 // A protocol of one's own: written, played, searched and sent, by keyboard.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
-import { caretAfter, editor, markedLines, select, selection, source } from './harness/editor.mjs';
+import { caretAfter, editor, markedLines, select, selection, setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { PHONE } from './harness/layout.mjs';
 import { live, record, tabTo } from './harness/learn.mjs';
@@ -58,6 +59,35 @@ suite('the Lab', (test) => {
         new IntersectionObserver(([entry]) => resolve(entry.isIntersecting)).observe(line);
       }));
     assert.ok(seen, 'the line that was edited is in sight');
+  }, { reducedMotion: 'reduce' });
+
+  test('the size control resizes the run and the check, and its advice can be followed', async ({ page, open }) => {
+    await open('lab.html#/lab/');
+    const at = (await source(page)).indexOf('force commit');
+    await select(page, at, at + 'force commit'.length);
+    await page.keyboard.insertText('if count(participants) > 1 { force commit }');
+    await button(page, 'Remove a participant').click();
+    await eventually(async () => assert.equal(await stage(page).getByText('p3', { exact: true }).count(), 0));
+    await button(page, 'Check').click();
+    await check(page).getByText(/^No property can be violated/).waitFor();
+    const advice = await page.locator('main').textContent();
+    assert.match(advice, /set N to 1/);
+    assert.doesNotMatch(advice, /--participants|in Play/);
+
+    await page.getByRole('spinbutton', { name: 'Participants' }).fill('1');
+    await page.keyboard.press('Tab');
+    await button(page, 'Check').click();
+    await check(page).getByText(/^A property can be violated/).waitFor();
+    await assertAccessible(page);
+  }, { reducedMotion: 'reduce' });
+
+  test('a stage shows the caveat of an orchestrator that records the effects, and stays unsolved', async ({ page, open }) => {
+    await open('lab.html#/stage/write-a-saga');
+    await eventually(async () => assert.match(await source(page), /judge saga/));
+    await setSource(page, readFileSync(new URL('../protocols/verdicts/textbook/saga-log.lab', import.meta.url), 'utf8'));
+    await page.getByRole('button', { name: /^Check/ }).first().click();
+    await page.getByText(/The orchestrator writes a record that/).waitFor();
+    assert.equal(await page.getByText(/Solved/).count(), 0);
   }, { reducedMotion: 'reduce' });
 
   test('loses no text: not by a reload, nor by a wrong key, nor by a template', async ({ page, open }) => {

@@ -50,6 +50,19 @@ suite('programs in the Lab', (test) => {
     await button(page, 'Format').waitFor();
   }, STILL);
 
+  test('the size control sets the number of participants of a run and a check', async ({ page, open }) => {
+    await open(JAVASCRIPT);
+    await setSource(page, insert(EXAMPLE, ON_START, "if (this.participants.length === 2) throw new Error('two');").source);
+    await button(page, 'Check').click();
+    await check(page).getByText(/^No property can be violated/).waitFor();
+    await button(page, 'Remove a participant').click();
+    await check(page).getByText(/settings have changed/).waitFor();
+    await button(page, 'Run').click();
+    await error(page).getByText(/two/).waitFor();
+    await button(page, 'Check').click();
+    await check(page).getByText(/^A property can be violated/).waitFor();
+  }, STILL);
+
   test('a counterexample plays with its source line, and goes stale after an edit', async ({ page, open }) => {
     await open(JAVASCRIPT);
     await setSource(page, FORGETFUL);

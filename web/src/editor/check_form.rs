@@ -1,10 +1,12 @@
 //! The form that configures and starts a model check of the program.
 
+use std::rc::Rc;
+
 use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo, FaultKind},
     num::bounded,
-    protocol::ProtocolInfo,
+    protocol::{ProtocolFamily, ProtocolInfo},
 };
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
@@ -12,7 +14,7 @@ use yew::prelude::*;
 use crate::{
     hooks::use_job::JobHandle,
     run::model::{labels, search_state::supported},
-    widgets::controls::field::SelectField,
+    widgets::{controls::field::SelectField, system_row::size_field},
 };
 
 /// The kinds of fault that are shown by default: those that every protocol must tolerate.
@@ -30,6 +32,11 @@ pub(crate) struct Form<'a> {
     /// The protocol, which determines the goals on offer.
     pub(crate) info: &'a ProtocolInfo,
     pub(crate) on_change: Callback<SearchSettings>,
+    /// The number of participants, which runs and checks share.
+    pub(crate) size: u8,
+    pub(crate) on_resize: Callback<u8>,
+    /// Shows why a typed size was refused.
+    pub(crate) on_error: Callback<Rc<str>>,
 }
 
 /// Renders the settings around a submit button.
@@ -63,6 +70,7 @@ pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: H
                     if !is_unbounded { { for SWITCHES.map(|it| switch(fields, it)) } }
                 </div>
             </details>
+            { size(fields) }
         </form>
     }
 }
@@ -93,6 +101,17 @@ pub(crate) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
             { if is_running { "Stop" } else { "Check" } }
         </button>
     }
+}
+
+/// Renders the number of participants.
+fn size(fields: &Form<'_>) -> Html {
+    let noun = match fields.info.family {
+        ProtocolFamily::AtomicCommit => "participant",
+        ProtocolFamily::Saga => "service",
+        ProtocolFamily::Transactions => "shard",
+    };
+    let Form { size, info, on_resize, on_error, .. } = fields;
+    html! { <div class="system">{ size_field(*size, info.participants, noun, on_resize, on_error) }</div> }
 }
 
 /// Renders the goal selector.

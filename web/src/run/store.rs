@@ -54,6 +54,12 @@ pub enum Dispatch {
 }
 
 impl Dispatch {
+    /// Returns a callback that shows a sentence about input that was refused.
+    pub(crate) fn complaints(&self) -> Callback<std::rc::Rc<str>> {
+        let dispatch = self.clone();
+        Callback::from(move |why| dispatch.dispatch(Action::Complain(why)))
+    }
+
     /// Dispatches an action.
     pub fn dispatch(&self, action: Action) {
         match self {

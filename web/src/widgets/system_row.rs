@@ -72,7 +72,7 @@ pub(crate) fn SystemRow(props: &SystemRowProps) -> Html {
                     { lazy(Lazy::LevelHelp(run.clone())) }
                 }
             </div>
-            { size_field(run.trace.setup.participants, run.scenario().info().participants, family.participant(), &on_resize, dispatch) }
+            { size_field(run.trace.setup.participants, run.scenario().info().participants, family.participant(), &on_resize, &dispatch.complaints()) }
         </fieldset>
     }
 }
@@ -151,7 +151,7 @@ pub(crate) fn size_field(
     (least, greatest): (u8, u8),
     noun: &'static str,
     on_change: &Callback<u8>,
-    dispatch: &Dispatch,
+    on_error: &Callback<Rc<str>>,
 ) -> Html {
     let button = |verb: &str, sign: &'static str, to: u8| {
         // A disabled button would lose the focus on reaching its limit.
@@ -164,10 +164,10 @@ pub(crate) fn size_field(
     };
 
     let on_change = on_change.clone();
-    let dispatch = dispatch.clone();
+    let on_error = on_error.clone();
     let on_typed = Callback::from(move |typed: Result<u32, String>| match typed {
         Ok(number) => on_change.emit(bounded(number)),
-        Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why).into())),
+        Err(why) => on_error.emit(labels::sentence(&why).into()),
     });
 
     html! {

@@ -37,7 +37,7 @@ pub(super) fn toolbar(state: &UseReducerHandle<State>, in_all: &Dispatch) -> Htm
             <BreakIt state={state.clone()} />
             <SharedFaults state={state.clone()} />
             <div class="system">
-                { size_field(count, sizes, "participant", &dispatch.reform(Action::Resize), in_all) }
+                { size_field(count, sizes, "participant", &dispatch.reform(Action::Resize), &in_all.complaints()) }
             </div>
             { drop_down(EXAMPLES, "Examples", examples) }
             <button type="button" aria-label="Add a protocol" disabled={!state.lineup.can_grow()}

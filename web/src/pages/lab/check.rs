@@ -26,6 +26,9 @@ pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html
         settings: &state.settings,
         info: state.run.run.scenario().info(),
         on_change: dispatching(state, Action::Ask),
+        size: state.run.run.trace.setup.participants,
+        on_resize: dispatching(state, Action::Resize),
+        on_error: dispatching(state, Action::Say),
     };
     html! {
         <>

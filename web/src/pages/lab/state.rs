@@ -23,7 +23,10 @@ use crate::{
         shown_at::shown_at,
     },
     routes::lab::{self, Opened},
-    run::store::{Action as RunAction, State as RunState},
+    run::{
+        model::system::Change,
+        store::{Action as RunAction, Acts, State as RunState},
+    },
 };
 
 pub use crate::editor::part::Part;
@@ -99,6 +102,8 @@ pub enum Action {
     Run(RunAction),
     /// Changes the model check settings.
     Ask(SearchSettings),
+    /// Changes the number of participants of the run, and so of the check.
+    Resize(u8),
     /// Shows the run that a search has found, by its link.
     ShowFound(String),
     /// Brings a part to the front.
@@ -219,6 +224,12 @@ impl State {
         self.run = self.run.clone().reduce(action);
     }
 
+    fn resize(&mut self, size: u8) {
+        if let Some(action) = (Acts::ALL.change)(&self.run.run, Change::Participants(size)) {
+            self.act(action);
+        }
+    }
+
     fn open(&mut self, opened: Opened) {
         match opened {
             Opened::Nothing => self.document.put_away(),
@@ -333,6 +344,7 @@ impl Reducible for State {
             }
             Action::Run(action) => next.act(action),
             Action::Ask(settings) => next.settings = settings,
+            Action::Resize(size) => next.resize(size),
             Action::ShowFound(link) => next.show_found(&link),
             Action::Front(part) => next.front = part,
             Action::Draw(drawing) => next.drawing = drawing,

@@ -13,6 +13,7 @@ use super::{
 use crate::{
     editor::{
         check_form::{Form, form},
+        frame::Command,
         verdict::{ABOUT, Headline},
     },
     platform::runner::Phase,
@@ -36,10 +37,15 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
         settings: &state.settings,
         info: scenario.info(),
         on_change: dispatching(state, Action::Ask),
+        size: state.size,
+        on_resize: dispatching(state, Action::Resize),
+        on_error: dispatching(state, |why| Action::Frame(Command::Say(why))),
     };
 
     let is_current = |result: &&Of<Rc<CheckResult>>| {
-        state.is_current(&result.source) && result.value.settings == state.settings
+        state.is_current(&result.source)
+            && result.value.settings == state.settings
+            && result.value.size == state.size
     };
     let result = state.checked.as_ref().filter(is_current);
 

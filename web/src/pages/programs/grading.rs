@@ -181,6 +181,7 @@ fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
 /// Otherwise a saga could pass without any failed step.
 pub(super) async fn check(
     mut settings: SearchSettings,
+    size: u8,
     made_for: ProtocolFamily,
     search: impl AsyncFn(&SearchSettings) -> Result<(JobReport, ProtocolFamily), Error>,
 ) -> Result<CheckResult, Error> {
@@ -199,7 +200,7 @@ pub(super) async fn check(
     let report = report.check;
     let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
     let checked = Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) };
-    Ok(CheckResult { settings, family, checked, cases })
+    Ok(CheckResult { settings, size, family, checked, cases })
 }
 
 /// Returns the user's saved solution of another task.
@@ -285,7 +286,7 @@ mod tests {
                 let report = report(protocol, settings);
                 Ok((report.clone(), family_of(&report.check).unwrap()))
             };
-            let checking = pin!(check(first_settings(commit), commit, search));
+            let checking = pin!(check(first_settings(commit), 3, commit, search));
             let Poll::Ready(Ok(result)) = checking.poll(&mut Context::from_waker(Waker::noop()))
             else {
                 panic!("the check has no result");

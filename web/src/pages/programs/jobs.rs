@@ -69,7 +69,7 @@ impl Jobs {
         let (settings, family) = (state.settings.clone(), state.family);
         self.start(state, Work::Check, state.source(), async move |program: Program| {
             let search = async |settings: &SearchSettings| search(&program, settings).await;
-            Ok(Finished::Check(Rc::new(check(settings, family, search).await?)))
+            Ok(Finished::Check(Rc::new(check(settings, program.size, family, search).await?)))
         });
     }
 
@@ -128,6 +128,7 @@ impl Jobs {
             language: slot.language,
             owner: state.owner_of(&source),
             source: source.clone(),
+            size: state.size,
             monitor: monitor.clone(),
         });
         spawn_local(async move {

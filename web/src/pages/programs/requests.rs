@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::json;
 
 use crate::{
-    editor::defaults::PARTICIPANTS,
     hooks::use_crash_map::MapQuery,
     platform::runner::{self, Error, Monitor, Owner},
 };
@@ -45,6 +44,8 @@ pub(super) struct Program {
     pub(super) language: Language,
     pub(super) owner: Owner,
     pub(super) source: Rc<str>,
+    /// The number of participants of a new run or check.
+    pub(super) size: u8,
     pub(super) monitor: Monitor,
 }
 
@@ -52,7 +53,7 @@ impl Program {
     /// Returns the link of a run with the votes and faults of `like`, or without faults.
     pub(super) async fn run(&self, like: Option<&Scenario>) -> Result<String, Error> {
         let link = like.map(|it| Link::new(it.clone()).to_string());
-        let participants = like.map_or(PARTICIPANTS, |it| bounded(it.votes.len()));
+        let participants = like.map_or(self.size, |it| bounded(it.votes.len()));
         let reply = self.send(Request::Run { link, participants }).await?;
         if let Outcome::Run { link } = reply { Ok(link) } else { Err(wrong_reply()) }
     }
@@ -66,7 +67,7 @@ impl Program {
         }
 
         let query = settings.query();
-        let reply: Reply = self.send(Request::Check { participants: PARTICIPANTS, query }).await?;
+        let reply: Reply = self.send(Request::Check { participants: self.size, query }).await?;
         reply.check.ok_or_else(wrong_reply)
     }
 

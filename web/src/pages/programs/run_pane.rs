@@ -116,7 +116,8 @@ fn use_maps(state: &State) -> Option<MapSource> {
             let monitor = Monitor::new(Callback::noop(), Callback::noop());
             running.replace(Some(monitor.clone())).inspect(Monitor::abort);
             spawn_local(async move {
-                let program = Program { language, owner, source, monitor };
+                let size = query.run.trace.setup.participants;
+                let program = Program { language, owner, source, size, monitor };
                 let result = program.crash_map(&query).await;
                 if !program.monitor.is_aborted() {
                     done.emit(result.map(Rc::new).map_err(|error| error.message));

@@ -19,7 +19,7 @@ use yew::Reducible;
 use super::{Content, grading::TaskReport, material::Material};
 use crate::{
     editor::{
-        defaults::{first_settings, reset_for},
+        defaults::{PARTICIPANTS, first_settings, reset_for},
         frame::Command,
         part::Part,
         python::Python,
@@ -61,6 +61,8 @@ pub(super) struct State {
     /// An edited run that needs replies that the recording lacks.
     pub(super) wanted: Option<Rc<RunState>>,
     pub(super) settings: SearchSettings,
+    /// The number of participants of a new run or check.
+    pub(super) size: u8,
     /// The kind of protocol that the settings were made for.
     pub(super) family: ProtocolFamily,
     pub(super) python: Python,
@@ -102,6 +104,7 @@ pub(super) enum Work {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CheckResult {
     pub(super) settings: SearchSettings,
+    pub(super) size: u8,
     pub(super) family: ProtocolFamily,
     pub(super) checked: Checked,
     pub(super) cases: Vec<CaseReport>,
@@ -139,6 +142,7 @@ pub(super) enum Action {
     UseOwnBaseline(bool),
     Python(Python),
     Ask(SearchSettings),
+    Resize(u8),
     Start(Work),
     Progress(Progress),
     Print(String),
@@ -189,6 +193,7 @@ impl State {
             shows_answer: false,
             uses_own_baseline: true,
             settings: first_settings(family),
+            size: played.as_ref().map_or(PARTICIPANTS, Played::size),
             family,
             front,
             played,
@@ -406,6 +411,11 @@ impl Reducible for State {
                 next.python = python;
             }
             Action::Ask(settings) => next.settings = settings,
+            Action::Resize(size) => {
+                next.size = size;
+                // A recording has no replies for another size, so the program has to run again.
+                next.played.take_if(|played| played.size() != size);
+            }
             Action::Start(work) => next.start(work),
             Action::Progress(progress) => {
                 next.running = next.running.map(|(work, _)| (work, progress));

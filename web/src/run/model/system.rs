@@ -196,21 +196,21 @@ pub(crate) fn levels(current: Level, shards: u8) -> Vec<(Level, &'static str)> {
 /// apply to the run.
 pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
     let scenario = run.scenario();
-    let own = Family::of(scenario)?;
+    let own = Family::of(scenario);
 
     let target = match change {
         Change::Level(level) => {
             // At another level, the first attempt may commit.
             return at_level(Retry::removed_from(&run.trace).as_ref().unwrap_or(&run.trace), level);
         }
-        Change::Family(family) if family == own => return None,
+        Change::Family(family) if Some(family) == own => return None,
         Change::Family(Family::Isolation) => {
             let Draft { environment, seed, .. } = **scenario;
             Draft { environment, seed, ..entry(FIRST_STORE)?.scenario().draft() }
         }
         Change::Family(family) => {
             let mut draft = in_variant(scenario, family.variants().next()?.id)?;
-            if own == Family::Isolation {
+            if own == Some(Family::Isolation) {
                 draft.votes = vec![WorkOutcome::Done; PARTICIPANTS];
             }
             draft

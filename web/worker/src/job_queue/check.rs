@@ -56,6 +56,11 @@ impl Checking {
             notes.extend(NoteReport::of_counterexample(query, &link.scenario));
         }
 
+        // The page has a field in place of the command line's flag.
+        for bound in &mut report.bounds {
+            bound.value = bound.value.replace("use --participants ", "set N to ");
+        }
+
         let is_exhaustive = report.search.result == SearchResult::None;
         let remarks = match query.scenario.user_program() {
             Some(program) if is_exhaustive => {

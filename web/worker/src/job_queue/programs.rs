@@ -32,7 +32,7 @@ pub(super) fn unreached(program: &Program, reached: &Reached) -> Vec<Remark> {
 pub(super) fn size_conditions(setup: &Setup, reached: &Reached) -> Vec<Remark> {
     let advise = |(span, size)| {
         let words = format!(
-            "The size alone decides a condition here. To try its other side, open the run in Play, set Participants to {size}, and check it there."
+            "The size alone decides a condition here. To try its other side, set N to {size} and check again."
         );
         remark(span, words)
     };

@@ -56,6 +56,10 @@ impl Played {
         self.state.run.scenario().info().family
     }
 
+    pub(super) fn size(&self) -> u8 {
+        self.state.run.trace.setup.participants
+    }
+
     pub(super) fn apply(&mut self, action: RunAction) {
         self.state = self.state.clone().reduce(action);
     }
