@@ -25,6 +25,7 @@ pub mod fault_matrix;
 mod goal;
 mod level_matrix;
 mod monotonic;
+mod never_committing;
 mod one_shard;
 pub(crate) mod options;
 mod progress;
@@ -59,6 +60,7 @@ pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_wit
 pub use goal::{Condition, Goal, Target};
 pub use level_matrix::LevelCell;
 pub(crate) use monotonic::Claim;
+pub(crate) use never_committing::NeverCommitting;
 pub(crate) use one_shard::OneShardSearch;
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};

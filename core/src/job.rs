@@ -46,8 +46,8 @@ use crate::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning},
     checker::Progress,
     explore::{
-        AllowedAnomalies, Check, EarlyTimeouts, Exploration, Method, Plan, Query, QueryError,
-        QueryResult, SearchSettings, SettingsError, Witness, WrongSetting,
+        AllowedAnomalies, Check, EarlyTimeouts, Exploration, Method, NeverCommitting, Plan, Query,
+        QueryError, QueryResult, SearchSettings, SettingsError, Witness, WrongSetting,
     },
     fault::BudgetInfo,
     protocol::Reached,
@@ -148,7 +148,8 @@ impl JobBuilder {
 ///
 /// A store's script is searched again without its writes with `if` after a pass, which gives the
 /// [caveats](JobReport::caveats), and on one shard after an anomaly on several. Whatever the result, a deadlock of
-/// its transactions is a note.
+/// its transactions is a note. After a user's store has passed, the job searches for a run in which each transaction
+/// commits.
 pub struct Job {
     check: Check,
     progress: Progress,
@@ -156,6 +157,7 @@ pub struct Job {
     trusts_timers: bool,
     early_timeouts: Option<EarlyTimeouts>,
     anomalies: AllowedAnomalies,
+    never_committing: NeverCommitting,
     script: ScriptSearches,
     /// Whether the search for a deadlock has run. It takes one simulation at most, so it is not divided.
     has_sought_deadlock: bool,
@@ -192,6 +194,7 @@ impl From<Check> for Job {
             trusts_timers: false,
             early_timeouts: None,
             anomalies,
+            never_committing: NeverCommitting::default(),
             script: ScriptSearches::default(),
             has_sought_deadlock: false,
             deadlock: None,
@@ -219,6 +222,8 @@ impl Job {
             self.progress = if self.script.is_finished() { self.check.progress } else { progress };
         } else if !self.anomalies.is_finished() {
             self.anomalies.advance(states);
+        } else if !self.never_committing.is_finished() {
+            self.never_committing.advance(states);
         } else if let Some(search) = &mut self.early_timeouts {
             search.advance(states);
         } else if !self.check.is_finished() {
@@ -226,6 +231,7 @@ impl Job {
             if self.check.is_finished() && self.has_notes {
                 self.early_timeouts = EarlyTimeouts::after(&self.check);
                 self.anomalies = AllowedAnomalies::after(&self.check);
+                self.never_committing = NeverCommitting::after(&self.check);
                 self.script = ScriptSearches::after(&self.check);
             }
         }
@@ -243,6 +249,7 @@ impl Job {
     pub const fn is_finished(&self) -> bool {
         self.script.is_finished()
             && self.anomalies.is_finished()
+            && self.never_committing.is_finished()
             && match &self.early_timeouts {
                 Some(search) => search.is_finished(),
                 None => self.check.is_finished(),

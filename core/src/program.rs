@@ -334,6 +334,14 @@ const fn role_of(role: lab::Role) -> Role {
     }
 }
 
+pub(crate) const fn vote_of(vote: lab::Vote) -> WorkOutcome {
+    match vote {
+        lab::Vote::Yes => WorkOutcome::Done,
+        lab::Vote::No => WorkOutcome::Refused,
+        lab::Vote::Read => WorkOutcome::ReadOnly,
+    }
+}
+
 pub(crate) const fn decision_of(decision: lab::Decision) -> Decision {
     match decision {
         lab::Decision::Commit => Decision::Commit,

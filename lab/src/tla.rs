@@ -13,12 +13,13 @@ use alloc::{format, string::String, vec::Vec};
 
 use body::indented;
 use role::RoleText;
-use value::quoted;
+use value::{Scope, quoted};
 
 use crate::{
     Diagnostic, Program, Role, RoleInfo,
     lexer::{self, TokenKind},
     parser,
+    syntax::Expression,
     vocabulary::{VOTES, word},
 };
 
@@ -34,10 +35,6 @@ impl Program {
             let message = "The TLA+ export does not support sagas. It supports only coordinators, participants and \
                 acceptors.";
             return Err(Diagnostic::error(info.span, message));
-        }
-        if let Some((span, _)) = self.design.last_resource {
-            let message = "The TLA+ export does not support a last resource: use `coordinator lab check` instead.";
-            return Err(Diagnostic::error(span, message));
         }
 
         let protocol = parser::parse(self.source()).protocol;
@@ -60,6 +57,7 @@ impl Program {
         let roles: Vec<RoleText<'_>> = roles.collect();
 
         let mut module = self.constants() + include_str!("tla/process.tla");
+        module += &last_resource(protocol.last_resource.as_ref());
         for role in &roles {
             module = module + &role.functions()? + &role.handlers()?;
         }
@@ -105,6 +103,15 @@ impl Program {
             votes = votes.collect::<String>(),
         )
     }
+}
+
+/// Returns the definition of the set that has the last resource, if one is declared.
+fn last_resource(declared: Option<&Expression<'_>>) -> String {
+    let scope = Scope { state: String::new(), variables: &[], locals: Vec::new() };
+    let set = declared.map_or_else(|| "{}".into(), |named| scope.value(named).into_set().text);
+    format!(
+        "\\* The participant that is declared to commit in place of voting.\nLastResource == {set}\n\n"
+    )
 }
 
 /// Returns the operators that dispatch on a process's role.

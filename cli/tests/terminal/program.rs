@@ -30,6 +30,7 @@ mod rust;
 mod sheets;
 mod slips;
 mod tasks;
+mod textbook;
 mod timing;
 mod whole_runs;
 mod wire;

@@ -4,11 +4,13 @@
 //! applies the same rules to simulated runs and to search states.
 
 mod atomic_commit;
+mod blind_spots;
 mod blocking;
 mod decisions;
 pub(crate) mod design;
 mod disturbance;
 mod faults;
+mod misdeclared;
 mod monitor;
 mod program;
 mod rule;
@@ -23,6 +25,7 @@ use alloc::{format, string::String, vec::Vec};
 
 pub(crate) use atomic_commit::NO_FORGETTING;
 pub use atomic_commit::{AtomicCommitReason, NonTriviality};
+pub(crate) use blind_spots::BlindSpots;
 pub use blocking::{Blocking, Bound};
 pub use faults::Unrepaired;
 pub use monitor::Monitor;
@@ -112,13 +115,17 @@ impl Reason {
         }
     }
 
-    /// Returns the reason as a sentence.
+    /// Returns the reason as a sentence. For a user's program, advice on a declaration may follow.
     pub fn sentence(&self, trace: &Trace) -> String {
-        match self {
+        let sentence = match self {
             Self::AtomicCommit(reason) => reason.sentence(trace),
             Self::Transactions(reason) => reason.sentence(trace),
             Self::Saga(reason) => reason.sentence(trace),
             Self::Program(reason) => reason.sentence(trace),
+        };
+        match misdeclared::advice(trace, self) {
+            Some(advice) => format!("{sentence} {advice}"),
+            None => sentence,
         }
     }
 

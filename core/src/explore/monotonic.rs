@@ -43,9 +43,10 @@ use super::{
     votes::EveryVote,
 };
 use crate::{
+    analysis::verdict::BlindSpots,
     checker::{Limits, Progress},
     fault::BUDGET_KINDS,
-    protocol::{ProtocolFamily, Reached, Role},
+    protocol::{ProtocolFamily, Reached},
 };
 
 /// A statement that the monotonic search can prove.
@@ -146,8 +147,8 @@ impl Proof {
     }
 
     /// Returns the role of a process whose decision no state may have declared, in any run so far.
-    pub(super) fn undeclared_decider(&self) -> Option<Role> {
-        self.search.as_ref().ok()?.undeclared_decider()
+    pub(super) fn blind_spots(&self) -> BlindSpots {
+        self.search.as_ref().map(|search| search.blind_spots()).unwrap_or_default()
     }
 
     /// Gives the next probe a turn, and returns its progress. Its counterexample replaces any result

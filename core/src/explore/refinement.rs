@@ -20,10 +20,10 @@ use super::{
     sweep::Sweep,
 };
 use crate::{
-    analysis::verdict::PropertySet,
+    analysis::verdict::{BlindSpots, PropertySet},
     checker::{Limit, Progress, Search, SearchOutcome},
     num::bounded,
-    protocol::{Reached, Role},
+    protocol::Reached,
     scenario::{Draft, Environment},
     simulate::steer,
 };
@@ -44,7 +44,7 @@ pub(super) trait OneSearch: Exploration {
     /// Returns whether the order of a broadcast may have told participants apart.
     fn has_split_broadcast(&self) -> bool;
     /// Returns the role of a process whose decision no state has declared, in any run so far.
-    fn undeclared_decider(&self) -> Option<Role>;
+    fn blind_spots(&self) -> BlindSpots;
 }
 
 pub(super) fn start(query: Query, target: Target, recipe: Recipe) -> Box<dyn OneSearch> {
@@ -343,7 +343,7 @@ impl<const W: usize> OneSearch for Refinement<W> {
         self.search.model().0.has_split_broadcast()
     }
 
-    fn undeclared_decider(&self) -> Option<Role> {
-        self.search.model().0.undeclared_decider()
+    fn blind_spots(&self) -> BlindSpots {
+        self.search.model().0.blind_spots()
     }
 }

@@ -62,9 +62,9 @@ use super::{
     replay::Plan,
 };
 use crate::{
-    analysis::verdict::PropertySet,
+    analysis::verdict::{BlindSpots, PropertySet},
     fault::{Budget, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet, Protocol, Reached, Role, Setup, Work},
+    protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
     protocols::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
@@ -385,8 +385,8 @@ impl Schedules {
     }
 
     /// Returns the role of a process whose decision no state has declared, in any run so far.
-    pub(super) const fn undeclared_decider(&self) -> Option<Role> {
-        self.environments.undeclared_decider
+    pub(super) const fn blind_spots(&self) -> BlindSpots {
+        self.environments.blind_spots
     }
 
     /// See [`Processes::has_split_broadcast`].

@@ -25,9 +25,9 @@ use super::{
     votes::EveryVote,
 };
 use crate::{
-    analysis::verdict::{PropertySet, RUNS},
+    analysis::verdict::{BlindSpots, PropertySet, RUNS},
     checker::Progress,
-    protocol::{Program, Reached, Role},
+    protocol::{Program, Reached},
 };
 
 /// The number of states after which the exact search gives way to a reduced one.
@@ -108,7 +108,7 @@ pub(super) struct Strategy {
     /// The claim that the monotonic search has proved, if that is how the query was answered.
     pub(super) proved: Option<Claim>,
     /// The role of a process whose decision no state has declared, in any run so far.
-    pub(super) undeclared_decider: Option<Role>,
+    pub(super) blind_spots: BlindSpots,
     /// The number of turns so far.
     turns: u64,
     progress: Progress,
@@ -161,7 +161,7 @@ impl Strategy {
             answer: QueryResult::Unfinished,
             unproved: PropertySet::MAX,
             proved: None,
-            undeclared_decider: None,
+            blind_spots: BlindSpots::default(),
             turns: 0,
             progress: NO_PROGRESS,
             reached: Reached::new(),
@@ -246,7 +246,7 @@ impl Strategy {
         }
 
         self.reached.extend(search.reached());
-        self.undeclared_decider = self.undeclared_decider.or(search.undeclared_decider);
+        self.blind_spots.extend(search.blind_spots);
         match search.answer() {
             QueryResult::Unfinished => return,
             QueryResult::Limit(limit) => {
@@ -296,7 +296,7 @@ impl Strategy {
                 if is_alone || answer == QueryResult::None {
                     self.progress = progress;
                     self.reached.extend(proof.reached());
-                    self.undeclared_decider = proof.undeclared_decider();
+                    self.blind_spots = proof.blind_spots();
                 }
 
                 match answer {

@@ -9,9 +9,9 @@ use super::{
     schedules::{Recipe, Schedules},
 };
 use crate::{
-    analysis::verdict::PropertySet,
+    analysis::verdict::{BlindSpots, PropertySet},
     checker::Progress,
-    protocol::{Program, Protocol, Reached, Role, Setup, WorkOutcome},
+    protocol::{Program, Protocol, Reached, Setup, WorkOutcome},
     protocols::Visit,
     scenario::{Draft, Scenario},
 };
@@ -99,7 +99,7 @@ pub(super) struct EveryVote {
     /// The properties that an inconclusive search could not prove.
     pub(super) unproved: PropertySet,
     /// The role of a process whose decision no state has declared, in any run so far.
-    pub(super) undeclared_decider: Option<Role>,
+    pub(super) blind_spots: BlindSpots,
     progress: Progress,
     reached: Reached,
 }
@@ -141,7 +141,7 @@ impl EveryVote {
             is_approximate: false,
             answer: QueryResult::None,
             unproved: 0,
-            undeclared_decider: None,
+            blind_spots: BlindSpots::default(),
             progress: NO_PROGRESS,
             reached: Reached::new(),
         })
@@ -196,7 +196,7 @@ impl Exploration for EveryVote {
         let progress = together(&self.progress, search.advance(states));
         self.is_approximate |= self.counted_restarts() != before;
         self.reached.extend(search.reached());
-        self.undeclared_decider = self.undeclared_decider.or_else(|| search.undeclared_decider());
+        self.blind_spots.extend(search.blind_spots());
 
         let (answer, unproved) = self.result(&mut *search);
         match answer {

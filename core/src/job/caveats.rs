@@ -6,10 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use super::Job;
 use crate::{
+    analysis::verdict::BlindSpots,
     explore::{QueryResult, Target, Timing},
     protocol::Role,
     report::{NoteReport, given_run},
     scenario::Link,
+    story::agree,
 };
 
 /// A way in which a protocol or a store's script may go wrong although its search has passed.
@@ -62,6 +64,13 @@ pub enum SearchCaveatKind {
     /// A process of a user's protocol can leave the transaction without entering a decided state, so
     /// the outcome on which it acts is not checked.
     UndeclaredDecision,
+    /// The orchestrator or the bus of a user's saga records the effect of a step, so a step whose reply
+    /// it misses is not checked.
+    SecondHandRecord,
+    /// A declared last resource can commit work that a crash would lose.
+    VolatileCommit,
+    /// A transaction of a user's store commits in no run without faults.
+    NeverCommits,
 }
 
 impl Job {
@@ -90,35 +99,36 @@ impl Job {
                 link,
             }
         });
-        [given, self.mistake_caveat(), early, self.decision_caveat()]
-            .into_iter()
-            .flatten()
-            .collect()
+        let beyond_bounds = [given, self.mistake_caveat(), early].into_iter().flatten();
+        beyond_bounds.chain(self.program_caveats()).collect()
     }
 
-    fn decision_caveat(&self) -> Option<ScriptCaveat> {
+    /// Returns the caveats of a pass that rests on how a user's protocol is written.
+    fn program_caveats(&self) -> Vec<ScriptCaveat> {
         if !self.has_notes || !self.check.target.is_about_properties() {
-            return None;
+            return Vec::new();
         }
 
-        let subject = match self.check.undeclared_decider? {
-            Role::Participant => "A participant that has voted YES",
-            Role::Client => "A client whose transaction has begun",
-            Role::Orchestrator => "The orchestrator of a saga that has begun",
-            Role::Bus => "The bus of a saga that has begun",
-            _ => "The coordinator, after logging a decision that another process still needs,",
-        };
-        Some(ScriptCaveat {
-            kind: SearchCaveatKind::UndeclaredDecision,
-            undecided: true,
-            sentence: format!(
-                "{subject} may leave the transaction without entering a decided state, so its outcome was not checked. \
-                 End the handler that decides in a state that is `decided commit` or `decided abort`, \
-                 and declare no earlier state `not involved`."
-            ),
-            why: None,
-            link: None,
-        })
+        let BlindSpots { undeclared_decider, second_hand_recorder, has_volatile_commit, .. } =
+            self.check.blind_spots;
+        let caveats = [
+            undeclared_decider.map(undeclared_decision),
+            second_hand_recorder.map(second_hand_record),
+            has_volatile_commit.then(volatile_commit),
+            self.commit_caveat(),
+        ];
+        caveats.into_iter().flatten().collect()
+    }
+
+    fn commit_caveat(&self) -> Option<ScriptCaveat> {
+        let clients = Some(self.never_committing.found).filter(|found| !found.is_empty())?;
+        let sentence = format!(
+            "{} {} in no run without faults. No property requires a commit, so a store that always aborts passes. \
+             Look for a transaction that conflicts with its own locks.",
+            self.query().scenario.setup().names(clients),
+            agree(clients, "commits", "commit"),
+        );
+        Some(undecided(SearchCaveatKind::NeverCommits, sentence))
     }
 
     fn mistake_caveat(&self) -> Option<ScriptCaveat> {
@@ -144,4 +154,39 @@ impl Job {
             link: None,
         })
     }
+}
+
+pub(super) const fn undecided(kind: SearchCaveatKind, sentence: String) -> ScriptCaveat {
+    ScriptCaveat { kind, undecided: true, sentence, why: None, link: None }
+}
+
+fn undeclared_decision(role: Role) -> ScriptCaveat {
+    let subject = match role {
+        Role::Participant => "A participant that has voted YES",
+        Role::Client => "A client whose transaction has begun",
+        Role::Orchestrator => "The orchestrator of a saga that has begun",
+        Role::Bus => "The bus of a saga that has begun",
+        _ => "The coordinator, after logging a decision that another process still needs,",
+    };
+    let sentence = format!(
+        "{subject} may leave the transaction without entering a decided state, so its outcome was not checked. \
+         End the handler that decides in a state that is `decided commit` or `decided abort`, \
+         and declare no earlier state `not involved`."
+    );
+    undecided(SearchCaveatKind::UndeclaredDecision, sentence)
+}
+
+pub(super) fn second_hand_record(role: Role) -> ScriptCaveat {
+    let leader = if role == Role::Bus { "bus" } else { "orchestrator" };
+    let sentence = format!(
+        "The {leader} writes a record that `applies`, `compensates`, `reserves` or `releases`, so the check cannot see a step whose \
+         reply is lost or late. Let each service write those records, and declare the {leader}'s own records `progress`."
+    );
+    undecided(SearchCaveatKind::SecondHandRecord, sentence)
+}
+
+fn volatile_commit() -> ScriptCaveat {
+    let sentence = "The last resource can commit without having forced a record since it prepared, \
+        so a crash can lose its committed work. Use `force` for its commit record.";
+    undecided(SearchCaveatKind::VolatileCommit, sentence.into())
 }

@@ -2,14 +2,16 @@
 
 use alloc::{boxed::Box, collections::VecDeque, vec, vec::Vec};
 
-use super::{Grade, Job, JobBuilder, Mark};
+use super::{Grade, Job, JobBuilder, Mark, caveats::second_hand_record};
 use crate::{
+    analysis::verdict::Monitor,
     explore::{
         Directed, Query, QueryError, QueryResult, RandomRuns,
         writes::{Unjudged, WriteSearch},
     },
-    protocol::Reached,
+    protocol::{ProtocolFamily, Reached, Role},
     scenario::Scenario,
+    simulate::simulate,
 };
 
 /// A condition that a protocol must meet in one or more cases, usually one for each number of
@@ -148,6 +150,22 @@ impl Work {
         }
     }
 
+    /// Returns the role of a saga's leader that has recorded the effect of a step. Work that is not
+    /// a search is judged by the run of its scenario.
+    fn second_hand_recorder(&self) -> Option<Role> {
+        match self {
+            Self::Search { job, .. } => job.check.blind_spots.second_hand_recorder,
+            Self::Random { query, .. } | Self::Directed { query, .. } => {
+                if query.scenario.info().family != ProtocolFamily::Saga {
+                    return None;
+                }
+                let trace = simulate(&query.scenario);
+                Monitor::at(&trace, trace.len()).blind_spots().second_hand_recorder
+            }
+            Self::Costs { .. } | Self::Writes(_) | Self::Graded(_) => None,
+        }
+    }
+
     fn states(&self) -> u64 {
         match self {
             Self::Search { job, .. } => job.progress().states,
@@ -181,6 +199,13 @@ impl Grader {
         let Some(grade) = work.advance(states) else {
             self.pending.push_front((index, work));
             return false;
+        };
+
+        // The rules cannot judge such a saga, so its pass would mean nothing.
+        let recorder = work.second_hand_recorder().filter(|_| grade.mark == Mark::Passed);
+        let grade = match recorder {
+            Some(role) => Grade::inconclusive(&second_hand_record(role).sentence),
+            None => grade,
         };
 
         self.states += work.states();

@@ -2,7 +2,10 @@
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use super::{JobReport, ScriptCaveat, SearchCaveatKind, caveats::AS_WRITTEN_BUT};
+use super::{
+    JobReport, ScriptCaveat, SearchCaveatKind,
+    caveats::{AS_WRITTEN_BUT, undecided},
+};
 use crate::{
     analysis::{
         script_warning::{ScriptWarning, ScriptWarningKind},
@@ -32,7 +35,13 @@ impl JobReport {
     /// Returns the caveats and warnings about a script or a program as notes, for a view with one
     /// list. The warnings of a run that was found are left to its explanation.
     pub fn script_notes(&self) -> Vec<NoteReport> {
-        let kinds = [SearchCaveatKind::SkippedWrite, SearchCaveatKind::UndeclaredDecision];
+        let kinds = [
+            SearchCaveatKind::SkippedWrite,
+            SearchCaveatKind::UndeclaredDecision,
+            SearchCaveatKind::SecondHandRecord,
+            SearchCaveatKind::VolatileCommit,
+            SearchCaveatKind::NeverCommits,
+        ];
         let caveats = self.caveats.iter().filter(|caveat| kinds.contains(&caveat.kind));
         let caveats = caveats.cloned().map(|ScriptCaveat { sentence, why, link, .. }| NoteReport {
             kind: NoteKind::Caveat,
@@ -55,13 +64,7 @@ const fn note(kind: NoteKind, sentence: String) -> NoteReport {
 }
 
 const fn open_caveat(sentence: String) -> ScriptCaveat {
-    ScriptCaveat {
-        kind: SearchCaveatKind::SkippedWrite,
-        undecided: true,
-        sentence,
-        why: None,
-        link: None,
-    }
+    undecided(SearchCaveatKind::SkippedWrite, sentence)
 }
 
 /// The searches that follow the check of a script.
@@ -108,6 +111,10 @@ impl ScriptSearches {
                 report.warnings.extend(ScriptWarning::of_false_conditions(&trace, trace.len()));
             }
             (QueryResult::None, Some(workload)) => report.warnings.extend(rests_on(workload)),
+            (QueryResult::None, None) if check.target.is_about_properties() => {
+                report.warnings.extend(ScriptWarning::of_unread_writes(scenario));
+                report.warnings.extend(check.blind_spots.has_stale_read.then(stale_read));
+            }
             _ => {}
         }
 
@@ -135,6 +142,13 @@ fn names(workload: &Workload, writes: &[ConditionalWrite]) -> String {
 fn if_unmatched(workload: &Workload, writes: &[ConditionalWrite]) -> String {
     let verb = if writes.len() == 1 { "matches" } else { "match" };
     format!("if {} {verb} no row", names(workload, writes))
+}
+
+fn stale_read() -> ScriptWarning {
+    let sentence = "A transaction can commit after reading a value that a committed transaction had already overwritten. \
+        That is serialisable, because the reader counts as the earlier transaction. Unless your store keeps old versions on purpose, \
+        it has lost a write. To see that run, let both transactions read and then write the key.";
+    ScriptWarning { kind: ScriptWarningKind::StaleRead, sentence: sentence.into() }
 }
 
 fn rests_on(workload: &Workload) -> Option<ScriptWarning> {

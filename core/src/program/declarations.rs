@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use coordinator_lab as lab;
 use coordinator_workflow::{Task, Workflow};
 
-use super::{ROLES, decision_of, role_of};
+use super::{ROLES, decision_of, role_of, vote_of};
 use crate::{
     num::bounded,
-    protocol::{Decision, Note, ProcessId, Program, Role, Setup},
+    protocol::{Decision, Note, ProcessId, Program, Role, Setup, WorkOutcome},
 };
 
 /// The queries that need the Lab's evaluator. They are called through pointers, so that a page that
@@ -94,6 +94,16 @@ impl Setup {
             (program.queries().last_resource)(program.checked(), &self.lab_context(id))
                 == Some(id.0)
         })
+    }
+
+    /// Returns the names of the messages that a program declares as votes, with their votes.
+    pub(crate) fn votes(&self) -> impl Iterator<Item = (&str, WorkOutcome)> {
+        let program = self.program.as_ref();
+        let of_kit = program.and_then(Program::external).map(|it| it.declarations.votes());
+        let of_lab = program.filter(|it| it.is_lab()).map(|it| it.checked().messages());
+        let of_lab = of_lab.into_iter().flatten();
+        let of_lab = of_lab.filter_map(|message| Some((&*message.name, vote_of(message.vote?))));
+        of_kit.into_iter().flatten().chain(of_lab)
     }
 
     /// Returns whether two steps are declared independent, so that they may be compensated in

@@ -66,7 +66,8 @@ enum Halt {
 }
 
 const EFFECTS_AT_FIRST_BOOT: &str = "A process that boots with an empty log must not have effects, because it cannot \
-    tell its first start from a restart. Move the effects to the handler for `start`.";
+    tell its first start from a restart. Move the effects to the handler for `start`, and boot into a state that \
+    can be final: `not involved` or `decided abort`.";
 
 impl protocol::Machine for External {
     type Config = Config;

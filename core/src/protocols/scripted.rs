@@ -16,7 +16,7 @@ use core::hash::{Hash, Hasher};
 use coordinator_lab::{self as lab, Position};
 
 use crate::{
-    program::{ANY_PROGRAM, decision_of},
+    program::{ANY_PROGRAM, decision_of, vote_of},
     protocol::{
         self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Process,
         ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached, RecordInfo,
@@ -263,11 +263,7 @@ impl<'a> protocol::Context<'a, Scripted> {
             lab::Phase::Recovery => Phase::Recovery,
             lab::Phase::Receipt => Phase::Receipt,
         };
-        let vote = declared.vote.map(|vote| match vote {
-            lab::Vote::Yes => WorkOutcome::Done,
-            lab::Vote::No => WorkOutcome::Refused,
-            lab::Vote::Read => WorkOutcome::ReadOnly,
-        });
+        let vote = declared.vote.map(vote_of);
 
         let name = program.message_text(&value, &|id| self.name(id)).into();
         Described { value, name, kind: (phase, vote), line }

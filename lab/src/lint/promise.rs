@@ -59,13 +59,12 @@ impl Lints<'_, '_> {
     ) -> Option<Diagnostic> {
         let message = self.program.messages().get(usize::from(message))?;
 
-        // A last resource commits instead of preparing, so its decision record backs its YES.
+        // A participant may commit instead of preparing, and its decision record then backs its YES.
         let commits = |state: &StateInfo| state.standing == Standing::Decided(Decision::Commit);
-        let is_last_resource = self.program.design.last_resource.is_some()
-            && (written.contains_key(&Purpose::Decision)
-                || self.states_in(way.handler.states).all(|(_, state)| commits(state)));
+        let has_committed = written.contains_key(&Purpose::Decision)
+            || self.states_in(way.handler.states).all(|(_, state)| commits(state));
         let (purpose, after_a_crash) = match (message.vote, message.phase) {
-            (Some(Vote::Yes), _) if is_last_resource => (Purpose::Decision, "its vote"),
+            (Some(Vote::Yes), _) if has_committed => (Purpose::Decision, "its vote"),
             (Some(Vote::Yes), _) => (Purpose::Prepare, "its vote"),
             (None, Phase::Decision) => (Purpose::Decision, "its decision"),
             (None, Phase::Acknowledgement) => (Purpose::Decision, "what it acknowledged"),

@@ -6,23 +6,24 @@ VARIABLES
     disk,   \* each process's log, and how many of its records survive a crash
     msgs,   \* the messages in flight
     faults, \* current and past crashes, links that lost a message, and the remaining fault budget
-    seen    \* votes and decisions so far, and whether any failure occurred or was suspected
+    seen    \* votes, local work and decisions so far, and whether any failure occurred or was suspected
 
 vars == <<node, disk, msgs, faults, seen>>
 
 HasUnwritten(s) == \E place \in DOMAIN s.todo : s.todo[place][1] \in {"force", "append"}
 
+SendsRead(s) == \E place \in DOMAIN s.todo : s.todo[place][1] = "send" /\ "read" \in Vote(s.todo[place][2][1])
+
+\* A reader has no part in the outcome, from the handler that sends its READ on.
 Decided(p, s, votes) ==
-    IF HasUnwritten(s) \/ <<p, "read">> \in votes
+    IF HasUnwritten(s) \/ <<p, "read">> \in votes \/ (p \in Reading /\ SendsRead(s))
     THEN {}
     ELSE {<<p, outcome>> : outcome \in Outcome(p, s.state) \cup s.passed}
 
 \* If a handler ends in a state that is not involved, its last decided state counts, unless it votes READ.
 Passed(p, s) ==
     LET decided == {place \in DOMAIN s.entered : Outcome(p, s.entered[place]) # {}}
-        sends == {place \in DOMAIN s.todo : s.todo[place][1] = "send"}
-    IN  IF \/ decided = {} \/ s.state \notin Uninvolved(p)
-           \/ \E place \in sends : "read" \in Vote(s.todo[place][2][1])
+    IN  IF decided = {} \/ s.state \notin Uninvolved(p) \/ SendsRead(s)
         THEN {}
         ELSE Outcome(p, s.entered[CHOOSE place \in decided : \A other \in decided : other <= place])
 
@@ -46,10 +47,13 @@ Init ==
     /\ msgs = {}
     /\ faults = [down |-> {}, crashed |-> {}, lost |-> {},
                  crashes |-> Crashes, restarts |-> Restarts, losses |-> Losses]
-    /\ seen = [votes |-> {}, failed |-> FALSE,
+    /\ seen = [votes |-> {}, failed |-> FALSE, work |-> [p \in Processes |-> "none"],
                decisions |-> UNION {Decided(p, node[p], {}) : p \in Processes}]
 
 Busy(p) == node[p].todo # <<>>
+
+\* Successful work is "prepared", then "appended" once a record follows it, and "durable" once that is on disk.
+Logged(p, stage) == [seen.work EXCEPT ![p] = IF @ \in {"prepared", "appended"} THEN stage ELSE @]
 
 \* A process executes its next pending effect.
 Advance(p) ==
@@ -61,11 +65,11 @@ Advance(p) ==
            /\ UNCHANGED <<disk, faults>>
         \/ /\ next[1] = "force"
            /\ disk' = [disk EXCEPT ![p] = [log |-> Append(@.log, next[2]), kept |-> Len(@.log) + 1]]
-           /\ Becomes(p, s, seen)
+           /\ Becomes(p, s, [seen EXCEPT !.work = Logged(p, "durable")])
            /\ UNCHANGED <<msgs, faults>>
         \/ /\ next[1] = "append"
            /\ disk' = [disk EXCEPT ![p].log = Append(@, next[2])]
-           /\ Becomes(p, s, seen)
+           /\ Becomes(p, s, [seen EXCEPT !.work = Logged(p, "appended")])
            /\ UNCHANGED <<msgs, faults>>
         \/ /\ next[1] = "prepare"
            /\ Becomes(p, [s EXCEPT !.prepares = TRUE], seen)
@@ -95,8 +99,11 @@ Finish(p) ==
     LET vote == IF p \in Refusing THEN "no" ELSE IF p \in Reading THEN "read" ELSE "yes"
         s == [node[p] EXCEPT !.prepares = FALSE]
         votes == IF vote = "no" THEN seen.votes \cup {<<p, vote>>} ELSE seen.votes
+        stage == IF vote = "read" THEN "durable" \* a reader has nothing to lose
+                 ELSE IF vote = "yes" /\ seen.work[p] = "none" THEN "prepared"
+                 ELSE seen.work[p]
     IN  /\ node[p].prepares
-        /\ Becomes(p, Answer(p, s, "prepare " \o vote, p, <<>>), [seen EXCEPT !.votes = votes])
+        /\ Becomes(p, Answer(p, s, "prepare " \o vote, p, <<>>), [seen EXCEPT !.votes = votes, !.work[p] = stage])
         /\ UNCHANGED <<disk, msgs, faults>>
 
 \* No message is in flight from one process to the other, and the sender is down or a message was lost.
@@ -120,15 +127,18 @@ Fire(p) ==
            IN  Becomes(p, Answer(p, s, "timeout " \o armed[1], p, <<>>), [seen EXCEPT !.failed = TRUE])
         /\ UNCHANGED <<disk, msgs, faults>>
 
+\* A crash rolls back the work that no record on disk holds.
+Survived(stage, isFlushed) == IF stage = "durable" \/ (stage = "appended" /\ isFlushed) THEN "durable" ELSE "none"
+
 \* Unforced records are either all lost or all kept. One process never crashes.
 Crash(p) ==
     /\ faults.crashes > 0 /\ p \notin faults.down
     /\ Processes \ (faults.crashed \cup {p}) # {}
     /\ \E kept \in {disk[p].kept, Len(disk[p].log)} :
-           disk' = [disk EXCEPT ![p] = [log |-> SubSeq(@.log, 1, kept), kept |-> kept]]
+           /\ disk' = [disk EXCEPT ![p] = [log |-> SubSeq(@.log, 1, kept), kept |-> kept]]
+           /\ seen' = [seen EXCEPT !.failed = TRUE, !.work[p] = Survived(@, kept = Len(disk[p].log))]
     /\ node' = [node EXCEPT ![p] = New(p)]
     /\ faults' = [faults EXCEPT !.down = @ \cup {p}, !.crashed = @ \cup {p}, !.crashes = @ - 1]
-    /\ seen' = [seen EXCEPT !.failed = TRUE]
     /\ UNCHANGED msgs
 
 \* A process with an empty log restarts in its initial state, without starting the transaction again.
@@ -163,10 +173,13 @@ AC1 == \A one, other \in seen.decisions : one[2] = other[2]
 \* No process reverses its decision.
 AC2 == \A p \in Processes : ~ {<<p, "commit">>, <<p, "abort">>} \subseteq seen.decisions
 
+\* A participant's own commit is its vote, if no crash can lose its work or it is the last resource.
+VotesByCommitting(p) == <<p, "commit">> \in seen.decisions /\ (seen.work[p] = "durable" \/ p \in LastResource)
+
 \* Commit is decided only if every participant has voted YES or is read-only.
 AC3 ==
     (\E made \in seen.decisions : made[2] = "commit")
-        => \A p \in Participants : {<<p, "yes">>, <<p, "read">>} \cap seen.votes # {}
+        => \A p \in Participants : {<<p, "yes">>, <<p, "read">>} \cap seen.votes # {} \/ VotesByCommitting(p)
 
 \* If nothing fails and no participant votes NO, none aborts.
 AC4 ==

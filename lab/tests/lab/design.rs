@@ -145,7 +145,13 @@ fn a_last_resource_may_back_its_yes_with_a_commit_record() {
         force commit; send YES to coordinator; goto COMMITTED
     }\non prepare yes";
     let source = changed(&[("on prepare yes", handler)]);
-    assert_eq!(program(&source).warnings().len(), 1);
+    assert_eq!(program(&source).warnings(), []);
+    assert_eq!(
+        program(&source.replacen("force commit; send YES", "append commit; send YES", 1))
+            .warnings()
+            .len(),
+        1
+    );
     assert_eq!(program(&(source + "last resource last(participants)")).warnings(), []);
 }
 

@@ -59,10 +59,6 @@ fn what_tla_cannot_say_is_refused_with_its_place() {
             with("let n = 1\nif yes == {} { n = 2 }\n"),
             "38:1: `n` is reassigned inside a block, which TLA+ does not allow: declare it with `var`.",
         ),
-        (
-            changed(&[("judge commit", "judge commit\nlast resource last(participants)")]),
-            "6:15: The TLA+ export does not support a last resource: use `coordinator lab check` instead.",
-        ),
         (with("perform step(1)\n"), "37:1: The TLA+ export does not support saga steps."),
     ] {
         assert_eq!(refusal(&text), expected);

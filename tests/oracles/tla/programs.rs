@@ -240,3 +240,40 @@ fn a_decision_that_a_handler_passes_through_counts() {
     let correct = include_str!("../../protocols/verdicts/correct/overwrites-a-default.lab");
     agrees("default", correct, &[ReadOnly, Done], Budget::NONE, Timing::Synchronous);
 }
+
+fn assert_violates(name: &str, text: &str, votes: &[WorkOutcome], budget: Budget, id: &str) {
+    let why = theirs(name, &module(&scenario(text, votes), budget, Timing::Synchronous));
+    let why = why.expect_err(name);
+    assert!(why.contains(&format!(r#""invariant_name": "{id}"#)), "{name}: {why}");
+}
+
+#[test]
+fn a_commit_counts_as_a_vote_only_after_a_forced_record() {
+    let linear = include_str!("../../protocols/verdicts/textbook/linear.lab");
+    let restart = Budget { recoveries: 1, ..CRASH };
+    agrees("own-vote", linear, &[Done, Done], restart, Timing::Synchronous);
+
+    let lazy = linear.replace("force commit", "append commit");
+    let early = lazy.replace("on YES in IDLE {", "on YES in IDLE { force yes;");
+    assert_violates("own-vote-lazy", &lazy, &[Done, Done], Budget::NONE, "AC3");
+    assert_violates("own-vote-early", &early, &[Done, Done], Budget::NONE, "AC3");
+
+    let declared = lazy.replace("judge commit", "judge commit\nlast resource last(participants)");
+    agrees("own-vote-declared", &declared, &[Done, Done], Budget::NONE, Timing::Synchronous);
+}
+
+#[test]
+fn a_last_resource_is_exported_with_its_planted_bug() {
+    agrees("last-resource", template("last-resource"), &[Done, Done], LOSS, Timing::Synchronous);
+    assert_violates("last-resource-bug", template("last-resource-bug"), &[Done], LOSS, "AC1");
+}
+
+#[test]
+fn a_decision_is_skipped_only_in_the_handler_that_sends_read() {
+    let reader = |body| template("2pc-pa").replace("goto DONE; send READ to coordinator", body);
+    let commits = reader("goto COMMITTED; send READ to coordinator");
+    agrees("reader-commits", &commits, &[ReadOnly, Refused], CRASH, Timing::Synchronous);
+
+    let votes_yes = reader("goto ABORTED; send YES to coordinator");
+    assert_violates("reader-votes-yes", &votes_yes, &[ReadOnly, Done], Budget::NONE, "AC");
+}

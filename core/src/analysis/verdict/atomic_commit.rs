@@ -9,6 +9,7 @@ mod votes;
 pub(super) use observations::Observations;
 pub(crate) use reason::NO_FORGETTING;
 pub use reason::{AtomicCommitReason, NonTriviality};
+pub(super) use votes::has_read_vote;
 
 use super::{
     PropertyKind::{Both, Liveness, Safety},

@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use coordinator_workflow::TaskSet;
 
 use super::{
-    Occurrence, ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary, atomic_commit,
+    BlindSpots, Occurrence, ProgramReason, PropertyKind, PropertySet, Reason, Ruling, Summary,
+    atomic_commit,
     faults::Faults,
     program::RUNS,
     rule::{Future, Judgement, Rule},
@@ -101,11 +102,13 @@ impl Monitor {
     }
 
     /// Returns whether an event can affect any property. The monitor ignores events that cannot.
-    pub(crate) const fn depends_on(event: &Event) -> bool {
+    pub(crate) fn depends_on(setup: &Setup, event: &Event) -> bool {
+        if let Event::Planned { plan, .. } = event {
+            return atomic_commit::has_read_vote(setup, plan);
+        }
         !matches!(
             event,
             Event::Began
-                | Event::Planned { .. }
                 | Event::Sent { vote: None, .. }
                 | Event::Received { .. }
                 | Event::Duplicated { .. }
@@ -183,7 +186,7 @@ impl Monitor {
     }
 
     pub(super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
-        if !Self::depends_on(event) {
+        if !Self::depends_on(setup, event) {
             return;
         }
 
@@ -333,15 +336,26 @@ impl Monitor {
             && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
     }
 
-    /// Returns the role of a user's process that has left the transaction without ever entering a
-    /// decided state, although its decision matters. It may have acted on an outcome that no rule has
-    /// seen, because a kit reports only the last state of a handler.
-    pub(crate) fn undeclared_decider(&self) -> Option<Role> {
+    /// Returns the behaviours so far that can hide a violation.
+    pub(crate) fn blind_spots(&self) -> BlindSpots {
+        let none = BlindSpots::default();
         match &self.memory {
-            Memory::AtomicCommit(observed) => observed.undeclared_decider,
-            Memory::Transactions(observed) => observed.undeclared_decider(),
-            Memory::Saga(observed) => observed.undeclared_decider(),
-            Memory::Workflow(_) => None,
+            Memory::AtomicCommit(observed) => BlindSpots {
+                undeclared_decider: observed.undeclared_decider,
+                has_volatile_commit: observed.has_volatile_commit,
+                ..none
+            },
+            Memory::Transactions(observed) => BlindSpots {
+                undeclared_decider: observed.undeclared_decider(),
+                has_stale_read: observed.has_stale_read(),
+                ..none
+            },
+            Memory::Saga(observed) => BlindSpots {
+                undeclared_decider: observed.undeclared_decider(),
+                second_hand_recorder: observed.second_hand_recorder,
+                ..none
+            },
+            Memory::Workflow(_) => none,
         }
     }
 

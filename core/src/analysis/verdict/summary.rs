@@ -8,7 +8,7 @@
 //! moment report it. They may also report it when the two sides were true at different times, so a
 //! report is only a suspicion, to be confirmed by the simulator.
 
-use super::{Monitor, PropertySet};
+use super::{BlindSpots, Monitor, PropertySet};
 use crate::protocol::{ProtocolFamily, Role};
 
 // Without this, a new rule that compares processes would be proved without ever being checked.
@@ -22,23 +22,25 @@ const _: () = assert!(
 pub(crate) struct Summary {
     /// The properties that a process has violated, whatever the others did.
     pub(super) violated: PropertySet,
-    pub(super) facts: u8,
+    pub(super) facts: u16,
 }
 
 impl Summary {
-    pub(super) const COMMITTED: u8 = 1;
-    pub(super) const ABORTED: u8 = 1 << 1;
+    pub(super) const COMMITTED: u16 = 1;
+    pub(super) const ABORTED: u16 = 1 << 1;
     /// A participant has not voted to commit, or its vote does not match its work.
-    pub(super) const LACKS_VOTE: u8 = 1 << 2;
+    pub(super) const LACKS_VOTE: u16 = 1 << 2;
     /// A coordinator has forgotten a decision other than its presumption.
-    pub(super) const FORGOT: u8 = 1 << 3;
-    pub(super) const IN_DOUBT: u8 = 1 << 4;
+    pub(super) const FORGOT: u16 = 1 << 3;
+    pub(super) const IN_DOUBT: u16 = 1 << 4;
     /// A coordinator is waiting for acknowledgements.
-    pub(super) const KEEPS: u8 = 1 << 5;
-    /// A participant or a coordinator has left with [an undeclared decision](Monitor::undeclared_decider).
+    pub(super) const KEEPS: u16 = 1 << 5;
+    /// A participant or a coordinator has left with [an undeclared decision](BlindSpots::undeclared_decider).
     /// The coordinator's matters only to a process in doubt.
-    pub(super) const PARTICIPANT_LEFT: u8 = 1 << 6;
-    pub(super) const COORDINATOR_LEFT: u8 = 1 << 7;
+    pub(super) const PARTICIPANT_LEFT: u16 = 1 << 6;
+    pub(super) const COORDINATOR_LEFT: u16 = 1 << 7;
+    /// See [`BlindSpots::has_volatile_commit`].
+    pub(super) const VOLATILE_COMMIT: u16 = 1 << 8;
 
     /// Returns the summary of both groups of processes.
     pub(crate) const fn union(self, other: Self) -> Self {
@@ -53,15 +55,17 @@ impl Summary {
         Self { facts: self.facts & !(doubt | Self::KEEPS), ..self }
     }
 
-    /// Like [`Monitor::undeclared_decider`], given the union of the summaries of all processes.
-    pub(crate) const fn undeclared_decider(self) -> Option<Role> {
-        if self.facts & Self::PARTICIPANT_LEFT != 0 {
+    /// Like [`Monitor::blind_spots`], given the union of the summaries of all processes.
+    pub(crate) fn blind_spots(self) -> BlindSpots {
+        let undeclared_decider = if self.facts & Self::PARTICIPANT_LEFT != 0 {
             Some(Role::Participant)
         } else if self.facts & Self::COORDINATOR_LEFT != 0 && self.facts & Self::IN_DOUBT != 0 {
             Some(Role::Coordinator)
         } else {
             None
-        }
+        };
+        let has_volatile_commit = self.facts & Self::VOLATILE_COMMIT != 0;
+        BlindSpots { undeclared_decider, has_volatile_commit, ..BlindSpots::default() }
     }
 
     /// Removes everything but the facts that [`Self::is_waiting`] reads.
@@ -77,7 +81,7 @@ impl Summary {
 
 /// The pairs of facts that violate a property.
 #[derive(Clone, Copy)]
-pub(crate) struct Conflicts([(u8, PropertySet); 3]);
+pub(crate) struct Conflicts([(u16, PropertySet); 3]);
 
 impl Conflicts {
     /// Returns the conflicts, with properties numbered as in `monitor`.

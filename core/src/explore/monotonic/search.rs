@@ -13,10 +13,9 @@ use super::{
     way_out::WayOut,
 };
 use crate::{
-    analysis::verdict::{Conflicts, PropertySet},
+    analysis::verdict::{BlindSpots, Conflicts, PropertySet},
     checker::{Limit, Progress, SearchOutcome},
     explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
-    protocol::Role,
 };
 
 /// The number of suspected violations to replay before the result is inconclusive.
@@ -54,7 +53,7 @@ pub(super) struct Space {
     conflicts: Conflicts,
     /// The properties that each global monitor reports as violated.
     violated: Vec<PropertySet>,
-    undeclared_decider: Option<Role>,
+    blind_spots: BlindSpots,
     transitions: u64,
     // Buffers, which avoid allocations for each state.
     locals: Vec<u32>,
@@ -129,8 +128,8 @@ impl MonotonicSearch {
         QueryResult::Limit(limit.into())
     }
 
-    pub(super) fn undeclared_decider(&self) -> Option<Role> {
-        self.space.as_ref()?.undeclared_decider
+    pub(super) fn blind_spots(&self) -> BlindSpots {
+        self.space.as_ref().map(|space| space.blind_spots).unwrap_or_default()
     }
 
     pub(super) fn progress(&self) -> Progress {
@@ -161,7 +160,7 @@ impl Space {
             frontier: BinaryHeap::new(),
             suspects: vec![],
             violated: vec![],
-            undeclared_decider: None,
+            blind_spots: BlindSpots::default(),
             transitions: 0,
             locals: vec![],
             networks: vec![],
@@ -222,13 +221,12 @@ impl Space {
         let Builder { global, monitors, setup, .. } = &self.model.builder;
         if global.is_none() {
             let summary = self.model.summary(&state.locals);
-            self.undeclared_decider =
-                self.undeclared_decider.or_else(|| summary.undeclared_decider());
+            self.blind_spots.extend(summary.blind_spots());
             return self.conflicts.suspected(summary);
         }
 
         let monitor = monitors.known.value(state.monitor);
-        self.undeclared_decider = self.undeclared_decider.or_else(|| monitor.undeclared_decider());
+        self.blind_spots.extend(monitor.blind_spots());
 
         let new = &monitors.known.values()[self.violated.len()..];
         self.violated.extend(new.iter().map(|it| it.violated(setup)));

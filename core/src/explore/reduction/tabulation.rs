@@ -267,7 +267,7 @@ impl Tabulation {
             self.is_stable = false;
         }
 
-        let events = reaction.events.into_iter().filter(Monitor::depends_on);
+        let events = reaction.events.into_iter().filter(|it| Monitor::depends_on(&self.setup, it));
         let label = self.labels.number(Label {
             sent: reaction.sent.into(),
             events: events.map(|event| Monitor::essence(&self.setup, event)).collect(),

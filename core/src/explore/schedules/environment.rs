@@ -9,10 +9,10 @@ use super::{
     timing::TimerRule,
 };
 use crate::{
-    analysis::verdict::{Monitor, PropertySet},
+    analysis::verdict::{BlindSpots, Monitor, PropertySet},
     event::{Event, Loss, MessageId},
     fault::{Budget, FAULTS, FaultKind},
-    protocol::{Decision, Names, ProcessId, ProcessSet, Role, Setup},
+    protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
 };
 
 /// The state that processes cannot observe.
@@ -99,8 +99,8 @@ pub(super) struct EnvironmentTable {
     memo: Memo,
     /// Whether to track lost messages, which only matters if timers depend on them.
     keeps_losses: bool,
-    /// The [`Monitor::undeclared_decider`] of any environment so far.
-    pub(super) undeclared_decider: Option<Role>,
+    /// The blind spots of every environment so far.
+    pub(super) blind_spots: BlindSpots,
 }
 
 impl EnvironmentTable {
@@ -113,7 +113,7 @@ impl EnvironmentTable {
             turns,
             memo: Memo::new(),
             keeps_losses,
-            undeclared_decider: None,
+            blind_spots: BlindSpots::default(),
         }
     }
 
@@ -188,8 +188,7 @@ impl EnvironmentTable {
         let number = self.known.number(environment);
         if number as usize == self.facts.len() {
             let EnvironmentState { monitor, left, .. } = self.known.value(number);
-            self.undeclared_decider =
-                self.undeclared_decider.or_else(|| monitor.undeclared_decider());
+            self.blind_spots.extend(monitor.blind_spots());
             let mut allowed = FAULTS.iter().filter(|info| left.count(info.kind) > 0);
             self.facts.push(Facts {
                 violated: monitor.violated(setup),

@@ -123,7 +123,7 @@ impl NodeTransitions {
         self.reached.extend(reached);
 
         sent.sort_unstable();
-        events.retain(Monitor::depends_on);
+        events.retain(|event| Monitor::depends_on(setup, event));
         let happening = self.happenings.number(events);
         let number = u32::try_from(self.changes.len()).expect("memory ends before the numbers do");
         self.changes.push(Change { node, sent: sent.into(), happening });

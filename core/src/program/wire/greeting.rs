@@ -234,6 +234,11 @@ impl Declarations {
         Some(self.role(role)?.states.iter().map(|(name, _)| name.as_str()).collect())
     }
 
+    /// Returns the names of the messages that are votes, with their votes.
+    pub(crate) fn votes(&self) -> impl Iterator<Item = (&str, WorkOutcome)> {
+        self.messages.iter().filter_map(|(name, (_, vote))| Some((name.as_str(), (*vote)?)))
+    }
+
     /// Returns the notes that a role emits when it enters the state of this name.
     pub(crate) fn entry_notes(&self, role: Role, state: &str) -> &[Note] {
         let mut states = self.role(role).into_iter().flat_map(|it| &it.states);

@@ -132,8 +132,8 @@ fn of_saga(trace: &Trace, at: u32, property: &Property) -> Option<String> {
             let (name, undid) = words(place.step, true);
             format!("The saga has ended, but {name} has not been {undid}.")
         }
-        Saga::Late(place) if place.is_only_released(trace) => {
-            "But the reservation for that step has already been released.".into()
+        Saga::Late(place) if let Some(ended) = place.end_of_reservation(trace) => {
+            format!("But the reservation for that step has already been {ended}.")
         }
         Saga::Late(_) => "But that step has already been cancelled.".into(),
         Saga::Interference { lost_update: Some((_, other, _)), .. } if is_stock => {

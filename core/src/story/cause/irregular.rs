@@ -8,7 +8,9 @@ use alloc::{vec, vec::Vec};
 
 use super::suspects::Run;
 use crate::{
-    analysis::verdict::{Reason, TransactionReason as Store},
+    analysis::verdict::{
+        AtomicCommitReason as Commit, Reason, TransactionReason as Store, Verdict,
+    },
     event::Event,
     protocol::{Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome},
     story::{
@@ -42,9 +44,26 @@ impl Run<'_> {
             }
             // The status of a shard covers several transactions, so it may return to undecided.
             _ if !setup.script.transactions.is_empty() => Vec::new(),
-            _ => vec![run.after_decision(), run.during_work()],
+            _ => vec![run.forgetting(), run.after_decision(), run.during_work()],
         };
         found.into_iter().flatten().collect()
+    }
+
+    /// Returns the reaction in which a program's process forgot its decision too early, if processes
+    /// then decided differently. The answer that splits them is a correct presumption.
+    pub(super) fn forgetting(self) -> Option<usize> {
+        let reason = &outcome::violation(self.verdict)?.reason;
+        let Reason::AtomicCommit(Commit::Diverged { commit, abort }) = *reason else { return None };
+        if !self.trace.setup.has_source() {
+            return None;
+        }
+
+        // The verdict of this explanation may lack the violations that nobody asked about.
+        let at_split = Verdict::at(self.trace, commit.1.max(abort.1) + 1);
+        match at_split.property("FORGET")?.reason {
+            Reason::AtomicCommit(Commit::ForgottenInDoubt { step, .. }) => self.at(step),
+            _ => None,
+        }
     }
 
     /// Returns the first reaction in which a process that has decided acts as if it had not.

@@ -4,7 +4,7 @@
 use alloc::{collections::BTreeMap, vec, vec::Vec};
 
 use crate::{
-    event::Event,
+    event::{Event, Planned},
     protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
     protocols::{three_phase, two_phase},
     simulate::SourceLines,
@@ -110,6 +110,17 @@ impl<'a> Reaction<'a> {
         self.events.iter().copied().filter(|(_, event)| {
             matches!(event, Event::Sent { .. } | Event::Wrote { .. } | Event::WorkBegan { .. })
         })
+    }
+
+    /// Returns whether a crash ended a start or a restart before its handler showed a state. The
+    /// last of [`Self::states`] is then a placeholder, which the protocol need not have.
+    pub(crate) fn shows_no_state(&self) -> bool {
+        let changes = self.events.iter().filter(|(_, it)| matches!(it, Event::Changed { .. }));
+        let is_write = |effect: &Planned| matches!(effect, Planned::Write { .. });
+        // Only a pending write delays a state, and a restart shows its placeholder first.
+        (self.is_restart() || *self.input == Event::Began)
+            && changes.count() == usize::from(self.is_restart())
+            && self.has(|it| matches!(it, Event::Planned { plan, .. } if plan.iter().any(is_write)))
     }
 
     pub(crate) fn changes_state(&self) -> bool {

@@ -113,7 +113,7 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
         Saga::Reversed { saga, .. } => {
             order(saga).and_then(|_| ended(saga)).map(|decision| (Harm::Reversed(decision), saga))
         }
-        Saga::Late(place) if !place.is_only_released(trace) => {
+        Saga::Late(place) if place.end_of_reservation(trace).is_none() => {
             order(place.saga).map(|_| (Harm::Late(place.step), place.saga))
         }
         Saga::Interference { dirty_read, .. } => {
@@ -341,8 +341,8 @@ fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {
                 step_name(trace, later)
             )
         }
-        Saga::Late(place) if place.is_only_released(trace) => {
-            format!("The saga confirmed {} after its reservation had been released.", step(place))
+        Saga::Late(place) if let Some(ended) = place.end_of_reservation(trace) => {
+            format!("The saga confirmed {} after its reservation had been {ended}.", step(place))
         }
         Saga::Late(place) => format!("The saga ran {} after it had been cancelled.", step(place)),
         Saga::Reversed { saga, .. } => format!("{} changed its outcome.", saga_name(trace, saga)),

@@ -168,7 +168,7 @@ pub(crate) fn input<'a>(
         Event::Recovered { process } => {
             let log = trace.snapshot(reaction.step).processes.swap_remove(process.index()).log;
             let last_record = log.last().map(|last| String::from(&*last.name));
-            let state = shown(reaction.states.1);
+            let state = shown(reaction.states.1).filter(|_| !reaction.shows_no_state());
             Input::Restarted { state, last_record, has_more: log.len() > 1 }
         }
         _ => return None,

@@ -2,7 +2,10 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{NonTriviality, votes::Votes};
+use super::{
+    NonTriviality,
+    votes::{Votes, has_read_vote},
+};
 use crate::{
     analysis::verdict::{
         Summary, Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
@@ -37,8 +40,10 @@ pub(in super::super) struct Observations {
     presuming: ProcessSet,
     /// The leaders of a user's protocol that have logged a decision, but have never decided.
     logged_only: ProcessSet,
-    /// The role of a process that has left with [an undeclared decision](super::super::Monitor::undeclared_decider).
+    /// The role of a process that has left with [an undeclared decision](super::super::BlindSpots::undeclared_decider).
     pub(in super::super) undeclared_decider: Option<Role>,
+    /// See [`BlindSpots::has_volatile_commit`](super::super::BlindSpots::has_volatile_commit).
+    pub(in super::super) has_volatile_commit: bool,
     /// The coordinators that keep a decision until it is acknowledged. After a crash, the log
     /// determines this again.
     keeping: ProcessSet,
@@ -83,6 +88,7 @@ impl Observations {
             presuming: ProcessSet::EMPTY,
             logged_only: ProcessSet::EMPTY,
             undeclared_decider: None,
+            has_volatile_commit: false,
             keeping: ProcessSet::EMPTY,
             locking: ProcessSet::EMPTY,
             unprotected: ProcessSet::EMPTY,
@@ -111,6 +117,9 @@ impl Observations {
         }
 
         match *event {
+            Event::Planned { process, ref plan } if has_read_vote(setup, plan) => {
+                self.votes.plan_read(process);
+            }
             Event::Noted { process, note: Note::Keeps } => self.keeping.set(process, true),
             Event::Noted { process, note: Note::Forgot { presumption } } => {
                 self.keeping.remove(process);
@@ -177,7 +186,7 @@ impl Observations {
 
         // A READ vote is not logged, so after a restart the voter may presume the wrong outcome.
         if let OutcomeStatus::Decided(decision) = now
-            && !self.votes.read.contains(process)
+            && !self.votes.has_left(process)
         {
             self.decide(setup, process, decision, step);
         }
@@ -232,9 +241,12 @@ impl Observations {
         }
 
         let participants = setup.with_role(Role::Participant);
-        // A last resource may commit before it sends its vote, so its commit counts as its YES.
-        if participants.contains(process) && setup.is_last_resource(process) {
+        // A participant that decides needs no message to vote, provided that no crash can lose its work.
+        if self.votes.is_durable(process) {
             self.votes.yes.insert(process);
+        } else if participants.contains(process) && setup.is_last_resource(process) {
+            self.votes.yes.insert(process);
+            self.has_volatile_commit = true;
         }
         let missing = participants.without(self.votes.yes).without(self.votes.read);
         for (first, set) in
@@ -298,7 +310,7 @@ impl Observations {
 
     /// Returns the [`Summary`] facts of an [isolated](Self::isolate) process, and removes the
     /// violations that were recorded only because of the assumptions about the others.
-    pub(in super::super) fn summarise(&mut self, setup: &Setup, id: ProcessId) -> u8 {
+    pub(in super::super) fn summarise(&mut self, setup: &Setup, id: ProcessId) -> u16 {
         let has_voted = self.votes.yes.union(self.votes.read).without(self.votes.untrue());
         let lacks_vote = setup.with_role(Role::Participant).without(has_voted).contains(id);
         let facts = [
@@ -310,6 +322,7 @@ impl Observations {
             (Summary::KEEPS, self.keeping.contains(id)),
             (Summary::PARTICIPANT_LEFT, self.undeclared_decider == Some(Role::Participant)),
             (Summary::COORDINATOR_LEFT, self.undeclared_decider.is_some_and(Role::leads)),
+            (Summary::VOLATILE_COMMIT, self.has_volatile_commit),
         ];
 
         for violation in [&mut self.unfounded, &mut self.unprepared, &mut self.forgotten] {

@@ -2,10 +2,21 @@
 //! and log.
 
 use crate::{
-    event::Event,
+    event::{Event, Planned},
     fault::Fault,
-    protocol::{Names, ProcessId, ProcessSet, Work, WorkOutcome},
+    protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
 };
+
+/// Returns whether a program's handler plans to send a message that is declared `vote read`.
+pub(in super::super) fn has_read_vote(setup: &Setup, plan: &[Planned]) -> bool {
+    let sends = |declared: &str| {
+        // A plan has only labels, in which any values follow the declared name in brackets.
+        plan.iter().any(|effect| {
+            matches!(effect, Planned::Send { name, .. } if name.split('(').next() == Some(declared))
+        })
+    };
+    setup.votes().any(|(name, vote)| vote == WorkOutcome::ReadOnly && sends(name))
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Votes {
@@ -13,6 +24,8 @@ pub(super) struct Votes {
     pub(super) yes: ProcessSet,
     /// The processes that have sent READ, and so have left the transaction.
     pub(super) read: ProcessSet,
+    /// The processes that have only read, and whose running handler has yet to send its READ.
+    leaving: ProcessSet,
     /// The processes whose local work was refused or failed.
     pub(super) refused: ProcessSet,
     /// The processes that voted YES, crashed before their work was logged, and have not prepared
@@ -31,6 +44,12 @@ pub(super) struct Votes {
 
 impl Votes {
     pub(super) fn observe(&mut self, event: &Event) {
+        if let Event::Crashed { process, .. }
+        | Event::Sent { from: process, vote: Some(WorkOutcome::ReadOnly), .. } = *event
+        {
+            self.leaving.remove(process);
+        }
+
         let (set, process) = match *event {
             Event::Sent { from, vote: Some(WorkOutcome::Done), .. } => (&mut self.yes, from),
             Event::Sent { from, vote: Some(WorkOutcome::ReadOnly), .. } => (&mut self.read, from),
@@ -63,6 +82,22 @@ impl Votes {
             _ => return,
         };
         set.insert(process);
+    }
+
+    /// Records that the running handler of a process is going to send READ.
+    pub(super) fn plan_read(&mut self, process: ProcessId) {
+        self.leaving.set(process, self.only_read.without(self.read).contains(process));
+    }
+
+    /// Returns whether a process has no part in the outcome. A handler shows its new state before
+    /// its last sends, so a READ that it has yet to send counts too.
+    pub(super) const fn has_left(&self, process: ProcessId) -> bool {
+        self.read.union(self.leaving).contains(process)
+    }
+
+    /// Returns whether the work of a process has succeeded, and would survive a crash.
+    pub(super) const fn is_durable(&self, process: ProcessId) -> bool {
+        self.logged.union(self.only_read).contains(process)
     }
 
     /// Returns the processes whose prepared work is only in memory.
@@ -101,8 +136,9 @@ impl Votes {
     }
 
     pub(super) fn rename(&mut self, names: &Names) {
-        let Self { yes, read, refused, lost_work, prepared, only_read, logged, appended } = self;
-        for set in [yes, read, refused, lost_work, prepared, only_read, logged, appended] {
+        let Self { yes, read, leaving, refused, lost_work, prepared, only_read, logged, appended } =
+            self;
+        for set in [yes, read, leaving, refused, lost_work, prepared, only_read, logged, appended] {
             *set = names.of_all(*set);
         }
     }

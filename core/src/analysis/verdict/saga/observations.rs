@@ -57,6 +57,8 @@ pub(in super::super) struct Observations {
     pub(super) isolation: Isolation,
     /// The role of the process that leads a kit's saga, while that process is `not involved`.
     absent_leader: Option<Role>,
+    /// See [`BlindSpots::second_hand_recorder`](super::super::BlindSpots::second_hand_recorder).
+    pub(in super::super) second_hand_recorder: Option<Role>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -96,6 +98,7 @@ impl Observations {
             unfounded: None,
             isolation: Isolation::default(),
             absent_leader: None,
+            second_hand_recorder: None,
         }
     }
 
@@ -125,7 +128,10 @@ impl Observations {
                 self.is_requested &= led_by(process).is_none();
                 // In a Lab source the record is the effect, so a crash loses both.
                 for (step, before) in self.unflushed[process.index()].take().unwrap_or_default() {
-                    *self.saga(setup, 0).step(step) = before;
+                    let counts = self.saga(setup, 0).step(step);
+                    // A reservation that is lost is as gone as one that is released.
+                    let released = before.released || (counts.reserved && !before.reserved);
+                    *counts = StepCounts { released, ..before };
                     self.check_outcome(setup, 0, at);
                 }
             }
@@ -159,7 +165,7 @@ impl Observations {
         self.absent_leader = is_absent.then(|| setup.processes[leader.index()].role);
     }
 
-    /// See [`Monitor::undeclared_decider`](super::super::Monitor::undeclared_decider).
+    /// See [`BlindSpots::undeclared_decider`](super::super::BlindSpots::undeclared_decider).
     pub(in super::super) fn undeclared_decider(&self) -> Option<Role> {
         self.absent_leader.filter(|_| !self.sagas.is_empty() && self.unfinished().is_some())
     }
@@ -196,6 +202,13 @@ impl Observations {
             | Note::Unmarked { saga, step } => {
                 if matches!(note, Note::Marked { .. }) && setup.leaders().len() > 1 {
                     self.contended.insert(process);
+                }
+
+                // Settling a step records no effect, so it cannot hide one.
+                let role = setup.processes[process.index()].role;
+                let is_program = matches!(setup.kind(), RunKind::Lab | RunKind::External(_));
+                if is_program && role.leads() && !matches!(note, Note::Settled { .. }) {
+                    self.second_hand_recorder = Some(role);
                 }
 
                 let before = *self.saga(setup, saga).step(step);

@@ -150,10 +150,9 @@ struct Names<'a> {
 impl Names<'_> {
     fn late(self, place: Place<u32>) -> String {
         let (forward, backward) = self.step(place.step);
-        let earlier = if place.is_only_released(self.trace) {
-            "released its reservation".into()
-        } else {
-            format!("acknowledged {backward}")
+        let earlier = match place.end_of_reservation(self.trace) {
+            Some(ended) => format!("{ended} its reservation"),
+            None => format!("acknowledged {backward}"),
         };
         format!(
             "{forward}{} took effect at step {} of the run, after its service had {earlier}.",

@@ -20,17 +20,21 @@ pub struct Place<At> {
 }
 
 impl Place<u32> {
-    /// Returns whether a [late](super::SagaReason::Late) step had released its reservation, rather
-    /// than been compensated.
-    pub(crate) fn is_only_released(self, trace: &Trace) -> bool {
+    /// Returns whether a [late](super::SagaReason::Late) step had `released` or `lost` its
+    /// reservation, or `None` if the step had been compensated.
+    pub(crate) fn end_of_reservation(self, trace: &Trace) -> Option<&'static str> {
         let Self { saga, step, at } = self;
         let has = |wanted: Note| {
             let mut events = trace.events_until(at + 1).iter();
             events.any(|event| matches!(event, Event::Noted { note, .. } if *note == wanted))
         };
-        has(Note::Unmarked { saga, step })
-            && !has(Note::Settled { saga, step })
-            && !has(Note::Compensated { saga, step })
+        if has(Note::Settled { saga, step }) || has(Note::Compensated { saga, step }) {
+            None
+        } else if has(Note::Unmarked { saga, step }) {
+            Some("released")
+        } else {
+            has(Note::Marked { saga, step }).then_some("lost")
+        }
     }
 }
 

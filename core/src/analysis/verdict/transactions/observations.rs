@@ -48,6 +48,8 @@ pub(in super::super) struct Observations {
     concluded: ProcessSet,
     /// The other clients of a user's store that are `not involved`.
     absent: ProcessSet,
+    /// The clients of a user's store that have read a version older than a committed version.
+    stale_readers: ProcessSet,
 }
 
 /// The reads of one key by one transaction, by whose value they return.
@@ -70,6 +72,7 @@ impl Observations {
             occurrences: vec![],
             concluded: ProcessSet::EMPTY,
             absent: ProcessSet::EMPTY,
+            stale_readers: ProcessSet::EMPTY,
         }
     }
 
@@ -87,7 +90,15 @@ impl Observations {
                 let is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
                 self.unfinished.set(*process, status.locks || is_in_doubt);
             }
-            Event::Noted { process, note } => self.noted(*process, *note, step),
+            Event::Noted { process, note } => {
+                if let Note::Read { transaction, key, of } = *note
+                    && !setup.is_built_in()
+                    && self.is_overwritten(key, of.map(ProcessId))
+                {
+                    self.stale_readers.insert(ProcessId(transaction));
+                }
+                self.noted(*process, *note, step);
+            }
             Event::Crashed { process, .. } => self.unfinished.set(*process, false),
             _ => {}
         }
@@ -101,7 +112,7 @@ impl Observations {
         self.absent.set(client, is_absent);
     }
 
-    /// See [`Monitor::undeclared_decider`](super::super::Monitor::undeclared_decider).
+    /// See [`BlindSpots::undeclared_decider`](super::super::BlindSpots::undeclared_decider).
     pub(in super::super) fn undeclared_decider(&self) -> Option<Role> {
         // A client may wait in such a state until its transaction begins.
         let has_begun = |client: ProcessId| {
@@ -109,6 +120,20 @@ impl Observations {
             operations.any(|it| it.by == client) || !self.undecided().contains(client)
         };
         self.absent.into_iter().any(has_begun).then_some(Role::Client)
+    }
+
+    /// Returns whether a key has a committed version after that of this writer.
+    fn is_overwritten(&self, key: u8, writer: Option<ProcessId>) -> bool {
+        let Some((_, operations)) = self.history.iter().find(|(it, _)| *it == key) else {
+            return false;
+        };
+        let committed = versions::order(operations, self.deciders(Decision::Commit));
+        versions::newer(&committed, writer).is_some_and(|newer| !newer.is_empty())
+    }
+
+    /// See [`BlindSpots::has_stale_read`](super::super::BlindSpots::has_stale_read).
+    pub(in super::super) fn has_stale_read(&self) -> bool {
+        !self.stale_readers.intersection(self.deciders(Decision::Commit)).is_empty()
     }
 
     fn noted(&mut self, at: ProcessId, note: Note, step: u32) {

@@ -1,0 +1,433 @@
+//! Protocols in the styles of textbooks, which differ from our templates. The sources are first
+//! attempts, in `tests/protocols/verdicts/textbook`.
+
+use std::fs;
+
+use coordinator_core::{lab::TEMPLATES, scenario::Link, simulate::simulate, story::Explanation};
+use coordinator_program::Language;
+use serde_json::Value;
+
+use super::{Project, edited, folder, rules::solution};
+use crate::heard::{Heard, say};
+
+const CRASH: &str = "--participants 2 --crashes 1 --recoveries 1";
+
+/// A program, and the name of its file.
+#[derive(Clone)]
+struct Source {
+    file: &'static str,
+    text: String,
+}
+
+impl Source {
+    fn of(file: &'static str) -> Self {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/verdicts/textbook");
+        let text = fs::read_to_string(format!("{folder}/{file}"))
+            .or_else(|_| fs::read_to_string(format!("{folder}/{file}.txt")));
+        Self { file, text: text.unwrap() }
+    }
+
+    fn template(id: &str) -> Self {
+        let template = TEMPLATES.iter().find(|template| template.id == id).unwrap();
+        Self { file: "template.lab", text: template.source.into() }
+    }
+
+    #[track_caller]
+    fn with(&self, old: &str, new: &str) -> Self {
+        Self { file: self.file, text: edited(&self.text, &[(old, new)]) }
+    }
+
+    /// Runs a command on the program. The flags are quoted as in a shell.
+    fn run(&self, command: &str, flags: &str) -> Heard {
+        let flags = shlex::split(flags).unwrap();
+        let mut words: Vec<_> = [command].into_iter().chain(flags.iter().map(|it| &**it)).collect();
+        let name = format!("textbook-{}", std::thread::current().name().unwrap().replace(':', ""));
+
+        let language = match self.file.rsplit_once('.').unwrap().1 {
+            "py" => Language::Python,
+            "mjs" => Language::JavaScript,
+            _ => {
+                let path = folder(&name).join(self.file);
+                fs::write(&path, &self.text).unwrap();
+                words.insert(1, path.to_str().unwrap());
+                return say(&words);
+            }
+        };
+        Project::new(&name, language, &self.text).run_with(&words)
+    }
+
+    fn check(&self, flags: &str) -> Heard {
+        let timing = if flags.contains("--unbounded") { "" } else { "--timing sync" };
+        self.run("check", &format!("--json --strict {timing} {flags}"))
+    }
+
+    #[track_caller]
+    fn passes(&self, flags: &str) -> Value {
+        self.check(flags).exits(0).json()
+    }
+
+    /// Asserts that the reason of the first violation has these words.
+    #[track_caller]
+    fn fails_with(&self, flags: &str, words: &str) {
+        let why = self.check(flags).exits(1).json()["why"].to_string();
+        assert!(why.contains(words), "{why}");
+    }
+
+    /// Asserts that a strict check is inconclusive only because of a caveat, and returns its sentence.
+    #[track_caller]
+    fn caveat(&self, flags: &str, kind: &str) -> String {
+        let report = self.run("check", &format!("--json --strict {flags}")).exits(3).json();
+        let caveats = report["caveats"].as_array().unwrap();
+        assert_eq!((&report["result"], caveats.len()), (&"none".into(), 1), "{report}");
+        assert_eq!(caveats[0]["kind"], kind);
+        caveats[0]["sentence"].as_str().unwrap().into()
+    }
+}
+
+#[test]
+fn the_first_attempts_in_the_style_of_our_templates_pass() {
+    for file in ["inbox-saga.mjs", "presumed-commit.mjs", "retry.py", "tcc.lab"] {
+        Source::of(file).passes(CRASH);
+    }
+}
+
+#[test]
+fn a_participant_votes_by_committing_work_that_it_has_forced() {
+    for file in ["linear.lab", "linear.py", "decentralised.py"] {
+        Source::of(file).passes(CRASH);
+    }
+    Source::of("linear.lab").passes("--participants 2 --unbounded");
+}
+
+#[test]
+fn a_commit_is_no_vote_unless_a_record_was_forced_after_the_work() {
+    let advice = "counts as its own vote only if it has forced a record since it prepared";
+    let linear = Source::of("linear.lab");
+    let lazy = linear.with("force commit", "append commit");
+    let early = lazy.with("on YES in IDLE { goto", "on YES in IDLE { force yes; goto");
+    let python = Source::of("linear.py").with("self.force(outcome.", "self.append(outcome.");
+    for source in [Source::of("commits-without-a-record.lab"), lazy.clone(), early, python] {
+        source.fails_with("--participants 2", advice);
+    }
+    lazy.check("--participants 2 --unbounded").finds("AC3");
+}
+
+#[test]
+fn a_commit_is_no_vote_after_refused_work_or_for_another_participant() {
+    let (yes, both) =
+        ("on prepare yes in WORKING when", "on prepare yes, prepare no in WORKING when");
+    Source::of("linear.lab").with(yes, both).check("--participants 2").finds("AC3");
+    let alone = Source::of("decentralised.py").with(" and self.yes == self.peers():", ":");
+    alone.check("--participants 2").finds("AC3");
+}
+
+#[test]
+fn a_participant_that_only_read_votes_by_committing_without_a_record() {
+    let reads = "on prepare read in WORKING when me == last(participants) {
+        goto COMMITTED; send COMMIT to before(me, participants)
+    }
+    on prepare yes, prepare read in WORKING { force yes";
+    let reader = Source::of("linear.lab").with("on prepare yes in WORKING { force yes", reads);
+    reader.passes("--participants 2");
+    reader.with("judge commit", "judge commit\nlast resource last(participants)").passes("");
+}
+
+#[test]
+fn a_last_resource_whose_commit_a_crash_can_lose_is_a_caveat() {
+    let declared = "judge commit\nlast resource last(participants)";
+    let unlogged = Source::of("commits-without-a-record.lab").with("judge commit", declared);
+    let lazy = unlogged.with("{ goto COMMITTED; send", "{ append commit; goto COMMITTED; send");
+    for source in [&unlogged, &lazy] {
+        for flags in ["--participants 2", "--participants 2 --unbounded"] {
+            assert!(source.caveat(flags, "volatile-commit").starts_with("The last resource"));
+        }
+    }
+    unlogged.caveat(&format!("{CRASH} --losses 1 --timing sync"), "volatile-commit");
+    lazy.with("append commit", "force commit").passes(&format!("{CRASH} --losses 1"));
+}
+
+const READS: &str = "goto DONE; send READ to coordinator";
+
+#[test]
+fn a_reader_may_decide_in_the_handler_that_sends_read() {
+    for body in [
+        "send READ to coordinator; goto UNKNOWN",
+        "send READ to coordinator; goto COMMITTED",
+        "goto COMMITTED; send READ to coordinator",
+    ] {
+        Source::template("2pc-pa").with(READS, body).passes(CRASH);
+    }
+    let commits =
+        Source::template("2pc-pa").with(READS, "goto COMMITTED; send READ to coordinator");
+    commits.passes("--participants 2 --unbounded");
+    Source::of("presumed-abort.lab").passes(CRASH);
+}
+
+#[test]
+fn a_reader_in_python_may_decide_in_the_handler_that_sends_read() {
+    let reads = "        if outcome == \"read\":
+            self.state = \"COMMITTED\"
+            self.send(self.coordinator, \"READ\", n=1)
+        elif outcome == \"yes\":";
+    let reader = Source::of("vote-field.py")
+        .with("        if outcome == \"yes\":", reads)
+        .with("\"VOTE\": \"voting\"", "\"VOTE\": \"vote yes\", \"READ\": \"vote read\"");
+    reader.run("run", "--votes read,no").exits(0);
+    reader.with("\"READ\", n=1", "\"ACK\"").run("run", "--votes read,no").exits(1);
+}
+
+#[test]
+fn the_decision_of_a_reader_that_sends_no_read_counts() {
+    let votes_yes = "goto ABORTED; send YES to coordinator }
+        on COMMIT in ABORTED { goto COMMITTED; send ACK to coordinator";
+    Source::template("2pc-pa").with(READS, votes_yes).check("--participants 2").finds("AC1");
+
+    let later = "goto ABORTED; perform prepare }
+        on prepare read in ABORTED { send READ to coordinator";
+    Source::template("2pc-pa").with(READS, later).check("--participants 2").finds("AC1");
+}
+
+#[test]
+fn a_decision_counts_after_a_crash_has_cancelled_the_read_vote() {
+    let logs = "force committed; goto COMMITTED; send READ to coordinator";
+    let reader = Source::of("presumed-abort.lab");
+    let reader = reader.with("send READ to coordinator; goto COMMITTED", logs);
+    reader.passes("--participants 2");
+    reader.check(CRASH).finds("AC1");
+}
+
+#[test]
+fn an_orchestrator_that_records_the_effect_of_a_step_is_a_caveat() {
+    for (file, flags) in [
+        ("saga-log.lab", "--participants 2 --crashes 1 --recoveries 1 --losses 1"),
+        ("saga-log.lab", "--participants 2 --unbounded --work-failures 0"),
+        ("saga-log.py", "--participants 2 --losses 1"),
+    ] {
+        let sentence = Source::of(file).caveat(flags, "second-hand-record");
+        assert!(sentence.starts_with("The orchestrator") && sentence.contains("`progress`"));
+    }
+
+    let bus = Source::of("saga-log.py").text.replace("Orchestrator", "Bus");
+    let bus = Source { file: "bus.py", text: bus.replace("self.orchestrator", "self.bus") };
+    assert!(bus.caveat("--participants 2", "second-hand-record").starts_with("The bus"));
+}
+
+#[test]
+fn the_advised_change_of_a_saga_log_exposes_its_bug() {
+    Source::of("saga-log.lab")
+        .with(": applies", ": progress\ndid(n: number): applies")
+        .with(": compensates", ": progress\nundid(n: number): compensates")
+        .with("on step(n) done {", "on step(n) done { force did(n);")
+        .with("on compensate(n) done {", "on compensate(n) done { force undid(n);")
+        .check("--participants 2 --losses 1")
+        .finds("S1");
+}
+
+#[test]
+fn an_orchestrator_that_records_a_reservation_is_a_caveat() {
+    let start = "on start in FORWARD { force started;";
+    Source::of("saga-log.lab")
+        .with(
+            "end-step(n: number): applies",
+            "end-step(n: number): progress; held(n: number): reserves",
+        )
+        .with(
+            "end-undo(n: number): compensates",
+            "end-undo(n: number): progress; freed(n: number): releases",
+        )
+        .with("judge saga", "judge saga\nsteps { read-only all }")
+        .with(start, &format!("{start} force held(0); force freed(0);"))
+        .caveat("--participants 2", "second-hand-record");
+}
+
+#[test]
+fn a_task_is_not_solved_if_its_orchestrator_records_the_effects() {
+    let python = Source::of("saga-log.py");
+    let project = Project::new("textbook-task", Language::Python, &python.text);
+    let file = project.main.with_file_name("task.toml");
+    for query in ["crashes=0", "crashes=0&random=20"] {
+        let task = format!(
+            "number = 1\npage = ''\ntitle = ''\nstarter = ''\nanswer = ''\nspecification = ''\n\
+             checks = [{{ name = 'safe', say = '', query = '{query}&goal=safety', participants = [2] }}]"
+        );
+        fs::write(&file, task).unwrap();
+        let out = project.run_with(&["check", "--task", file.to_str().unwrap()]).exits(3).out;
+        assert!(out.contains("The orchestrator writes a record that"), "{out}");
+    }
+    solution("records-nothing", 4, &[]).run("check --task 4").exits(0);
+}
+
+const TRANSFER: &str = "T1: r(x) w(x) r(y) w(y)";
+
+fn warnings(report: &Value) -> Vec<&Value> {
+    report["warnings"].as_array().into_iter().flatten().map(|it| &it["kind"]).collect()
+}
+
+#[test]
+fn a_script_that_cannot_see_half_of_a_transaction_gets_a_warning() {
+    let store = Source::of("locking-store.py");
+    let unlogged = store.with("            self.force(\"prepare\", txn=src, locks=mine)\n", "");
+    let report = unlogged.passes(&format!("{CRASH} --script '{TRANSFER}'"));
+    assert_eq!(warnings(&report), ["unread-writes"]);
+    assert!(report["warnings"][0]["sentence"].to_string().contains("“r(x) r(y)”"));
+    unlogged.check(&format!("{CRASH} --script 'T1: w(x) w(y); T2: r(x) r(y)'")).exits(1);
+
+    for (script, count) in [
+        ("T1: w(x) w(y); T2: r(x); T3: r(y)", 1),
+        ("T1: w(x) w(y) r(x) r(y)", 1),
+        ("T1: w(x) w(y); T2: w(x) w(y) r(x) r(y)", 1),
+        ("T1: w(x) w(y); T2: r(y) r(x)", 0),
+        ("T1: w(x) w(x)", 0),
+    ] {
+        let report = store.passes(&format!("--participants 1 --script '{script}'"));
+        assert_eq!(warnings(&report).len(), count, "{script}");
+    }
+}
+
+#[test]
+fn neither_the_default_script_nor_a_built_in_store_gets_that_warning() {
+    assert!(warnings(&Source::of("locking-store.py").passes("--participants 2")).is_empty());
+    let built_in = say(&["check", "kv", "--json", "--script", TRANSFER]).exits(0).json();
+    assert!(warnings(&built_in).is_empty());
+}
+
+#[test]
+fn a_transaction_that_can_never_commit_is_a_caveat() {
+    let flags = "--participants 1 --script 'T1: r(x); T2: r(x) w(x); T3: r(x) w(x)'";
+    let store = Source::of("locking-store.py");
+    store.passes(flags);
+
+    let own_lock = store.with("t != src and k == key", "k == key");
+    let sentence = own_lock.caveat(flags, "never-commits");
+    assert!(sentence.starts_with("T2 and T3 commit in no run without faults"), "{sentence}");
+}
+
+const FIRST_STATE: &str = "restarted with an empty log, and stays in its first state";
+
+#[test]
+fn a_process_that_restarts_undecided_is_told_to_change_its_first_state() {
+    let cooperative = Source::of("cooperative.lab");
+    cooperative.fails_with(CRASH, &format!("C {FIRST_STATE}, INIT. Give each role"));
+    let locks = cooperative.check(CRASH).property("RELEASE").to_string();
+    assert!(locks.contains(FIRST_STATE), "{locks}");
+    cooperative
+        .with("INIT, WAIT: undecided", "INIT: not involved; WAIT: undecided")
+        .with("INIT: undecided, locks", "UNKNOWN: decided abort; INIT: undecided, locks")
+        .with("on start { arm request }", "on start { goto INIT; arm request }")
+        .with(
+            "from p in ABORTED { send ABORT to p }\n  on DECISION-REQ from p in COMMITTED",
+            "from p in UNKNOWN, ABORTED { send ABORT to p }\n  on DECISION-REQ from p in COMMITTED",
+        )
+        .passes(CRASH);
+
+    Source::of("outline.py").fails_with(CRASH, FIRST_STATE);
+    let store = Source::of("optimistic-store.py");
+    store.passes("--participants 1");
+    store.fails_with(CRASH, "a first state that is `decided abort`, and");
+}
+
+#[test]
+fn a_lost_yes_is_not_blamed_on_the_first_state() {
+    let forgets = Source::template("2pc")
+        .with("UNKNOWN: decided abort", "UNKNOWN: undecided")
+        .with("force prepare", "append prepare");
+    let faults = "--participants 1 --with 'crash p1 after it sends YES' --with 'restart p1'";
+    let termination = forgets.run("run", &format!("--json {faults}")).property("AC5");
+    assert_eq!(termination["ruling"], "violated");
+    assert!(!termination.to_string().contains("first state"), "{termination}");
+}
+
+#[test]
+fn a_vote_in_a_field_is_told_to_declare_its_messages() {
+    let advice = "No message is declared `vote yes`";
+    let field = Source::of("vote-field.py");
+    field.fails_with("--participants 2", advice);
+
+    let declared = field
+        .with("\"VOTE\", ok=False", "\"NO\"")
+        .with("kind == \"VOTE\":", "kind == \"NO\":")
+        .with("\"VOTE\": \"voting\"", "\"VOTE\": \"vote yes\", \"NO\": \"vote no\"");
+    declared.passes(CRASH);
+    let hasty = declared.with(
+        "if not self.pending:\n                self.force",
+        "if True:\n                self.force",
+    );
+    let why = hasty.check("--participants 2").exits(1).json()["why"].to_string();
+    assert!(why.contains("had voted YES") && !why.contains(advice), "{why}");
+}
+
+#[test]
+fn a_tombstone_that_compensates_is_told_to_settle() {
+    let saga = Source::of("tombstone-saga.py");
+    saga.fails_with(CRASH, "a record that `settles`");
+    saga.with("                self.save(\"cancelled\"", "                self.save(\"skipped\"")
+        .with("\"declined\": \"refuses\"", "\"declined\": \"refuses\", \"skipped\": \"settles\"")
+        .passes(CRASH);
+}
+
+#[test]
+fn an_explanation_names_no_state_that_the_program_lacks() {
+    for file in ["cooperative.lab", "outline.py"] {
+        let source = Source::of(file);
+        let out = source.run("check", CRASH).exits(1).out;
+        assert!(out.contains("C crashed") && !out.contains("IDLE"), "{out}");
+    }
+
+    let again = "--participants 1 --with 'after step 3: crash C' --with 'after step 4: recover C' \
+                 --with 'after step 5: crash C'";
+    let out = Source::of("cooperative.lab").run("explain", again).out;
+    assert!(out.contains("C crashed") && !out.contains("RECOVERING"), "{out}");
+}
+
+#[test]
+fn a_split_after_forgetting_too_early_tells_and_marks_the_forgetting() {
+    let retries = "{ repeat COMMIT to silent; arm acknowledgements again }";
+    for body in ["{ append end; goto END }", "{ goto END }"] {
+        let source = Source::template("2pc-pa").with(retries, &format!("{body} // gives up"));
+        let line = source.text.lines().position(|it| it.ends_with("// gives up")).unwrap() + 1;
+
+        for goal in ["violated", "'violated(AC1)'"] {
+            let flags = format!("--participants 2 --losses 1 --goal {goal}");
+            let out = source.run("check", &flags).exits(1).out;
+            assert!(out.contains(&format!("forgot the transaction. (line {line})")), "{out}");
+
+            let report = source.check(&flags).json();
+            let link = Link::parse(report["link"].as_str().unwrap()).unwrap();
+            let explanation = Explanation::of(&simulate(&link.scenario));
+            assert_eq!(explanation.focus().and_then(|cause| cause.line), line.try_into().ok());
+        }
+    }
+}
+
+#[test]
+fn a_store_that_loses_a_committed_write_gets_a_warning() {
+    let flags = "--participants 1 --crashes 1 --recoveries 1 --script 'T1: w(x); T2: r(x)'";
+    let store = Source::of("locking-store.py");
+    assert!(warnings(&store.passes(flags)).is_empty());
+
+    let forgetful = store.with(
+        "        self.refresh()\n    def refresh",
+        "        self.data = {}\n        self.refresh()\n    def refresh",
+    );
+    assert_eq!(warnings(&forgetful.passes(flags)), ["stale-read"]);
+}
+
+#[test]
+fn a_reservation_that_a_crash_has_lost_cannot_be_confirmed() {
+    let lazy = Source::of("tcc.lab").with("force held", "append held");
+    let confirms = lazy.with("on CONFIRM(n) in HELD", "on CONFIRM(n) in IDLE, HELD");
+    confirms.fails_with(CRASH, "after its service had lost its reservation");
+    let out = confirms.run("check", CRASH).out;
+    assert!(out.contains("after its reservation had been lost"), "{out}");
+}
+
+#[test]
+fn a_tree_is_told_that_forgetting_concerns_every_process() {
+    let tree = Source::of("tree.lab");
+    tree.fails_with(CRASH, "p2 never exchanged a message with C. If a process never asks C");
+    Source { text: tree.text.replace(", presumes abort", ""), ..tree }.passes(CRASH);
+
+    let hasty = Source::template("2pc-pa").with("if silent == {} {", "if true {");
+    let forget = hasty.check("--participants 2").property("FORGET").to_string();
+    assert!(forget.contains("forgot its decision") && !forget.contains("never asks"), "{forget}");
+}

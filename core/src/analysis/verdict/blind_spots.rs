@@ -1,0 +1,30 @@
+//! The behaviours of a user's protocol that can hide a violation from the rules.
+
+use crate::protocol::Role;
+
+/// The blind spots that one or more runs have had. Each gives a pass a caveat or a warning.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct BlindSpots {
+    /// The role of a process that has left the transaction without ever entering a decided state,
+    /// although its decision matters. It may have acted on an outcome that no rule has seen, because
+    /// a kit reports only the last state of a handler.
+    pub(crate) undeclared_decider: Option<Role>,
+    /// The role of a saga's leader that has recorded the effect of a step. It records only the
+    /// effects that it has heard of, so no rule sees a step whose reply is lost.
+    pub(crate) second_hand_recorder: Option<Role>,
+    /// Whether a last resource has committed work that a crash could still lose.
+    pub(crate) has_volatile_commit: bool,
+    /// Whether a transaction has committed after reading a value that a committed transaction had
+    /// already overwritten. That is serialisable, but a lost write looks the same.
+    pub(crate) has_stale_read: bool,
+}
+
+impl BlindSpots {
+    /// Adds the blind spots of other runs.
+    pub(crate) fn extend(&mut self, other: Self) {
+        self.undeclared_decider = self.undeclared_decider.or(other.undeclared_decider);
+        self.second_hand_recorder = self.second_hand_recorder.or(other.second_hand_recorder);
+        self.has_volatile_commit |= other.has_volatile_commit;
+        self.has_stale_read |= other.has_stale_read;
+    }
+}

@@ -1,0 +1,104 @@
+//! Looks for the transactions of a user's store that can never commit, after a check has passed.
+//!
+//! No property requires a commit, so a store that aborts everything would pass. Only runs without
+//! faults are searched, each transaction for a fixed amount of work. An unfinished search shows
+//! nothing, and is not reported.
+
+use alloc::{boxed::Box, format, vec::Vec};
+
+use super::{
+    Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing, strategy::Strategy,
+};
+use crate::{
+    analysis::verdict::Monitor,
+    protocol::{Decision, ProcessId, ProcessSet, Program, Role, WorkOutcome},
+    scenario::Draft,
+    simulate::simulate,
+};
+
+/// The limit on the work for each transaction, in states.
+const STATES: u64 = 50_000;
+/// The number of states to search between two tests of that limit.
+const SLICE: u32 = 256;
+
+/// The searches for a run in which each transaction commits.
+#[derive(Default)]
+pub(crate) struct NeverCommitting {
+    /// The transactions that have no result yet, each with its query.
+    waiting: Vec<(ProcessId, Query)>,
+    /// The search for the last of those transactions, once it has begun.
+    search: Option<Box<Strategy>>,
+    /// The transactions that commit in no run without faults.
+    pub(crate) found: ProcessSet,
+}
+
+impl NeverCommitting {
+    /// Prepares the searches for a finished check. There are none unless a user's store has passed.
+    pub(crate) fn after(Check { query, target, result, .. }: &Check) -> Self {
+        let setup = query.scenario.setup();
+        if *result != QueryResult::None || !target.is_about_properties() || !setup.has_source() {
+            return Self::default();
+        }
+
+        let mut draft = Draft { interventions: Vec::new(), ..query.scenario.draft() };
+        draft.notes.list.clear();
+        draft.votes.fill(WorkOutcome::Done);
+        let Ok(scenario) = draft.build() else { return Self::default() };
+
+        let query_for = |client| Query {
+            budget: Budget::NONE,
+            timing: Timing::Synchronous,
+            goal: Goal::Expression(format!("decided(commit) by {}", setup.name(client)).into()),
+            ..Query::new(scenario.clone())
+        };
+        let clients = setup.with_role(Role::Client).into_iter();
+        Self { waiting: clients.map(|id| (id, query_for(id))).collect(), ..Self::default() }
+    }
+
+    pub(crate) const fn is_finished(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
+    /// Searches about `states` more states.
+    pub(crate) fn advance(&mut self, states: u32) {
+        for _ in 0..states.div_ceil(SLICE) {
+            let Some((_, query)) = self.waiting.last() else { return };
+            let program = query.scenario.program.clone();
+            // A reply that a program withholds here must not make the check itself inconclusive.
+            match program.as_ref().and_then(Program::external) {
+                Some(external) => {
+                    if !external.replies.speculate_aside(&mut || self.search_slice()) {
+                        *self = Self::default();
+                    }
+                }
+                None => self.search_slice(),
+            }
+        }
+    }
+
+    fn search_slice(&mut self) {
+        let Some((client, query)) = self.waiting.last() else { return };
+        if let Some(mut search) = self.search.take().or_else(|| start(*client, query)) {
+            search.advance(SLICE);
+            match search.answer() {
+                QueryResult::Unfinished if search.work() < STATES => {
+                    self.search = Some(search);
+                    return;
+                }
+                QueryResult::None => _ = self.found.insert(*client),
+                _ => {}
+            }
+        }
+        self.waiting.pop();
+    }
+}
+
+/// Starts the search for one transaction, unless the transaction commits in the default order of
+/// events.
+fn start(client: ProcessId, query: &Query) -> Option<Box<Strategy>> {
+    let trace = simulate(&query.scenario);
+    if Monitor::at(&trace, trace.len()).decided(Decision::Commit).contains(client) {
+        return None;
+    }
+    Strategy::new(query, query.target().ok()?, Method::Exact.into()).ok().map(Box::new)
+}
