@@ -75,10 +75,11 @@ suite('the code for designs', (test) => {
     await showsDesign(file);
   });
 
-  test('has an error if its download fails', async ({ page, open, expectProblem }) => {
+  test('has an error if its download fails', async ({ page, url, expectProblem }) => {
     expectProblem(/split_designs\.wasm|Failed to fetch/);
     await page.route('**/split_designs.wasm', (route) => route.abort());
-    await open(`#/play/${DESIGN}`);
+    await page.goto(`${url}#/play/${DESIGN}`);
+    await button(page, 'Close').click();
     await page.getByText(/code for service designs failed to load/).waitFor();
   });
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { finishAnimations, settled } from './harness/patience.mjs';
-import { firstRunPlayed } from './harness/play.mjs';
+import { button, firstRunPlayed } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 suite('the page', (test) => {
@@ -38,6 +38,7 @@ suite('the page', (test) => {
     expectProblem(/WebAssembly|Failed to fetch/);
     await page.route('**/*.wasm', (route) => route.abort());
     await page.goto(url);
+    await button(page, 'Close').click();
     await page.getByText('Loading the playground…').waitFor();
     await page.getByText(/If nothing appears, reload the page/).waitFor();
     await finishAnimations(page);
@@ -49,9 +50,11 @@ suite('the page', (test) => {
     expectProblem(/Failed to fetch/);
     for (const part of ['compare', 'learn']) await page.route(`**/split_${part}.wasm`, (route) => route.abort());
     await page.goto(`${url}compare.html`);
+    await button(page, 'Close').click();
     await page.getByText(/If nothing appears, reload the page/).waitFor();
     await page.goto(`${url}learn/tasks/two-phase-commit.html`);
     await page.getByRole('heading', { level: 1, name: '1. Two-phase commit' }).waitFor();
+    await button(page, 'Close').click();
     assert.equal(await page.getByRole('alert').count(), 0);
   });
 

@@ -45,7 +45,6 @@ pub struct AppProps {
 /// The root component.
 #[component]
 pub fn App(props: &AppProps) -> Html {
-    let arrival = use_later(props.source, props.arrival);
     let state: UseReducerHandle<State> = use_reducer(|| (*props.first).clone());
     let (theme, on_theme) = use_theme();
     let worker = use_worker();
@@ -55,14 +54,15 @@ pub fn App(props: &AppProps) -> Html {
     let table = use_fault_matrix();
 
     let dispatch = Dispatch::from(state.dispatcher());
+    let arrival = use_later(props.source, props.arrival, dispatch.clone());
     use_playback(&state, &dispatch);
     use_focus_on_navigation(&state, arrival);
     use_auto_dismiss(state.notice.as_ref(), &dispatch);
     use_title(&state.run, state.screen);
     use_keys(state.screen, &dispatch);
-    use_effect_with(arrival, {
+    use_effect_with((arrival, state.early_presses.clone()), {
         let dispatch = dispatch.clone();
-        move |arrival| {
+        move |(arrival, _)| {
             if *arrival == Arrival::Missing {
                 let words = "Part of the page failed to load. Reload the page.";
                 dispatch.dispatch(Action::Complain(words.into()));

@@ -1,4 +1,4 @@
-// The first load on a slow line: when a run is seen, and when it can be used. A phone's window, a processor slowed
+// The first load on a slow line: when a run is seen, when it plays, and when a fault works. A phone's window, a processor slowed
 // down, and a host that sends what it sends gzipped.
 import { DEVICES } from '../../tests/e2e/harness/layout.mjs';
 import { timeLoad } from '../../tests/e2e/harness/measure.mjs';
@@ -9,6 +9,7 @@ const PHONE = { ...DEVICES.phone, deviceScaleFactor: 2 };
 const SLOWER = 4;
 const ROUNDS = 3;
 const MAP_GOAL_S = 10;
+const FAULT_GOAL_S = 7.5;
 /** What a line carries, how long an answer takes to begin, and until when what is wanted, in seconds. */
 const LINES = [
   { kilobits: 1_600, latency: 150, seen: 1.0, usable: 2.8 },
@@ -21,10 +22,11 @@ export async function* measureFirstLoad(launch, url) {
     for (let round = 0; round < ROUNDS; round += 1) loads.push(await load(launch, url, line, 'play'));
     const what = `first load, ${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times`;
     yield timed(`${what}: a run is seen`, loads.map(({ seen }) => seen), line.seen);
-    yield timed(`${what}: it can be used`, loads.map(({ usable }) => usable), line.usable);
+    yield timed(`${what}: it plays`, loads.map(({ usable }) => usable), line.usable);
     const shifted = Math.max(...loads.map(({ shift }) => shift));
     yield { what: `${what}: layout shift`, goal: 'none', measured: shifted.toFixed(3), ok: shifted === 0 };
   }
+  yield* measureFirstFault(launch, url);
 }
 
 /** Measures the time until the home page has its crash map, if that is opened at once, on the faster line. */
@@ -33,6 +35,14 @@ export async function* measureFirstMap(launch, url) {
   const times = [];
   for (let round = 0; round < ROUNDS; round += 1) times.push((await load(launch, url, line, 'map')).mapped);
   yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: the crash map`, times, MAP_GOAL_S);
+}
+
+/** Measures the time until Checkout has crashed, if its power button is pressed as soon as the run plays. */
+async function* measureFirstFault(launch, url) {
+  const [line] = LINES;
+  const times = [];
+  for (let round = 0; round < ROUNDS; round += 1) times.push((await load(launch, url, line, 'fault')).crashed);
+  yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: the first fault`, times, FAULT_GOAL_S);
 }
 
 async function load(launch, url, { kilobits, latency }, name) {

@@ -22,6 +22,7 @@ const DESIGN_VERDICTS = { written: '.design-verdict:has(.design-rules)', final: 
 /** The moments of a page's load that {@link timeLoad} reports. Each is marked by an element becoming visible. */
 const LOADS = {
   play: { path: '', moments: { seen: PROCESS, usable: `body > .app ${PROCESS}` } },
+  fault: { path: '', moments: { crashed: CRASHED } },
   map: { path: '', moments: { mapped: CRASH_MAP } },
   task: { path: 'learn/tasks/three-phase-commit.html', moments: { first: '[data-block][data-live] button', last: 'html[data-live]' } },
   control: { path: 'control.html', moments: { seen: 'circle' } },
@@ -78,6 +79,7 @@ export async function timeLoad(page, url, name) {
   await page.addInitScript(`(${definePaintedWhen})(); (${watch})(${JSON.stringify(moments)});`);
   await page.goto(url + path, { waitUntil: 'commit' });
   if (name === 'map') await button(page, 'Crash map').click();
+  if (name === 'fault') await page.locator('body > .app .power').first().click();
   return patiently(Object.values(moments).join(' or '), page.evaluate(() => globalThis.loaded));
 }
 

@@ -61,6 +61,7 @@ fn inert(page: &str) -> Result<String> {
         r#"<section aria-label="Faults""#,
         r#"<nav aria-label="Shortcuts""#,
         r#"<div role="tablist""#,
+        r#"<div class="cost-row""#,
     ];
     tags.iter().try_fold(page, |page, tag| exchanged(&page, tag, &tag.replacen(' ', " inert ", 1)))
 }

@@ -18,6 +18,8 @@ use crate::{
         check::{self, CheckProps},
         present::{Present, PresentProps},
     },
+    platform::chunks::Loader,
+    run::store::{Action, Acts, Dispatch},
     widgets::{
         challenges::Challenges,
         conclusion::Conclusion,
@@ -96,13 +98,14 @@ fn widget(widget: Lazy) -> Html {
 /// A future that resolves to the views, or to `None` if loading fails.
 pub type Coming = Pin<Box<dyn Future<Output = Option<&'static Later>>>>;
 
-/// A loader for the views.
+/// The loaders of the views, and of the functions that create new runs.
 #[derive(Clone, Copy)]
-pub struct Source(pub fn() -> Coming);
+pub struct Source(pub fn() -> Coming, pub Loader<&'static Acts>);
 
 impl Source {
     /// The loader for an unsplit module, as used in tests.
-    pub const HERE: Self = Self(|| Box::pin(ready(Some(Later::views()))));
+    pub const HERE: Self =
+        Self(|| Box::pin(ready(Some(Later::views()))), || Box::pin(ready(Some(Acts::ALL))));
 
     /// Waits until the views have loaded or failed to load.
     pub async fn arrival(self) -> Arrival {
@@ -138,14 +141,19 @@ impl PartialEq for Arrival {
     }
 }
 
-/// Loads the views after the first render, unless they are already loaded.
+/// Loads the views after the first render, unless they are already loaded. The code for a fault
+/// comes first, so that it has the connection to itself.
 #[hook]
-pub fn use_later(source: Source, before: Arrival) -> Arrival {
+pub fn use_later(source: Source, before: Arrival, dispatch: Dispatch) -> Arrival {
     let arrival = use_state_eq(|| before);
     let setter = arrival.setter();
     use_effect_with((), move |()| {
         if before == Arrival::Coming {
-            spawn_local(async move { setter.set(source.arrival().await) });
+            spawn_local(async move {
+                let Some(acts) = (source.1)().await else { return setter.set(Arrival::Missing) };
+                dispatch.dispatch(Action::Enable(acts));
+                setter.set(source.arrival().await);
+            });
         }
     });
     *arrival

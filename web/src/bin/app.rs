@@ -13,7 +13,7 @@ use coordinator_web::{
     routes::{self, Screen},
     run::{
         opening::Opening,
-        store::{Playback, State},
+        store::{Acts, Playback, State},
     },
     widgets::controls::homework,
 };
@@ -46,7 +46,7 @@ fn playground() {
 
     spawn_local(async {
         // The loading message already says what to do if the chunk fails to load.
-        let Ok(open) = parts::opening().await else { return };
+        let Ok((open, _)) = parts::opening().await else { return };
 
         let (address, opening) = open().await;
         match opening {
@@ -76,12 +76,15 @@ fn mount(first: State, opened_by: String, arrival: Arrival) {
     yew::Renderer::<App>::with_props(props).render();
 }
 
-const SOURCE: Source = Source(|| Box::pin(async { parts::later().await.ok() }));
+const SOURCE: Source = Source(
+    || Box::pin(async { parts::later().await.ok() }),
+    || Box::pin(async { parts::opening().await.ok().map(|(_, acts)| acts) }),
+);
 
 /// Code that a first visit does not need. In a release build, each entry becomes a chunk that is
 /// fetched on demand and contains the code reachable only from that entry.
 mod parts {
-    use super::{Compare, Later, homework::Builder, use_address};
+    use super::{Acts, Compare, Later, homework::Builder, use_address};
     use coordinator_web::routes::link::enable_designs;
     #[cfg(feature = "course")]
     use coordinator_web::{app::Lab, pages::learn};
@@ -105,8 +108,9 @@ mod parts {
     }
 
     parts! {
-        /// Parses a URL into the state to open.
-        opening: fn() -> use_address::FirstOpening = use_address::open_first;
+        /// Parses a URL into the state to open, and creates new runs.
+        opening: (fn() -> use_address::FirstOpening, &'static Acts) =
+            (use_address::open_first, Acts::ALL);
 
         /// The language of service designs, with its search and its narrator.
         designs: () = enable_designs();

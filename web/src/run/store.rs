@@ -6,6 +6,7 @@
 mod action;
 mod acts;
 mod detour;
+mod early;
 mod edit;
 mod fault_button;
 mod inject;

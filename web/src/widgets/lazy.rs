@@ -86,8 +86,17 @@ fn Slot(props: &SlotProps) -> Html {
         (Ok(render), widget) => render.emit(widget.clone()),
         (
             Err(status),
-            Lazy::Panel(..) | Lazy::Definitions(..) | Lazy::Files(_) | Lazy::Problem(..),
+            Lazy::Panel(..)
+            | Lazy::Definitions(..)
+            | Lazy::Files(_)
+            | Lazy::Problem(..)
+            | Lazy::Library(_)
+            | Lazy::Guide(_)
+            | Lazy::Conclusion(_),
         ) => placeholder(status),
+        (Err(status), Lazy::Menu(_) | Lazy::Share(_)) => {
+            html! { <p class="page-note" role="status">{ status }</p> }
+        }
         (Err(_), Lazy::Challenges(_)) => html! { <div class="challenges" /> },
         _ => html! {},
     }

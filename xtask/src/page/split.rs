@@ -42,7 +42,7 @@ impl Chunks {
 
     /// Moves the small shared chunks in a folder into two modules, where each is a custom section with the name of its file.
     pub(super) fn pack(&mut self, folder: &Path) -> Result<()> {
-        let of_play = self.of("later")?;
+        let of_play = [self.of("opening")?, self.of("later")?].concat();
         let mut packs = BTreeMap::new();
         let mut packed = BTreeMap::new();
         for name in self.all().filter(|name| name.starts_with("chunk_")) {

@@ -29,7 +29,7 @@ const GATE: [&str; 5] = [
     "runner-isolation.test.mjs",
 ];
 /// The files that the release check runs in addition to those of the gate.
-const RELEASE_CHECK: [&str; 18] = [
+const RELEASE_CHECK: [&str; 19] = [
     "touching.test.mjs",
     "input.test.mjs",
     "stage-layout.test.mjs",
@@ -47,6 +47,7 @@ const RELEASE_CHECK: [&str; 18] = [
     // Lazy loading and offline use
     "downloads.test.mjs",
     "design-loading.test.mjs",
+    "early-presses.test.mjs",
     "learn-early.test.mjs",
     "offline.test.mjs",
 ];

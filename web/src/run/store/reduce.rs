@@ -25,7 +25,7 @@ impl Reducible for State {
 }
 
 impl State {
-    fn apply(&mut self, action: Action) {
+    pub(super) fn apply(&mut self, action: Action) {
         match action.kind() {
             Kind::Run(origin) => self.make_run(origin, action),
             Kind::Move(destination) => self.move_to(destination),
@@ -38,10 +38,7 @@ impl State {
     fn change_view(&mut self, action: Action) {
         match action {
             Action::Go(screen) => self.switch_screen(screen),
-            Action::Enable(acts) => {
-                self.acts = Some(acts);
-                (acts.find_firings)(&self.run);
-            }
+            Action::Enable(acts) => self.enable(acts),
             Action::Ask(settings) => self.settings = settings,
             Action::AskTwin(place) => self.asked_twin = place,
             Action::SetOptions(options) => self.options = options,
@@ -94,7 +91,7 @@ impl State {
         }
     }
 
-    fn open_menu(&mut self, button: Option<FaultButton>, request: MenuRequest) {
+    pub(super) fn open_menu(&mut self, button: Option<FaultButton>, request: MenuRequest) {
         self.hold(self.cursor);
         self.selection = request.target;
         self.menu = Some(request);
@@ -107,7 +104,7 @@ impl State {
     }
 
     fn make_run(&mut self, origin: Origin, action: Action) {
-        let Some(acts) = self.acts else { return };
+        let Some(acts) = self.acts else { return self.postpone(&action) };
         let old = self.run.clone();
         let is_detour = matches!(action, Action::Detour { .. } | Action::Return | Action::Undo);
 

@@ -11,7 +11,10 @@ use coordinator_core::{
 };
 use coordinator_worker::input::Destination;
 
-use super::{Acts, Detour, FaultButton, Lineage, Playback, Rules, kind::Pace, notice::Notice};
+use super::{
+    Acts, Detour, FaultButton, Lineage, Playback, Rules, early::EarlyPress, kind::Pace,
+    notice::Notice,
+};
 use crate::{
     routes::{self, Screen, twin::TwinPlace},
     run::model::{
@@ -72,6 +75,8 @@ pub struct State {
     pub notice: Option<Notice>,
     /// The functions that create new runs. Until they load, only the first run is available.
     pub acts: Option<&'static Acts>,
+    /// The presses that wait for those functions.
+    pub early_presses: Rc<Vec<EarlyPress>>,
 }
 
 impl State {
@@ -163,6 +168,7 @@ impl State {
             problem: None,
             notice: None,
             acts: None,
+            early_presses: Rc::default(),
         }
     }
 

@@ -22,6 +22,7 @@ use crate::{
 
 mod choosing;
 mod detours;
+mod early;
 mod faults;
 mod free_play;
 mod lit_line;

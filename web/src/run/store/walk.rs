@@ -73,9 +73,10 @@ impl State {
         self.set_cursor(cursor);
     }
 
-    /// Resumes interrupted playback, if no menu is open and something is left to play.
+    /// Resumes interrupted playback, if nothing waits for the user or for code, and something is left
+    /// to play.
     pub(super) fn release(&mut self) {
-        if self.menu.is_none() && self.cursor < self.run.end() {
+        if self.menu.is_none() && self.early_presses.is_empty() && self.cursor < self.run.end() {
             self.playback.release();
         }
     }
