@@ -116,7 +116,7 @@ suite('the Play screen', (test) => {
   }, STILL);
 
   test('says that the costs without faults include a refusal', async ({ page, open }) => {
-    for (const [id, label] of [['2pc-abort', /^Normally 10 with a NO$/], ['saga-refused', /^Normally 6 with a refusal$/]]) {
+    for (const [id, label] of [['2pc-abort', /^Normally 10 with a NO, including 2 ACKs$/], ['saga-refused', /^Normally 6 with a refusal$/]]) {
       await open(`#/play/${id}`);
       await counters(page).getByText(label).first().waitFor();
     }

@@ -128,7 +128,8 @@ suite('the outcome', (test) => {
     await open('#/play/2pc-coordinator-crash@999');
     await button(outcome(page), 'Same crash in Paxos Commit').click();
     await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
-    await page.getByText('Normally 13 (4N+1)').waitFor();
+    await page.getByText('Normally 13 (4N+1); unlike 2PC, no ACKs').waitFor();
+    await page.getByText('Normally 5 (N+2); unlike 2PC, outcome not forced').waitFor();
     await page.keyboard.press('End');
     await endsAs(page, 'Committed');
     await cardsShow(page, 'Crashed', ['L']);

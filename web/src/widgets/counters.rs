@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 use super::lazy::{Lazy, lazy};
 use crate::run::{
-    model::{at_cursor::AtCursor, initiator, labels, run::Run},
+    model::{at_cursor::AtCursor, initiator, labels, run::Run, system::Family},
     store::{Acts, without_faults},
 };
 use about::AboutCosts;
@@ -106,6 +106,7 @@ fn list(
 ) -> Html {
     let now = SoFar::of(at, convention);
     let condition = baseline_condition(at.run.scenario());
+    let words = usual.map(|usual| &usual.words);
 
     let counter = |measure, [one, many]: [&'static str; 2], count: Split, usual: Option<&Total>| {
         html! {
@@ -123,6 +124,7 @@ fn list(
                     if let (Measure::Hops, Some(name)) = (measure, initiator::database(&at.run)) {
                         { format!(" ({name} starts)") }
                     }
+                    { usual.zip(words).and_then(|(usual, words)| comparable(&at.run, words, measure, usual.closing)) }
                 </small>
             </li>
         }
@@ -153,6 +155,20 @@ fn baseline_condition(scenario: &Scenario) -> &'static str {
         _ if scenario.votes.contains(&WorkOutcome::Failed) => " with a failure",
         _ => "",
     }
+}
+
+/// Says what a cost without faults includes after the outcome. The model of Paxos Commit has no such
+/// part, so without these words it would look cheaper than 2PC.
+fn comparable(run: &Run, words: &ClosingWords, measure: Measure, closing: u32) -> Option<String> {
+    let is_paxos = Family::of(run.scenario()) == Some(Family::PaxosCommit);
+    Some(match measure {
+        Measure::Writes if is_paxos => "; unlike 2PC, outcome not forced".into(),
+        _ if is_paxos => "; unlike 2PC, no ACKs".into(),
+        _ if closing == 0 => return None,
+        Measure::Messages => format!(", including {}", words.messages(closing)),
+        Measure::Hops => format!(", including {}", words.hops(closing)),
+        _ => format!(", including {closing} for the outcome"),
+    })
 }
 
 /// Shows the number of messages so far, for a window whose counters are out of view. Screen readers

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use coordinator_core::{
     analysis::{
-        costs::{MeasuredCosts, Split, SplitCosts},
+        costs::{ClosingWords, MeasuredCosts, Split, SplitCosts},
         formulas,
     },
     event::Event,
@@ -23,19 +23,22 @@ const UNSEEN_VARIABLES: [char; 2] = ['k', 'r'];
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Total {
     value: u32,
+    /// The part that follows the outcome of a commit protocol.
+    pub(super) closing: u32,
     /// The protocol's formula, if the run matches it and the page shows all of its variables.
     formula: Option<&'static str>,
 }
 
 impl Total {
-    fn new(value: u32, formula: Option<&Formula>) -> Self {
+    fn new(value: u32, closing: u32, formula: Option<&Formula>) -> Self {
         let is_shown = |formula: &&Formula| {
             formula.value == value
                 // A constant would only repeat the number beside it.
                 && formula.expression != value.to_string()
                 && !formula.expression.contains(UNSEEN_VARIABLES)
         };
-        Self { value, formula: formula.filter(is_shown).map(|formula| formula.expression) }
+        let formula = formula.filter(is_shown).map(|formula| formula.expression);
+        Self { value, closing, formula }
     }
 
     /// Formats the value and its formula, as in `12 (4N)`.
@@ -55,6 +58,7 @@ pub(super) struct Totals {
     pub(super) messages: Total,
     pub(super) hops: Total,
     pub(super) writes: Total,
+    pub(super) words: ClosingWords,
 }
 
 impl Totals {
@@ -64,8 +68,8 @@ impl Totals {
             [total.messages, total.delays, total.forced_writes]
         };
         let measured = measure(chosen);
-        let [messages, _, writes] = measured;
-        let hops = hops(trace, trace.len(), chosen).sum();
+        let SplitCosts { messages, writes, .. } = SplitCosts::of_run(trace, chosen);
+        let hops = hops(trace, trace.len(), chosen);
 
         // Some formulas exist for one convention only. They still apply if both count this run the
         // same way.
@@ -78,9 +82,10 @@ impl Totals {
         let expected = formulas::expected(trace, convention);
 
         Self {
-            messages: Total::new(messages, expected.messages.as_ref()),
-            hops: Total::new(hops, expected.delays.as_ref()),
-            writes: Total::new(writes, expected.forced_writes.as_ref()),
+            messages: Total::new(messages.sum(), messages.closing, expected.messages.as_ref()),
+            hops: Total::new(hops.sum(), hops.closing, expected.delays.as_ref()),
+            writes: Total::new(writes.sum(), writes.closing, expected.forced_writes.as_ref()),
+            words: ClosingWords::of(trace),
         }
     }
 }
@@ -250,7 +255,7 @@ mod tests {
     #[test]
     fn a_formula_is_shown_only_if_the_run_matches_it() {
         let formula = Formula::new("4N", "4·3".into(), 12);
-        let shown = |value, formula: &Formula| Total::new(value, Some(formula)).formula;
+        let shown = |value, formula: &Formula| Total::new(value, 0, Some(formula)).formula;
         assert_eq!(shown(12, &formula), Some("4N"));
         assert_eq!(shown(4, &Formula::constant(4)), None);
         assert_eq!(shown(9, &formula), None);
