@@ -20,6 +20,12 @@ async function abortTheOrder(page) {
   await challenge(page, /order abort.*Solved by you/).waitFor();
 }
 
+/** Runs in the page. Returns whether an element is within the window, and nothing covers its top or its bottom. */
+function isInSight(element) {
+  const { x, y, width, height } = element.getBoundingClientRect();
+  return [y + 2, y + height - 2].every((level) => element.contains(document.elementFromPoint(x + width / 2, level)));
+}
+
 suite('the challenges', (test) => {
   for (const [device, options] of [['a desktop', {}], ['a phone', PHONE]]) {
     test(`tick the first one after two actions on ${device}`, async ({ page, open }) => {
@@ -46,9 +52,9 @@ suite('the challenges', (test) => {
       await page.keyboard.press('End');
       await checker.waitFor();
       await settled(page);
-      const { y, height } = await checker.boundingBox();
       // A phone's first screen belongs to the outcome and its causes.
-      assert.ok(options.isMobile || y + height <= page.viewportSize().height, 'the offer is on the first screen');
+      if (options.isMobile) await checker.scrollIntoViewIfNeeded();
+      assert.ok(await checker.evaluate(isInSight), 'the offer is in sight');
       assert.equal(await hint.count(), 0);
       await assertAccessible(page);
 
@@ -85,9 +91,12 @@ suite('the challenges', (test) => {
   for (const [device, options] of [['a laptop', { viewport: { width: 1280, height: 720 } }], ['a phone', PHONE]]) {
     test(`give no credit for the suggestions, which state each problem on ${device}`, async ({ page, open }) => {
       async function showsProblem(words) {
-        const { y, height } = await page.getByText(words).boundingBox();
+        const text = page.getByText(words);
         // A phone states the problem in the tab Story, below the causes.
-        assert.ok(options.isMobile || (y >= 0 && y + height < page.viewportSize().height / 2), words);
+        if (options.isMobile) await text.scrollIntoViewIfNeeded();
+        const { y, height } = await text.boundingBox();
+        assert.ok(await text.evaluate(isInSight), words);
+        if (!options.isMobile) assert.ok(y + height < page.viewportSize().height / 2, words);
       }
 
       await open('#/play/2pc-commit@99');

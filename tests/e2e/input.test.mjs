@@ -1,6 +1,6 @@
 // Input lands where it was aimed: the wheel and a swipe scroll the page, and a press outside a menu only closes it.
 import assert from 'node:assert/strict';
-import { DEVICES, SIZES, TALL_PHONE } from './harness/layout.mjs';
+import { DEVICES, SIZES } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, faultButton, faultChips, menu, message, process, revealFault, stage, step } from './harness/play.mjs';
@@ -102,14 +102,20 @@ for (const [name, device] of Object.entries(DEVICES)) {
       for (const [fault, chip] of [['Drop', /lost/], ['Delay', /delayed/], ['Duplicate', /duplicated/]]) {
         await page.goto('about:blank');
         await open('#/play/2pc-commit@26');
-        await pressAt(message(page, 'COMMIT', 'C', 'p2'), device);
-        await menu(page).waitFor();
+        if (device.isMobile) {
+          // A phone has room only for one label, whose menu lists the messages.
+          await pressAt(stage(page).getByText('3 × COMMIT'), device);
+          await pressAt(menu(page).getByRole('menuitem', { name: /Payment/ }), device);
+        } else {
+          await pressAt(message(page, 'COMMIT', 'C', 'p2'), device);
+        }
+        await menu(page).getByRole('menuitem', { name: /^Drop/ }).waitFor();
 
         await pressAt(await revealFault(page, fault), device);
         await chipsAre(page, new RegExp(`^COMMIT to Payment ${chip.source}[^,]*$`));
         assert.equal(await menu(page).count(), 0);
       }
-    }, device.isMobile ? TALL_PHONE : device);
+    }, device);
   });
 }
 

@@ -1,6 +1,6 @@
 // The protocol's name, the chips and a saga's keys are not cut, in a narrow font or in a wide one.
 import assert from 'node:assert/strict';
-import { FONTS, PHONE, TALL_PHONE, clipped, useFont } from './harness/layout.mjs';
+import { FONTS, PHONE, clipped, useFont } from './harness/layout.mjs';
 import { lastStep, slider } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -57,6 +57,6 @@ suite('nothing is cut', (test) => {
     await open('#/play/m14-refunded-twice');
     await slider(page).fill(String(await lastStep(page)));
     await page.getByText('none for Release').waitFor();
-    await assertWhole(page, '.saga-service .saga-chip', [360], TALL_PHONE);
-  }, TALL_PHONE);
+    await assertWhole(page, '.saga-service .saga-chip', [390, 360], PHONE);
+  }, PHONE);
 });

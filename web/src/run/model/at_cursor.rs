@@ -84,12 +84,29 @@ impl AtCursor {
         }
     }
 
-    /// Returns the messages in flight and those that have just ended, oldest first.
+    /// Returns the messages in flight and those that have just ended, oldest first. A loss keeps the
+    /// delivered messages of its broadcast, which would otherwise seem not to have been sent.
     pub(crate) fn shown(&self) -> impl Iterator<Item = (MessageId, &MessageView)> {
         let previous = self.run.timeline.previous_frame(self.cursor);
         let all = (0..).map(MessageId).zip(&self.run.trace.messages);
         let sent = all.take_while(|(_, message)| message.sent_in < self.cursor);
-        sent.filter(move |(_, message)| self.shows(message, previous))
+
+        let messages = sent.clone().map(|(_, message)| message);
+        let lost: Vec<_> = messages
+            .filter(|it| matches!(self.fate_of(it), Fate::Lost(..)) && self.shows(it, previous))
+            .collect();
+        sent.filter(move |(_, message)| {
+            let is_delivered = matches!(self.fate_of(message), Fate::Received(_));
+            self.shows(message, previous)
+                || (is_delivered && lost.iter().any(|it| self.is_sent_with(message, it)))
+        })
+    }
+
+    /// Returns whether two messages belong to one broadcast.
+    fn is_sent_with(&self, one: &MessageView, other: &MessageView) -> bool {
+        let sent_at = |message: &MessageView| self.run.trace.at(message.sent_in + 1);
+        (one.from, &one.name, sent_at(one)) == (other.from, &other.name, sent_at(other))
+            && one.to != other.to
     }
 
     /// Returns the lost messages that are no longer [shown](Self::shown), but whose receivers still

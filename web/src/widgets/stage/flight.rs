@@ -64,10 +64,14 @@ pub(super) fn arrows(flights: &Flights, font: i32) -> Html {
         html! { <g class={status.class()}><path class="arrow" d={lines} /><path class="arrow-head" d={heads} /></g> }
     };
 
+    let intended: String = flights.intended.iter().map(|route| route.path()).collect();
+    let aims: String = flights.intended.iter().map(|route| route.head(font * 2 / 3)).collect();
+
     // A new key restarts the animation when the messages change.
     let key = flights.labels.first().map(|label| label.key.clone()).unwrap_or_default();
     html! {
         <g {key} class="arrows">
+            <g class="is-intended"><path class="arrow" d={intended} /><path class="arrow-head" d={aims} /></g>
             // Each dashed line hides what is under it, because dashes that overlap would look like
             // the solid wall of a partition.
             <g class="is-lost">

@@ -39,6 +39,8 @@ const LANE: i32 = 7;
 pub(super) struct Flights {
     pub(super) labels: Vec<FlightModel>,
     pub(super) arrows: Vec<Arrow>,
+    /// The whole wires of the lost messages, which show their recipients.
+    pub(super) intended: Vec<Route>,
 }
 
 /// The label of one or more messages.
@@ -98,7 +100,7 @@ pub(super) fn flights(
 
     let mut flights = Flights::default();
     for label in board.labels {
-        label.add_arrows(input, &mut flights.arrows);
+        label.add_arrows(input, &mut flights);
         flights.labels.push(label.model(input, next));
     }
     flights
@@ -318,7 +320,7 @@ impl<'a> Board<'a> {
 impl Label<'_> {
     /// Adds an arrow for each wire. A straight one ends at its label, unless it has arrived or a
     /// wall stops it.
-    fn add_arrows(&self, input: &Input<'_>, arrows: &mut Vec<Arrow>) {
+    fn add_arrows(&self, input: &Input<'_>, flights: &mut Flights) {
         let joins_machines = input.joins_machines();
         for (nth, wire) in self.wires.iter().enumerate() {
             let Wire { route, status, wall_at, .. } = **wire;
@@ -339,6 +341,9 @@ impl Label<'_> {
             let covered = if is_whole { 100 } else { covered };
 
             let lane = route.aside(if wire.is_answered { LANE } else { 0 });
+            if status == Status::Lost {
+                flights.intended.push(lane);
+            }
             let route = match wall_at {
                 Some(wall) if wire.is_stopped(input) || route.is_bundled() => lane.cut_at(wall),
                 _ => lane.until(covered.min(wall_at.unwrap_or(100))),
@@ -346,7 +351,7 @@ impl Label<'_> {
 
             let has_head = status == Status::Delivered
                 || (status == Status::Flying && (is_whole || !is_labelled));
-            arrows.push(Arrow { route, status, has_head });
+            flights.arrows.push(Arrow { route, status, has_head });
         }
     }
 

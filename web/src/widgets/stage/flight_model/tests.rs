@@ -317,3 +317,30 @@ fn an_event_gets_its_label_before_a_receipt() {
     assert!(shared.iter().any(|texts| texts[0] == "CardCharged"), "{shared:?}");
     assert!(shared.iter().all(|texts| !texts[0].is_empty()), "{shared:?}");
 }
+
+#[test]
+fn a_loss_shows_its_recipient_and_the_delivered_messages_of_its_broadcast() {
+    let paxos = named("paxos-commit-replicated-leader-crash");
+    let three_phase = written(
+        "protocol: 3pc; participants: 3; at tick 45: cut the network between p2 and C, p1, p3",
+    );
+
+    for (run, deliveries) in [(paxos, 3), (three_phase, 2)] {
+        let is_commit = |message: &&MessageView| !message.local && message.name == "COMMIT";
+        let mut commits = run.trace.messages.iter().filter(is_commit);
+        let lost = commits.find(|it| matches!(it.fate, Fate::Lost(..))).expect("a COMMIT is lost");
+        let stop = run.timeline.stops().find(|stop| lost.fate.step() < Some(*stop)).unwrap();
+
+        for room in ROOMS {
+            let (arrangement, at) = (arrange(&run, room), AtCursor::new(&run, stop));
+            let input = arrangement.input(&at);
+            let (flights, _) = placed(&input);
+            let recipient = input.route(lost.from, lost.to).to;
+            assert!(flights.intended.iter().any(|route| route.to == recipient), "{room:?}");
+
+            let labelled = flights.labels.iter().flat_map(|label| &label.messages);
+            let commits = labelled.map(|id| input.message(*id)).filter(is_commit);
+            assert_eq!(commits.count(), 1 + deliveries, "{room:?}");
+        }
+    }
+}
