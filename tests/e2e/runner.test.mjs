@@ -231,6 +231,25 @@ suite('the download of Python', (test) => {
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
   });
 
+  test('asks the server for the current version, and keeps other versions if it fails', async ({ page, url, expectProblem }) => {
+    expectProblem(/python_stdlib\.zip/);
+    await page.route('**/python_stdlib.zip', (route) => route.abort());
+    await page.addInitScript(() => {
+      const { fetch } = globalThis;
+      globalThis.fetch = (file, options) => {
+        if (`${file}`.endsWith('python.json')) globalThis.manifestCache = options?.cache;
+        return fetch(file, options);
+      };
+    });
+    await page.goto(`${url}lab.html`);
+    const newer = `coordinator-python ${url} pyodide-999.0.0`;
+    await page.evaluate((name) => caches.open(name), newer);
+
+    await assert.rejects(page.evaluate(downloadInPage), /Check your connection/);
+    assert.ok(await page.evaluate((name) => caches.has(name), newer));
+    assert.equal(await page.evaluate(() => globalThis.manifestCache), 'no-cache');
+  });
+
   test('rejects a damaged file, and succeeds on the next attempt', async ({ page, url }) => {
     await page.route('**/python_stdlib.zip', (route) => route.fulfill({ body: 'damaged' }), { times: 1 });
     await page.goto(`${url}lab.html`);

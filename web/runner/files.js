@@ -28,15 +28,15 @@ export const downloadFailed = (path) =>
  * @template T
  * @param {string} path
  * @param {(response: Response) => Promise<T>} read
- * @param {AbortSignal} [signal]
+ * @param {RequestInit} [options]
  */
-export async function download(path, read, signal) {
+export async function download(path, read, options) {
   try {
-    const response = await fetch(urlOf(path), { signal });
+    const response = await fetch(urlOf(path), options);
     // Some hosts send their home page in place of a missing file.
     if (response.ok && !response.headers.get('content-type')?.startsWith('text/html')) return await read(response);
   } catch {
-    signal?.throwIfAborted();
+    options?.signal?.throwIfAborted();
   }
   throw downloadFailed(path);
 }

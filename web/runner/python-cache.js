@@ -13,7 +13,8 @@ const PREFIX = `coordinator-python ${urlOf('..')} `;
 /** The files that the browser refused to cache, as in a private window or on a full disk. They last as long as the tab. */
 const uncached = /** @type {Map<string, Response>} */ (new Map());
 
-const manifest = once(/** @returns {Promise<Manifest>} */ () => download('python.json', (response) => response.json()));
+/** Bypasses the browser's cache, whose copy may name a folder that a deployment has removed. */
+const manifest = once(/** @returns {Promise<Manifest>} */ () => download('python.json', (response) => response.json(), { cache: 'no-cache' }));
 
 /** @param {PythonFile[]} files */
 const sizeOf = (files) => files.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -98,7 +99,6 @@ export async function pythonStatus() {
  */
 export async function downloadPython(onProgress, signal) {
   const { folder, files } = await manifest();
-  await Promise.allSettled((await otherVersions(folder)).map((name) => caches.delete(name)));
   const total = sizeOf(files);
   let loaded = 0;
   onProgress?.(loaded, total);
@@ -106,13 +106,15 @@ export async function downloadPython(onProgress, signal) {
     if (!(await saved(folder, file.name))) {
       /** @param {number} bytes */
       const onRead = (bytes) => onProgress?.(loaded + Math.min(bytes, file.bytes), total);
-      const content = await download(`${folder}/${file.name}`, (response) => readBody(response, onRead), signal);
+      const content = await download(`${folder}/${file.name}`, (response) => readBody(response, onRead), { signal });
       await verify(file, content);
       await save(folder, file.name, content);
     }
     loaded += file.bytes;
     onProgress?.(loaded, total);
   }
+  // Only now, because an old tab's download fails, and must not delete the version of a new tab.
+  await Promise.allSettled((await otherVersions(folder)).map((name) => caches.delete(name)));
 }
 
 /** Returns the downloaded files by name. Never starts a download. */
