@@ -35,7 +35,10 @@ suite('the costs in Compare', (test) => {
       await page.getByRole('slider', { name: 'Databases' }).fill('10');
 
       await shows(messages(page, 'Two-phase commit'), '30 + 10 ACKs = 40 (4N)');
-      await shows(messages(page, 'Three-phase commit'), '50 + 10 DONEs = 60 (6N, ours)');
+      await shows(messages(page, 'Three-phase commit'), '50 + 10 DONEs = 60 (6N)');
+      await button(page, 'Messages').first().click();
+      await page.getByText(/^These formulas are ours.*Three-phase commit/).waitFor();
+      await page.keyboard.press('Escape');
       const box = await messages(page, 'Three-phase commit').boundingBox();
       assert.ok(box.y + box.height <= options.viewport.height, 'both are in view without scrolling');
       assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));

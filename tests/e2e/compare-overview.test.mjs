@@ -21,9 +21,9 @@ suite('the overview of Compare', (test) => {
     await heading(page, TITLE).waitFor();
     await eventually(async () => {
       assert.deepEqual(await page.locator('.map-row').allTextContents(), [
-        'Two-phase commit Blocks at 24 of 39 momentsMessages 9 + 3 ACKs = 12',
-        'Three-phase commit Blocks at none of 54 momentsMessages 15 + 3 DONEs = 18',
-        'Paxos Commit Blocks at none of 43 momentsMessages 13',
+        'Two-phase commit Blocks at 24 of 39 moments',
+        'Three-phase commit Blocks at none of 54 moments',
+        'Paxos Commit Blocks at none of 43 moments',
       ]);
     });
     await assertAccessible(page);

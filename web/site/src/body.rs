@@ -17,7 +17,7 @@ use crate::{
     prediction::{self, Prediction},
     proof::Proof,
     quotations,
-    references::References,
+    references::{References, playing_if_watched},
     static_block,
 };
 pub(crate) use text::{escaped, slug};
@@ -302,7 +302,8 @@ impl<'a> Reader<'a> {
             }
         };
 
-        let (address, class) = (escaped(&target.address), target.class);
+        let words = self.page.text[range.clone()].trim_start_matches(['[', '*', '_']);
+        let (address, class) = (escaped(&playing_if_watched(target.address, words)), target.class);
         let title = if title.is_empty() {
             String::new()
         } else {

@@ -40,6 +40,12 @@ pub(crate) struct Target {
     pub(crate) class: &'static str,
 }
 
+/// Returns the address for a link with these words. A link that says "Watch" plays its run.
+pub(crate) fn playing_if_watched(address: String, words: &str) -> String {
+    let says_watch = words.get(..5).is_some_and(|word| word.eq_ignore_ascii_case("watch"));
+    if says_watch && address.contains("#/play/") { address + "?autoplay" } else { address }
+}
+
 impl References<'_> {
     /// Returns the Play URL for a run reference, or the Lab URL for a template.
     pub(crate) fn play(&self, reference: &str) -> Result<String, String> {

@@ -13,7 +13,7 @@ use crate::{
     body::{Body, Piece, escaped},
     code_fix, difference,
     page::{Kind, Page},
-    references::{References, TO_ROOT},
+    references::{References, TO_ROOT, playing_if_watched},
 };
 
 /// The number of Play's Rules tab in a link.
@@ -135,7 +135,7 @@ fn row(when: &str, action: &str, next: &str, warning: Option<RuleWarning>) -> St
 fn link(trace: &Trace, label: &str) -> String {
     let view = View { panel: RULES_PANEL, ..View::default() };
     let link = Link { view, check: Some(trace.digest()), ..Link::new(trace.scenario.clone()) };
-    let address = escaped(&link.address_as(entry_of(&trace.scenario)));
+    let address = escaped(&playing_if_watched(link.address_as(entry_of(&trace.scenario)), label));
     format!(r#"<a class="to-run" href="{TO_ROOT}{address}">{label}</a>"#)
 }
 

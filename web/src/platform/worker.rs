@@ -24,8 +24,8 @@ use crate::platform::page;
 use download::ModuleFile;
 
 /// The error shown if the worker fails to start.
-const NO_START: &str = "the browser could not start the background worker. Reload the page, or use a browser that \
-                 supports module workers";
+const NO_START: &str =
+    "the page could not start the background worker. Check your connection and try again";
 /// The error shown if the worker stops unexpectedly.
 const STOPPED: &str =
     "the background worker stopped. Try again or reload the page; your run is saved in the URL";

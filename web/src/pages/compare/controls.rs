@@ -1,6 +1,6 @@
 //! The header and playback bar of the side-by-side view.
 
-use coordinator_core::{compare::Lock, scenario::Link};
+use coordinator_core::compare::Lock;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -37,8 +37,6 @@ pub(super) fn top_bar(
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action.clone()))
     };
 
-    let first = state.lineup.faults_of();
-    let code = Link::new(first.clone()).code();
     let menu = html! { <><ul>{ presenting(in_all) }</ul>{ site_entries(theme, on_theme) }</> };
     let tools = html! {
         <nav class="tools" aria-label="Tools">
@@ -49,7 +47,7 @@ pub(super) fn top_bar(
             <div class="narrow-only">{ files("Present, search, help and theme", menu) }</div>
         </nav>
     };
-    header(screens("Compare", &code), tools, theme, on_theme)
+    header(screens("Compare"), tools, theme, on_theme)
 }
 
 /// Renders the shared playback bar, with `more` at its end.

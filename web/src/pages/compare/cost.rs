@@ -67,7 +67,7 @@ pub(super) fn CostView() -> Html {
     html! {
         <div class="app">
             <style>{ overview::STYLE }{ STYLE }</style>
-            { header(screens("Compare", "2pc-commit"), html! {}, theme, &on_theme) }
+            { header(screens("Compare"), html! {}, theme, &on_theme) }
             <main class="overview cost-view" tabindex="-1">
                 <div class="overview-head">
                     <h2 id="cost-title">{ title }</h2>

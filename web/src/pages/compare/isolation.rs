@@ -66,7 +66,7 @@ pub(super) fn IsolationTable() -> Html {
     html! {
         <div class="app">
             <style>{ STYLE }</style>
-            { header(screens("Compare", "kv-lost-update"), html! {}, theme, &on_theme) }
+            { header(screens("Compare"), html! {}, theme, &on_theme) }
             <main class="overview isolation-table" tabindex="-1">
                 <div class="overview-head">
                     <h2 id="isolation-title">{ TITLE }</h2>

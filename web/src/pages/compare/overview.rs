@@ -72,7 +72,7 @@ pub(super) fn Overview() -> Html {
     html! {
         <div class="app">
             <style>{ STYLE }</style>
-            { header(screens("Compare", "2pc-commit"), html! {}, theme, &on_theme) }
+            { header(screens("Compare"), html! {}, theme, &on_theme) }
             <main class="overview" tabindex="-1">
                 <div class="overview-head">
                     <h2>{ TITLE }</h2>
@@ -83,7 +83,6 @@ pub(super) fn Overview() -> Html {
                     { View::Failures.switch() }
                 </div>
                 { notice }
-                <CrashMaps />
                 <section aria-labelledby="every-order">
                     <h3 id="every-order">{ "In every order of events" }</h3>
                     <p class="about">
@@ -94,6 +93,7 @@ pub(super) fn Overview() -> Html {
                     { table(&answers, shown, &select) }
                     <div aria-live="polite" style={row.map(order)}>{ shown.map(Answer::explanation) }</div>
                 </section>
+                <CrashMaps />
                 <p class="about">
                     { "A commit protocol needs participants that can prepare, which most external APIs cannot. \
                        A saga needs steps that can be undone or retried." }

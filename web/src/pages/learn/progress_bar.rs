@@ -75,7 +75,7 @@ pub(super) fn SavedProgress() -> Html {
                     <p class="about">{ format!("You have solved {}.", count(record.solved(), "exercise", "exercises")) }</p>
                 }
                 <p class="about">{ "Your progress, answers and programs are saved only in this browser. The file includes your Python and JavaScript programs, whereas the link only records which of them passed." }</p>
-                <p class="about">{ "A browser may delete this data by itself: Safari can do so after seven days without a visit. Save a file to keep a copy." }</p>
+                <p class="about">{ "A browser may delete this data by itself: Safari can do so after seven days without a visit. Save a file to keep a copy. The file omits your Lab stages and your own protocols, designs and sagas: save those from the Lab’s Files menu." }</p>
                 { buttons }
             </details>
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>

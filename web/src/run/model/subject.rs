@@ -16,7 +16,7 @@ use coordinator_core::{
         OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome, Workload,
         workload::{Key, Statement},
     },
-    scenario::{Entry, Fault, Scenario, entry, origin_of},
+    scenario::{Entry, Fault, Link, Scenario, entry, origin_of},
     simulate::simulate,
     story::{Beat, Fix, Retry},
 };
@@ -53,7 +53,14 @@ impl Subject {
         Self::of_retry(run)
             .or_else(|| Self::at_another_level(run))
             .or_else(|| Self::of_fix(run))
+            .or_else(|| Self::of_symptom(run))
             .or_else(|| Self::described(run))
+    }
+
+    fn of_symptom(run: &Run) -> Option<Self> {
+        let is_run = |code| Link::parse(code).is_ok_and(|link| link.scenario == *run.scenario());
+        let (_, title) = titles::SYMPTOMS.iter().find(|(code, _)| is_run(code))?;
+        Some(Self { title: (*title).into(), about: None, is_name: true })
     }
 
     /// Names a run with retries after the run that they continue.

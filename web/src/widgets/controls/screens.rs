@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
-use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, compare, run_url};
+use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, compare, entry_url};
 
 /// The id of the links.
 pub const MENU: &str = "screens";
@@ -38,8 +38,8 @@ pub(crate) fn entries(here: &'static str, play: Html) -> Html {
     in_bar(here, links)
 }
 
-/// Renders the entries for a page outside the playground, named `here`. `run` is the code or
-/// library name that Play opens.
-pub fn screens(here: &'static str, run: &str) -> Html {
-    entries(here, html! { <a href={run_url(Screen::Play, run)}>{ Screen::Play.name() }</a> })
+/// Renders the entries for a page outside the playground, named `here`. Play reopens the user's
+/// run.
+pub fn screens(here: &'static str) -> Html {
+    entries(here, html! { <a href={entry_url(Screen::Play)}>{ Screen::Play.name() }</a> })
 }

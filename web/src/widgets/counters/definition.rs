@@ -67,10 +67,16 @@ impl Measure {
 
 /// Renders a label that opens the definition of a measure.
 pub(crate) fn definition(measure: Measure, label: &str) -> Html {
+    definition_with(measure, label, None)
+}
+
+/// Like [`definition`], with a note on the figures of one view.
+pub(crate) fn definition_with(measure: Measure, label: &str, note: Option<String>) -> Html {
     let (term, meaning) = measure.meaning();
     html! {
         <Defined label={label.to_owned()}>
             <p><b>{ term }{ ". " }</b>{ meaning }</p>
+            if let Some(note) = note { <p>{ note }</p> }
             <a href={glossary_url(measure)}>{ "More in the glossary" }</a>
         </Defined>
     }

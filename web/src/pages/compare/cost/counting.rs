@@ -52,8 +52,7 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
             { variants(settings, change) }
             <p class="cost-notes">
                 if settings.count() == Count::Outcome { { NO_FINAL_ACKS }{ " " } }
-                { "A saga counts its commands and replies, or its events without receipts. " }
-                { "We derived the formulas marked “ours”; the others follow from the papers’ figures." }
+                { "A saga counts its commands and replies, or its events without receipts." }
             </p>
         </div>
     }

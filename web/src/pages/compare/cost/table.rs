@@ -9,7 +9,7 @@ use crate::{
     run::model::commit_cost::{Cost, Growth, Row},
     widgets::counters::{
         closing_part,
-        definition::{HOPS, Measure, definition},
+        definition::{HOPS, Measure, definition, definition_with},
     },
 };
 
@@ -24,7 +24,7 @@ pub(super) fn table(settings: CostSettings, rows: &[Row], curves: &[Growth]) -> 
                 <thead>
                     <tr>
                         <th scope="col">{ "Protocol" }</th>
-                        <th scope="col">{ definition(Measure::Messages, MESSAGES) }</th>
+                        <th scope="col">{ definition_with(Measure::Messages, MESSAGES, derived_formulas(rows)) }</th>
                         <th scope="col">{ definition(Measure::Hops, HOPS) }</th>
                         <th scope="col">{ definition(Measure::Writes, WRITES) }</th>
                         <th scope="col">{ "Machines" }</th>
@@ -36,6 +36,14 @@ pub(super) fn table(settings: CostSettings, rows: &[Row], curves: &[Growth]) -> 
             </table>
         </div>
     }
+}
+
+/// Names the protocols whose formulas do not follow from a paper.
+fn derived_formulas(rows: &[Row]) -> Option<String> {
+    let derived = rows.iter().filter(|row| row.cost.is_some_and(|cost| cost.is_formula_ours));
+    let names: Vec<_> = derived.map(|row| row.contender.name).collect();
+    (!names.is_empty())
+        .then(|| format!("These formulas are ours, and not from a paper: {}.", names.join("; ")))
 }
 
 fn row(settings: CostSettings, row: &Row, curves: &[Growth]) -> Html {
@@ -77,6 +85,5 @@ fn count(words: &ClosingWords, measure: Measure, parts: Split, formula: Option<H
 
 fn formula(settings: CostSettings, cost: &Cost, curve: &Growth) -> Option<Html> {
     let formula = curve.formula((settings.participants.into(), cost.messages))?;
-    let origin = if cost.is_formula_ours { ", ours" } else { "" };
-    Some(html! { format!(" ({formula}{origin})") })
+    Some(html! { format!(" ({formula})") })
 }

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use coordinator_core::{
     compare::as_variant,
-    num::bounded,
     protocol::ProcessId,
     scenario::{FIRST, Link},
     story::{CrashMap, Ending},
@@ -15,18 +14,9 @@ use super::{super::cost, cases::PROTOCOLS};
 use crate::{
     hooks::use_crash_map::{MapQuery, MapSource, use_crash_map, use_worker_maps},
     platform::page,
-    routes::{
-        self,
-        compare::{
-            cost::{CostSettings, Count},
-            cost_url,
-        },
-    },
-    run::model::{commit_cost::Row, run::Run},
-    widgets::{
-        counters::definition::NO_FINAL_ACKS,
-        crash_map::{self, Bar},
-    },
+    routes::{self, compare::cost_url},
+    run::model::run::Run,
+    widgets::crash_map::{self, Bar},
 };
 
 /// The number of protocols, from the first, that have a coordinator and votes.
@@ -37,19 +27,6 @@ const COMMIT_PROTOCOLS: usize = 3;
 pub(super) fn CrashMaps() -> Html {
     let source = use_worker_maps();
     let participants = FIRST.scenario().votes.len();
-    let rows = use_memo(participants, |participants| {
-        Row::all(
-            CostSettings::default()
-                .with_count(Count::Outcome)
-                .with_participants(bounded(*participants)),
-        )
-    });
-    let messages = |variant: &str| {
-        let row = rows.iter().find(|row| row.contender.variant == variant);
-        let row = row.expect("every protocol has a row");
-        let cost = row.cost.expect("every protocol has a cost by default");
-        cost.messages.equation(|closing| row.words.messages(closing))
-    };
 
     html! {
         <section aria-labelledby="crash-maps">
@@ -57,12 +34,11 @@ pub(super) fn CrashMaps() -> Html {
             <h3 id="crash-maps">{ "If the coordinator crashes and stays down" }</h3>
             <p class="about">
                 { "Each bar is one run with three participants, coloured by the result of a crash at that moment; grey \
-                   means abort. Widths are not probabilities. Messages are those of a commit. " }
-                { NO_FINAL_ACKS }{ " " }
+                   means abort. Widths are not probabilities. " }
                 <a href={cost_url(participants)}>{ cost::TITLE }</a>
             </p>
             for protocol in &PROTOCOLS[..COMMIT_PROTOCOLS] {
-                <MapRow name={protocol.name} variant={protocol.variant} messages={messages(protocol.variant)} source={source.clone()} />
+                <MapRow name={protocol.name} variant={protocol.variant} source={source.clone()} />
             }
         </section>
     }
@@ -72,12 +48,11 @@ pub(super) fn CrashMaps() -> Html {
 struct MapRowProps {
     name: &'static str,
     variant: &'static str,
-    messages: String,
     source: MapSource,
 }
 
 #[component]
-fn MapRow(MapRowProps { name, variant, messages, source }: &MapRowProps) -> Html {
+fn MapRow(MapRowProps { name, variant, source }: &MapRowProps) -> Html {
     let run = use_memo(*variant, |variant| {
         let draft = as_variant(&FIRST.scenario(), routes::variants::offered_for(variant))
             .expect("the variant is built in");
@@ -104,7 +79,6 @@ fn MapRow(MapRowProps { name, variant, messages, source }: &MapRowProps) -> Html
                 Some(Err(why)) => crash_map::placeholder(Some(&why)),
                 None => crash_map::placeholder(None),
             } }
-            <p><small>{ "Messages" }</small>{ " " }{ messages }</p>
         </div>
     }
 }

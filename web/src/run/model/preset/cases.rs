@@ -64,6 +64,7 @@ fn most_participants(scenario: &Scenario, question: Question) -> usize {
     let is_usual = has_usual_options(scenario);
     match (offered_for(info.variant_of(&scenario.options).id), question) {
         _ if is_concurrent(scenario) || option(scenario, "stuck") > 0 => 2,
+        ("saga-orchestrated" | "saga-choreographed", Question::Safety) if is_usual => 5,
         ("2pc", Question::Safety) if is_usual => 4,
         ("e3pc" | PAXOS_COMMIT, Question::Safety) if is_usual => 3,
         (FASTER_PAXOS_COMMIT, Question::Blocking) => 1,

@@ -127,3 +127,16 @@ fn a_title_names_the_second_fault_and_says_that_more_follow() {
     assert_eq!(title(&format!("{two}\nat tick 21: crash p2")), title(two) + ", and more");
     assert_eq!(title("at tick 20: crash p1\nat tick 90: recover p1"), "Inventory crashes");
 }
+
+#[test]
+fn the_first_common_mistake_has_its_symptom_as_a_title_until_its_fault_is_removed() {
+    let page = include_str!("../../../../../learn/course/reference/common-mistakes.md");
+    let (symptom, card) = page.split_once("### ").unwrap().1.split_once('\n').unwrap();
+    let code = card.split_once("#/play/").unwrap().1.split('>').next().unwrap();
+    let scenario = Link::parse(code).unwrap().scenario;
+    assert_eq!(Run::of(&scenario).heading(), symptom.trim());
+
+    let mut calm = scenario.draft();
+    calm.interventions.clear();
+    assert_ne!(Run::of(&calm.build().unwrap()).heading(), symptom.trim());
+}

@@ -59,6 +59,12 @@ const STORES: &[Title] = &[
     ("kv-early-release", "Locks are kept until the decision"),
 ];
 
+/// The link codes of the runs outside the library that Learn presents by a symptom, and their titles.
+pub(super) const SYMPTOMS: &[Title] = &[(
+    "1IlhhUAYAEXNhZ2Etb3JjaGVzdHJhdGVkAgABAggBCgUCAAEAAQIAAQALKA6ftfuLDQ",
+    "A customer is charged twice",
+)];
+
 /// The titles for the scripts of stores that have no order of statements. They hold at every level
 /// and in every order.
 pub(super) const SCRIPTS: &[Title] = &[
