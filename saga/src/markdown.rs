@@ -107,7 +107,11 @@ fn run(defect: &FindingReport) -> Vec<String> {
             && !link.contains(|c: char| c.is_whitespace() || "<>\\".contains(c))
     };
     details.extend(
-        defect.link.iter().filter(is_url).map(|link| format!("[Watch this run](<{link}>)")),
+        defect
+            .link
+            .iter()
+            .filter(is_url)
+            .map(|link| format!("[Watch this run](<{link}?autoplay>)")),
     );
     details
 }

@@ -254,7 +254,7 @@ fn message(finding: &FindingReport) -> String {
         .link
         .as_ref()
         .filter(|it| it.contains("://"))
-        .map(|link| format!("\n[Watch the run]({link})"));
+        .map(|link| format!("\n[Watch the run]({link}?autoplay)"));
     escape(&text) + &link.unwrap_or_default()
 }
 

@@ -160,7 +160,8 @@ releaseSuite('a page without its main module', (test) => {
       await finishAnimations(page);
       const { y, height } = await page.getByText('Loading the playground…').boundingBox();
       assert.ok(y > 0 && y + height <= options.viewport.height);
-      const controls = (await controlsOf(page)).filter(({ isVisible, name }) => isVisible && !name.includes('Process '));
+      // The picture stays legible, and has no switches yet.
+      const controls = (await controlsOf(page)).filter(({ isVisible, region }) => isVisible && region !== '.scene');
       assert.deepEqual(controls.filter((it) => !it.isDisabled || !it.isDimmed), []);
 
       await page.locator('.first-visit .node:visible').first().click({ force: true });

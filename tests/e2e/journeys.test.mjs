@@ -66,7 +66,7 @@ suite('a journey', (test) => {
     await open();
     await countersShow(page, ['0', '0', '0']);
     const faultFree = () => counters(page).locator('li > small').allTextContents();
-    await becomes(faultFree, ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 for the outcome']);
+    await becomes(faultFree, ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 after the decision']);
     await seek(page, 22);
     await countersShow(page, ['6', '2', '3']);
     await runsTo(page, 'Committed');

@@ -1,6 +1,7 @@
 // A link does what its words say.
 import assert from 'node:assert/strict';
 import { MOTION } from './harness/clock.mjs';
+import { eventually } from './harness/patience.mjs';
 import { button, fragment, link, step } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -18,6 +19,30 @@ suite('a link that says Watch', (test) => {
     await link(page, 'Watch it').first().click();
     await button(page, 'Pause').waitFor();
     await page.getByRole('heading', { name: 'A customer is charged twice' }).waitFor();
+  }, MOTION);
+
+  test('plays its run if it is pasted into a tab that has Play open', async ({ page, open }) => {
+    await open('#/play/2pc-abort@3');
+    await button(page, 'Crash map').waitFor();
+    await open('#/play/m4-aborts-alone?autoplay');
+    await button(page, 'Pause').waitFor();
+  }, MOTION);
+
+  test('plays one of many runs in Compare', async ({ page, open }) => {
+    await open('compare.html#/compare/3pc-split-brain,2pc?at=0');
+    await button(page, 'Simulate 1,000 runs of each').click();
+    assert.match(await link(page, 'Watch one go wrong').first().getAttribute('href'), /#\/play\/.*\?autoplay$/);
+  });
+
+  test('plays a broken rule of a task', async ({ page, open }) => {
+    await open('lab.html#/program/task/1/javascript');
+    await button(page, 'Check my solution').click();
+    await eventually(async () => {
+      await page.clock.runFor(100);
+      assert.ok(await button(page, 'Watch it happen').first().isVisible());
+    });
+    await button(page, 'Watch it happen').first().click();
+    await button(page, 'Pause').waitFor();
   }, MOTION);
 
   test('only opens its run under reduced motion', async ({ page, open }) => {

@@ -148,7 +148,7 @@ suite('the stage', (test) => {
   });
 
   test('counts up, and keeps the fault-free values and their formulas', async ({ page, open }) => {
-    const expected = ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 for the outcome'];
+    const expected = ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 after the decision'];
     await open('#/play/2pc-commit@7');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['3', '1', '0'], expected]);
 

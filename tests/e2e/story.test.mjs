@@ -129,7 +129,7 @@ suite('the outcome', (test) => {
     await button(outcome(page), 'Same crash in Paxos Commit').click();
     await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
     await page.getByText('Normally 13 (4N+1); unlike 2PC, no ACKs').waitFor();
-    await page.getByText('Normally 5 (N+2); unlike 2PC, outcome not forced').waitFor();
+    await page.getByText('Normally 5 (N+2); unlike 2PC, none after the decision').waitFor();
     await page.keyboard.press('End');
     await endsAs(page, 'Committed');
     await cardsShow(page, 'Crashed', ['L']);

@@ -64,7 +64,7 @@ pub const EMBED_ROUTE: &str = "#/embed/";
 const ALL_VOTES: &str = "votes=all";
 
 /// The suffix of a `#/play/` URL that starts playback.
-const AUTOPLAY: &str = "?autoplay";
+pub(crate) const AUTOPLAY: &str = "?autoplay";
 
 /// Returns the URL that compares the run `code` with another protocol.
 pub fn comparison(code: &str) -> String {

@@ -80,7 +80,10 @@ impl fmt::Display for Advice {
         if self.alternatives.is_none()
             && let Some(Fix { wrong, right, link, sentence, .. }) = &self.fix
         {
-            writeln!(f, "\nThe fix:\n  - {wrong}\n  + {right}\n  {sentence}\n  Watch it: {link}")?;
+            writeln!(
+                f,
+                "\nThe fix:\n  - {wrong}\n  + {right}\n  {sentence}\n  Watch it: {link}?autoplay"
+            )?;
         }
         if let Some((first, others)) = self.safeguards.split_first() {
             let Safeguard { mistake, sentence, link, question } = first;

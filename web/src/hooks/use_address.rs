@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::use_listener::use_listener;
 use crate::{
-    platform::{chunks, page, storage},
+    platform::{chunks, media::reduced_motion, page, storage},
     routes::{self, Screen},
     run::{
         model::run::Run,
@@ -67,7 +67,10 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
             if listener.written.borrow().as_ref().is_some_and(|written| written.twin.is_some()) {
                 dispatcher.dispatch(Action::Return);
             }
-            for action in opening::actions(&received) {
+            for mut action in opening::actions(&received) {
+                if let Action::Open { play, .. } = &mut action {
+                    *play = routes::is_autoplay(&received) && !reduced_motion();
+                }
                 dispatcher.dispatch(action);
             }
         }

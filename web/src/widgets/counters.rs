@@ -162,12 +162,12 @@ fn baseline_condition(scenario: &Scenario) -> &'static str {
 fn comparable(run: &Run, words: &ClosingWords, measure: Measure, closing: u32) -> Option<String> {
     let is_paxos = Family::of(run.scenario()) == Some(Family::PaxosCommit);
     Some(match measure {
-        Measure::Writes if is_paxos => "; unlike 2PC, outcome not forced".into(),
+        Measure::Writes if is_paxos => "; unlike 2PC, none after the decision".into(),
         _ if is_paxos => "; unlike 2PC, no ACKs".into(),
         _ if closing == 0 => return None,
         Measure::Messages => format!(", including {}", words.messages(closing)),
         Measure::Hops => format!(", including {}", words.hops(closing)),
-        _ => format!(", including {closing} for the outcome"),
+        _ => format!(", including {closing} after the decision"),
     })
 }
 

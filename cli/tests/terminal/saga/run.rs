@@ -147,5 +147,5 @@ fn a_timeout_is_not_an_error_reply() {
 fn sarif_links_only_to_a_site() {
     assert!(!saga("check", "--sarif", ORDER).out.contains("Watch the run"));
     let linked = saga("check", "--sarif --base-url http://127.0.0.1:8080/", ORDER).out;
-    assert_has(&linked, &["[Watch the run](http://127.0.0.1:8080/#/play/"]);
+    assert_has(&linked, &["[Watch the run](http://127.0.0.1:8080/#/play/", "?autoplay)"]);
 }

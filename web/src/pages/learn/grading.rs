@@ -154,7 +154,7 @@ fn row(row: &Row, task: &str) -> Html {
             <td>
                 { &row.details }{ " " }
                 if let Some(run) = &row.run {
-                    <a href={routes::learn::with_answer(task, run)} target="_blank" rel="noopener">{ "Watch the run" }</a>
+                    <a href={routes::learn::with_answer(task, run)} target="_blank" rel="noopener">{ "Open the run" }</a>
                 }
             </td>
         </tr>

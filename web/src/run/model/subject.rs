@@ -16,7 +16,7 @@ use coordinator_core::{
         OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome, Workload,
         workload::{Key, Statement},
     },
-    scenario::{Entry, Fault, Link, Scenario, entry, origin_of},
+    scenario::{Entry, Fault, Scenario, entry, origin_of},
     simulate::simulate,
     story::{Beat, Fix, Retry},
 };
@@ -28,6 +28,7 @@ use super::{
     run::Run,
     words::listed,
 };
+use crate::routes::link;
 
 /// The maximum number of keys that a title names.
 const MAX_KEYS: usize = 3;
@@ -58,7 +59,7 @@ impl Subject {
     }
 
     fn of_symptom(run: &Run) -> Option<Self> {
-        let is_run = |code| Link::parse(code).is_ok_and(|link| link.scenario == *run.scenario());
+        let is_run = |code| link::parse(code).is_ok_and(|link| link.scenario == *run.scenario());
         let (_, title) = titles::SYMPTOMS.iter().find(|(code, _)| is_run(code))?;
         Some(Self { title: (*title).into(), about: None, is_name: true })
     }

@@ -10,7 +10,10 @@ use coordinator_core::{
 use yew::prelude::*;
 
 use super::state::{Counted, Counts};
-use crate::run::model::labels::{capitalized, count, grouped};
+use crate::{
+    routes::AUTOPLAY,
+    run::model::labels::{capitalized, count, grouped},
+};
 
 /// Renders the answer. `caveats` has an entry for each protocol.
 pub(super) fn answer(counts: &Counts, caveats: &[Option<String>]) -> Html {
@@ -52,7 +55,7 @@ fn row(protocol: &Counted, caveat: Option<&str>) -> Html {
             <p><b>{ protocol.name() }</b>{ " " }<small>{ count(machines.len(), "machine", "machines") }</small></p>
             <div class="fate-bar">{ for statistics.fates.iter().map(|(fate, group)| segment(protocol, *fate, *group)) }</div>
             if let Some((seed, words)) = worst {
-                <a href={runs.address(seed)}>{ words }</a>
+                <a href={format!("{}{AUTOPLAY}", runs.address(seed))}>{ words }</a>
             }
             if let Some(caveat) = caveat {
                 <small>{ caveat }</small>

@@ -9,7 +9,7 @@ use crate::{
     editor::shown_at::shown_at,
     pages::programs::grading::TaskReport,
     platform::{media::reduced_motion, runner::Error},
-    run::store::Action as RunAction,
+    run::store::{Action as RunAction, Playback},
 };
 
 /// The place at which a solution fails.
@@ -60,7 +60,8 @@ impl State {
         Ok(())
     }
 
-    /// Shows the run of a broken rule at its handler, and plays on to the harm if there is any.
+    /// Shows the run of a broken rule at its handler, and plays on to the harm. If no harm follows, it
+    /// plays up to the handler instead.
     pub(super) fn watch_rule(&mut self, link: &str) {
         self.show_tab(Tab::Run);
         self.show_rule(Some(link));
@@ -74,9 +75,15 @@ impl State {
             }
         }
 
-        let run = &played.state.run;
-        if run.goes_wrong() && played.state.cursor < shown_at(run) && !reduced_motion() {
+        if reduced_motion() {
+            return;
+        }
+        let (run, handler) = (&played.state.run, played.state.cursor);
+        if run.goes_wrong() && handler < shown_at(run) {
             played.apply(RunAction::Play);
+        } else {
+            played.apply(RunAction::Home);
+            Rc::make_mut(&mut played.state).playback = Playback::Playing { until: Some(handler) };
         }
     }
 

@@ -16,7 +16,7 @@ fn library(id: &str) -> Run {
 /// Returns the run that the link to a scenario opens.
 fn reloaded(scenario: &Scenario) -> Run {
     let address = Link::new(scenario.clone()).address();
-    Run::of(&routes::link::parse(&address).expect("it is a link").scenario)
+    Run::of(&link::parse(&address).expect("it is a link").scenario)
 }
 
 fn alternatives(run: &Run) -> Vec<Scenario> {
