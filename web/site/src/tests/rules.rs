@@ -32,7 +32,7 @@ fn a_lesson_folds_the_rare_lines_and_links_to_the_rules_tab() {
         "<dt>All vote YES</dt><dd>Log “commit” and its recipients, then send COMMIT <span",
         "<details><summary>2 more</summary><dl><div><dt>INQUIRY</dt><dd>Say nothing",
         "<summary>Assumptions</summary><p>These rules assume that ",
-        r#"href="../../#/play/2pc-commit/10""#,
+        r#"href="../../#/play/2pc-commit/10?autoplay""#,
     ];
     assert!(parts.map(|part| html.rfind(part).expect(part)).is_sorted());
 }

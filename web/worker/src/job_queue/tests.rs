@@ -316,8 +316,8 @@ fn a_condition_that_the_size_decides_gets_a_remark() {
     let source = TEMPLATES[0].source.replacen("force commit", shortcut, 1);
     let program = Program::parse(&source).expect("it is valid");
     let settings = SearchSettings { goal: Goal::Violated, ..SearchSettings::default() };
-    let Checked { remarks, report, .. } = checked(link_to(&program), settings);
-    assert!(report.bounds.iter().any(|bound| bound.value.contains("(to try it, set N to 1)")));
+    let Checked { remarks, bounds, .. } = checked(link_to(&program), settings);
+    assert!(bounds.iter().any(|bound| bound.value.contains("(to try it, set N to 1)")));
     let remark = remarks.iter().find(|remark| remark.words.contains("set N to 1 and"));
     assert_eq!(remark.map(|remark| remark.start as usize), source.find(shortcut));
 }

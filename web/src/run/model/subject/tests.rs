@@ -4,10 +4,7 @@ use coordinator_core::{
 };
 
 use super::*;
-use crate::{
-    routes,
-    run::model::{headline::Headline, next_actions::in_another_protocol},
-};
+use crate::run::model::{headline::Headline, next_actions::in_another_protocol};
 
 fn library(id: &str) -> Run {
     Run::of(&entry(id).expect("it is in the library").scenario())
