@@ -143,8 +143,8 @@ fn learning(config: Config) -> Vec<Line> {
     let mut outcome = String::from("The outcome from a leader");
     if config.tells_participants() {
         outcome = format!(
-            "{outcome}, or as “stored” from {} in ballot 0, for every database’s YES (commit) or \
-             for the same database’s NO (abort)",
+            "{outcome}. Or “stored” arrives in ballot 0 from {}, either for every database’s YES \
+             (commit) or for the same database’s NO (abort)",
             majority(config)
         );
     }
@@ -189,14 +189,14 @@ fn storing(config: Config) -> Vec<Line> {
     let unpromised = if config.makes(Mistake::IgnoresMbal) {
         ""
     } else {
-        ", and it has promised no ballot above 0"
+        ", before the acceptor has promised a ballot above 0"
     };
     let audiences = [Learners::Leader, Learners::Participants];
 
     vec![
         line(
             Clause::Store,
-            format!("A new NO, or a new YES that gives it every database’s YES{unpromised}"),
+            format!("A new NO or the last missing YES arrives{unpromised}"),
             format!(
                 "Log the votes so far as ballot 0, then tell {whom} “stored”, with those votes"
             ),
@@ -209,7 +209,7 @@ fn storing(config: Config) -> Vec<Line> {
         ),
         line(
             Clause::Hold,
-            format!("A new YES while another database’s is missing{unpromised}"),
+            format!("A new YES arrives while another database’s YES is missing{unpromised}"),
             "Hold the vote in memory, until the acceptor next logs anything",
         ),
     ]
@@ -231,20 +231,20 @@ fn accepting(config: Config) -> Vec<Line> {
         line(
             Clause::Promise,
             "It is asked to promise a higher ballot than it has promised",
-            "Log the promise, adding any held votes to its stored votes of ballot 0, then reply with \
-             the promised ballot, its stored votes and their ballot",
+            "Add any held votes to the stored votes of ballot 0, and log them with the promise. Then \
+             reply with the promised ballot, the stored votes and their ballot",
         ),
         line(
             Clause::Accept,
             format!("A leader’s new proposal{in_time}"),
             format!(
-                "{accept}. They replace all its stored or held votes, and that ballot becomes its \
-                 promise"
+                "{accept}. The proposed votes replace all stored or held votes, and the \
+                 proposal’s ballot counts as promised"
             ),
         ),
         line(
             Clause::Outdated,
-            "A request or a vote in an older ballot than promised",
+            "A request or a vote has a ballot below the promised ballot",
             "Reject a leader’s request, naming the promised ballot. Ignore a database’s vote",
         )
         .briefly("Reject it")
@@ -261,11 +261,12 @@ fn rarely_accepting(config: Config) -> Vec<Line> {
         line(
             Clause::ReplyAgain,
             "A leader repeats a request of the promised ballot",
-            "Repeat “stored” for a proposal. For a promise, repeat it with the votes stored now",
+            "For a proposal, repeat “stored”. Otherwise repeat the promise, with the votes stored now",
         ),
         line(
             Clause::Forward,
-            "BEGIN-COMMIT with a YES, sent as one message if it shares Checkout’s machine",
+            "BEGIN-COMMIT and a YES arrive as one message, because the acceptor shares Checkout’s \
+             machine",
             "Pass BEGIN-COMMIT on to Checkout, and treat the YES like any other",
         )
         .only_if(config.initiator == Initiator::Participant),

@@ -78,8 +78,8 @@ fn working(config: Config) -> Vec<Line> {
     vec![
         line(
             Clause::Step,
-            "“Done” from the previous service (for the first: the order), while it is idle and its \
-             log is empty",
+            "The service is idle with an empty log, and the previous service’s “done” arrives. For the first \
+             service, the order arrives instead",
             format!(
                 "Do its step and log it{event} in one transaction, then send a receipt and publish \
                  “done” to the next service, or to {end} if there is none{route}"
@@ -95,7 +95,7 @@ fn working(config: Config) -> Vec<Line> {
         ),
         line(
             Clause::Refuse,
-            "Its step begins, but it must refuse the step, or the last retry has failed",
+            "The service must refuse its step, or the step’s last retry has failed",
             format!(
                 "Log the refusal{event}, then send a receipt and publish “failed” to \
                  {hears_failed}"
@@ -114,7 +114,7 @@ fn working(config: Config) -> Vec<Line> {
         ),
         line(
             Clause::Undo,
-            format!("{failure}, while it is idle and its own step is done and not yet undone"),
+            format!("{failure} arrives. The service is idle, and its own step is done but not yet undone"),
             format!(
                 "Undo its step and log that{event} in one transaction, then send a receipt and \
                  publish “undone” to {hears_undone}"
@@ -140,7 +140,7 @@ fn rollback(config: Config, end: &str) -> (&'static str, String, String) {
 fn retrying(config: Config) -> Line {
     line(
         Clause::Retry,
-        "The work fails for now, with no effect, or it would refuse an undo",
+        "The work hits a temporary error and has no effect, or the service would refuse an undo",
         retry(config.retries),
     )
     .briefly(brief_retries(config.retries))
@@ -158,8 +158,8 @@ fn publishing(config: Config) -> Vec<Line> {
     vec![
         line(
             Clause::Delivered,
-            "Every recipient has sent a receipt for its latest event (a receipt names that \
-             recipient, and the event’s step and kind)",
+            "Its latest event has a receipt from every recipient. A receipt names its sender, and \
+             the event’s step and kind",
             "Lazily log that this event was delivered",
         ),
         resending(config),
@@ -175,8 +175,7 @@ fn publishing(config: Config) -> Vec<Line> {
         line(
             Clause::Repeat,
             format!(
-                "While it is idle, an event that asks for nothing that is still to do, such as a \
-                 repeat{too_late}"
+                "The service is idle, and an event needs no work, for example because it is a repeat{too_late}"
             ),
             "Send only a receipt",
         ),
@@ -201,9 +200,9 @@ fn resending(config: Config) -> Line {
     let resend = match config.stuck {
         0 => "Publish the event again, forever".into(),
         limit => format!(
-            "Publish it again, forever. But if it is “done”, and was sent to the next service {}, \
-             publish “cancelled” to that service instead. That becomes its latest event, in memory \
-             only. Undo nothing unless a failure comes back",
+            "Publish the event again, forever. But if it is “done”, and has been sent to the next \
+             service {}, publish “cancelled” to that service instead. “Cancelled” becomes the latest event, \
+             but is not logged. Undo nothing unless a failure comes back",
             times(limit)
         ),
     };
@@ -259,7 +258,7 @@ fn ending(config: Config) -> Vec<Line> {
         .only_if(config.delivery == Delivery::Bus),
         line(
             Clause::AfterEnd,
-            "An event for itself, once the end is in its log",
+            "An event addressed to it arrives after it has logged the end",
             "Log nothing, and send a receipt",
         )
         .rare(),

@@ -62,18 +62,18 @@ fn starting(config: Config) -> Vec<Line> {
 }
 
 fn deciding(config: Config) -> Vec<Line> {
-    let stored = format!("“Stored” in its ballot from {}", majority(config));
-    or_expecting(config, &[Waiting, Proposing], ": its ballot is 0 unless it proposes").has([
+    let stored = format!("In this leader’s ballot, “stored” arrives from {}", majority(config));
+    or_expecting(config, &[Waiting, Proposing], ": it uses ballot 0 until it starts its own").has([
         line(
             Clause::Commit,
-            format!("{stored}, for every database’s YES"),
+            format!("{stored} for every database’s YES"),
             format!("Send COMMIT to every database {LEADERS}"),
         )
         .to(&[Committed])
         .because("heard from a majority of the acceptors that every YES was stored"),
         line(
             Clause::Abort,
-            format!("{stored}, for the same database’s NO, or a leader’s Abort in its place"),
+            format!("{stored} for the same database’s NO or Abort"),
             format!("Send ABORT to every database {LEADERS}"),
         )
         .to(&[Aborted])
@@ -84,14 +84,15 @@ fn deciding(config: Config) -> Vec<Line> {
 fn taking_over(config: Config) -> Vec<Line> {
     let suspicion = match (config.learners, config.initiator) {
         (Learners::Leader, Initiator::Coordinator) => {
-            "INQUIRY while it is idle, or “stored” is overdue while it waits"
+            "INQUIRY arrives while it is idle. Or it is waiting, and an acceptor’s “stored” is overdue"
         }
         (Learners::Leader, Initiator::Participant) => {
-            "INQUIRY unless it waits, or BEGIN-COMMIT or “stored” is overdue unless it is idle"
+            "INQUIRY arrives while it is idle or expecting. Or it is expecting, and BEGIN-COMMIT is \
+             overdue. Or it is waiting, and an acceptor’s “stored” is overdue"
         }
         (Learners::Participants, Initiator::Coordinator) => "INQUIRY",
         (Learners::Participants, Initiator::Participant) => {
-            "INQUIRY, or BEGIN-COMMIT is overdue while it is expecting"
+            "INQUIRY arrives. Or it is expecting, and BEGIN-COMMIT is overdue"
         }
     };
 
@@ -99,9 +100,8 @@ fn taking_over(config: Config) -> Vec<Line> {
         line(
             Clause::TakeOver,
             suspicion,
-            "Log a new ballot above any that it has logged or seen, if it has one left, then ask all acceptors to \
-             promise. The leaders own ballots 1, 2, 3… in turn, Checkout first, and use only \
-             their own",
+            "Log its lowest ballot above any that it has logged or seen, then ask all acceptors to \
+             promise that ballot. Ballots 1, 2, 3… belong to the leaders in turn, Checkout first",
         )
         .to(&[Reading])
         .because("did not know the outcome, and began a ballot: a numbered attempt to settle it")
@@ -109,8 +109,7 @@ fn taking_over(config: Config) -> Vec<Line> {
         line(
             Clause::NoBallot,
             format!(
-                "It would start a ballot, but has none left that is high enough, of the {} that \
-                 it owns",
+                "It would start a ballot, but none of its own is high enough (each leader has only {})",
                 config.rounds
             ),
             "Start none (a limit of the model)",
@@ -131,8 +130,8 @@ fn proposing(config: Config) -> Vec<Line> {
         Clause::Propose,
         format!("Promises for its ballot from {}", majority(config)),
         format!(
-            "Propose to all acceptors: for each database, the reported vote that was stored in \
-             the highest ballot, even an Abort, or {filler} if no promise reports one"
+            "For each database, propose to all acceptors the reported vote with the highest ballot, \
+             even if it is Abort. Propose {filler} for a database with no reported vote"
         ),
     )
     .to(&[Proposing])

@@ -198,8 +198,7 @@ fn ignoring(config: Config) -> Vec<Line> {
     };
     let stale = line(
         Clause::Stale,
-        "A reply to any request but the one that it awaits (each reply names its order, step and \
-         direction)",
+        "A reply’s order, step or direction is not that of the awaited request",
         "Ignore it",
     );
 

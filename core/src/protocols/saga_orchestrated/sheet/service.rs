@@ -106,10 +106,12 @@ fn repeating(config: Config) -> Vec<Line> {
     let repeat = match config.mistake {
         Some(Mistake::NoKeys) => "A repeat, unrecognised",
         Some(Mistake::NoDirectionInKey) => {
-            "A repeat of the request that it logged last (a key has the order and step)"
+            "The request that it logged last arrives again. Its key names the \
+             order and the step"
         }
         _ => {
-            "A repeat of the request that it logged last (a key has the order, step and direction)"
+            "The request that it logged last arrives again. Its key names the \
+             order, the step and the direction"
         }
     };
     let late_step =
@@ -155,10 +157,10 @@ fn working(config: Config) -> Vec<Line> {
     };
     let failure = match first_retriable(config) {
         Some(step) => format!(
-            "The work fails for now, or it would refuse an undo, or would refuse step {step} or \
-             later"
+            "The work hits a temporary error. Or the service would refuse what it must not: an undo, or step \
+             {step} or later"
         ),
-        None => "The work fails for now, or it would refuse an undo".into(),
+        None => "The work hits a temporary error, or the service would refuse an undo".into(),
     };
 
     let lines = [
@@ -171,6 +173,6 @@ fn working(config: Config) -> Vec<Line> {
         line(Clause::Queue, "Any request but an undo of the running step", queue),
         line(Clause::Fail, failure, "Change nothing, and reply “failed”"),
     ];
-    under_any(ALL, ", while it works on any order: no other rule takes a request")
+    under_any(ALL, ", while it is working on any order: only these rules handle a request")
         .has(lines.map(Line::rare))
 }
