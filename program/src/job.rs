@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Error, Language, Session, Task, rules::Marking};
 pub use crash_map::{CrashMapReply, CrashMapRequest, JsonJob};
 use task_run::TaskRun;
+pub(crate) use task_run::asked_property;
 pub use task_run::{CheckOutcome, CheckResult, TaskOutcome, TaskReport};
 pub use whole_runs::WholeRuns;
 

@@ -5,7 +5,7 @@
 //! drivers watch [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no
 //! verdict.
 
-use alloc::{string::String, sync::Arc, vec::Vec};
+use alloc::{format, string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
 use crate::{
@@ -65,9 +65,29 @@ enum Halt {
     NoReply,
 }
 
-const EFFECTS_AT_FIRST_BOOT: &str = "A process that boots with an empty log must not have effects, because it cannot \
-    tell its first start from a restart. Move the effects to the handler for `start`, and boot into a state that \
-    can be final: `not involved` or `decided abort`.";
+/// Returns the failure for the first effect that a boot with an empty log must not have. No timer runs
+/// yet, so `disarm` changes nothing, and is allowed.
+fn forbidden_at_first_boot(effects: &[Effect<Message, Record>]) -> Option<Failure> {
+    let (effect, does) = effects.iter().find_map(|effect| {
+        let does = match effect {
+            Effect::Disarm(_) => return None,
+            Effect::Send { .. } => "sends a message",
+            Effect::Force(_) => "calls `force`",
+            Effect::Append(_) => "calls `append`",
+            Effect::Perform(_) => "calls `perform`",
+            Effect::Arm(_) => "calls `arm`",
+            Effect::Note(_) => "reports an operation",
+        };
+        Some((effect, does))
+    })?;
+
+    let message = format!(
+        "This process {does} when it boots with an empty log. Such a boot must not have effects, because the process \
+         cannot tell its first start from a restart. Move the effects to the handler for `start`, and boot into a \
+         state that can be final: `not involved` or `decided abort`."
+    );
+    Some(Failure { line: effect.line(), message })
+}
 
 impl protocol::Machine for External {
     type Config = Config;
@@ -85,14 +105,10 @@ impl protocol::Machine for External {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
-            Ok(reply) if reply.effects.is_empty() => {
-                (node.state, node.line) = (Some(reply.state.clone()), reply.line);
-            }
-            Ok(reply) => {
-                let line = reply.effects.iter().find_map(Effect::line);
-                let failure = Failure { line, message: EFFECTS_AT_FIRST_BOOT.into() };
-                node.halt = Some(Halt::Broken(Arc::new(failure)));
-            }
+            Ok(reply) => match forbidden_at_first_boot(&reply.effects) {
+                Some(failure) => node.halt = Some(Halt::Broken(Arc::new(failure))),
+                None => (node.state, node.line) = (Some(reply.state.clone()), reply.line),
+            },
         }
         node
     }

@@ -243,8 +243,8 @@ impl HandlerChecks {
     ) -> Option<RunSearch> {
         let run = &grade.run.as_ref()?.scenario;
         let judged = JudgedRun::new(session, task, run)?;
-        let cause =
-            rules::cause_of_error(session, task, run).or_else(|| judged.cause(session, hinted));
+        let cause = rules::cause_of_error(session, task, run)
+            .or_else(|| judged.cause(session, hinted, &grade.because));
         let is_explained = cause.is_some();
 
         let (finding, link) = cause.or_else(|| judged.earliest(session))?;

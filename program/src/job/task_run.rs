@@ -146,8 +146,13 @@ impl CheckOutcome {
     /// saga also break S1, so there is none in that case, and the explanation chooses a more
     /// telling one.
     pub fn asked_property(&self) -> Option<&str> {
-        self.because.as_deref().filter(|it| *it != "S1")
+        self.because.as_deref().and_then(asked_property)
     }
+}
+
+/// See [`CheckOutcome::asked_property`].
+pub(crate) fn asked_property(because: &str) -> Option<&str> {
+    (because != "S1").then_some(because)
 }
 
 /// Whether a check of a task has passed.

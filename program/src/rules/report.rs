@@ -171,7 +171,7 @@ impl Writer<'_> {
                 let error: String = error.chars().take(MAX_ERROR).collect();
                 format!("raised the error “{}”", error.trim_end_matches('.'))
             }
-            None if effects.is_empty() => "sent and wrote nothing".into(),
+            None if effects.is_empty() => "sent no message and wrote no record".into(),
             None => listed(&effects, "and"),
         };
         let subject = handler.map_or_else(|| "its handler".into(), |it| format!("`{it}`"));

@@ -9,7 +9,8 @@ use coordinator_core::{
     job::{Grade, Mark},
     protocol::{FactValue, Note},
     scenario::{Draft, Link, Scenario},
-    simulate::{exchanges, recorded, simulate_prefix},
+    simulate::{exchanges, recorded, simulate, simulate_prefix},
+    story::Explanation,
     trace::Trace,
 };
 use serde_json::{Value, json};
@@ -22,6 +23,7 @@ use super::{
 };
 use crate::{
     BrokenRule, Session, Task,
+    job::asked_property,
     task::{Runs, checklist_of},
 };
 pub(crate) use search::RunSearch;
@@ -34,6 +36,8 @@ pub(crate) struct JudgedRun {
     processes: BTreeMap<String, (Watched, Vec<Step>)>,
     /// The breaches that are more than warnings, oldest first.
     offences: Vec<Offence>,
+    /// The cursor at which each reaction of any process begins.
+    starts: Vec<u32>,
 }
 
 /// A breach, and its place in a run.
@@ -52,13 +56,20 @@ impl JudgedRun {
             Draft { program: Some(session.program().clone()), ..run.draft() }.build().ok()?;
         let trace = simulate_prefix(&scenario, MAX_STEPS);
 
-        let mut judged = Self { task, scenario, processes: BTreeMap::new(), offences: Vec::new() };
+        let mut judged = Self {
+            task,
+            scenario,
+            processes: BTreeMap::new(),
+            offences: Vec::new(),
+            starts: Vec::new(),
+        };
         for (cursor, (request, reply)) in exchanges(&trace) {
             let [request, reply] =
                 [request, reply].map(|it| serde_json::from_str::<Value>(&it).unwrap_or_default());
             let name = request["node"].as_str()?;
 
             if cursor > 0 {
+                judged.starts.push(cursor);
                 let error = slip::error_of(session, &trace.setup, &request, &reply);
                 judged.judge(name, cursor, &request, error.unwrap_or(reply));
             } else if let Some(mut watched) = Watched::new(task, &trace.setup, name) {
@@ -91,17 +102,19 @@ impl JudgedRun {
     }
 
     /// Returns the breach that explains the run's failure: the first one in the `hinted` reactions,
-    /// or else the run's first, if all wrong reactions start by breaking the same rule.
+    /// or else the run's first, if all wrong reactions start by breaking the same rule. Among those,
+    /// a reaction that the run's explanation names comes first.
     pub(crate) fn cause(
         &self,
         session: &Session,
         hinted: &[(String, u32)],
+        because: &str,
     ) -> Option<(Finding, Link)> {
         let is_hinted = |offence: &Offence| {
             hinted.iter().any(|(name, cursor)| *name == offence.name && *cursor == offence.cursor)
         };
         if self.offences.iter().any(is_hinted) {
-            return self.first(session, is_hinted);
+            return self.first_named(session, because, is_hinted);
         }
 
         let rule = self.offences.first()?.breach.rule;
@@ -109,7 +122,32 @@ impl JudgedRun {
         if reactions.any(|offences| offences[0].breach.rule != rule) {
             return None;
         }
-        self.earliest(session)
+        self.first_named(session, because, |_| true)
+    }
+
+    /// Like [`Self::first`], but prefers a reaction that the explanation names. An earlier breach
+    /// may have done no harm.
+    fn first_named(
+        &self,
+        session: &Session,
+        because: &str,
+        is_wanted: impl Fn(&Offence) -> bool,
+    ) -> Option<(Finding, Link)> {
+        // An explanation replays the run several times.
+        if self.offences.iter().filter(|offence| is_wanted(offence)).count() < 2 {
+            return self.first(session, is_wanted);
+        }
+
+        let trace = simulate(&self.scenario);
+        let causes = Explanation::about(&trace, asked_property(because).as_slice()).cause;
+        let steps: Vec<_> = causes.iter().map(|cause| cause.step).collect();
+        // A cause has the last step of its reaction, which ends before the next reaction begins.
+        let is_named = |offence: &Offence| {
+            let next = self.starts.iter().find(|start| **start > offence.cursor);
+            let reaction = offence.cursor..next.copied().unwrap_or(offence.cursor + 1);
+            is_wanted(offence) && steps.iter().any(|step| reaction.contains(step))
+        };
+        self.first(session, is_named).or_else(|| self.first(session, &is_wanted))
     }
 
     /// Returns the first breach, and a link that opens the run at that reaction.

@@ -116,3 +116,33 @@ fn an_error_on_an_input_without_a_rule_breaks_the_closing_line() {
     let broken = broken_rule("raises", 2, &[strict]);
     assert!(broken["sentence"].as_str().unwrap().contains("without an error."), "{broken}");
 }
+
+#[test]
+fn a_boot_with_an_empty_log_may_disarm_and_any_other_effect_is_named() {
+    let boot = "        if not log:\n";
+    let booting = |name, call: &str| {
+        let edit = format!("{boot}            self.{call}\n");
+        solution(name, 13, &[(boot, &edit)]).run("check --task 13 --json")
+    };
+
+    booting("boot-disarms", "disarm(\"reply\")").exits(0);
+    for (call, named) in [
+        ("arm(\"reply\")", "calls `arm` when it boots with an empty log"),
+        ("disarm(\"reply\"); self.append(\"completed\")", "calls `append` when it boots"),
+    ] {
+        let report = booting("boot-acts", call).exits(1).json().to_string();
+        assert!(report.contains(named), "{call}: {report}");
+    }
+}
+
+#[test]
+fn the_marked_breach_is_the_one_that_the_explanation_names() {
+    // Ignoring a late DO comes first in the run, but only ignoring UNDO stalls the saga.
+    let busy = "        # A busy service ignores commands.";
+    let deaf = format!("        if self.state == \"RELEASED\":\n            return\n{busy}");
+    let project = solution("deaf-when-released", 15, &[(busy, &deaf)]);
+    let report = project.run("check --task 15 --json").exits(1).json();
+
+    let what = report["task"]["broken_rule"]["what"].as_str().unwrap();
+    assert!(what.contains(r#"received `{"type": "UNDO""#), "{what}");
+}

@@ -106,7 +106,11 @@ fn an_invalid_reply_violates_runs() {
             "{\"deep\": json.loads('[' * 20 + ']' * 20)}",
             "more than 16 levels deep",
         ),
-        (" if \"start\" in event else []", "", "boots with an empty log must not have effects"),
+        (
+            " if \"start\" in event else []",
+            "",
+            "when it boots with an empty log. Such a boot must not",
+        ),
         (start, "{\"arm\": \"nap\"}", "`awaits` has no entry for it"),
         (start, "{\"arm\": \"nap\", \"again\": 1}", "`again` is `1`; expected true or false"),
         (start, "{\"sleep\": 1}", "is not an effect"),
