@@ -6,6 +6,7 @@ import { launch } from '../tests/e2e/harness/browser.mjs';
 import { block, live } from '../tests/e2e/harness/learn.mjs';
 import { PATIENCE_MS, settled } from '../tests/e2e/harness/patience.mjs';
 import { button, crashMap, faultChips, outcome, stage } from '../tests/e2e/harness/play.mjs';
+import { checkSolution } from '../tests/e2e/harness/programs.mjs';
 import { serve } from '../tests/e2e/harness/server.mjs';
 import { DIST } from '../tests/e2e/harness/suite.mjs';
 import { checkFirstAttempt } from '../tests/e2e/harness/task-tutorial.mjs';
@@ -89,6 +90,15 @@ const SCENES = [
     viewport: { width: 1200, height: 800 },
     scale: 1.25,
     prepare: checkFirstAttempt,
+    crop: '.task-head, .task-pane',
+  },
+  {
+    name: 'folded',
+    document: 'tutorial-solve-a-task.md',
+    route: 'lab.html#/program/task/2/javascript',
+    viewport: { width: 1200, height: 800 },
+    scale: 1.25,
+    prepare: checkSolution,
     crop: '.task-head, .task-pane',
   },
   {

@@ -71,8 +71,8 @@ class Orchestrator extends Process {
 
   /** @param {string} src @param {Body} body */
   onMessage(src, { type, step }) {
-    //: in starter-4 | // TODO: after DONE, request the next step. After the last step, enter COMPLETED.
-    //: in starter-4 | // TODO: after REFUSED, undo the earlier steps, newest first. Then enter COMPENSATED.
+    //: in starter-4 | // TODO: the reply DONE is not handled.
+    //: in starter-4 | // TODO: the replies REFUSED and UNDONE are not handled.
     //: from answer-4
     if (step !== this.step) return; // a late reply to an earlier command
     if (this.state === 'EXECUTING' && type === 'DONE') this.execute(step + 1);
@@ -227,7 +227,7 @@ class Service extends Process {
 
   /** @param {string} work @param {string} outcome @param {number} step */
   onFinished(work, outcome, step) {
-    //: in starter-14 | // TODO: handle the outcome 'failed', and keep track of the state.
+    //: in starter-14 | // TODO: handle the outcome 'failed', keep track of the state, and let no crash lose a refusal.
     //: in starter-14 | if (work === 'compensate') {
     //: in starter-14 |   this.force('undid', { step });
     //: in starter-14 |   this.send(this.orchestrator, 'UNDONE', { step });

@@ -57,8 +57,8 @@ class Orchestrator(Process):
         self.execute(0)  #: from answer-4
 
     def on_message(self, src: str, body: Body) -> None:
-        #: in starter-4 | # TODO: after DONE, request the next step. After the last step, enter COMPLETED.
-        #: in starter-4 | # TODO: after REFUSED, undo the earlier steps, newest first. Then enter COMPENSATED.
+        #: in starter-4 | # TODO: the reply DONE is not handled.
+        #: in starter-4 | # TODO: the replies REFUSED and UNDONE are not handled.
         #: in starter-4 | pass
         #: from answer-4
         if body["step"] != self.step:
@@ -199,7 +199,7 @@ class Service(Process):
             self.resend(self.orchestrator, "CONFIRMED", step=step)
 
     def on_finished(self, work: str, outcome: str, step: int | None) -> None:
-        #: in starter-14 | # TODO: handle the outcome "failed", and keep track of the state.
+        #: in starter-14 | # TODO: handle the outcome "failed", keep track of the state, and let no crash lose a refusal.
         #: in starter-14 | if work == "compensate":
         #: in starter-14 |     self.force("undid", step=step)
         #: in starter-14 |     self.send(self.orchestrator, "UNDONE", step=step)

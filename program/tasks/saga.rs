@@ -136,8 +136,8 @@ impl Process for Orchestrator {
 
     //: in starter-4 | fn on_message(&mut self, cx: &mut Context, src: Node, message: Message) {
     fn on_message(&mut self, cx: &mut Context, _src: Node, message: Message) { //: from answer-4
-        //: in starter-4 | // TODO: after DONE, request the next step. After the last step, enter COMPLETED.
-        //: in starter-4 | // TODO: after REFUSED, undo the earlier steps, newest first. Then enter COMPENSATED.
+        //: in starter-4 | // TODO: the reply DONE is not handled.
+        //: in starter-4 | // TODO: the replies REFUSED and UNDONE are not handled.
         //: from answer-4
         match (message, self.state) {
             (Message::Done { step }, Phase::Executing) if step == self.step => {
@@ -292,7 +292,7 @@ impl Process for Service {
     }
 
     fn on_finished(&mut self, cx: &mut Context, work: Work, outcome: Outcome) {
-        //: in starter-14 | // TODO: handle `Outcome::Failed`, and keep track of the state.
+        //: in starter-14 | // TODO: handle `Outcome::Failed`, keep track of the state, and let no crash lose a refusal.
         match (work, outcome) {
             //: in starter-14 | (Work::Compensate(step), _) => {
             //: in starter-14 |     cx.force(Record::Undid { step });

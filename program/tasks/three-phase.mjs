@@ -53,12 +53,12 @@ class Coordinator extends Process {
   onMessage(src, { type }) {
     if (type === 'YES' && this.state === 'WAIT') {
       this.missing.delete(src);
-      //: in starter-3 | if (this.missing.size === 0) this.decide('COMMIT'); // Begin the PRE-COMMIT round instead.
+      //: in starter-3 | if (this.missing.size === 0) this.decide('COMMIT'); // No participant has been warned yet.
       if (this.missing.size === 0) this.beginRound('PRECOMMIT', 'PRE-COMMIT'); //: from answer-3
     } else if (type === 'NO' && this.state === 'WAIT') {
       this.decide('ABORT');
     } else if (type === 'ACK' && this.state === 'PRECOMMIT') {
-      //: in starter-3 | // Count the ACK, and commit after the last one.
+      //: in starter-3 | // ACK is not handled.
       this.missing.delete(src); //: from answer-3
       if (this.missing.size === 0) this.decide('COMMIT'); //: from answer-3
     } else if (type === 'DONE' && ['COMMIT', 'ABORT'].includes(this.state)) {
@@ -69,7 +69,7 @@ class Coordinator extends Process {
         this.state = 'END';
       }
     //: in starter-3 | } else if (type === 'INQUIRY' && this.state !== 'WAIT') {
-    //: in starter-3 |   // There is no decision in PRECOMMIT either.
+    //: in starter-3 |   // This also answers ABORT in PRECOMMIT.
     //: in answer-3 | } else if (type === 'INQUIRY' && !['WAIT', 'PRECOMMIT'].includes(this.state)) {
     //: before starter-6 |   this.send(src, this.state === 'COMMIT' ? 'COMMIT' : 'ABORT');
     } else if ((type === 'COMMIT' || type === 'ABORT') && ['WAIT', 'PRECOMMIT'].includes(this.state)) { //: from starter-6
@@ -80,9 +80,9 @@ class Coordinator extends Process {
   }
 
   onTimeout() {
-    //: in starter-3 | // In PRECOMMIT, commit without the missing ACKs.
+    //: in starter-3 | // A timeout in PRECOMMIT is not handled.
     //: in starter-6 | if (['WAIT', 'PRECOMMIT'].includes(this.state)) {
-    //: in starter-6 |   // Decide. The outcome depends on whether a vote or an ACK is missing.
+    //: in starter-6 |   // A missing vote and a missing ACK are not handled.
     //: in starter-6 | } else if (['COMMIT', 'ABORT'].includes(this.state)) {
     //: in starter-6 |   this.repeatDecision();
     //: in starter-6 | }
@@ -144,11 +144,11 @@ class Participant extends Process {
       this.state = 'COMMITTED';
     } else if (last === 'abort') {
       this.state = 'ABORTED';
-    //: in starter-3 | } else if (last === 'prepare') { // Recover from a pre-commit record too.
+    //: in starter-3 | } else if (last === 'prepare') { // A pre-commit record is not handled.
     //: in starter-3 |   this.state = 'READY';
     } else if (last === 'prepare' || last === 'pre-commit') { //: from answer-3
       //: in answer-3 | this.state = last === 'prepare' ? 'READY' : 'PRECOMMITTED';
-      //: in starter-6 | // Restarted in doubt: only ask for the outcome.
+      //: in starter-6 | // A restart in doubt is not handled.
       this.ask(); //: not starter-6
     }
   }
@@ -166,13 +166,13 @@ class Participant extends Process {
     } else if (type === 'VOTE-REQ' && ['UNKNOWN', 'ABORTED'].includes(this.state)) {
       this.send(src, 'NO');
     //: before starter-6 | } else if (type === 'PRE-COMMIT' && this.state === 'READY') {
-    //: in starter-3 |   // Log it, enter PRECOMMITTED and reply ACK.
+    //: in starter-3 |   // PRE-COMMIT is not handled.
     //: in answer-3 |   this.force('pre-commit');
     //: in answer-3 |   this.state = 'PRECOMMITTED';
     //: in answer-3 |   this.send(src, 'ACK');
     //: in answer-3 |   this.arm('silence');
     } else if (type === 'COMMIT' || type === 'ABORT') {
-      //: in starter-3 | if (['INITIAL', 'READY'].includes(this.state)) this.finish(type); // Also in PRECOMMITTED.
+      //: in starter-3 | if (['INITIAL', 'READY'].includes(this.state)) this.finish(type); // This ignores the state PRECOMMITTED.
       //: in answer-3 | if (['INITIAL', 'READY', 'PRECOMMITTED'].includes(this.state)) this.finish(type);
       //: before starter-6 | this.send(src, 'DONE');
       if (!(this.state in OUTCOMES)) this.finish(type); //: from starter-6
@@ -190,7 +190,7 @@ class Participant extends Process {
   //: from starter-6
   /** @param {string} src @param {string} type */
   onMessageInDoubt(src, type) {
-    //: in starter-6 | // Apply the view rule: `current` must be false if `src` has been replaced as leader.
+    //: in starter-6 | // This trusts every sender as its leader.
     //: in starter-6 | const current = true;
     // The view rule: ignore a leader that has been replaced. //: from starter-7
     const current = this.rank(src) >= this.rank(this.leader); //: from starter-7
@@ -225,16 +225,16 @@ class Participant extends Process {
 
   onTimeout() {
     //: before starter-6 | if (this.state === 'INITIAL') this.finish('ABORT');
-    //: in starter-3 | else if (this.state === 'READY') this.ask(); // Also in PRECOMMITTED.
+    //: in starter-3 | else if (this.state === 'READY') this.ask(); // This ignores the state PRECOMMITTED.
     //: in answer-3 | else if (['READY', 'PRECOMMITTED'].includes(this.state)) this.ask();
     //: from starter-6
     if (this.state === 'INITIAL') {
-      //: in starter-6 | // It has not voted, so it can decide alone.
+      //: in starter-6 | // A timeout before the vote is not handled.
       this.finish('ABORT'); //: from starter-7
     } else if (['READY', 'PRECOMMITTED'].includes(this.state)) {
       this.elect();
     } else if (['COLLECTING', 'SETTLING'].includes(this.state)) {
-      //: in starter-6 | // Carry on without the silent participants.
+      //: in starter-6 | // A timeout in a leader's round is not handled.
       this.endRound(); // the silent participants have crashed //: from starter-7
     } else if (this.state === 'ASKING') {
       this.ask();
@@ -260,8 +260,7 @@ class Participant extends Process {
 
   //: from starter-6
   elect() {
-    //: in starter-6 | // Follow the participant after `this.leader` if it comes before `this.me`.
-    //: in starter-6 | // Otherwise become the leader, and begin the COLLECTING round.
+    //: in starter-6 | // The leader has gone silent, and no successor is chosen.
     //: from starter-7
     const rank = this.rank(this.leader) + 1;
     if (rank < this.rank(this.me)) {
@@ -299,9 +298,8 @@ class Participant extends Process {
 
   //: from starter-6
   endRound() {
-    //: in starter-7 | // Every running participant has replied to this leader.
-    //: before answer-7 | // In COLLECTING, begin the SETTLING round if `this.committable`, and abort otherwise.
-    //: before answer-7 | // In SETTLING, commit.
+    //: in starter-7 | // All have replied to this leader, or its timer has fired.
+    //: before answer-7 | // Nothing follows the COLLECTING round or the SETTLING round.
     //: in starter-7 | this.ask(); // Replace this line, which only waits for someone else to decide.
     //: from answer-7
     if (this.state === 'SETTLING') this.finish('COMMIT');

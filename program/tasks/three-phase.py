@@ -49,11 +49,11 @@ class Coordinator(Process):
         if kind == "YES" and self.state == "WAIT":
             self.missing.discard(src)
             if not self.missing:
-                #: in starter-3 | self.decide("COMMIT")  # Begin the PRE-COMMIT round instead.
+                #: in starter-3 | self.decide("COMMIT")  # No participant has been warned yet.
                 self.begin_round("PRECOMMIT", "PRE-COMMIT")  #: from answer-3
         elif kind == "NO" and self.state == "WAIT":
             self.decide("ABORT")
-        #: in starter-3 | # Count each ACK in PRECOMMIT, and commit after the last one.
+        #: in starter-3 | # ACK is not handled.
         elif kind == "ACK" and self.state == "PRECOMMIT":  #: from answer-3
             self.missing.discard(src)  #: from answer-3
             if not self.missing:  #: from answer-3
@@ -65,7 +65,7 @@ class Coordinator(Process):
                 self.append("end")
                 self.state = "END"
         #: in starter-3 | elif kind == "INQUIRY" and self.state != "WAIT":
-        #: in starter-3 |     # There is no decision in PRECOMMIT either.
+        #: in starter-3 |     # This also answers ABORT in PRECOMMIT.
         #: in answer-3 | elif kind == "INQUIRY" and self.state not in ("WAIT", "PRECOMMIT"):
         #: before starter-6 |     self.send(src, "COMMIT" if self.state == "COMMIT" else "ABORT")
         #: from starter-6
@@ -75,9 +75,9 @@ class Coordinator(Process):
             self.send(src, self.state)
 
     def on_timeout(self, timer: str, again: bool) -> None:
-        #: in starter-3 | # In PRECOMMIT, commit without the missing ACKs.
+        #: in starter-3 | # A timeout in PRECOMMIT is not handled.
         #: in starter-6 | if self.state in ("WAIT", "PRECOMMIT"):
-        #: in starter-6 |     pass  # Decide. The outcome depends on whether a vote or an ACK is missing.
+        #: in starter-6 |     pass  # A missing vote and a missing ACK are not handled.
         if self.state == "WAIT":  #: not starter-6
             self.decide("ABORT")  #: not starter-6
         elif self.state == "PRECOMMIT":  #: not starter-3 starter-6
@@ -126,11 +126,11 @@ class Participant(Process):
             self.state = "COMMITTED"
         elif last == "abort":
             self.state = "ABORTED"
-        #: in starter-3 | elif last == "prepare":  # Recover from a pre-commit record too.
+        #: in starter-3 | elif last == "prepare":  # A pre-commit record is not handled.
         #: in starter-3 |     self.state = "READY"
         elif last in ("prepare", "pre-commit"):  #: from answer-3
             #: in answer-3 | self.state = "READY" if last == "prepare" else "PRECOMMITTED"
-            #: in starter-6 | pass  # Restarted in doubt: only ask for the outcome.
+            #: in starter-6 | pass  # A restart in doubt is not handled.
             self.ask()  #: not starter-6
 
     def on_start(self) -> None:
@@ -143,14 +143,14 @@ class Participant(Process):
             self.perform("prepare")
         elif kind == "VOTE-REQ" and self.state in ("UNKNOWN", "ABORTED"):
             self.send(src, "NO")
-        #: in starter-3 | # On PRE-COMMIT in READY, log it, enter PRECOMMITTED and reply ACK.
+        #: in starter-3 | # PRE-COMMIT is not handled.
         #: in answer-3 | elif kind == "PRE-COMMIT" and self.state == "READY":
         #: in answer-3 |     self.force("pre-commit")
         #: in answer-3 |     self.state = "PRECOMMITTED"
         #: in answer-3 |     self.send(src, "ACK")
         #: in answer-3 |     self.arm("silence")
         elif kind in ("COMMIT", "ABORT"):
-            #: in starter-3 | if self.state in ("INITIAL", "READY"):  # Also in PRECOMMITTED.
+            #: in starter-3 | if self.state in ("INITIAL", "READY"):  # This ignores the state PRECOMMITTED.
             #: in answer-3 | if self.state in ("INITIAL", "READY", "PRECOMMITTED"):
             if self.state not in OUTCOMES:  #: from starter-6
                 self.finish(kind)
@@ -168,7 +168,7 @@ class Participant(Process):
 
     #: from starter-6
     def on_message_in_doubt(self, src: str, kind: str) -> None:
-        #: in starter-6 | # Apply the view rule: `current` must be false if `src` has been replaced as leader.
+        #: in starter-6 | # This trusts every sender as its leader.
         #: in starter-6 | current = True
         # The view rule: ignore a leader that has been replaced.  #: from starter-7
         current = self.rank(src) >= self.rank(self.leader)  #: from starter-7
@@ -200,13 +200,13 @@ class Participant(Process):
 
     def on_timeout(self, timer: str, again: bool) -> None:
         if self.state == "INITIAL":
-            #: in starter-6 | pass  # It has not voted, so it can decide alone.
+            #: in starter-6 | pass  # A timeout before the vote is not handled.
             self.finish("ABORT")  #: not starter-6
-        #: in starter-3 | elif self.state == "READY":  # Also in PRECOMMITTED.
+        #: in starter-3 | elif self.state == "READY":  # This ignores the state PRECOMMITTED.
         elif self.state in ("READY", "PRECOMMITTED"):  #: from answer-3
             self.elect()  #: from starter-6
         elif self.state in ("COLLECTING", "SETTLING"):  #: from starter-6
-            #: in starter-6 | pass  # Carry on without the silent participants.
+            #: in starter-6 | pass  # A timeout in a leader's round is not handled.
             self.end_round()  # the silent participants have crashed  #: from starter-7
         elif self.state == "ASKING":  #: from starter-6
             self.ask()
@@ -228,8 +228,7 @@ class Participant(Process):
 
     #: from starter-6
     def elect(self) -> None:
-        #: in starter-6 | # Follow the participant after `self.leader` if it comes before `self.me`.
-        #: in starter-6 | # Otherwise become the leader, and begin the COLLECTING round.
+        #: in starter-6 | # The leader has gone silent, and no successor is chosen.
         #: in starter-6 | pass
         #: from starter-7
         rank = self.rank(self.leader) + 1
@@ -261,9 +260,8 @@ class Participant(Process):
 
     #: from starter-6
     def end_round(self) -> None:
-        #: in starter-7 | # Every running participant has replied to this leader.
-        #: before answer-7 | # In COLLECTING, begin the SETTLING round if `self.committable`, and abort otherwise.
-        #: before answer-7 | # In SETTLING, commit.
+        #: in starter-7 | # All have replied to this leader, or its timer has fired.
+        #: before answer-7 | # Nothing follows the COLLECTING round or the SETTLING round.
         #: in starter-6 | pass
         #: in starter-7 | self.ask()  # Replace this line, which only waits for someone else to decide.
         #: from answer-7

@@ -124,12 +124,12 @@ impl Process for Coordinator {
             (Message::Yes, Phase::Wait) => {
                 self.missing.remove(&src);
                 if self.missing.is_empty() {
-                    //: in starter-3 | self.decide(cx, Decision::Commit); // Begin the PRE-COMMIT round instead.
+                    //: in starter-3 | self.decide(cx, Decision::Commit); // No participant has been warned yet.
                     self.begin_round(cx, Phase::PreCommit, Message::PreCommit); //: from answer-3
                 }
             }
             (Message::No, Phase::Wait) => self.decide(cx, Decision::Abort),
-            //: in starter-3 | // Count each ACK in PRECOMMIT, and commit after the last one.
+            //: in starter-3 | // ACK is not handled.
             (Message::Ack, Phase::PreCommit) => { //: from answer-3
                 //: from answer-3
                 self.missing.remove(&src);
@@ -145,7 +145,7 @@ impl Process for Coordinator {
                     self.state = Phase::End;
                 }
             }
-            //: in starter-3 | // There is no decision in PRECOMMIT either.
+            //: in starter-3 | // This also answers ABORT in PRECOMMIT.
             //: in starter-3 | (Message::Inquiry, state) if state != Phase::Wait => cx.send(src, self.decision()),
             //: in answer-3 | (Message::Inquiry, state) if !matches!(state, Phase::Wait | Phase::PreCommit) => {
             //: in answer-3 |     cx.send(src, self.decision());
@@ -164,10 +164,10 @@ impl Process for Coordinator {
     fn on_timeout(&mut self, cx: &mut Context, _timer: Timer, _again: bool) {
         match self.state {
             //: in starter-6 | Phase::Wait | Phase::PreCommit => {
-            //: in starter-6 |     // Decide. The outcome depends on whether a vote or an ACK is missing.
+            //: in starter-6 |     // A missing vote and a missing ACK are not handled.
             //: in starter-6 | }
             Phase::Wait => self.decide(cx, Decision::Abort), //: not starter-6
-            //: in starter-3 | // In PRECOMMIT, commit without the missing ACKs.
+            //: in starter-3 | // A timeout in PRECOMMIT is not handled.
             // The silent participants have voted YES. //: not starter-3 starter-6
             Phase::PreCommit => self.decide(cx, Decision::Commit), //: not starter-3 starter-6
             Phase::Commit | Phase::Abort => self.repeat_decision(cx),
@@ -259,7 +259,7 @@ impl Process for Participant {
         match log.last() {
             Some(Record::Commit) => self.state = State::Committed,
             Some(Record::Abort) => self.state = State::Aborted,
-            //: in starter-3 | // Recover from a pre-commit record too.
+            //: in starter-3 | // A pre-commit record is not handled.
             //: before starter-6 | Some(Record::Prepare) => {
             //: before starter-6 |     self.state = State::Ready;
             //: before starter-6 |     ask(cx);
@@ -269,7 +269,7 @@ impl Process for Participant {
             //: in answer-3 |     ask(cx);
             //: in answer-3 | }
             //: in starter-6 | Some(Record::Prepare | Record::PreCommit) => {
-            //: in starter-6 |     // Restarted in doubt: only ask for the outcome.
+            //: in starter-6 |     // A restart in doubt is not handled.
             //: in starter-6 | }
             Some(Record::Prepare | Record::PreCommit) => self.ask(cx), //: from starter-7
             _ => {}
@@ -285,7 +285,7 @@ impl Process for Participant {
         match (message, self.state) {
             (Message::VoteReq, State::Initial) => cx.perform(Work::Prepare),
             (Message::VoteReq, State::Unknown | State::Aborted) => cx.send(src, Message::No),
-            //: in starter-3 | // On PRE-COMMIT in READY, log it, enter PRECOMMITTED and reply ACK.
+            //: in starter-3 | // PRE-COMMIT is not handled.
             //: in answer-3 | (Message::PreCommit, State::Ready) => {
             //: in answer-3 |     cx.force(Record::PreCommit);
             //: in answer-3 |     self.state = State::PreCommitted;
@@ -330,14 +330,14 @@ impl Process for Participant {
     fn on_timeout(&mut self, cx: &mut Context, _timer: Timer, _again: bool) {
         match self.state {
             //: in starter-6 | State::Initial => {
-            //: in starter-6 |     // It has not voted, so it can decide alone.
+            //: in starter-6 |     // A timeout before the vote is not handled.
             //: in starter-6 | }
             State::Initial => self.finish(cx, Decision::Abort), //: not starter-6
-            //: in starter-3 | State::Ready => ask(cx), // Also in PRECOMMITTED.
+            //: in starter-3 | State::Ready => ask(cx), // This ignores the state PRECOMMITTED.
             //: in answer-3 | State::Ready | State::PreCommitted => ask(cx),
             State::Ready | State::PreCommitted => self.elect(cx), //: from starter-6
             //: in starter-6 | State::Collecting | State::Settling => {
-            //: in starter-6 |     // Carry on without the silent participants.
+            //: in starter-6 |     // A timeout in a leader's round is not handled.
             //: in starter-6 | }
             // The silent participants have crashed. //: from starter-7
             State::Collecting | State::Settling => self.end_round(cx), //: from starter-7
@@ -361,7 +361,7 @@ impl Process for Participant {
 
 impl Participant {
     fn acknowledge(&mut self, cx: &mut Context, src: Node, decision: Decision) {
-        //: in starter-3 | // Also in PRECOMMITTED.
+        //: in starter-3 | // This ignores the state PRECOMMITTED.
         //: in starter-3 | if matches!(self.state, State::Initial | State::Ready) {
         //: in answer-3 | if matches!(self.state, State::Initial | State::Ready | State::PreCommitted) {
         if !matches!(self.state, State::Unknown | State::Committed | State::Aborted) { //: from starter-6
@@ -376,7 +376,7 @@ impl Participant {
 
     //: from starter-6
     fn on_message_in_doubt(&mut self, cx: &mut Context, src: Node, message: Message) {
-        //: in starter-6 | // Apply the view rule: `is_current` must be false if `src` has been replaced as leader.
+        //: in starter-6 | // This trusts every sender as its leader.
         //: in starter-6 | // Processes compare in the order C, p1, p2 and so on.
         //: in starter-6 | let is_current = true;
         // The view rule: ignore a leader that has been replaced. //: from starter-7
@@ -405,8 +405,7 @@ impl Participant {
 
     //: from starter-6
     fn elect(&mut self, cx: &mut Context) {
-        //: in starter-6 | // Follow the participant after `self.leader` if it comes before `cx.me()`.
-        //: in starter-6 | // Otherwise become the leader, and begin the COLLECTING round.
+        //: in starter-6 | // The leader has gone silent, and no successor is chosen.
         //: from starter-7
         let next = cx.participants().into_iter().find(|&node| node > self.leader);
         if let Some(next) = next.filter(|&next| next < cx.me()) {
@@ -444,9 +443,8 @@ impl Participant {
 
     //: from starter-6
     fn end_round(&mut self, cx: &mut Context) {
-        //: in starter-7 | // Every running participant has replied to this leader.
-        //: before answer-7 | // In COLLECTING, begin the SETTLING round if `self.committable`, and abort otherwise.
-        //: before answer-7 | // In SETTLING, commit.
+        //: in starter-7 | // All have replied to this leader, or its timer has fired.
+        //: before answer-7 | // Nothing follows the COLLECTING round or the SETTLING round.
         //: in starter-7 | self.ask(cx); // Replace this line, which only waits for someone else to decide.
         //: from answer-7
         if self.state == State::Settling {

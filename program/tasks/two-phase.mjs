@@ -27,7 +27,7 @@ class Coordinator extends Process {
   //: from starter-2
   /** @param {Body[]} log */
   onBoot(log) {
-    //: in starter-2 | // Restore the state from the log, and resend a decision that may not have arrived.
+    //: in starter-2 | // A restart is not handled: the log is ignored.
     //: from answer-2
     const last = log.at(-1)?.type;
     if (last === 'end') {
@@ -61,7 +61,7 @@ class Coordinator extends Process {
       //: in answer-1 | if (this.missing.size === 0) this.state = 'END';
       //: from starter-2
       if (this.missing.size === 0) {
-        //: in starter-2 | // Log that the transaction is finished, and stop the timer.
+        //: in starter-2 | // Neither the log nor the timer knows that the transaction is finished.
         this.disarm('replies'); //: from answer-2
         this.append('end'); //: from answer-2
         this.state = 'END';
@@ -69,12 +69,12 @@ class Coordinator extends Process {
     } else if (type === 'INQUIRY' && this.state !== 'WAIT') { //: from answer-2
       this.send(src, this.state === 'COMMIT' ? 'COMMIT' : 'ABORT'); //: from answer-2
     }
-    //: in starter-2 | // Answer INQUIRY, unless the votes are still being collected.
+    //: in starter-2 | // INQUIRY is not handled.
   }
 
   //: from starter-2
   onTimeout() {
-    //: in starter-2 | // Abort if a vote is missing. Resend the decision if an ACK is missing.
+    //: in starter-2 | // A missing vote and a missing ACK are not handled.
     if (this.state === 'WAIT') this.decide('ABORT'); //: from answer-2
     else if (['COMMIT', 'ABORT'].includes(this.state)) this.repeatDecision(); //: from answer-2
   }
@@ -87,7 +87,7 @@ class Coordinator extends Process {
   //: from answer-1
   /** @param {string} outcome */
   decide(outcome) {
-    //: in starter-2 | // Log the decision.
+    //: in starter-2 | // A crash would lose the decision.
     this.force(outcome.toLowerCase()); //: from answer-2
     this.beginRound(outcome, outcome);
   }
@@ -98,7 +98,7 @@ class Coordinator extends Process {
     this.state = state;
     this.missing = new Set(this.participants);
     this.send(this.participants, message);
-    //: in starter-2 | // Start the timer.
+    //: in starter-2 | // Nothing limits this wait.
     this.arm('replies'); //: from answer-2
   }
 
@@ -122,7 +122,7 @@ class Participant extends Process {
   //: from starter-2
   /** @param {Body[]} log */
   onBoot(log) {
-    //: in starter-2 | // Restore the state from the log. If it is READY, ask for the outcome.
+    //: in starter-2 | // A restart is not handled: the log is ignored.
     //: from answer-2
     const last = log.at(-1)?.type;
     if (last === 'commit') {
@@ -137,7 +137,7 @@ class Participant extends Process {
 
   onStart() {
     this.state = 'INITIAL';
-    //: in starter-2 | // Start the timer.
+    //: in starter-2 | // Nothing limits this wait.
     this.arm('silence'); //: from answer-2
   }
 
@@ -157,11 +157,11 @@ class Participant extends Process {
   onFinished(work, outcome) {
     if (this.state !== 'INITIAL') return; // aborted while preparing
     if (outcome === 'yes') {
-      //: in starter-2 | // Log the vote.
+      //: in starter-2 | // A crash would lose the vote.
       this.force('prepare'); //: from answer-2
       this.send(this.coordinator, 'YES');
       this.state = 'READY';
-      //: in starter-2 | // Restart the timer.
+      //: in starter-2 | // No timer is started for the outcome.
       this.arm('silence'); //: from answer-2
     } else {
       this.finish('ABORT');
@@ -171,7 +171,7 @@ class Participant extends Process {
 
   //: from starter-2
   onTimeout() {
-    //: in starter-2 | // Abort in INITIAL. In READY, ask for the outcome and restart the timer.
+    //: in starter-2 | // Silence is not handled, before the vote or after it.
     if (this.state === 'INITIAL') this.finish('ABORT'); //: from answer-2
     else if (this.state === 'READY') this.ask(); //: from answer-2
   }
@@ -189,7 +189,7 @@ class Participant extends Process {
 
   /** @param {string} outcome */
   finish(outcome) {
-    //: in starter-2 | // Stop the timer and log the outcome.
+    //: in starter-2 | // Neither the log nor the timer knows the outcome.
     this.disarm('silence'); //: from answer-2
     this.force(outcome.toLowerCase()); //: from answer-2
     this.state = outcome === 'COMMIT' ? 'COMMITTED' : 'ABORTED';

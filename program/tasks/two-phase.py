@@ -24,7 +24,7 @@ class Coordinator(Process):
 
     def on_boot(self, log: list[Body]) -> None:
         self.missing: set[str] = set()  # participants that have not replied yet
-        #: in starter-2 | # Restore the state from the log, and resend a decision that may not have arrived.
+        #: in starter-2 | # A restart is not handled: the log is ignored.
         #: from answer-2
         last = log[-1]["type"] if log else None
         if last == "end":
@@ -56,17 +56,17 @@ class Coordinator(Process):
             #: from answer-1
             self.missing.discard(src)
             if not self.missing:
-                #: in starter-2 | # Log that the transaction is finished, and stop the timer.
+                #: in starter-2 | # Neither the log nor the timer knows that the transaction is finished.
                 self.disarm("replies")  #: from answer-2
                 self.append("end")  #: from answer-2
                 self.state = "END"
-        #: in starter-2 | # Answer INQUIRY, unless the votes are still being collected.
+        #: in starter-2 | # INQUIRY is not handled.
         elif kind == "INQUIRY" and self.state != "WAIT":  #: from answer-2
             self.send(src, "COMMIT" if self.state == "COMMIT" else "ABORT")  #: from answer-2
 
     #: from starter-2
     def on_timeout(self, timer: str, again: bool) -> None:
-        #: in starter-2 | pass  # Abort if a vote is missing. Resend the decision if an ACK is missing.
+        #: in starter-2 | pass  # A missing vote and a missing ACK are not handled.
         #: from answer-2
         if self.state == "WAIT":
             self.decide("ABORT")
@@ -79,7 +79,7 @@ class Coordinator(Process):
 
     #: from answer-1
     def decide(self, outcome: str) -> None:
-        #: in starter-2 | # Log the decision.
+        #: in starter-2 | # A crash would lose the decision.
         self.force(outcome.lower())  #: from answer-2
         self.begin_round(outcome, outcome)
 
@@ -88,7 +88,7 @@ class Coordinator(Process):
         self.state = state
         self.missing = set(self.participants)
         self.send(self.participants, message)
-        #: in starter-2 | # Start the timer.
+        #: in starter-2 | # Nothing limits this wait.
         self.arm("replies")  #: from answer-2
 
     #: from answer-2
@@ -109,7 +109,7 @@ class Participant(Process):
 
     #: from starter-2
     def on_boot(self, log: list[Body]) -> None:
-        #: in starter-2 | pass  # Restore the state from the log. If it is READY, ask for the outcome.
+        #: in starter-2 | pass  # A restart is not handled: the log is ignored.
         #: from answer-2
         last = log[-1]["type"] if log else None
         if last == "commit":
@@ -122,7 +122,7 @@ class Participant(Process):
 
     def on_start(self) -> None:
         self.state = "INITIAL"
-        #: in starter-2 | # Start the timer.
+        #: in starter-2 | # Nothing limits this wait.
         self.arm("silence")  #: from answer-2
 
     def on_message(self, src: str, body: Body) -> None:
@@ -140,11 +140,11 @@ class Participant(Process):
         if self.state != "INITIAL":
             return  # aborted while preparing
         if outcome == "yes":
-            #: in starter-2 | # Log the vote.
+            #: in starter-2 | # A crash would lose the vote.
             self.force("prepare")  #: from answer-2
             self.send(self.coordinator, "YES")
             self.state = "READY"
-            #: in starter-2 | # Restart the timer.
+            #: in starter-2 | # No timer is started for the outcome.
             self.arm("silence")  #: from answer-2
         else:
             self.finish("ABORT")
@@ -152,7 +152,7 @@ class Participant(Process):
 
     #: from starter-2
     def on_timeout(self, timer: str, again: bool) -> None:
-        #: in starter-2 | pass  # Abort in INITIAL. In READY, ask for the outcome and restart the timer.
+        #: in starter-2 | pass  # Silence is not handled, before the vote or after it.
         #: from answer-2
         if self.state == "INITIAL":
             self.finish("ABORT")
@@ -169,7 +169,7 @@ class Participant(Process):
         self.arm("silence", again=True)
 
     def finish(self, outcome: str) -> None:
-        #: in starter-2 | # Stop the timer and log the outcome.
+        #: in starter-2 | # Neither the log nor the timer knows the outcome.
         self.disarm("silence")  #: from answer-2
         self.force(outcome.lower())  #: from answer-2
         self.state = "COMMITTED" if outcome == "COMMIT" else "ABORTED"

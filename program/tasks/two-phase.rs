@@ -100,7 +100,7 @@ impl Process for Coordinator {
 
     //: from starter-2
     fn on_boot(&mut self, cx: &mut Context, log: &[Record]) {
-        //: in starter-2 | // Restore the state from the log, and resend a decision that may not have arrived.
+        //: in starter-2 | // A restart is not handled: the log is ignored.
         //: from answer-2
         match log.last() {
             Some(Record::End) => self.state = Phase::End,
@@ -136,13 +136,13 @@ impl Process for Coordinator {
                 //: from answer-1
                 self.missing.remove(&src);
                 if self.missing.is_empty() {
-                    //: in starter-2 | // Log that the transaction is finished, and stop the timer.
+                    //: in starter-2 | // Neither the log nor the timer knows that the transaction is finished.
                     cx.disarm(Timer::Replies); //: from answer-2
                     cx.append(Record::End); //: from answer-2
                     self.state = Phase::End;
                 }
             }
-            //: in starter-2 | // Answer INQUIRY, unless the votes are still being collected.
+            //: in starter-2 | // INQUIRY is not handled.
             (Message::Inquiry, state) if state != Phase::Wait => cx.send(src, self.decision()), //: from answer-2
             _ => {}
         }
@@ -150,7 +150,7 @@ impl Process for Coordinator {
 
     //: from starter-2
     fn on_timeout(&mut self, cx: &mut Context, _timer: Timer, _again: bool) {
-        //: in starter-2 | // Abort if a vote is missing. Resend the decision if an ACK is missing.
+        //: in starter-2 | // A missing vote and a missing ACK are not handled.
         //: from answer-2
         match self.state {
             Phase::Wait => self.decide(cx, Decision::Abort),
@@ -168,7 +168,7 @@ impl Process for Coordinator {
 //: from answer-1
 impl Coordinator {
     fn decide(&mut self, cx: &mut Context, decision: Decision) {
-        //: in starter-2 | // Log the decision.
+        //: in starter-2 | // A crash would lose the decision.
         cx.force(record_of(decision)); //: from answer-2
         match decision {
             Decision::Commit => self.begin_round(cx, Phase::Commit, Message::Commit),
@@ -181,7 +181,7 @@ impl Coordinator {
         self.state = state;
         self.missing = cx.participants();
         cx.send(cx.participants(), message);
-        //: in starter-2 | // Start the timer.
+        //: in starter-2 | // Nothing limits this wait.
         cx.arm(Timer::Replies); //: from answer-2
     }
 
@@ -235,7 +235,7 @@ impl Process for Participant {
 
     //: from starter-2
     fn on_boot(&mut self, cx: &mut Context, log: &[Record]) {
-        //: in starter-2 | // Restore the state from the log. If it is READY, ask for the outcome.
+        //: in starter-2 | // A restart is not handled: the log is ignored.
         //: from answer-2
         match log.last() {
             Some(Record::Commit) => self.state = State::Committed,
@@ -251,7 +251,7 @@ impl Process for Participant {
     //: before starter-2 | fn on_start(&mut self, _cx: &mut Context) {
     fn on_start(&mut self, cx: &mut Context) { //: from starter-2
         self.state = State::Initial;
-        //: in starter-2 | // Start the timer.
+        //: in starter-2 | // Nothing limits this wait.
         cx.arm(Timer::Silence); //: from answer-2
     }
 
@@ -271,11 +271,11 @@ impl Process for Participant {
         }
 
         if outcome == Outcome::Yes {
-            //: in starter-2 | // Log the vote.
+            //: in starter-2 | // A crash would lose the vote.
             cx.force(Record::Prepare); //: from answer-2
             cx.send(cx.coordinator(), Message::Yes);
             self.state = State::Ready;
-            //: in starter-2 | // Restart the timer.
+            //: in starter-2 | // No timer is started for the outcome.
             cx.arm(Timer::Silence); //: from answer-2
         } else {
             //: before starter-2 | self.finish(Decision::Abort);
@@ -286,7 +286,7 @@ impl Process for Participant {
 
     //: from starter-2
     fn on_timeout(&mut self, cx: &mut Context, _timer: Timer, _again: bool) {
-        //: in starter-2 | // Abort in INITIAL. In READY, ask for the outcome and restart the timer.
+        //: in starter-2 | // Silence is not handled, before the vote or after it.
         //: from answer-2
         match self.state {
             State::Initial => self.finish(cx, Decision::Abort),
@@ -312,7 +312,7 @@ impl Participant {
 
     //: before starter-2 | fn finish(&mut self, decision: Decision) {
     fn finish(&mut self, cx: &mut Context, decision: Decision) { //: from starter-2
-        //: in starter-2 | // Stop the timer and log the outcome.
+        //: in starter-2 | // Neither the log nor the timer knows the outcome.
         cx.disarm(Timer::Silence); //: from answer-2
         cx.force(record_of(decision)); //: from answer-2
         self.state = match decision {

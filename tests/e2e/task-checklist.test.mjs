@@ -210,3 +210,49 @@ suite('the checklist of a task', (test) => {
     await button(reason(page), 'Watch it happen').waitFor();
   }, LAPTOP);
 });
+
+suite('the reactions of a checklist', (test) => {
+  const ownLines = (page) => page.locator('.checklist > div .task-line');
+  const folded = (page) => ownLines(page).getByText('Show the reaction');
+
+  test('are folded until a key opens one, or its rule is the first that is broken', async ({ page, open }) => {
+    await open(task(4));
+    const line = page.getByRole('button', { name: /It starts\s*: / });
+    await line.waitFor();
+    assert.deepEqual([await folded(page).count(), await line.getAttribute('aria-expanded')], [5, 'false']);
+    await assertAccessible(page);
+
+    await line.focus();
+    await page.keyboard.press('Enter');
+    await line.and(page.locator(':focus[aria-expanded=true]')).getByText('Enter EXECUTING').waitFor();
+
+    await checkSolution(page);
+    await reason(page).waitFor();
+    await page.locator('.task-line.is-open').getByText('Send DO for the next step').waitFor();
+    assert.equal(await folded(page).count(), 3);
+    await assertAccessible(page);
+  }, STILL);
+
+  test('all open after a pass', async ({ page, open }) => {
+    await open(task(4));
+    await setSource(page, taskSource(4, 'answer'));
+    await checkSolution(page);
+    await page.getByText(/^Pass/).first().waitFor();
+    assert.equal(await folded(page).count(), 0);
+  }, STILL);
+
+  test('stay open in every task after Show all, and are never folded in task 1', async ({ page, open }) => {
+    await open(task(1));
+    await ownLines(page).first().waitFor();
+    assert.deepEqual([await folded(page).count(), await button(page, 'Show all').count()], [0, 0]);
+
+    await open(task(2));
+    await button(page, 'Show all').tap();
+    await page.goto('about:blank');
+    await open(task(13));
+    await ownLines(page).getByText('Only restore COMPLETED or COMPENSATED').waitFor();
+
+    await button(page, 'Fold them again').tap();
+    await eventually(async () => assert.equal(await folded(page).count(), 5));
+  }, { ...STILL, ...PHONE });
+});

@@ -16,6 +16,10 @@ pub struct Checklist {
     /// The line that applies to every input of every role. It can be broken, but is never ticked
     /// or counted.
     pub closing: RuleLine,
+    /// The ids of the lines whose reactions the lesson teaches. The task's page hides those until
+    /// the learner asks for them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub folded: Vec<String>,
 }
 
 /// The required reaction of one role in one situation. In its texts, backticks enclose code.

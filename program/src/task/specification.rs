@@ -37,9 +37,12 @@ struct File {
     /// The ids of other inherited lines that no longer apply.
     #[serde(default)]
     drops: Vec<String>,
-    /// The ids of inherited lines that count as this task's own, so that they are not folded.
+    /// The ids of inherited lines that count as this task's own, so that they are listed first.
     #[serde(default)]
     repeats: Vec<String>,
+    /// See [`Checklist::folded`].
+    #[serde(default)]
+    folded: Vec<String>,
     context: String,
     /// The reaction of the closing line. The default is that of the first task in `inherits`.
     closing: Option<String>,
@@ -86,7 +89,8 @@ impl File {
 
         let closing =
             self.closing.map_or_else(|| parents[0].closing.clone(), |then| closing(task, then));
-        let checklist = Checklist { goal: self.goal, context: self.context, lines, closing };
+        let Self { goal, context, folded, .. } = self;
+        let checklist = Checklist { goal, context, lines, closing, folded };
         Specification { checklist, api: self.api }
     }
 }
@@ -127,7 +131,7 @@ pub(crate) fn checklist_of(task: u8) -> Option<&'static Checklist> {
 /// Returns the whole specification of a task of the course, in Markdown.
 pub(super) fn markdown(task: u8) -> Option<String> {
     let Specification { checklist, api } = SPECIFICATIONS.get(&task)?;
-    let Checklist { goal, context, lines, closing } = checklist;
+    let Checklist { goal, context, lines, closing, .. } = checklist;
     let mut text = format!("**Goal:** {goal}\n\n{context}");
 
     for group in lines.chunk_by(|a, b| (a.task, &a.heading) == (b.task, &b.heading)) {

@@ -4,6 +4,7 @@ mod broken_rule;
 mod check;
 mod checklist;
 mod comparison;
+mod folds;
 mod grading;
 mod inspector;
 mod jobs;

@@ -123,3 +123,29 @@ fn only_a_specification_of_the_course_has_a_checklist() {
     assert!(task.thorough().unwrap().checklist().is_some());
     assert_eq!(Task { specification: "Commit.".into(), ..task.clone() }.checklist(), None);
 }
+
+#[test]
+fn a_folded_reaction_hides_no_name() {
+    let words = |text: &str| -> BTreeSet<String> {
+        text.split(|c: char| !c.is_alphanumeric() && c != '-').map(String::from).collect()
+    };
+
+    for task in Task::all() {
+        let Specification { checklist, api } = &SPECIFICATIONS[&task.number];
+        assert_eq!(checklist.folded.is_empty(), [1, 5, 10, 15].contains(&task.number));
+        let events: Vec<_> = checklist.lines.iter().map(|line| &*line.when).collect();
+        let shown = words(&format!("{} {api} {}", checklist.context, events.join(" ")));
+
+        for id in &checklist.folded {
+            let line = checklist.lines.iter().find(|line| line.id == *id).expect("it is a line");
+            assert_eq!(line.task, task.number, "{id}");
+
+            let code: Vec<_> = line.then.split('`').skip(1).step_by(2).collect();
+            let is_capital = |word: &String| word.len() > 1 && *word == word.to_uppercase();
+            let mut names = words(&line.then).into_iter().filter(is_capital).collect::<Vec<_>>();
+            names.extend(words(&code.join(" ")));
+            names.retain(|name| !name.is_empty() && !shown.contains(name));
+            assert!(names.is_empty(), "task {} must list {names:?} for `{id}`", task.number);
+        }
+    }
+}

@@ -4,7 +4,9 @@ use coordinator_program::{Checklist, LineStatus, MarkedLine, RuleLine};
 use yew::prelude::*;
 
 use super::{
-    Store, broken_rule, on,
+    Store, broken_rule,
+    folds::Folds,
+    on,
     state::{Action, State},
     task_result::with_code,
 };
@@ -51,7 +53,13 @@ pub(super) fn count(state: &State) -> Html {
 }
 
 /// Renders the lines that `task` states, the inherited ones in a fold, and the closing sentence.
-pub(super) fn lines(state: &Store, task: u8, checklist: &Checklist, hints: &Html) -> Html {
+pub(super) fn lines(
+    state: &Store,
+    task: u8,
+    checklist: &Checklist,
+    folds: &Folds,
+    hints: &Html,
+) -> Html {
     let (own, inherited): (Vec<_>, Vec<_>) =
         checklist.lines.iter().partition(|line| line.task == task);
     let is_broken = |line: &RuleLine| has_status(state, line, LineStatus::Broken);
@@ -59,15 +67,16 @@ pub(super) fn lines(state: &Store, task: u8, checklist: &Checklist, hints: &Html
 
     html! {
         <>
-            { by_role(state, &own, hints) }
+            { folds.control() }
+            { by_role(state, &own, folds, hints) }
             if !inherited.is_empty() {
                 <details class="inherited-lines" open={inherited.iter().copied().any(is_broken)}>
                     <summary>{ inherited_summary(state, &inherited) }</summary>
-                    { by_role(state, &inherited, hints) }
+                    { by_role(state, &inherited, folds, hints) }
                 </details>
             }
             if is_broken(closing) {
-                <ul>{ row(state, closing, hints) }</ul>
+                <ul>{ row(state, closing, folds, hints) }</ul>
             } else {
                 <p class="closing-line">{ with_code(&closing.sentence()) }</p>
             }
@@ -99,20 +108,21 @@ fn inherited_summary(state: &State, lines: &[&RuleLine]) -> String {
     format!("{rules}: {}", counts.collect::<Vec<_>>().join(", "))
 }
 
-fn by_role(state: &Store, lines: &[&RuleLine], hints: &Html) -> Html {
+fn by_role(state: &Store, lines: &[&RuleLine], folds: &Folds, hints: &Html) -> Html {
     html! {
         for group in lines.chunk_by(|first, second| first.heading == second.heading) {
             <div>
                 <h3>{ &group[0].heading }</h3>
-                <ul>{ for group.iter().map(|line| row(state, line, hints)) }</ul>
+                <ul>{ for group.iter().map(|line| row(state, line, folds, hints)) }</ul>
                 { obstacles(state, group) }
             </div>
         }
     }
 }
 
-/// Renders a line. A broken one is a button that opens its reason.
-fn row(state: &Store, line: &RuleLine, hints: &Html) -> Html {
+/// Renders a line. A broken one is a button that opens its reason, and a folded one is a button
+/// that opens its reaction.
+fn row(state: &Store, line: &RuleLine, folds: &Folds, hints: &Html) -> Html {
     let mark = mark_of(state, line);
     let status = mark.map(|mark| mark.status);
     let has_passed = state.report().is_some_and(|report| report.passed());
@@ -123,32 +133,42 @@ fn row(state: &Store, line: &RuleLine, hints: &Html) -> Html {
         Some(_) => ("is-unreached", Icon::Open, "Not reached"),
         None => ("is-unchecked", Icon::Open, "Not checked yet"),
     };
+    let is_this = |other: &MarkedLine| other.line.id == line.id;
+    let is_open = state.open_line().is_some_and(is_this);
+    let fold = folds.is_open(line);
+    let is_folded = fold == Some(false) && !is_open;
+
     let text = html! {
         <>
             { symbol(shape, word, mark.is_some() && state.has_stale_marks()) }
             <span class="line-when">{ quoting(&line.when) }<span class="visually-hidden">{ ": " }</span></span>
             <span class="line-then">
-                { quoting(&line.then) }
+                if is_folded {
+                    <span class="line-fold">{ "Show the reaction" }</span>
+                } else {
+                    { quoting(&line.then) }
+                }
                 if let Some(needed) = mark.and_then(|mark| needed(state, mark)) {
                     <span class="line-waits">{ quoting(&format!(" ·\u{a0}right so far; needs “{needed}”")) }</span>
                 } else if status == Some(LineStatus::NotReached) {
                     <span class="line-waits" aria-hidden="true">{ " ·\u{a0}not\u{a0}reached" }</span>
                 }
-                if let Some(note) = &line.note {
+                if !is_folded && let Some(note) = &line.note {
                     { " " }<small>{ quoting(note) }</small>
                 }
             </span>
         </>
     };
 
-    let is_this = |other: &MarkedLine| other.line.id == line.id;
-    let is_open = state.open_line().is_some_and(is_this);
     let is_first = state.report().and_then(|report| report.first_line()).is_some_and(is_this);
     html! {
         <li class={classes!("task-line", class, is_open.then_some("is-open"))}>
             if status == Some(LineStatus::Broken) {
                 <button type="button" class="line-text" aria-expanded={is_open.to_string()}
                     onclick={opening(state, &line.id)}>{ text }</button>
+            } else if let Some(is_shown) = fold {
+                <button type="button" class="line-text" aria-expanded={is_shown.to_string()}
+                    onclick={folds.toggle(line)}>{ text }</button>
             } else {
                 <div class="line-text">{ text }</div>
             }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::{
     Store, broken_rule, checklist,
+    folds::use_folds,
     grading::own_baseline,
     jobs::Jobs,
     on,
@@ -43,6 +44,7 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
     let (revealed, reveal) = use_hints(failure.map(|it| (it.name.clone(), cause.cloned())));
     let hints = failure.map(|failure| hints(failure, revealed, reveal)).unwrap_or_default();
     use_result_in_view(state, revealed);
+    let folds = use_folds(state);
 
     // A control that opens a run is hidden with this tab, so the run takes over its focus.
     use_effect_with(state.tab, |tab| {
@@ -77,7 +79,7 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
                     <summary>{ "What is supplied, and what can fail" }</summary>
                     <div class="purpose">{ rich(&checklist.context) }</div>
                 </details>
-                { checklist::lines(state, task.number, checklist, &hints) }
+                { checklist::lines(state, task.number, checklist, &folds, &hints) }
             } else {
                 <div class="purpose">{ rich(task.parts().rules) }</div>
             }
