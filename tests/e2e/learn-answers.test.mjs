@@ -93,6 +93,9 @@ suite('a common mistake', (test) => {
     for (const name of ['m18-unknown-not-undone', 'checkout-no-lock']) {
       await open(`learn/mistakes/${name}.html`);
       const listings = page.locator('.code-fix pre');
+      assert.ok(await listings.last().isHidden());
+      await page.locator('summary', { hasText: 'Complete code' }).press('Enter');
+      await listings.last().waitFor();
       assert.deepEqual(await clipped(listings), []);
 
       const hangs = await listings.locator('code > *').evaluateAll(hangingIndents);

@@ -62,7 +62,7 @@ impl CodeFix {
         let tables = listing("sql", &self.tables, highlight::sql);
 
         Ok(format!(
-            r#"<figure class="code-fix"><div>{wrong}{right}</div>{also}{tables}<figcaption>The code uses Python’s <code>sqlite3</code>, in which <code>with db</code> is one transaction. Give each thread its own connection, and do not turn on autocommit. The SQL needs SQLite 3.35, and is also right in PostgreSQL at read committed.</figcaption></figure>"#
+            r#"<figure class="code-fix"><div>{wrong}{right}</div><details class="folded"><summary>Complete code</summary>{also}{tables}</details><figcaption>The code uses Python’s <code>sqlite3</code>, in which <code>with db</code> is one transaction. Give each thread its own connection, and do not turn on autocommit. The SQL needs SQLite 3.35, and is also right in PostgreSQL at read committed. In PostgreSQL’s driver psycopg 3, <code>with db</code> also closes the connection, so write <code>with db.transaction()</code> instead, and <code>%s</code> for <code>?</code>.</figcaption></figure>"#
         ))
     }
 }

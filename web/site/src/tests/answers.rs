@@ -76,6 +76,20 @@ fn code_has_its_differing_lines_marked_and_must_be_short() {
 }
 
 #[test]
+fn supporting_code_and_tables_are_folded_but_the_versions_and_the_caption_are_not() {
+    let block = "tables = 'holds'\nalso = 'finish'\n\
+        wrong = { code = 'oversell', result = '' }\nright = { code = 'reserve', result = '' }";
+    let html = toml::from_str::<code_fix::CodeFix>(block).expect("valid").html().expect("short");
+
+    let start = r#"<details class="folded"><summary>Complete code</summary>"#;
+    let (above, rest) = html.split_once(start).expect("a closed fold");
+    let (folded, below) = rest.split_once("</details>").expect("the fold ends");
+    assert!(above.contains("oversell") && above.contains("reserve"), "{above}");
+    assert!(folded.contains("finish") && folded.contains("holds"), "{folded}");
+    assert!(below.starts_with("<figcaption>") && below.contains("psycopg"), "{below}");
+}
+
+#[test]
 fn a_listed_question_folds_its_short_answer_and_links_to_the_tasks_that_build_it() {
     let html = html::list(Kind::Interview, &SITE.0.pages, "");
     let fold = |slug: &str| {
