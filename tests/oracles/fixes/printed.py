@@ -34,7 +34,8 @@ class Page:
         )
         self.tables = shared["tables"]
         self.wrong = functions(wrong["code"])
-        self.right = functions(right["code"] + shared.get("also", ""))
+        self.right_code = right["code"] + shared.get("also", "")
+        self.right = functions(self.right_code)
 
 
 def functions(code):

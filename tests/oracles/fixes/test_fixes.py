@@ -173,10 +173,10 @@ class FalselySoldOut(Case):
     rows = "INSERT INTO goods (id, stock) VALUES (7, 1);"
 
     def reserve(self, order):
-        return self.page.right["reserve"], order, 7
+        return self.page.right["reserve"], f"order {order}", 7
 
     def finish(self, order, is_sold):
-        return self.page.right["finish"], order, 7, is_sold
+        return self.page.right["finish"], f"order {order}", 7, is_sold
 
     def shelf(self):
         return self.select("SELECT stock, pending FROM goods")[0]
@@ -184,7 +184,7 @@ class FalselySoldOut(Case):
     def test_only_the_wrong_version_refuses_an_item_that_may_come_back(self):
         for version, reply in [(self.page.wrong, "refused"), (self.page.right, "busy")]:
             self.reset()
-            self.assertEqual([self.call(version["reserve"], order, 7) for order in (1, 2)], ["done", reply])
+            self.assertEqual([self.call(version["reserve"], key, 7) for key in "ab"], ["done", reply])
 
     def test_a_reservation_and_a_busy_reply_survive_a_crash_and_a_repeat(self):
         for _ in self.crashes(*self.reserve(1)):

@@ -1,6 +1,8 @@
 """The right code of the five common mistakes, with declined, changed and late requests on one connection."""
 
-from printed import SOCKET, Page, Service
+import unittest
+
+from printed import SOCKET, Page, Service, functions, run_script
 
 ORDER, EMPTY_CARD, GOOD_CARD, PRICE = 42, 1, 2, 30
 RETRIED, TIMED_OUT = Page("m14-refunded-twice"), Page("m18-unknown-not-undone")
@@ -77,11 +79,11 @@ class Reserving(Service):
     page = Page("checkout-no-lock")
     rows = "INSERT INTO goods (id, stock) VALUES (7, 1), (8, 0);"
 
-    def reserve(self, order, item=7):
-        return self.use(self.page.right["reserve"], order, item)
+    def reserve(self, order, item=7, attempt=1):
+        return self.use(self.page.right["reserve"], f"{order}:{attempt}", item)
 
-    def finish(self, order, is_sold, item=7):
-        return self.use(self.page.right["finish"], order, item, is_sold)
+    def finish(self, order, is_sold, item=7, attempt=1):
+        return self.use(self.page.right["finish"], f"{order}:{attempt}", item, is_sold)
 
     def shelf(self):
         return self.select("SELECT stock, pending FROM goods WHERE id = 7")[0]
@@ -104,6 +106,35 @@ class Reserving(Service):
         self.assertEqual([self.reserve(order) for order in (1, 2)], ["done", "busy"])
         self.finish(1, False)
         self.assertEqual(self.reserve(2), "done")
+
+    def test_only_a_new_key_reserves_a_restocked_item(self):
+        self.assertEqual(self.reserve(1, 8), "refused")
+        self.use(run_script, "UPDATE goods SET stock = 50 WHERE id = 8")
+        self.assertEqual([self.reserve(1, 8, attempt) for attempt in (1, 2, 1, 2)], ["refused", "done"] * 2)
+        self.assertEqual(self.select("SELECT stock, pending FROM goods WHERE id = 8"), [(50, 1)])
+
+    def test_a_new_key_reserves_after_a_release_and_the_old_key_changes_nothing(self):
+        self.reserve(1)
+        # A job that releases expired reservations knows only what `holds` stores.
+        [hold] = self.select("SELECT key, item FROM holds")
+        self.assertEqual(self.use(self.page.right["finish"], *hold, False), "done")
+        self.assertEqual((self.reserve(1), self.shelf()), ("refused", (1, 0)))
+
+        self.assertEqual(self.reserve(1, attempt=2), "done")
+        late = [self.reserve(1), self.finish(1, False), self.finish(1, True)]
+        self.assertEqual((late, self.shelf()), (["refused", "done", "refused"], (1, 1)))
+        self.assertEqual((self.finish(1, True, attempt=2), self.shelf()), ("done", (0, 0)))
+
+    @unittest.skipUnless(SOCKET, "psycopg needs PostgreSQL")
+    def test_the_changes_that_the_page_lists_for_psycopg_suffice(self):
+        code = self.page.right_code.replace("?", "%s").replace("with db:", "with db.transaction():")
+        code = code.replace("db.rollback()", "raise psycopg.Rollback").replace('return "busy"', "")
+        code = code.replace("def has_stock", '    return "busy"\n\ndef has_stock')
+        ported, db = functions("import psycopg\n" + code), self.db.connection
+
+        self.assertEqual([ported["reserve"](db, key, 7) for key in "ab"], ["done", "busy"])
+        self.assertEqual((ported["finish"](db, "a", 7, False), self.shelf()), ("done", (1, 0)))
+        self.assertEqual((ported["reserve"](db, "b", 7), self.shelf()), ("done", (1, 1)))
 
 
 class PickyBroker:
