@@ -18,6 +18,7 @@ use crate::{
     proof::Proof,
     quotations,
     references::{References, playing_if_watched},
+    review::Optional,
     static_block,
 };
 pub(crate) use text::{escaped, slug};
@@ -50,8 +51,8 @@ pub(crate) struct Body {
     pub(crate) reasons: BTreeMap<usize, Vec<String>>,
     /// The lines of the proofs that show their claim instead of a question.
     pub(crate) stated: Vec<usize>,
-    /// The name of the lesson that each optional exercise repeats, by the line of its block.
-    pub(crate) reviews: BTreeMap<usize, String>,
+    /// The exercises that progress leaves out, by the lines of their blocks.
+    pub(crate) optional: BTreeMap<usize, Optional>,
 }
 
 /// A heading and its anchor id.
@@ -212,8 +213,9 @@ impl<'a> Reader<'a> {
                     self.body.reasons.insert(line, reasons);
                     self.complaints.extend(complaints);
                 }
-                if toml::from_str::<Proof>(text).is_ok_and(|proof| proof.stated) {
-                    self.body.stated.push(line);
+                if let Ok(proof) = toml::from_str::<Proof>(text) {
+                    self.body.stated.extend(proof.stated.then_some(line));
+                    self.body.optional.extend(proof.optional.then_some((line, Optional::Extra)));
                 }
 
                 self.body.pieces.push(Piece::Block(Box::new(block), line));

@@ -6,7 +6,7 @@ mod blocks;
 mod comparison;
 pub(crate) mod course;
 pub(crate) mod glossary;
-mod interview;
+pub(crate) mod interview;
 mod layout;
 mod lists;
 pub(crate) mod manual;
@@ -160,7 +160,7 @@ pub(crate) fn page(
                 let (place, figures) = (*place, &mut *figures);
                 let is_opening = is_lesson && index == 1 && !body.pieces[0].has_heading();
                 let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
-                let repeats = body.reviews.get(line);
+                let is_optional = body.optional.contains_key(line);
                 let writer = blocks::Writer {
                     page,
                     line: *line,
@@ -169,12 +169,12 @@ pub(crate) fn page(
                     is_in_section: main.contains("<h2"),
                     reasons,
                     is_stated: body.stated.contains(line),
-                    repeats,
+                    is_optional,
                     references,
                     figures,
                 };
 
-                let is_numbered = is_lesson && repeats.is_none();
+                let is_numbered = is_lesson && !is_optional;
                 exercises += usize::from(is_numbered && blocks::exercise(block).is_some());
                 let html = writer.block(block, is_numbered.then_some(exercises));
                 append_block(&mut main, &html, body, index);
@@ -200,16 +200,16 @@ pub(crate) fn page(
 
 /// Appends the HTML of the block at `index`, in a fold if it needs one.
 fn append_block(main: &mut String, html: &str, body: &Body, index: usize) {
-    let repeated = |index: usize| match &body.pieces[index] {
-        Piece::Block(_, line) => body.reviews.get(line),
+    let optional = |index: usize| match &body.pieces[index] {
+        Piece::Block(_, line) => body.optional.get(line),
         Piece::Html(_) => None,
     };
 
-    if let Some(lesson) = repeated(index) {
-        *main += &layout::review(html, lesson);
+    if let Some(reason) = optional(index) {
+        *main += &layout::review(html, reason);
     } else if !fairness::is_folded(body, index) {
         *main += html;
-    } else if repeated(index - 1).is_some() {
+    } else if optional(index - 1).is_some() {
         layout::add_to_review(main, &layout::spoiler(html));
     } else {
         *main += &layout::spoiler(html);

@@ -36,6 +36,7 @@ mod static_block;
 mod tests;
 mod tool_pages;
 mod verify;
+mod why;
 
 use std::{
     env, fs,

@@ -3,7 +3,7 @@
 use coordinator_learn::blocks::Prove;
 use serde::Deserialize;
 
-/// A [`Prove`] that can be stated instead of asked, which the released type has no field for.
+/// A [`Prove`] that can be stated or optional, which the released type has no fields for.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Proof {
@@ -16,6 +16,9 @@ pub(crate) struct Proof {
     /// answer.
     #[serde(default)]
     pub(crate) stated: bool,
+    /// Whether the proof is folded, and does not count towards finishing its task.
+    #[serde(default)]
+    pub(crate) optional: bool,
 }
 
 impl From<Proof> for Prove {

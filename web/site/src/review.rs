@@ -14,6 +14,15 @@ use crate::{
     page::Page,
 };
 
+/// Why an exercise does not count towards finishing its lesson.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Optional {
+    /// The exercise repeats an exercise of the lesson with this name.
+    Repeats(String),
+    /// The block has `optional = true`.
+    Extra,
+}
+
 /// What an exercise asks about its run, apart from the wording.
 #[derive(PartialEq)]
 enum Question {
@@ -25,7 +34,7 @@ enum Question {
     Prove(SearchSettings),
 }
 
-/// Fills in [`Body::reviews`] for every lesson.
+/// Adds the repeated exercises of every lesson to [`Body::optional`].
 pub(crate) fn mark(pages: &mut [(Page, Body)]) {
     let mut lessons: Vec<_> =
         pages.iter_mut().filter(|(page, _)| course::is_lesson(page)).collect();
@@ -34,17 +43,20 @@ pub(crate) fn mark(pages: &mut [(Page, Body)]) {
     let mut asked: Vec<((Draft, Question), String)> = Vec::new();
     for (page, body) in lessons {
         let exercises = body.pieces.iter().filter_map(|piece| match piece {
+            // A learner may have skipped an extra search, so no later exercise repeats it.
+            Piece::Block(_, line) if body.optional.contains_key(line) => None,
             Piece::Block(block, line) => Some((subject(block)?, *line)),
             Piece::Html(_) => None,
         });
+        let exercises: Vec<_> = exercises.collect();
 
-        for (index, (subject, line)) in exercises.enumerate() {
+        for (index, (subject, line)) in exercises.into_iter().enumerate() {
             match asked.iter().find(|(earlier, _)| *earlier == subject) {
                 None => asked.push((subject, name(page))),
                 // The text of a lesson builds on its first exercise.
                 Some(_) if index == 0 => {}
                 Some((_, lesson)) => {
-                    body.reviews.insert(line, lesson.clone());
+                    body.optional.insert(line, Optional::Repeats(lesson.clone()));
                 }
             }
         }

@@ -10,13 +10,14 @@ use crate::{
     page::Page,
     references::References,
     rules::{Rules, States},
+    why::{self, Why},
 };
 
 const ORDER: &str = "order";
 const RULES: &str = "rules";
 const STATES: &str = "states";
 /// The fence names.
-pub(crate) const NAMES: [&str; 5] = [code_fix::NAME, "crash-map", ORDER, RULES, STATES];
+pub(crate) const NAMES: [&str; 6] = [code_fix::NAME, "crash-map", ORDER, RULES, STATES, why::NAME];
 
 /// Renders the block `name`, whose fence is on `line`. An invalid block renders as nothing.
 pub(crate) fn html(
@@ -38,6 +39,8 @@ pub(crate) fn html(
         toml::from_str::<Rules>(text).map(|rules| rules.html(references))
     } else if name == code_fix::NAME {
         toml::from_str::<CodeFix>(text).map(|fix| fix.html())
+    } else if name == why::NAME {
+        toml::from_str::<Why>(text).map(|why| why.html(caption, references))
     } else if name == STATES {
         toml::from_str::<States>(text).map(|it| it.html(&caption(&it.caption), references))
     } else {

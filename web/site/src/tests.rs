@@ -18,6 +18,7 @@ mod rules;
 mod scope;
 mod search;
 mod twins;
+mod why;
 
 /// The folder of the project.
 fn project() -> PathBuf {

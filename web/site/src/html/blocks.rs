@@ -34,8 +34,8 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) reasons: &'a [String],
     /// For a proof, whether its claim is shown instead of a question.
     pub(super) is_stated: bool,
-    /// For an optional exercise, the name of the lesson that it repeats.
-    pub(super) repeats: Option<&'a String>,
+    /// For an exercise, whether progress leaves it out.
+    pub(super) is_optional: bool,
     pub(super) references: &'a References<'a>,
     pub(super) figures: &'b mut Figures,
 }
@@ -89,7 +89,7 @@ impl Writer<'_, '_> {
             None => label.into(),
         });
         let role = match (&title, number) {
-            _ if self.repeats.is_some() => String::new(),
+            _ if self.is_optional => String::new(),
             (Some(title), Some(_)) => format!(r#" data-exercise="{title}" data-folds"#),
             (Some(title), None) => format!(r#" data-exercise="{title}""#),
             (None, _) if self.is_opening => " data-opening".into(),

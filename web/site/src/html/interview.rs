@@ -77,6 +77,16 @@ pub(super) fn question(page: &Page, body: &Body, pages: &[(Page, Body)]) -> Stri
     )
 }
 
+/// Renders a question outside the list, so without the drill's attributes. `question` and `answer`
+/// are HTML, and `url` is the page of the full answer.
+pub(crate) fn fold(class: &str, question: &str, answer: &str, url: Option<&str>) -> String {
+    let link = |url| format!(r#"<p><a href="{url}#answer">Full answer</a></p>"#);
+    let link = url.map(link).unwrap_or_default();
+    format!(
+        r#"<details class="{class}"><summary>{question}</summary><p>{answer}</p>{link}</details>"#
+    )
+}
+
 /// Renders the overview. The drill reads its questions from the hidden links in `path-questions`,
 /// which have the URLs of the full list.
 pub(super) fn path(pages: &[(Page, Body)]) -> String {
@@ -84,16 +94,13 @@ pub(super) fn path(pages: &[(Page, Body)]) -> String {
     let [questions @ .., design, sheet] = &path.stops[..] else { return String::new() };
     let url = |stop: &Stop| format!("{TO_LEARN}{}", path.address(stop.slug));
     // The full list repeats these questions, so only it has their ids and the drill's attributes.
-    let fold = |stop: &Stop| {
+    let question = |stop: &Stop| {
         let (page, _) = pages.iter().find(|(page, _)| stop.is(page))?;
         let (title, summary) = (escaped(&page.front.title), escaped(&page.front.summary));
-        Some(format!(
-            r#"<details class="folded"><summary>{title}</summary><p>{summary}</p><p><a href="{}#answer">Full answer</a></p></details>"#,
-            url(stop)
-        ))
+        Some(fold("folded", &title, &summary, Some(&url(stop))))
     };
 
-    let folds = items(questions.iter().filter_map(fold));
+    let folds = items(questions.iter().filter_map(question));
     let for_drill =
         items(questions.iter().map(|stop| format!(r#"<a href="{}.html"></a>"#, stop.slug)));
     let count = questions.len();

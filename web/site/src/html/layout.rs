@@ -6,6 +6,7 @@ use crate::{
     catalogue,
     page::{Kind, Page},
     paths,
+    review::Optional,
 };
 
 const FOLDED: &str = r#"<details class="folded">"#;
@@ -66,11 +67,15 @@ pub(super) fn spoiler(figure: &str) -> String {
     )
 }
 
-/// Folds an exercise that repeats one of an earlier `lesson`.
-pub(super) fn review(exercise: &str, lesson: &str) -> String {
+/// Folds an optional exercise.
+pub(super) fn review(exercise: &str, reason: &Optional) -> String {
+    let (title, note) = match reason {
+        Optional::Repeats(lesson) => ("Review", format!("repeats an exercise of {lesson}")),
+        Optional::Extra => ("Extra search", "does not count towards this task".into()),
+    };
     format!(
-        r#"<details class="review"><summary>Review <span class="may">Optional: repeats an exercise of {}</span></summary>{exercise}</details>"#,
-        escaped(lesson)
+        r#"<details class="review"><summary>{title} <span class="may">Optional: {}</span></summary>{exercise}</details>"#,
+        escaped(&note)
     )
 }
 

@@ -23,7 +23,7 @@ pub(crate) fn exercises(body: &Body) -> String {
         let name = blocks::name(block);
         let place = places.entry(name).or_default();
         *place += 1;
-        if blocks::exercise(block).is_some() && !body.reviews.contains_key(line) {
+        if blocks::exercise(block).is_some() && !body.optional.contains_key(line) {
             ids.push(format!("{name}-{place}"));
         }
     }

@@ -4,6 +4,7 @@ use std::iter;
 
 use super::*;
 use crate::paths::Path;
+use crate::review::Optional;
 
 /// Returns the URL, relative to Learn, of the last link whose text starts with `text`.
 fn target(html: &str, text: &str) -> Option<String> {
@@ -85,7 +86,7 @@ fn a_learner_who_skips_ahead_needs_none_of_the_skipped_lessons() {
 
             for (page, body) in lessons().filter(|(page, _)| number(page) >= to) {
                 let relies = page.front.needs.iter().any(|needed| skipped.is_called(needed))
-                    || body.reviews.values().any(|lesson| *lesson == name)
+                    || body.optional.values().any(|it| *it == Optional::Repeats(name.clone()))
                     || page.text.to_lowercase().contains(&name)
                     || links.iter().any(|link| page.text.contains(link));
                 assert!(!relies, "{} relies on {}", page.slug, skipped.slug);

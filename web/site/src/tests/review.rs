@@ -1,8 +1,9 @@
-//! Tests that repeated exercises are folded as Review, and do not count as progress.
+//! Tests that repeated exercises and extra searches are folded, and do not count as progress.
 
-use coordinator_learn::{course::Tally, progress::Record};
+use coordinator_learn::{blocks::Prove, course::Tally, progress::Record};
 
 use super::*;
+use crate::review::Optional;
 
 fn lesson(slug: &str) -> &'static (Page, Body) {
     SITE.0.pages.iter().find(|(page, _)| page.kind == Kind::Task && page.slug == slug).expect(slug)
@@ -41,6 +42,40 @@ fn a_repeat_is_found_in_any_spelling_unless_it_opens_its_lesson() {
 }
 
 #[test]
+fn an_extra_search_is_not_required_and_makes_no_later_search_a_review() {
+    let required_proof = proof("2pc-commit", "crashes=1&goal=blocked");
+    let extra = required_proof.replace("finds", "optional = true\nfinds");
+    let opening = proof("2pc-commit", "crashes=2&goal=blocked");
+    assert_eq!(required(&[extra, opening + &required_proof]), ["", "prove-1 prove-2"]);
+}
+
+/// The labels suggest the answer yes if they show a change or a mistake, and no otherwise.
+#[test]
+fn the_labels_of_an_extra_search_do_not_predict_its_answer() {
+    let mut counts = BTreeMap::<(bool, bool), usize>::new();
+    for (_, body) in &SITE.0.pages {
+        for piece in &body.pieces {
+            let Piece::Block(block, line) = piece else { continue };
+            let (Block::Prove(prove), Some(Optional::Extra)) = (&**block, body.optional.get(line))
+            else {
+                continue;
+            };
+
+            let scenario = coordinator_learn::run::read(&prove.run).expect("the run is valid");
+            let query = prove.settings().expect("the query is valid").of(scenario);
+            let is_changed = Prove::assumptions(&query)
+                .iter()
+                .any(|(label, value)| *label == "Change" || value.contains("mistake"));
+            *counts.entry((is_changed, prove.finds)).or_default() += 1;
+        }
+    }
+
+    // With all four combinations, reversing the suggestion does not work either.
+    assert_eq!(counts.len(), 4, "{counts:?}");
+    assert!(counts[&(true, false)] + counts[&(false, true)] >= 11, "{counts:?}");
+}
+
+#[test]
 fn the_comparison_of_2pc_and_3pc_requires_only_its_opening_and_its_new_exercises() {
     let exercises = html::exercises(&lesson("two-or-three-phases").1);
     let mut required: Vec<&str> = exercises.split(' ').collect();
@@ -58,7 +93,9 @@ fn a_review_keeps_its_anchor_in_a_fold_and_takes_no_number() {
 
     let fold = r#"task 1</span></summary><section class="block predict" id="predict-1""#;
     assert!(html.contains(fold));
-    assert_eq!(html.matches(r#"<details class="review">"#).count(), 7);
+    assert_eq!(html.matches(r#"<details class="review"><summary>Review "#).count(), 7);
+    let extra = r#"Extra search <span class="may">Optional: does not count towards this task</span></summary><section class="block prove" id="prove-5""#;
+    assert!(html.contains(extra));
     assert_eq!(html.matches("<details").count(), html.matches("</details>").count());
     assert_eq!(html.matches(" data-exercise=").count(), 5);
     assert!(html.contains("Exercise 5: ") && !html.contains("Exercise 6: "));

@@ -38,6 +38,17 @@ fn a_lesson_folds_the_rare_lines_and_links_to_the_rules_tab() {
 }
 
 #[test]
+fn the_long_sheets_are_folded_below_their_anchor() {
+    let site = rendered(|page| page.kind == Kind::Task);
+    for slug in ["saga", "paxos-commit", "choreography"] {
+        let fold = r#"<details class="folded"><summary><h2 id="the-rules">"#;
+        let (_, folded) = site[&format!("tasks/{slug}.html")].split_once(fold).expect(slug);
+        let (section, _) = folded.split_once("<h2 ").expect(slug);
+        assert!(section.contains("sheet-text"), "{slug}");
+    }
+}
+
+#[test]
 fn the_lessons_on_blocking_draw_both_roles_and_other_protocols_have_no_diagram() {
     for slug in ["two-phase-commit", "three-phase-commit", "unblocking"] {
         let html = text_of(Kind::Task, slug);
