@@ -29,7 +29,9 @@ fn renamed(text: &str, setup: &Setup) -> String {
     let mut renamed = String::new();
     for part in text.split_inclusive(is_separator) {
         let (word, separator) = part.split_at(part.trim_end_matches(is_separator).len());
-        renamed += setup.named(word).map_or(word, |id| setup.display_name(id));
+        // In "through a bus", the word is a common noun rather than the name of a process.
+        let is_name = !renamed.ends_with(" a ");
+        renamed += setup.named(word).filter(|_| is_name).map_or(word, |id| setup.display_name(id));
         renamed += separator;
     }
     renamed
@@ -45,6 +47,15 @@ mod tests {
         assert_eq!(
             renamed("p1 lost C's COMMIT (AC1), C1 and p12: ask p2", &trace.setup),
             "Inventory lost Checkout's COMMIT (AC1), C1 and p12: ask Payment"
+        );
+    }
+
+    #[test]
+    fn a_common_noun_is_not_replaced() {
+        let trace = simulate(&run::read("saga-events-bus").unwrap()).with_shop_names();
+        assert_eq!(
+            renamed("through a bus: bus crashed", &trace.setup),
+            "through a bus: Event bus crashed"
         );
     }
 }
