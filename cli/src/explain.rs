@@ -1,13 +1,14 @@
 //! `coordinator explain` and `coordinator crash-map`: describe a run, and how a crash would change
 //! it.
 
-use std::fmt::Display;
+use std::fmt::{Display, Write};
 
 use coordinator_core::{
     compare::ModelLimit,
     report::Played,
+    rule_sheet::Demonstration,
     scenario::Link,
-    story::{AdvisedExplanation, CrashMap, Ending, Explanation},
+    story::{AdvisedExplanation, Cause, CrashMap, Ending, Explanation},
 };
 use serde::Serialize;
 
@@ -32,6 +33,18 @@ pub(crate) fn explain(args: &args::Explain, base: &BaseUrl) -> Result<Answer, Pr
     let is_alone = |leader| trace.setup.on_host_of(leader).len() == 1;
     if !args.run.json && lacks_leader && trace.setup.leaders().into_iter().any(is_alone) {
         answer.text.push_str(MORE_LEADERS);
+    }
+
+    if !args.run.json
+        && explanation.explanation.cause.iter().any(Cause::is_about_right_rules)
+        && let Some(shown) = Demonstration::of(&trace)
+    {
+        let link = base.join(&Link::new(shown.scenario).address());
+        _ = write!(
+            answer.text,
+            "\nThe harm of the changed rule:\n  {}\n  Watch it: {link}?autoplay\n",
+            shown.sentence
+        );
     }
     Ok(answer)
 }

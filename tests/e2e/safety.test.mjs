@@ -44,6 +44,21 @@ suite('the tab "Is it safe?"', (test) => {
     }, { ...device, ...MOTION });
   }
 
+  test('says if its counterexample does not need a changed rule, and plays the run that does', async ({ page, open }) => {
+    // 3PC, with the mistake "Join elections after a restart".
+    await open('#/play/1-TWbjAQAAzNwYwIGBAs2Dv-t-cMH');
+    await tab(page, SAFE).click();
+    await question(page, SAFE).getByText(/That run fails under the right rules too/).waitFor();
+    await button(question(page, SAFE), 'Watch the harm of the changed rule').click();
+
+    await button(page, 'Back to your run').waitFor();
+    await button(page, 'Pause').waitFor();
+    await playToEnd(page);
+    await tab(page, 'Story').click();
+    await endsAs(page, 'Went wrong');
+    await page.getByText(/Payment restart/).first().waitFor();
+  }, MOTION);
+
   test('keeps its answers during an example and a visit to another tab, and leads back', async ({ page, open }) => {
     await open('#/play/2pc-commit@12/2');
     await answers(page, BLOCK, 'Yes');

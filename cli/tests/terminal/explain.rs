@@ -23,6 +23,21 @@ fn an_explanation_has_beats_an_outcome_and_a_cause() {
 }
 
 #[test]
+fn a_run_that_does_not_need_its_mistake_links_to_a_run_that_does() {
+    // A partition splits 3PC, whose mistake M13 concerns only restarts.
+    let split = say(&[
+        "explain",
+        "--links",
+        "#/play/197Y9hwYAAzNwYwECAgYEEAUAAQEABwYBAQEKUFJFLUNPTU1JVAALJg6Oq-36DA",
+    ]);
+    let (why, harm) = split.out.split_once("The harm of the changed rule:").expect(&split.out);
+    assert!(why.contains("under the right rules too"), "{why}");
+    assert!(harm.contains("#/play/m13-fresh-voter?autoplay"), "{harm}");
+
+    assert!(!say(&["explain", "m13-fresh-voter"]).out.contains("right rules"));
+}
+
+#[test]
 fn a_crash_map_lists_the_result_after_each_step() {
     let result = |more: &[&str]| {
         let json =

@@ -132,8 +132,8 @@ fn a_cause_names_what_mattered_and_nothing_else() {
         format!("once {message} is in flight: drop {message}")
     };
     let cases = [
-        // Without the crash, the first message of p1 is its vote. The run survives the loss of its ACK.
-        (format!("{two} / at tick 5: crash p1 / at tick 300: recover p1 / {}", drop("p1", "C", "1st")), "sent ABORT to p1 again", "lost YES"),
+        // Without the crash, the first message of p1 is its vote. The loss of its ACK is no cause.
+        (format!("{two} / at tick 5: crash p1 / at tick 300: recover p1 / {}", drop("p1", "C", "1st")), "did not need the loss of ACK", "lost YES"),
         // Without the lost vote, the second write of p1 is another record.
         (format!("{two} / {} / just after p1's 2nd log write: crash p1 / at tick 400: recover p1", drop("p2", "C", "1st")), "lost YES", "did not change"),
         (format!("{two} / at tick 1: crash p1 / {}", drop("C", "p1", "2nd")), "p1 crashed", "lost VOTE-REQ"),
@@ -301,7 +301,7 @@ fn a_cause_has_the_deciding_event_and_the_fault_that_it_depends_on() {
 }
 
 #[test]
-fn a_level_gets_no_credit_for_an_anomaly_that_a_crash_hides() {
+fn a_crash_does_not_hide_the_anomaly_of_a_weak_level() {
     let told = in_shop(
         "protocol: kv-no-locks / \
          participants: 2 / \
@@ -309,7 +309,8 @@ fn a_level_gets_no_credit_for_an_anomaly_that_a_crash_hides() {
          just after T1's 1st log write: crash s1 / \
          at tick 190: recover s1",
     );
-    assert!(told.contains("Allowed, but not with these faults"), "{told}");
+    let (_, rejected) = told.split_once("Not a fix").expect(&told);
+    assert!(rejected.contains("Read committed      Same lost update"), "{told}");
 }
 
 #[test]

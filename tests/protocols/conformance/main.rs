@@ -19,6 +19,7 @@ mod job;
 mod mistakes;
 mod model;
 mod monitor;
+mod omissions;
 mod production;
 mod program;
 mod protocol;

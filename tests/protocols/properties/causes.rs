@@ -26,13 +26,13 @@ impl Dice {
     }
 }
 
-fn without_faults(scenario: &Scenario) -> Draft {
+pub(crate) fn without_faults(scenario: &Scenario) -> Draft {
     Draft { interventions: vec![], notes: Notes::default(), ..scenario.draft() }
 }
 
 /// Returns a library run's protocol with two or three random faults. Triggers count messages and writes, so that they
 /// name other events once an earlier fault is removed.
-fn random_run(seed: u32) -> Trace {
+pub(crate) fn random_run(seed: u32) -> Trace {
     let dice = &mut Dice(u64::from(seed) << 20);
     let mut draft = without_faults(&LIBRARY[seed as usize % LIBRARY.len()].scenario());
     let mut trace = simulate(&draft.clone().build().expect("a library run is valid"));
@@ -67,7 +67,7 @@ fn random_run(seed: u32) -> Trace {
 }
 
 /// Returns the intervention of the step that a statement describes, with its index.
-fn fault_of(trace: &Trace, cause: &Cause) -> Option<(usize, Fault)> {
+pub(crate) fn fault_of(trace: &Trace, cause: &Cause) -> Option<(usize, Fault)> {
     if cause.is_counterfactual() {
         return None;
     }

@@ -6,6 +6,7 @@ mod advice;
 mod anchors;
 mod anomalies;
 mod batch;
+mod blame;
 mod captions;
 mod causal_past;
 mod causes;

@@ -2,16 +2,15 @@
 
 use coordinator_core::{
     analysis::{
-        history::{Failure, History, Verb},
         stored_votes::StoredVotes,
         verdict::{ON_REQUEST, Occurrence, Verdict},
     },
     event::Event,
-    fault::Fault,
+    fault::{Fault, Nature},
     protocol::{Decision, Level, Phase, ProcessSet, Work},
     scenario::{Draft, Notes, Scenario, Trigger},
     simulate::simulate,
-    story::{Alternatives, Beat, BeatKind, Cause, Ending, Explanation, Fix},
+    story::{Alternative, Alternatives, Beat, BeatKind, Cause, Ending, Explanation, Fix},
     trace::{Fate, MessageView, Trace},
 };
 use proptest::{
@@ -252,42 +251,20 @@ fn a_level_that_prevents_the_anomaly_is_never_called_no_fix() {
             let is_sound = verdict.violated().is_none();
             let prevents = |level: Level| occurrence.anomaly.is_prevented_by(level, 1);
             let is_enough = is_sound && row.level().is_none_or(prevents);
-            let has_faults =
-                replay.scenario.interventions.len() >= trace.scenario.interventions.len();
-            let is_candid = has_faults || row.summary.contains("fewer faults");
-            !(is_enough && rejected.contains(&row.link)) && (!row.is_fix || is_sound && is_candid)
+            !(is_enough && rejected.contains(&row.link)) && (!row.is_fix || is_sound)
         })
     });
 }
 
 #[test]
-fn the_table_of_levels_says_if_its_clients_react_differently_to_a_timeout() {
-    let resends = |trace: &Trace| {
-        let is_request = |name: &str| name.starts_with("READ ") || name.starts_with("WRITE ");
-        trace.messages.iter().any(|message| message.again && is_request(&message.name))
+fn a_row_of_the_table_of_levels_has_a_fault_only_if_it_fixes_an_anomaly() {
+    let has_fault = |row: &Alternative| {
+        let mut all = row.scenario().interventions.iter();
+        all.any(|it| it.fault.kind().info().nature == Nature::Fault)
     };
-    let gives_up = |trace: &Trace| {
-        let history = History::at(trace, trace.len()).expect("it is a store");
-        let mut failures = history.transactions.iter().filter_map(|own| own.failure());
-        failures.any(|(statement, why)| why == Failure::Timeout && statement.verb != Verb::Commit)
-    };
-
     for_each_run(&STORES[1..], |trace| {
-        let Some(Alternatives { rows, .. }) = Alternatives::of(trace) else {
-            return is_unfinished(trace);
-        };
-        let replays: Vec<_> = rows.iter().map(|row| simulate(row.scenario())).collect();
-        let all = || replays.iter().chain([trace]);
-        let outcome = |row: usize| rows[row].summary.split(" (after a timeout").next();
-        let differ = (0..rows.len()).any(|row| outcome(row) != outcome(0))
-            && all().any(resends)
-            && all().any(gives_up);
-
-        rows.iter().zip(&replays).all(|(row, replay)| {
-            row.summary.contains("first resend") == (differ && resends(replay))
-                && row.summary.contains("never resend")
-                    == (differ && gives_up(replay) && !resends(replay))
-        })
+        let rows = Alternatives::of(trace).map_or_else(Vec::new, |table| table.rows);
+        rows.iter().all(|row| row.is_fix || !has_fault(row))
     });
 }
 

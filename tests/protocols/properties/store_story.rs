@@ -281,10 +281,10 @@ fn every_replay_keeps_the_restart_at_the_end_of_a_run() {
 }
 
 #[test]
-fn replays_run_to_their_end_and_equal_rows_do_not_mention_resending() {
+fn a_run_in_which_a_crash_aborts_both_clients_has_no_table() {
     let calm = coordinator_tests::library("kv-lost-update").to_text();
     let text = format!("{calm}\nafter step 13: crash s1\nat tick 1000: recover s1");
     let run = simulate(&Scenario::from_text(&text).expect("it is valid"));
-    let table = Alternatives::of(&run).expect("it is a store");
-    assert!(table.rows.iter().all(|row| row.summary == "Both must retry"), "{table}");
+    assert_eq!(Ending::of_run(&run), Ending::Aborted);
+    assert_eq!(Alternatives::of(&run), None);
 }

@@ -137,12 +137,13 @@ fn a_saga_omits_the_effects_of_a_fault_without_a_statement() {
 }
 
 #[test]
-fn a_recovery_is_told_although_another_process_stays_down() {
+fn a_crash_that_the_outcome_does_not_need_is_only_named_beside_the_crash_that_it_needs() {
     let run = text(
         "protocol: 2pc / once the 1st message from p1 to C is in flight: crash p1 / \
          once the 1st message from p3 to C is in flight: crash p3 / at tick 200: recover p1",
     );
-    assert_told(&run, "p1 restarted", "did not need");
+    assert_told(&run, "did not need the crash of p1", "p1 restarted");
+    assert_told(&run, "p3 crashed", "p1 crashed");
 }
 
 #[test]

@@ -1,7 +1,5 @@
 //! Replays a store's run at the other isolation levels, with the same order of statements.
 
-mod outages;
-
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
@@ -9,10 +7,7 @@ use serde::Serialize;
 
 use super::retry::Retry;
 use crate::{
-    analysis::{
-        history::{Failure, Verb},
-        verdict::Verdict,
-    },
+    analysis::{history::Failure, verdict::Verdict},
     program::Workload,
     protocol::{Level, ProcessSet},
     scenario::{Draft, Notes, Scenario},
@@ -20,20 +15,15 @@ use crate::{
         at_level, in_order, simulate_patiently, with_timely_repairs, without_idle_interventions,
     },
     story::{
-        facts::{
-            faults::{fault, faults, open_repairs},
-            mistake,
-        },
+        facts::{faults::fault_steps, mistake},
         outcome::{
             Ending,
             store::{Flaw, Harm, Measure, Store},
         },
-        replay::{Replayer, link},
-        statement::disturbance::Disturbance,
+        replay::link,
         words::agree,
     },
-    trace::{MessageView, Trace},
-    vocabulary::commit::Keyword,
+    trace::Trace,
 };
 
 /// The results of one order of statements under other rules of isolation.
@@ -77,58 +67,14 @@ pub struct Alternative {
     scenario: Scenario,
     #[serde(skip)]
     needs_retry: bool,
-    /// Whether the row would be a fix, but its replay lacks a fault that the anomaly may need.
-    #[serde(skip)]
-    is_unconfirmed: bool,
-    #[serde(skip)]
-    policy: Option<Policy>,
-}
-
-/// The reaction of a client whose statement gets no answer in time. It follows from the store's way of ending deadlocks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Policy {
-    Resend,
-    Abort,
-}
-
-impl Policy {
-    /// Returns the policy that a run shows, if any.
-    fn of(run: &Store<'_>) -> Option<Self> {
-        let is_resent = |message: &MessageView| {
-            message.again
-                && matches!(Keyword::of(&message.name), Some(Keyword::Read | Keyword::Write))
-        };
-        if run.trace.messages.iter().any(is_resent) {
-            return Some(Self::Resend);
-        }
-
-        let mut failures = run.history.transactions.iter().filter_map(|own| own.failure());
-        let gives_up = failures
-            .any(|(statement, why)| why == Failure::Timeout && statement.verb != Verb::Commit);
-        gives_up.then_some(Self::Abort)
-    }
-
-    /// Names the policy in each row that shows it, if the run and its replays show both and the rows differ.
-    /// A reader would otherwise attribute its effect to the level.
-    fn mention(run: &Store<'_>, rows: &mut [Alternative]) {
-        let all: Vec<_> = rows.iter().filter_map(|row| row.policy).chain(Self::of(run)).collect();
-        let differ = rows.iter().any(|row| row.summary != rows[0].summary);
-        if differ && all.contains(&Self::Resend) && all.contains(&Self::Abort) {
-            for row in rows {
-                row.summary += row.policy.map_or("", |policy| match policy {
-                    Self::Resend => " (after a timeout, its clients first resend the request)",
-                    Self::Abort => " (after a timeout, its clients abort and never resend)",
-                });
-            }
-        }
-    }
 }
 
 impl Alternatives {
     /// Replays a run of a built-in store. Returns `None` for other runs, for a single transaction, for an unfinished
     /// run without an anomaly, and for a store with a mistake other than taking no locks, whose fix is to remove it.
     ///
-    /// The replays [leave out](Retry::removed_from) the run's retries.
+    /// The replays [leave out](Retry::removed_from) the run's retries, and its faults. If a fault has changed who
+    /// commits, what is read or who waits, there are only the rows that fix an anomaly, and they keep the faults.
     pub fn of(trace: &Trace) -> Option<Self> {
         let first_attempts = Retry::removed_from(trace);
         let trace = first_attempts.as_ref().unwrap_or(trace);
@@ -142,6 +88,19 @@ impl Alternatives {
             return None;
         }
 
+        // A fault falls elsewhere at another level, which would then get the blame for it.
+        let calm = without_faults(trace);
+        let calm_run =
+            calm.as_ref().and_then(|calm| Store::of(calm, &Verdict::at(calm, calm.len())));
+        let (run, has_faults) = match calm_run {
+            Some(calm) if is_alike(&run, &calm) => (calm, false),
+            _ => (run, fault_steps(trace).next().is_some()),
+        };
+        if has_faults && run.harm.is_none() {
+            return None;
+        }
+        let trace = run.trace;
+
         let plain = |level| match level {
             Level::ShardSnapshot if trace.setup.participants == 1 => Level::Snapshot,
             _ => level,
@@ -153,9 +112,11 @@ impl Alternatives {
         let drafts = with_locking_reads(&run).map(|draft| (None, draft)).into_iter().chain(levels);
         let mut rows: Vec<_> =
             drafts.filter_map(|(level, draft)| Alternative::of(&run, level, draft)).collect();
-        Policy::mention(&run, &mut rows);
-
-        rows.sort_by_key(|row| (!row.is_fix, !row.is_unconfirmed));
+        rows.retain(|row| row.is_fix || !has_faults);
+        if rows.is_empty() {
+            return None;
+        }
+        rows.sort_by_key(|row| !row.is_fix);
         let levels = || rows.iter().filter(|row| row.is_fix && row.level.is_some());
         let finished = || levels().filter(|row| row.result.is_settled());
         let needs_retry = finished().next().is_some() && finished().all(|row| row.needs_retry);
@@ -179,20 +140,31 @@ impl Alternatives {
     /// Returns the rows in groups, each with its heading. No group is empty.
     pub fn groups(&self) -> impl Iterator<Item = (&str, &[Alternative])> {
         let (first, others) = self.parts();
-        let (unconfirmed, others) =
-            others.split_at(others.partition_point(|row| row.is_unconfirmed));
-        [
-            (&*self.heading, first),
-            ("Prevents it too, but a fault of this run does not happen", unconfirmed),
-            ("Not a fix", others),
-        ]
-        .into_iter()
-        .filter(|(_, rows)| !rows.is_empty())
+        [(&*self.heading, first), ("Not a fix", others)]
+            .into_iter()
+            .filter(|(_, rows)| !rows.is_empty())
     }
 }
 
-fn has_faults(trace: &Trace) -> bool {
-    (0..trace.len()).any(|step| fault(trace, step).is_some())
+/// Replays the order of a run's statements without its faults. Returns `None` if it has none.
+fn without_faults(trace: &Trace) -> Option<Trace> {
+    fault_steps(trace).next()?;
+    let draft = Draft { interventions: Vec::new(), ..in_order(trace)?.draft() };
+    Some(simulate_patiently(&draft.build().ok()?).0.named_like(trace))
+}
+
+/// Returns whether two runs have the same anomaly, commits and reads. Without an anomaly, the same
+/// statements must also wait.
+fn is_alike(run: &Store<'_>, calm: &Store<'_>) -> bool {
+    let anomaly = |store: &Store<'_>| store.harm.as_ref().map(|harm| harm.flaw.anomaly());
+    let statements = |store: &Store<'_>| -> Vec<_> {
+        let all = store.history.transactions.iter().flat_map(|own| &own.statements);
+        let waits = |waited_for: ProcessSet| run.harm.is_none() && !waited_for.is_empty();
+        all.map(|it| (it.value, it.read_from, waits(it.waited_for))).collect()
+    };
+    anomaly(run) == anomaly(calm)
+        && run.history.committed() == calm.history.committed()
+        && statements(run) == statements(calm)
 }
 
 /// Returns the run with every read `FOR UPDATE`, if that locks anything new.
@@ -213,7 +185,6 @@ fn with_locking_reads(run: &Store<'_>) -> Option<Draft> {
 
 impl Alternative {
     fn of(run: &Store<'_>, level: Option<Level>, draft: Draft) -> Option<Self> {
-        let draft = outages::after_same_commits(run, &draft).unwrap_or(draft);
         let (trace, _) = simulate_patiently(&draft.build().ok()?);
         let trace = without_idle_interventions(trace)?.named_like(run.trace);
         let verdict = Verdict::at(&trace, trace.len());
@@ -237,43 +208,33 @@ impl Alternative {
 
         let needs_retry =
             !victims.is_empty() || (run.harm.is_none() && !replay.aborted().is_empty());
-        let has_all_faults = faults(&trace) >= faults(run.trace)
-            && open_repairs(&trace).len() <= open_repairs(run.trace).len();
         let deadlock = after_deadlock(&replay);
         let summary = match (flaw, result) {
             (Some(flaw), _) => flaw_summary(run, &flaw),
             (_, Ending::Violated | Ending::Anomaly) => "Goes wrong".into(),
-            _ if !has_all_faults && run.harm.is_none() => "Cannot be compared".into(),
             (_, Ending::Blocked) if prevents => {
                 format!("No anomaly{deadlock}, but waits for a repair")
             }
             (_, Ending::Undecided) if prevents => {
                 format!("No anomaly{deadlock}, but does not finish")
             }
-            (_, Ending::Blocked) => "Waits for a repair".into(),
             _ if result.is_settled() && run.harm.is_some() && !prevents => {
-                let reason =
-                    if has_faults(run.trace) { "with these faults" } else { "in this order" };
-                format!("Allowed, but not {reason}")
+                "Allowed, but not in this order".into()
             }
             _ if result.is_settled() && !needs_retry => success(run, &replay),
             _ if result.is_settled() => retry(run, &replay, victims),
             _ => "Does not finish".into(),
         };
 
-        let caveat = if has_all_faults { "" } else { " (its replay has fewer faults)" };
-        let is_fix = prevents && (has_all_faults || has_needed_faults(run, &trace));
         Some(Self {
             name: level.map_or("Read FOR UPDATE", |level| level.name_with(shards)).into(),
             result,
-            summary: summary + caveat,
+            summary,
             link: link(&trace.scenario, &trace),
-            is_fix,
+            is_fix: prevents,
             level,
             scenario: trace.scenario.clone(),
             needs_retry,
-            is_unconfirmed: prevents && !is_fix,
-            policy: Policy::of(&replay),
         })
     }
 
@@ -291,25 +252,6 @@ impl Alternative {
     pub const fn needs_retry(&self) -> bool {
         self.needs_retry
     }
-}
-
-/// Returns whether the anomaly of a run recurs without the faults that a replay lacks.
-fn has_needed_faults(run: &Store<'_>, replay: &Trace) -> bool {
-    let count = |trace, kind| {
-        (0..Trace::len(trace)).filter(|step| Disturbance::at(trace, *step) == Some(kind)).count()
-    };
-    // Equal faults cannot be told apart, so all of them count as absent if one is.
-    let is_absent = |step: &u32| {
-        Disturbance::at(run.trace, *step)
-            .is_some_and(|kind| count(replay, kind) < count(run.trace, kind))
-    };
-    let absent: Vec<u32> = (0..run.trace.len()).filter(is_absent).collect();
-
-    let anomaly = |store: &Store<'_>| store.harm.as_ref().map(|harm| harm.flaw.anomaly());
-    Replayer::of(run.trace).without(&absent).is_some_and(|calm| {
-        Store::of(&calm, &Verdict::at(&calm, calm.len()))
-            .is_some_and(|calm| anomaly(&calm) == anomaly(run))
-    })
 }
 
 /// Returns the clients that abort in a replay, except those that a fault aborts in both runs.

@@ -61,6 +61,18 @@ pub(super) fn chain(run: Run<'_>) -> Option<Chain<'_>> {
         return None;
     }
     chain.essential.extend(mistaken_proposal(run));
+
+    // That a YES had not arrived would seem to contradict another ballot that then finds it.
+    let finds_all = |link: &Link<'_>| match link {
+        Link::Fact(_, step, Statement::Consensus(Fact::Proposed { found, .. })) => {
+            matches!(found, Found::AllYes).then_some(*step)
+        }
+        _ => None,
+    };
+    let found = chain.essential.iter().filter_map(finds_all).max();
+    chain.essential.retain(|link| {
+        !matches!(link, Link::State(step, Statement::Consensus(Fact::Held { .. })) if found > Some(*step))
+    });
     Some(chain)
 }
 

@@ -7,7 +7,7 @@ use crate::{
     analysis::shortage::{has_site_quorums, majority},
     event::{Event, Loss},
     fault::Fault,
-    protocol::{Decision, Level, OutcomeStatus, Phase, ProcessId, ProcessSet},
+    protocol::{Decision, Level, Phase, ProcessId, ProcessSet},
     story::{
         facts::{
             events::{crashed, inbox},
@@ -25,8 +25,7 @@ use crate::{
 };
 
 /// Follows a crash or partition with the awaited message that it stopped and with its repair, if no
-/// statement mentions them. Also says why a commit needed only some acknowledgements, and how long
-/// briefly blocked processes were in doubt.
+/// statement mentions them. Also says why a commit needed only some acknowledgements.
 pub(super) fn add<'a>(
     run: Run<'a>,
     hindrances: &[Hindrance<'a>],
@@ -44,9 +43,21 @@ pub(super) fn add<'a>(
     let is_heal_told = chosen.iter().any(|(_, placed)| is_heal(&placed.statement));
 
     for (_, placed) in chosen {
-        let mut parts = vec![placed.statement.clone()];
         let own = hindrances.iter().filter(|found| found.step == placed.step);
         let awaited: Vec<_> = own.filter_map(|found| found.message).collect();
+
+        // The first message that a partition stopped may be neither a vote nor awaited.
+        if let Statement::Disturbed(Disturbance::Partition { missed, .. }) = &mut placed.statement
+            && !awaited.is_empty()
+        {
+            let votes = run.trace.messages.iter().filter(|sent| sent.vote.is_some());
+            let mut telling = votes.chain(awaited.iter().copied());
+            missed.take_if(|(name, _, who)| {
+                !telling.any(|lost| lost.name == *name && who.contains(lost.to))
+            });
+        }
+
+        let mut parts = vec![placed.statement.clone()];
         match &placed.statement {
             Statement::Crashed(crash) => {
                 parts.extend(missed_in_crash(run.trace, &awaited, placed.step));
@@ -66,9 +77,6 @@ pub(super) fn add<'a>(
             Statement::Reacted { who, predicate, .. } if is_quorum(run.trace, predicate) => {
                 parts.push(Statement::ThreePhase(three_phase::Fact::Quorum(*who)));
             }
-            Statement::Unblocked { who, ticks, .. } => {
-                parts.extend(longer_doubt(run.trace, *who, *ticks));
-            }
             _ => continue,
         }
         placed.statement = Statement::Several(parts);
@@ -86,31 +94,6 @@ fn stopped<'a>(awaited: &[&'a MessageView]) -> Option<Statement<'a>> {
     let from = senders(first.to);
     let to = equal.clone().map(|lost| lost.to).filter(|to| senders(*to) == from).collect();
     Some(Statement::Stopped { name: &first.name, from, to })
-}
-
-/// Says how long processes were in doubt, if they were `blocked` for at most half of that time. The
-/// status of a shard covers several transactions, so stores are left out.
-fn longer_doubt<'a>(trace: &Trace, who: ProcessSet, blocked: u32) -> Option<Statement<'a>> {
-    let duration = |id| {
-        let has_status = |step: &u32, in_doubt| {
-            trace.events_of(*step).iter().any(|event| {
-                matches!(event, Event::Changed { process, status, .. }
-                    if *process == id && (status.outcome_status == OutcomeStatus::InDoubt) == in_doubt)
-            })
-        };
-        let start = (0..trace.len()).find(|step| has_status(step, true))?;
-        // A restart passes through another status before it reads the log.
-        let end =
-            (start..trace.len()).find(|step| has_status(step, false) && !has_status(step, true))?;
-        Some(trace.at(end + 1).0 - trace.at(start + 1).0)
-    };
-
-    let ticks = who.into_iter().map(duration).min()??;
-    if ticks / 2 < blocked || Level::of(&trace.setup).is_some() {
-        return None;
-    }
-    let is_minimum = who.into_iter().any(|id| duration(id) != Some(ticks));
-    Some(Statement::InDoubt { who, ticks, is_minimum })
 }
 
 /// Names the most telling message that a machine misses after its crash in a step: an `awaited`

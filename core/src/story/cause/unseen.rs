@@ -65,6 +65,7 @@ fn is_news(statement: &Statement<'_>, observers: ProcessSet, is_own: bool) -> bo
         | Statement::Unblocked { .. }
         | Statement::Standstill(_)
         | Statement::OtherFaults(_)
+        | Statement::SameUnderRightRules
         | Statement::Compared(_)
         | Statement::Ended => false,
         _ => true,

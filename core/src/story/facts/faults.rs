@@ -6,6 +6,7 @@ use super::events::crashed;
 use crate::{
     event::{Event, Loss},
     fault::Nature,
+    num::bounded,
     protocol::{ProcessId, ProcessSet},
     scenario::{Fault, Intervention, MessageRef, Trigger},
     story::words::by_machine,
@@ -134,6 +135,15 @@ pub(crate) fn unblocked(trace: &Trace) -> Option<(ProcessSet, u32, u32)> {
 
     let (start, _) = trace.blocked[last_block(trace)];
     Some((who, trace.at(end).0.saturating_sub(trace.at(start).0), end.checked_sub(1)?))
+}
+
+/// Returns whether the repair of a step frees processes from their doubt promptly: within a timeout,
+/// and within a quarter of the ticks for which they were `blocked`.
+pub(crate) fn ends_doubt(trace: &Trace, who: ProcessSet, repair: u32, blocked: u32) -> bool {
+    let grace = (blocked / 4).min(trace.scenario.environment.timeout_ticks.into());
+    let deadline = trace.at(repair + 1).0.saturating_add(grace);
+    let later = trace.snapshot(bounded(trace.steps.partition_point(|step| step.at.0 <= deadline)));
+    who.into_iter().all(|id| !later.processes[id.index()].in_doubt())
 }
 
 /// Returns the index in [`Trace::blocked`] at which the wait of [`unblocked`] begins. A repair that

@@ -263,18 +263,11 @@ impl<'a> Moment<'a> {
             Event::Received { .. } => {
                 let message =
                     reaction.message(trace).filter(|input| !is_receipt(trace, &input.name))?;
-                // Naming only the last of all votes would suggest that the others were missing.
-                let votes = inbox(trace, message.to, reaction.step + 1)
-                    .filter(|other| other.vote.is_some() && other.name == message.name);
-                let senders: Vec<_> = votes.map(|vote| vote.from).collect();
-                let all = trace.setup.workers();
-                let is_last = trace.setup.leaders().contains(message.to)
-                    && senders.len() == all.len() as usize
-                    && all.into_iter().all(|id| senders.contains(&id));
-                Self::Received(
-                    &message.name,
-                    if is_last { all } else { ProcessSet::one(message.from) },
-                )
+                // Naming only the last reply would suggest that the others were missing.
+                let collects = trace.setup.leaders().contains(message.to);
+                let equal = inbox(trace, message.to, reaction.step + 1)
+                    .filter(|other| collects && other.name == message.name);
+                Self::Received(&message.name, equal.chain([message]).map(|it| it.from).collect())
             }
             Event::WorkBegan { .. } => Self::BeganWork,
             Event::WorkEnded { .. } => Self::FinishedWork,

@@ -25,41 +25,42 @@ fn assert_told_in_order(trace: &Trace, phrases: &[&str]) {
 fn a_wait_for_a_timestamp_names_the_service_and_the_fault() {
     let run = Scenario::from_json(include_str!("partition.json")).expect("it is valid");
     let phrases = [
-        "A partition separated T2",
-        "ts missed TS-REQ start from T2.",
         "While it was down, it missed TS-REQ commit from T1.",
         "T2 timed out waiting for a timestamp from ts, and aborted.",
         "T1 timed out waiting for a timestamp from ts, and aborted.",
-        "also included the delay of VOTE-REQ from T1 to s2.",
+        "also included the partition and the delay of VOTE-REQ from T1 to s2.",
         "T2 times out waiting for a timestamp from ts",
     ];
     assert_told_in_order(&simulate(&run), &phrases);
 }
 
 #[test]
-fn a_timeout_names_its_fault_even_if_an_earlier_one_would_have_caused_it_too() {
+fn a_timeout_that_two_faults_could_cause_blames_the_earlier_fault() {
     let request = "the 1st message from T1 to s1";
     let cases = [
-        (format!("once {request} is in flight: drop {request}"), "The network lost READ x"),
+        (format!("once {request} is in flight: drop {request}"), "did not need the loss of READ x"),
         (
             format!("once {request} is in flight: delay {request} by 900 ticks"),
-            "The network delayed READ x",
+            "the delay of READ x",
         ),
     ];
     for (fault, told) in cases {
         let script = format!("T1: r(x)\nafter step 1: crash s1\n{fault}");
-        assert_told_in_order(&scripted("kv-read-committed", 1, &script), &[told, "T1 timed out"]);
+        assert_told_in_order(
+            &scripted("kv-read-committed", 1, &script),
+            &["s1 crashed", "T1 timed out", told],
+        );
     }
 }
 
 #[test]
-fn a_timeout_names_each_lost_vote() {
+fn a_timeout_blames_the_first_lost_vote_and_only_names_the_second() {
     let lose = |shard| {
         let vote = format!("the 2nd message from {shard} to T1");
         format!("once {vote} is in flight: drop {vote}")
     };
     let script = format!("T1: w(x) w(y)\n{}\n{}", lose("s1"), lose("s2"));
-    let phrases = ["lost YES from s1", "lost YES from s2", "T1 timed out trying to commit"];
+    let phrases = ["lost YES from s1", "T1 timed out trying to commit", "the loss of YES from s2"];
     assert_told_in_order(&scripted("kv", 2, &script), &phrases);
 }
 

@@ -2,8 +2,10 @@
 
 use coordinator_core::{
     checker::{CheckStatus, CheckVerdict},
+    rule_sheet::Demonstration,
+    scenario::Link,
     simulate::simulate,
-    story::Explanation,
+    story::{Cause, Explanation},
 };
 use yew::prelude::*;
 
@@ -85,8 +87,7 @@ fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
         <>
             <p {class}>{ labels::capitalized(&answer.statement) }</p>
             if let Some(link) = answer.link.clone() {
-                <Outcome link={link.clone()} />
-                <button type="button" class="plain" onclick={watch.reform(move |_| link.clone())}>{ "Watch it happen" }</button>
+                <Outcome {link} watch={watch.clone()} />
             }
             if is_final {
                 for remark in &answer.remarks {
@@ -101,16 +102,35 @@ fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
 
 #[derive(PartialEq, Properties)]
 struct OutcomeProps {
-    link: AttrValue,
+    link: String,
+    watch: Callback<String>,
 }
 
-/// Renders the outcome of an example. It is a component, so that playback does not simulate the
-/// example again.
+/// Renders the outcome of an example, and another example if a changed rule plays no part in the
+/// first. It is a component, so that playback does not simulate the example again.
 #[component]
-fn Outcome(OutcomeProps { link }: &OutcomeProps) -> Html {
-    let Ok(link) = routes::link::parse(link) else { return html! {} };
-    let trace = simulate(&link.scenario).with_shop_names();
-    html! { <p class="safety-example">{ "In one run: " }{ Explanation::of(&trace).outcome }</p> }
+fn Outcome(OutcomeProps { link, watch }: &OutcomeProps) -> Html {
+    let button = |words: &'static str, link: String| {
+        html! { <button type="button" class="plain" onclick={watch.reform(move |_| link.clone())}>{ words }</button> }
+    };
+    let Ok(example) = routes::link::parse(link) else {
+        return button("Watch it happen", link.clone());
+    };
+    let trace = simulate(&example.scenario).with_shop_names();
+    let Explanation { outcome, cause, .. } = Explanation::of(&trace);
+
+    html! {
+        <>
+            <p class="safety-example">{ "In one run: " }{ outcome }</p>
+            { button("Watch it happen", link.clone()) }
+            if cause.iter().any(Cause::is_about_right_rules) {
+                <p class="safety-example">{ "That run fails under the right rules too, so it does not show the harm of the changed rule." }</p>
+                if let Some(shown) = Demonstration::of(&trace) {
+                    { button("Watch the harm of the changed rule", Link::new(shown.scenario).to_string()) }
+                }
+            }
+        </>
+    }
 }
 
 /// Renders the state of the search. A single button stops and continues it, so that it retains the

@@ -1,0 +1,86 @@
+//! An explanation omits true sentences that would mislead.
+
+use coordinator_core::{
+    scenario::{Draft, Link},
+    simulate::simulate,
+    story::{Alternatives, Explanation},
+    trace::Trace,
+};
+use coordinator_tests::library;
+
+fn linked(link: &str) -> Trace {
+    simulate(&Link::parse(link).expect("the link is valid").scenario)
+}
+
+fn why(trace: &Trace) -> String {
+    Explanation::of(trace).summary()
+}
+
+fn table(trace: &Trace) -> Option<Vec<(String, String)>> {
+    let rows = Alternatives::of(trace)?.rows;
+    Some(rows.into_iter().map(|row| (row.name, row.summary)).collect())
+}
+
+#[test]
+fn a_request_that_a_busy_service_queues_is_not_called_ignored() {
+    let text = why(&linked(
+        "#/play/1dDYD9woAEXNhZ2Etb3JjaGVzdHJhdGVkAggKEAUAAQEABgAAAQJUMQAQBQABAgAGAAABAlQxABAFAAEDAAYAAAEC\
+        VDEACgoAAwoAEAUAAQEABAABAkMxABAFAQABAAUAAQdUMSBkb25lAAswDvjhr6kI",
+    ));
+    assert!(text.contains("s1 compensated step 1") && !text.contains("did nothing"), "{text}");
+}
+
+#[test]
+fn votes_that_a_later_ballot_finds_are_not_called_missing() {
+    let text = why(&linked(
+        "#/play/1x4wNWUEADHBheG9zLWNvbW1pdAECAgIAAgMDAgQBAgYCEAUAAgEABgAAAQdQUkVQQVJFABAFAAMBAAwAAQ\
+        UxYSgxKQAQBQAEAQAMAAEFMWEoMSkACgUABQEAAAAFAQAQBgAFAQAMBQEFMWEoMSkACgMFAQwFEAUFAAEAAAABAQAB\
+        BTFiKDEpAQdQUkVQQVJFEAYAAQEADAEBB1BSRVBBUkUACggBAQ0BCgkBAQwBCgMBAQwBEAUBAwEADAEBDzJhKDAsIH\
+        ByZXBhcmVkKQAQBQEEAQAGAQMBDzJhKDAsIHByZXBhcmVkKQAKCgEBDAEQBQEAAQAMAQEHSU5RVUlSWQAQBQEGAQAA\
+        AAIBAAEHSU5RVUlSWQEHUFJFUEFSRRAGAAIBAAwCAQdQUkVQQVJFAAoIAgENAgoJAgEMAgoDAgEMAhAFAgMBAAwCAQ\
+        8yYSgwLCBwcmVwYXJlZCkACgUBBgEAAAEGAQAQBgEGAQAMBgEHSU5RVUlSWQAKAwYBDAYQBQYDAQAMBgEFMWEoMikA\
+        EAUGBAEADAYBBTFhKDIpAAoFBgMBAAAGAwEAEAYGAwEADAMBBTFhKDIpAAoDAwEMAwoFAQQBAAABBAEACgUCBAEAAA\
+        IEAQAKBwQCDAQQBQQAAQAMBAEPMmIoMCwgcHJlcGFyZWQpAAoFAAQBAAAABAEAEAYABAEADAQBBTFhKDEpAAoDBAIM\
+        BAoFBAACAAAEAAIACgUFAAEAAAUAAQAQBgUAAQAMAAEFMWIoMSkAEAUAAwEADAABDzJhKDEsIHByZXBhcmVkKQAQBQ\
+        AEAQAMAAEPMmEoMSwgcHJlcGFyZWQpAAoFAAQCAAAABAIACgUABQIAAAAFAgAQBgAFAQAMBQEPMmEoMSwgcHJlcGFy\
+        ZWQpAAoFBAADAAAEAAMACgUFAAIAAAUAAgAKAgUCBAUKCwUBBQUKBQYFAQAABgUBABAGBgUBAAwFAQUxYSgyKQAKAw\
+        UCDAUKBQMGAQAAAwYBAAoFBQYBAAAFBgEAEAYFBgEADAYBBTFiKDIpABAFBgMBAAwGAQ4yYSgyLCBhYm9ydGVkKQAK\
+        BQYDAgAABgMCAAoFAwYCAAADBgIAC2kOwtKNkg8",
+    ));
+    assert!(text.contains("found YES from both") && !text.contains("No acceptor had"), "{text}");
+}
+
+#[test]
+fn a_fault_that_changes_no_read_or_commit_leaves_the_isolation_table_unchanged() {
+    let delayed = linked(
+        "#/play/1dYkM2gYAEWt2LXJlYWQtY29tbWl0dGVkAQEKBQIAAwADAgADAGQRR42MOwrAIBBErzJFikiaXUtDbpEL-OtEYRuv\
+        76LY2wyP4c0EX3yNGR8uJnrxs4PcYbUGfaMKmx4wGTXtqdkkZXF6rZuZC-wACy4O-MaPiQQ",
+    );
+    let calm = Draft { interventions: vec![], ..delayed.scenario.draft() };
+    let rows = table(&delayed).expect("an anomaly has a table");
+
+    assert_eq!(Some(&rows), table(&simulate(&calm.build().unwrap())).as_ref());
+    assert!(rows.contains(&("Read FOR UPDATE".into(), "T2 waits; $120".into())), "{rows:?}");
+}
+
+#[test]
+fn a_run_in_which_a_fault_makes_a_reader_wait_has_no_isolation_table() {
+    assert_eq!(table(&simulate(&library("kv-snapshot-reader-waits"))), None);
+}
+
+#[test]
+fn a_wait_has_a_duration_only_if_its_repair_ends_the_doubt_promptly() {
+    // In 2PC, p2 is isolated after its vote, and the network heals at tick 495.
+    let text = why(&linked("#/play/1pZcNPAQQBQIAAQAHBAsBAQNZRVMACgHvAwgLQQ7Vy9zACw"));
+    assert!(text.contains("p2 was blocked until the network healed"), "{text}");
+
+    let text = why(&simulate(&library("2pc-coordinator-recovers")));
+    assert!(text.contains("blocked for "), "{text}");
+}
+
+#[test]
+fn a_crash_after_several_replies_names_every_sender() {
+    // In 3PC, C crashes before it logs its commit.
+    let text = why(&linked("#/play/1wJRqRwQAAzNwYwoCAAEEAAs6DoDN_8MF"));
+    assert!(text.contains("after it received ACK from all three participants"), "{text}");
+}

@@ -1,0 +1,92 @@
+//! An explanation blames a changed rule or a fault only if it mattered.
+//!
+//! The oracles use none of the explanation's replays. They edit a scenario's text, or read its trace.
+#![cfg(not(playground))]
+
+use coordinator_core::{
+    analysis::verdict::Verdict,
+    fault::{Fault, Nature},
+    protocol::ProcessId,
+    scenario::{Link, Scenario},
+    simulate::simulate,
+    story::{Cause, Ending, Explanation},
+    trace::Trace,
+};
+
+use crate::causes::{Dice, fault_of, random_run, without_faults};
+
+fn run(text: &str) -> Trace {
+    simulate(&Scenario::from_text(text).expect("the scenario is valid")).with_shop_names()
+}
+
+fn violation(trace: &Trace) -> Option<&'static str> {
+    Verdict::at(trace, trace.len()).violated().map(|property| property.id)
+}
+
+#[test]
+fn a_run_says_whether_the_right_rules_fail_under_the_same_fault() {
+    let dice = &mut Dice(157);
+    let (mut blameless, mut blamed) = (0, 0);
+    for _ in 0..400 {
+        let (protocol, mistake) =
+            [("3pc", "m10"), ("3pc", "m13"), ("3pc", "m34"), ("2pc", "m4")][dice.below(4)];
+        let sides = ["p1 and C, p2, p3", "p2 and C, p1, p3", "C and p1, p2, p3"][dice.below(3)];
+        let right = format!(
+            "protocol: {protocol}\nat tick {}: cut the network between {sides}\n",
+            20 + dice.below(50)
+        );
+        let (wrong, right) = (run(&format!("{right}mistake: {mistake}\n")), run(&right));
+        if violation(&wrong).is_none() {
+            continue;
+        }
+
+        let explanation = Explanation::of(&wrong);
+        let is_excused = explanation.cause.iter().any(Cause::is_about_right_rules);
+        assert_eq!(is_excused, violation(&right) == violation(&wrong), "{explanation}");
+        if is_excused {
+            blameless += 1;
+        } else {
+            blamed += 1;
+        }
+    }
+    assert!(blameless >= 10 && blamed >= 10, "{blameless} blameless runs, {blamed} blamed");
+}
+
+/// Returns whether faults turned a commit into an abort, without blocking anybody.
+fn is_aborted_by_faults(trace: &Trace) -> bool {
+    let calm = without_faults(&trace.scenario).build().expect("a library run is valid");
+    Ending::of_run(trace) == Ending::Aborted
+        && Ending::of_run(&simulate(&calm)) == Ending::Committed
+        && trace.blocked.iter().all(|(_, blocked)| blocked.is_empty())
+        && !trace.scenario.info().family.info().has_steps
+}
+
+#[test]
+fn a_message_that_is_lost_after_the_coordinator_has_aborted_is_no_cause_of_the_abort() {
+    let mut tested = 0;
+    for trace in (0..3_000).map(random_run).filter(is_aborted_by_faults) {
+        let coordinator = ProcessId(0);
+        let has_aborted =
+            |step: u32| Verdict::at(&trace, step).decisions[coordinator.index()].is_some();
+        let is_late_loss = |step: u32| {
+            let place = trace.steps[step as usize].intervention;
+            let fault = place.map(|place| trace.scenario.interventions[usize::from(place)].fault);
+            matches!(fault, Some(Fault::Drop(_))) && has_aborted(step)
+        };
+        if trace.setup.leaders().len() != 1 || !(0..trace.len()).any(is_late_loss) {
+            continue;
+        }
+
+        tested += 1;
+        let explanation = Explanation::of(&trace);
+        let is_told = |cause: &Cause| {
+            fault_of(&trace, cause)
+                .is_some_and(|(_, fault)| fault.kind().info().nature != Nature::Repair)
+                && is_late_loss(cause.step - 1)
+                && cause.sentence.contains("lost")
+        };
+        let link = Link::new(trace.scenario.clone());
+        assert!(!explanation.cause.iter().any(is_told), "{link}\n{explanation}");
+    }
+    assert!(tested >= 10, "only {tested} runs had a late loss");
+}
