@@ -42,7 +42,7 @@ pub(crate) fn explain(args: &args::Explain, base: &BaseUrl) -> Result<Answer, Pr
         let link = base.join(&Link::new(shown.scenario).address());
         _ = write!(
             answer.text,
-            "\nThe harm of the changed rule:\n  {}\n  Watch it: {link}?autoplay\n",
+            "\nA run that needs the changed rule:\n  {}\n  Watch it: {link}?autoplay\n",
             shown.sentence
         );
     }

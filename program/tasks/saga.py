@@ -199,7 +199,7 @@ class Service(Process):
             self.resend(self.orchestrator, "CONFIRMED", step=step)
 
     def on_finished(self, work: str, outcome: str, step: int | None) -> None:
-        #: in starter-14 | # TODO: handle the outcome "failed", keep track of the state, and let no crash lose a refusal.
+        #: in starter-14 | # TODO: handle the outcome "failed", track the state, and let no crash lose a refusal.
         #: in starter-14 | if work == "compensate":
         #: in starter-14 |     self.force("undid", step=step)
         #: in starter-14 |     self.send(self.orchestrator, "UNDONE", step=step)

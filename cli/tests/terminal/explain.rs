@@ -30,7 +30,7 @@ fn a_run_that_does_not_need_its_mistake_links_to_a_run_that_does() {
         "--links",
         "#/play/197Y9hwYAAzNwYwECAgYEEAUAAQEABwYBAQEKUFJFLUNPTU1JVAALJg6Oq-36DA",
     ]);
-    let (why, harm) = split.out.split_once("The harm of the changed rule:").expect(&split.out);
+    let (why, harm) = split.out.split_once("A run that needs the changed rule:").expect(&split.out);
     assert!(why.contains("under the right rules too"), "{why}");
     assert!(harm.contains("#/play/m13-fresh-voter?autoplay"), "{harm}");
 

@@ -105,10 +105,13 @@ impl protocol::Machine for External {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
-            Ok(reply) => match forbidden_at_first_boot(&reply.effects) {
-                Some(failure) => node.halt = Some(Halt::Broken(Arc::new(failure))),
-                None => (node.state, node.line) = (Some(reply.state.clone()), reply.line),
-            },
+            Ok(reply) => {
+                if let Some(failure) = forbidden_at_first_boot(&reply.effects) {
+                    node.halt = Some(Halt::Broken(Arc::new(failure)));
+                } else {
+                    (node.state, node.line) = (Some(reply.state.clone()), reply.line);
+                }
+            }
         }
         node
     }

@@ -223,9 +223,9 @@ fn the_first_ballot_that_ignored_the_votes_is_told() {
 }
 
 #[test]
-fn the_delay_behind_a_timeout_is_told() {
+fn a_delay_that_the_violation_does_not_need_is_only_named() {
     let run = json(include_str!("decisive_acts/dismissed-delay.json"));
-    assert_told(&run, &["The network delayed COMMIT", "C timed out"], &["included the delay"]);
+    assert_told(&run, &["p1 crashed", "included the delay"], &["The network delayed"]);
 }
 
 #[test]
@@ -296,7 +296,11 @@ fn a_vote_that_is_lost_after_the_decision_is_not_the_effect_of_a_partition() {
 
 #[test]
 fn a_repair_and_a_fault_in_the_same_tick_do_not_interrupt_a_block() {
-    let run = linked("#/play/1PprKMwkBAgIEAQIFBQoADgcBBgEKAdgBCAoAKQQACgGAAgUACzYOv97wlgE");
+    // C logs its commit at tick 30. The outcome needs no fault, so the wait is told.
+    let run = text(
+        "protocol: 2pc / participants: 2 / at tick 28: cut the network between C and p1, p2 \
+         / at tick 200: heal the network / at tick 200: crash C / at tick 268: recover C",
+    );
     assert_told(&run, &["were blocked for 240 ticks"], &[]);
 }
 

@@ -84,3 +84,39 @@ fn a_crash_after_several_replies_names_every_sender() {
     let text = why(&linked("#/play/1wJRqRwQAAzNwYwoCAAEEAAs6DoDN_8MF"));
     assert!(text.contains("after it received ACK from all three participants"), "{text}");
 }
+
+#[test]
+fn a_crash_that_the_outcome_or_the_remedy_mentions_is_not_called_needless() {
+    for (link, crash) in [
+        ("#/play/1DELxWwgAAmt2AQICAQEKARgHAQ4BCgFfBAAPAgIAAAEAAgAAAQALIg7yxJS_Cg", "T1 crashed"),
+        ("#/play/1HCIy0QUAEXNhZ2Etb3JjaGVzdHJhdGVkCgEXBAAKATYEAwsLDpOvxeYN", "s3 crashed"),
+    ] {
+        let text = why(&linked(link));
+        assert!(text.contains(crash) && !text.contains("did not need the crash"), "{text}");
+    }
+}
+
+#[test]
+fn the_restart_after_a_needless_crash_is_not_told() {
+    let text = why(&linked("#/play/1ObuI-AcCAAEKARAEAgoBhAQFAgoBIQQDCgEmBQMLIg6sm9v0Bw"));
+    assert!(
+        text.contains("did not need the crash of p3") && !text.contains("p3 restarted"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_fix_of_an_anomaly_is_not_blamed_for_the_aborts_of_a_crash() {
+    let rows = table(&linked(
+        "#/play/1yKHLugkAAmt2AQECAQEQBQACAQALAgEBCFZPVEUtUkVRAAoBNwQCCgHjAgUCEUZNjDEKwCAQBL-yRYpImjtLJb_I\
+        BzTaicI1ft9DEYQphmXYGEqof8aLi4k8PnaQO67VoG_VYNsDJqOlPUuPJimL04OJnfAACxoOgOO7pQs",
+    ));
+    let rows = rows.expect("an anomaly keeps its fix");
+    assert!(rows.contains(&("Read committed".into(), "T2 sees $100".into())), "{rows:?}");
+}
+
+#[test]
+fn the_replays_of_the_isolation_table_keep_a_refusal() {
+    let rows = table(&simulate(&library("kv-uncommitted-read"))).expect("an anomaly has a table");
+    assert!(rows.contains(&("Serialisable".into(), "T2 must retry; then $100".into())), "{rows:?}");
+}

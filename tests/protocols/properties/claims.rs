@@ -57,7 +57,8 @@ fn a_crash_after_a_commit_stays_after_it_at_every_level() {
     for name in ["crash-after-commit", "crash-after-commit-by-step"] {
         assert_told(&file(name), "Serialisable     T2 must retry; then $120\n", "Both must retry");
     }
-    assert_told(&file("two-crashes-after-commit"), "Serialisable", "Waits for a repair");
+    // Here the crashes prevent the anomaly, so a table would compare faults.
+    assert_told(&file("two-crashes-after-commit"), "T2 aborts", "Serialisable");
 }
 
 #[test]
@@ -147,14 +148,14 @@ fn a_level_is_a_fix_without_a_fault_that_the_anomaly_did_not_need() {
 }
 
 #[test]
-fn a_level_is_no_fix_without_a_fault_that_the_anomaly_needed() {
+fn an_anomaly_that_needs_a_fault_keeps_its_fix() {
     // Without the loss, the run has a read skew instead.
     let told = explained(&file("loss-before-dirty-read"));
-    assert!(told.contains("a fault of this run does not happen:\n  Serialisable"), "{told}");
+    assert!(told.contains("The fix: raise the level") && !told.contains("Not a fix"), "{told}");
 }
 
 #[test]
-fn a_wait_that_began_at_different_times_is_a_minimum() {
+fn a_wait_that_began_at_different_times_has_no_duration() {
     let run = text(
         "protocol: kv / \
          participants: 2 / \
@@ -164,7 +165,7 @@ fn a_wait_that_began_at_different_times_is_a_minimum() {
          once the 3rd message from s1 to T1 is in flight: drop the 3rd message from s1 to T1 / \
          after step 45: cut the network between T1 and T2, s1, s2",
     );
-    assert_told(&run, "blocked for at least 96 ticks", "for 96");
+    assert_told(&run, "s1 and s2 were blocked until the network healed", "96");
 }
 
 #[test]
@@ -365,23 +366,27 @@ fn a_proposal_is_rejected_only_by_the_acceptors_that_answered_it() {
 }
 
 #[test]
-fn a_presumption_names_every_asker_and_a_short_block_names_the_whole_doubt() {
+fn a_presumption_names_every_asker_and_a_block_within_a_longer_doubt_has_no_duration() {
     let run = file("presumed");
     assert_told(&run, "answered INQUIRY from all three participants", "from p1 with");
-    assert_told(&run, "All three participants were in doubt for 84 ticks in all.", "at least");
+    assert_told(&run, "All three participants were blocked until C restarted", " ticks");
 }
 
 #[test]
-fn a_retry_names_each_partition_that_stopped_a_reply() {
+fn partitions_after_the_deciding_loss_are_only_named() {
     let run = file("two-partitions");
-    assert_told(&run, "It stopped ACK from p2 to C.", "also included");
-    assert_told(&run, "It stopped ACK from p1, p3 and p4 to C.", "did not need");
+    assert_told(&run, "The network lost NO from p4 to C.", "It stopped");
+    assert_told(
+        &run,
+        "included the partition at step 46 and the partition at step 48",
+        "separated",
+    );
 }
 
 #[test]
-fn each_retry_of_a_step_has_its_fault() {
+fn the_retries_of_a_step_are_blamed_on_the_fault_that_was_enough() {
     let run = file("saga-delay");
-    assert_told(&run, "The network delayed T1 from O to s1.", "also included");
+    assert_told(&run, "also included the delay of T1 from O to s1", "The network delayed");
     assert_told(&run, "It stopped “T1 done” from s1 to O.", "did not need");
 }
 
@@ -400,12 +405,12 @@ fn a_refusal_that_is_retried_is_told() {
 }
 
 #[test]
-fn doubt_lasts_through_a_restart() {
+fn a_block_has_no_duration_if_the_doubt_lasts_through_a_later_crash() {
     let run = text(
         "protocol: 2pc / once the 1st COMMIT from C to p1 is in flight: drop the 1st COMMIT from C to p1 \
          / at tick 50: crash C / at tick 100: recover C / at tick 105: crash p1 / at tick 400: recover p1",
     );
-    assert_told(&run, "p1 was in doubt for 408 ticks", "384");
+    assert_told(&run, "p1 was blocked until C restarted", " ticks");
 }
 
 #[test]

@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::retry::Retry;
 use crate::{
     analysis::{history::Failure, verdict::Verdict},
+    fault::Fault,
     program::Workload,
     protocol::{Level, ProcessSet},
     scenario::{Draft, Notes, Scenario},
@@ -15,7 +16,10 @@ use crate::{
         at_level, in_order, simulate_patiently, with_timely_repairs, without_idle_interventions,
     },
     story::{
-        facts::{faults::fault_steps, mistake},
+        facts::{
+            faults::{fault, fault_steps},
+            mistake,
+        },
         outcome::{
             Ending,
             store::{Flaw, Harm, Measure, Store},
@@ -74,7 +78,7 @@ impl Alternatives {
     /// run without an anomaly, and for a store with a mistake other than taking no locks, whose fix is to remove it.
     ///
     /// The replays [leave out](Retry::removed_from) the run's retries, and its faults. If a fault has changed who
-    /// commits, what is read or who waits, there are only the rows that fix an anomaly, and they keep the faults.
+    /// commits, what is read or who waits, there are only the rows that fix an anomaly. They keep the faults only if the anomaly needs them.
     pub fn of(trace: &Trace) -> Option<Self> {
         let first_attempts = Retry::removed_from(trace);
         let trace = first_attempts.as_ref().unwrap_or(trace);
@@ -89,16 +93,15 @@ impl Alternatives {
         }
 
         // A fault falls elsewhere at another level, which would then get the blame for it.
-        let calm = without_faults(trace);
+        let calm = if has_faults(trace) { without_faults(trace) } else { None };
         let calm_run =
             calm.as_ref().and_then(|calm| Store::of(calm, &Verdict::at(calm, calm.len())));
-        let (run, has_faults) = match calm_run {
-            Some(calm) if is_alike(&run, &calm) => (calm, false),
-            _ => (run, fault_steps(trace).next().is_some()),
-        };
-        if has_faults && run.harm.is_none() {
+        let is_changed =
+            has_faults(trace) && calm_run.as_ref().is_none_or(|calm| !is_alike(&run, calm));
+        if is_changed && run.harm.is_none() {
             return None;
         }
+        let run = calm_run.filter(|calm| has_same_harm(&run, calm)).unwrap_or(run);
         let trace = run.trace;
 
         let plain = |level| match level {
@@ -112,7 +115,7 @@ impl Alternatives {
         let drafts = with_locking_reads(&run).map(|draft| (None, draft)).into_iter().chain(levels);
         let mut rows: Vec<_> =
             drafts.filter_map(|(level, draft)| Alternative::of(&run, level, draft)).collect();
-        rows.retain(|row| row.is_fix || !has_faults);
+        rows.retain(|row| row.is_fix || !is_changed);
         if rows.is_empty() {
             return None;
         }
@@ -146,23 +149,32 @@ impl Alternatives {
     }
 }
 
-/// Replays the order of a run's statements without its faults. Returns `None` if it has none.
+/// Returns whether a run has a fault. A shard's refusal is part of the workload, like a vote.
+fn has_faults(trace: &Trace) -> bool {
+    fault_steps(trace).any(|step| !matches!(fault(trace, step), Some(Fault::Fail { .. })))
+}
+
+/// Replays the order of a run's statements with only its refusals.
 fn without_faults(trace: &Trace) -> Option<Trace> {
-    fault_steps(trace).next()?;
-    let draft = Draft { interventions: Vec::new(), ..in_order(trace)?.draft() };
+    let mut draft = in_order(trace)?.draft();
+    draft.interventions.retain(|it| matches!(it.fault, Fault::Fail { .. }));
     Some(simulate_patiently(&draft.build().ok()?).0.named_like(trace))
+}
+
+fn has_same_harm(run: &Store<'_>, calm: &Store<'_>) -> bool {
+    let anomaly = |store: &Store<'_>| store.harm.as_ref().map(|harm| harm.flaw.anomaly());
+    anomaly(run) == anomaly(calm)
 }
 
 /// Returns whether two runs have the same anomaly, commits and reads. Without an anomaly, the same
 /// statements must also wait.
 fn is_alike(run: &Store<'_>, calm: &Store<'_>) -> bool {
-    let anomaly = |store: &Store<'_>| store.harm.as_ref().map(|harm| harm.flaw.anomaly());
     let statements = |store: &Store<'_>| -> Vec<_> {
         let all = store.history.transactions.iter().flat_map(|own| &own.statements);
         let waits = |waited_for: ProcessSet| run.harm.is_none() && !waited_for.is_empty();
         all.map(|it| (it.value, it.read_from, waits(it.waited_for))).collect()
     };
-    anomaly(run) == anomaly(calm)
+    has_same_harm(run, calm)
         && run.history.committed() == calm.history.committed()
         && statements(run) == statements(calm)
 }

@@ -143,7 +143,7 @@ pub(crate) fn ends_doubt(trace: &Trace, who: ProcessSet, repair: u32, blocked: u
     let grace = (blocked / 4).min(trace.scenario.environment.timeout_ticks.into());
     let deadline = trace.at(repair + 1).0.saturating_add(grace);
     let later = trace.snapshot(bounded(trace.steps.partition_point(|step| step.at.0 <= deadline)));
-    who.into_iter().all(|id| !later.processes[id.index()].in_doubt())
+    who.into_iter().map(|id| &later.processes[id.index()]).all(|it| it.up && !it.in_doubt())
 }
 
 /// Returns the index in [`Trace::blocked`] at which the wait of [`unblocked`] begins. A repair that
