@@ -1,4 +1,5 @@
-//! For each abstraction of the search, a Lab source that can observe it.
+//! For each abstraction that the search makes, a Lab program whose verdict would be wrong if the abstraction were
+//! unsound.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -32,7 +33,7 @@ fn search(scenario: &Scenario, settings: &str) -> Result<Option<&'static str>, Q
 const ON_TIMEOUT: &str = "on timeout decision in READY { inquire() }";
 
 #[test]
-fn a_late_attempt_is_searched_and_played_under_its_published_check_value() {
+fn the_search_finds_a_bug_at_the_ninth_timeout_and_the_digest_equals_that_of_the_correct_run() {
     let late = "on timeout decision in READY { if attempt < 9 { inquire() } else { abort() } }";
     let (right, wrong) = (scenario("2pc", &[]), scenario("2pc", &[(ON_TIMEOUT, late)]));
     assert_eq!(search(&wrong, "crashes=1"), Ok(Some("AC1")));
@@ -46,7 +47,7 @@ fn a_late_attempt_is_searched_and_played_under_its_published_check_value() {
 }
 
 #[test]
-fn a_wrong_awaits_does_not_hide_simultaneous_timeouts() {
+fn a_wrong_awaits_declaration_does_not_hide_simultaneous_timeouts_from_the_search() {
     // The first participant to time out silences the other. If both time out together, they abort.
     let racing = "on timeout decision in READY { asked = true; send INQUIRY to participants - me }
   on INQUIRY in READY { if asked { abort() } else { disarm decision } }";
@@ -74,7 +75,7 @@ fn counting(sent: usize, fatal: usize) -> Scenario {
 }
 
 #[test]
-fn identical_messages_in_flight_are_counted() {
+fn the_search_counts_identical_messages_in_flight_up_to_a_limit() {
     for settings in ["goal=safety", "goal=safety&async&timeouts=0"] {
         assert_eq!(search(&counting(3, 3), settings), Ok(Some("AC1")), "{settings}");
         assert_eq!(search(&counting(3, 4), settings), Ok(None), "{settings}");
@@ -83,7 +84,7 @@ fn identical_messages_in_flight_are_counted() {
 }
 
 #[test]
-fn a_crash_keeps_any_prefix_of_the_lazy_records() {
+fn the_search_tries_a_crash_that_keeps_only_a_prefix_of_the_lazy_records() {
     // The vote leaves after both records, so no crash between them can stand in for losing only the second.
     let torn = scenario(
         "2pc",
@@ -100,7 +101,7 @@ fn a_crash_keeps_any_prefix_of_the_lazy_records() {
 }
 
 #[test]
-fn others_act_between_a_send_and_a_later_write() {
+fn the_search_lets_other_processes_act_between_a_send_and_a_later_write_of_one_handler() {
     let hasty = scenario(
         "saga-orchestrated",
         &[("    force undid(n)", "    send UNDONE(n) to orchestrator\n    force undid(n)")],
@@ -109,7 +110,7 @@ fn others_act_between_a_send_and_a_later_write() {
 }
 
 #[test]
-fn an_effect_is_lost_with_its_lazy_record() {
+fn the_search_finds_a_saga_step_that_a_crash_loses_with_its_lazy_record() {
     let lazy = scenario("saga-orchestrated", &[("force did(n)", "append did(n)")]);
     assert_eq!(search(&lazy, "votes=all"), Ok(None));
     assert_eq!(search(&lazy, "crashes=1"), Ok(Some("S1")));
@@ -132,7 +133,7 @@ fn endless_messages_make_synchronous_timing_inconclusive() {
 }
 
 #[test]
-fn writes_fail_even_if_crashes_fall_between_inputs() {
+fn the_search_tries_failed_writes_even_if_crashes_are_limited_to_between_handlers() {
     let hasty = scenario(
         "2pc",
         &[("    force prepare\n", "    send YES to coordinator\n    force prepare\n")],
@@ -149,7 +150,7 @@ fn a_participant_that_voted_yes_is_in_doubt_whatever_it_declares() {
 }
 
 #[test]
-fn a_one_way_cut_is_searched_on_request() {
+fn the_search_tries_one_way_partitions_only_on_request() {
     // Two inquiries after the decision mean that the participant can send, but not receive.
     let impatient = scenario(
         "2pc",
@@ -166,7 +167,7 @@ fn a_one_way_cut_is_searched_on_request() {
 }
 
 #[test]
-fn a_log_that_grows_forever_is_inconclusive() {
+fn the_search_of_a_program_whose_log_grows_forever_is_inconclusive() {
     let logging = "on timeout decision in READY { append end; append prepare; arm decision again }";
     let growing = scenario(
         "2pc",

@@ -59,7 +59,7 @@ fn every_library_run_with_a_mistake_has_a_fix_that_keeps_its_faults() {
 }
 
 #[test]
-fn a_fix_says_what_its_replay_shows() {
+fn the_sentence_of_a_fix_states_the_outcome_of_the_fixed_run() {
     let sentence =
         |id| Fix::of(&simulate(&library(id)).with_shop_names()).expect("it has one").sentence;
     assert_eq!(
@@ -73,7 +73,7 @@ fn a_fix_says_what_its_replay_shows() {
 }
 
 #[test]
-fn a_run_without_a_mistake_gets_the_nearest_variant_that_survives() {
+fn the_fix_of_a_run_without_a_mistake_is_the_nearest_protocol_variant_that_survives_its_faults() {
     let variant = |trace: &Trace| Fix::of(trace).and_then(|it| it.variant());
     assert_eq!(variant(&simulate(&library("2pc-coordinator-crash"))), Some("Paxos Commit"));
     let one_knows = run("protocol: 2pc\nparticipants: 3\njust after C's 4th message: crash C");
@@ -84,7 +84,7 @@ fn a_run_without_a_mistake_gets_the_nearest_variant_that_survives() {
 }
 
 #[test]
-fn only_the_mistakes_that_matter_are_removed() {
+fn a_fix_removes_only_the_mistakes_that_cause_the_violation() {
     let crash = "participants: 3\njust after C's 4th message: crash C";
     let fix =
         Fix::of(&run(&format!("protocol: 3pc-naive\nmistake: m9\n{crash}"))).expect("it has one");
@@ -120,7 +120,7 @@ fn a_fix_names_a_needless_fault_that_cannot_happen_with_it() {
 }
 
 #[test]
-fn a_safeguard_is_a_mistake_that_only_these_faults_expose() {
+fn a_safeguard_names_a_mistake_that_causes_a_violation_only_under_the_faults_of_the_run() {
     for (id, mistake) in [
         ("saga-events-outbox", "M21"),
         ("paxos-commit-two-leaders", "M10"),
@@ -146,7 +146,7 @@ fn a_safeguard_is_a_mistake_that_only_these_faults_expose() {
 }
 
 #[test]
-fn a_moved_crash_keeps_its_downtime_and_plays_as_the_map_predicts() {
+fn a_moved_crash_keeps_its_downtime_and_ends_as_the_crash_map_predicts() {
     let downtime = |trace: &Trace| {
         let steps = trace.steps.iter().filter_map(|it| Some((it.at.0, it.intervention?)));
         let ticks: Vec<u32> = steps

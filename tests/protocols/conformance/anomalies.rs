@@ -1,4 +1,4 @@
-//! The table of levels by anomalies, and the verdicts and reports of the levels that allow some.
+//! Which anomalies each isolation level allows, and how verdicts and reports present an allowed anomaly.
 
 mod hermitage;
 mod updates;
@@ -49,7 +49,7 @@ fn store(variant: &str, shards: u8, script: &str) -> Scenario {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_checker_finds_exactly_the_anomalies_that_a_level_allows() {
+fn the_checker_finds_exactly_the_anomalies_that_an_isolation_level_allows() {
     let mut table = String::new();
     for cell in LevelCell::all() {
         let (job, LevelCell { level, anomaly, shards, .. }) = (search(cell), cell);
@@ -85,7 +85,7 @@ fn the_checker_finds_exactly_the_anomalies_that_a_level_allows() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_method_agrees_on_a_property_that_is_only_asked_for() {
+fn every_search_method_agrees_on_an_optional_isolation_property_that_the_goal_names() {
     for (variant, goal, is_found) in [
         ("kv-read-committed", "LOST-UPDATE", true),
         ("kv-read-committed", "SER", true),
@@ -109,7 +109,7 @@ fn every_method_agrees_on_a_property_that_is_only_asked_for() {
 }
 
 #[test]
-fn a_store_is_judged_by_its_own_promise() {
+fn the_verdict_on_a_store_lists_the_properties_that_its_isolation_level_guarantees() {
     for (variant, shards, expected) in [
         ("kv", 1, "AC1 SER DIRTY RYW AC5"),
         ("kv-no-locks", 1, "AC1 SER DIRTY RYW AC5"),
@@ -125,7 +125,7 @@ fn a_store_is_judged_by_its_own_promise() {
 }
 
 #[test]
-fn a_claim_can_name_any_property_of_a_store_in_any_case() {
+fn an_expression_can_name_any_property_of_a_store_in_upper_or_lower_case() {
     for (run, claim) in [
         (
             "kv-lost-update",
@@ -147,7 +147,7 @@ fn a_claim_can_name_any_property_of_a_store_in_any_case() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_pass_at_a_weak_level_says_what_the_level_allows_and_shows_it() {
+fn a_passing_check_at_a_weak_isolation_level_lists_the_allowed_anomalies_and_links_an_example() {
     let serial = "r(x) w(x); r(x) w(x); order: T1 T1 T1 T2 T2 T2";
     for (run, subject) in [
         (library("kv-lost-update"), "The given run has"),
@@ -192,7 +192,7 @@ fn a_goal_adds_its_property_to_the_verdict_table() {
 }
 
 #[test]
-fn shrinking_and_comparing_keep_an_allowed_anomaly() {
+fn shrinking_and_comparing_runs_keep_an_anomaly_that_the_isolation_level_allows() {
     let mut job = Job::check(store("kv-read-committed", 1, "r(x) r(x); r(y) w(x)"))
         .set("goal", "violated(READ-SKEW)")
         .expect("it is a setting")

@@ -1,4 +1,5 @@
-//! A broadcast has a fixed order, which can tell participants apart although their code is the same.
+//! A broadcast sends in a fixed order, so the search cannot assume that participants with the same code are
+//! interchangeable.
 
 use std::collections::BTreeSet;
 
@@ -76,14 +77,14 @@ fn every_permutation_of_the_votes_is_searched() {
 }
 
 #[test]
-fn every_vote_has_the_permutation_that_fails() {
+fn the_enumerated_votes_include_the_permutation_that_violates_a_property() {
     let query = query(&program(VOTES_DIFFER, "commit"), 2, "skip=0");
     let mut scenarios = every_vote(&query.scenario).into_iter();
     assert!(scenarios.any(|scenario| violated(&Query { scenario, ..query.clone() }).is_some()));
 }
 
 #[test]
-fn every_vote_omits_permutations_only_if_there_are_too_many() {
+fn the_enumerated_votes_omit_permutations_only_if_there_are_too_many() {
     let program = committing_after("GO");
     // YES, NO and READ give 3^N permutations, and (N + 1)(N + 2) / 2 combinations.
     for (participants, count) in [(2, 9), (4, 81), (7, 2_187), (8, 45)] {
@@ -100,7 +101,7 @@ fn symmetry_reduction_hides_no_violation() {
 }
 
 #[test]
-fn a_presumption_that_matches_the_decision_keeps_the_reduction() {
+fn symmetry_reduction_still_applies_if_the_presumed_outcome_matches_the_decision() {
     let program = program(SPEEDS_DIFFER, "abort");
     let (result, reduced) = search(&query(&program, 2, "symmetry"));
     assert_eq!(result, QueryResult::None);
@@ -108,7 +109,7 @@ fn a_presumption_that_matches_the_decision_keeps_the_reduction() {
 }
 
 #[test]
-fn a_loop_that_alternates_with_a_vote_tells_its_receivers_apart() {
+fn the_search_finds_a_violation_that_depends_on_the_order_of_the_sends_in_a_loop() {
     let program = parsed(
         "role coordinator {
            states { INITIAL: undecided; COMMIT: decided commit }
@@ -171,14 +172,14 @@ fn committing_after(trigger: &str) -> Program {
 }
 
 #[test]
-fn a_search_with_too_many_permutations_does_not_pass() {
+fn a_search_with_too_many_vote_permutations_is_inconclusive() {
     let program = committing_after("HELLO");
     assert_eq!(search(&query(&program, 2, "votes=all")).0, QueryResult::None);
     assert_eq!(search(&query(&program, 8, "votes=all")).0, QueryResult::Limit(QueryLimit::Engine));
 }
 
 #[test]
-fn a_search_with_too_many_permutations_still_finds_a_violation() {
+fn a_search_with_too_many_vote_permutations_still_finds_a_violation() {
     let query = query(&committing_after("GO"), 8, "votes=all&goal=violated(AC1)");
     assert_eq!(violated(&query), Some("AC1"));
 }

@@ -7,7 +7,7 @@ use coordinator_core::{
 use crate::program::{changed, program, source};
 
 #[test]
-fn a_coordinator_decides_even_if_a_vote_is_named_like_the_decision() {
+fn a_caption_reports_the_coordinators_decision_even_if_a_vote_message_is_named_abort() {
     let renamed = [
         ("  NO: vote no\n", ""),
         ("on NO from", "on ABORT from"),

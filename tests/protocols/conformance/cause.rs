@@ -1,4 +1,5 @@
-//! The cause of a program's run points to its source, and the inspector sees all of its variables.
+//! The cause in an explanation names the events that mattered, and points to the source lines of a program. The
+//! inspector shows all variables of a program.
 
 use coordinator_core::{
     explore::Goal,
@@ -29,7 +30,7 @@ fn text(source: &str, line: u32) -> &str {
 }
 
 #[test]
-fn a_crash_is_marked_between_the_send_that_ran_and_the_write_that_did_not() {
+fn the_source_marks_a_crash_between_the_send_that_ran_and_the_write_that_did_not() {
     let edit =
         ("force commit\n      send COMMIT to silent", "send COMMIT to silent\n      force commit");
     let (trace, source) = restarted(edit, 3);
@@ -55,7 +56,7 @@ fn a_crash_is_marked_between_the_send_that_ran_and_the_write_that_did_not() {
 }
 
 #[test]
-fn a_run_that_never_finishes_points_to_the_handler_that_ignores_a_message() {
+fn the_cause_of_an_endless_run_points_to_the_handler_that_ignores_a_message() {
     let edit = (
         "on INQUIRY from p in ABORT, INITIAL, END { send ABORT to p }",
         "ignore INQUIRY in ABORT, INITIAL, END",
@@ -69,7 +70,7 @@ fn a_run_that_never_finishes_points_to_the_handler_that_ignores_a_message() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn no_outcome_or_cause_has_a_property_code_or_a_short_name_in_the_shop() {
+fn explanations_with_display_names_contain_no_property_code_or_short_process_name() {
     for entry in LIBRARY {
         let trace = simulate(&library(entry.id)).with_shop_names();
         let (explanation, setup) = (Explanation::of(&trace), &trace.setup);
@@ -88,7 +89,7 @@ fn no_outcome_or_cause_has_a_property_code_or_a_short_name_in_the_shop() {
 }
 
 #[test]
-fn only_a_reply_that_leaves_a_step_in_place_is_called_false() {
+fn an_explanation_reports_a_false_undo_reply_only_if_the_step_stays_in_effect() {
     let has_false_reply = |id| {
         let trace = simulate(&library(id)).with_shop_names();
         Explanation::of(&trace).summary().contains("without undoing anything")
@@ -125,7 +126,7 @@ fn cause_of_text(text: &str) -> String {
 }
 
 #[test]
-fn a_cause_names_what_mattered_and_nothing_else() {
+fn a_cause_names_the_faults_that_mattered_and_omits_the_others() {
     let two = "protocol: 2pc / participants: 2";
     let drop = |from: &str, to: &str, nth: &str| {
         let message = format!("the {nth} message from {from} to {to}");
@@ -186,7 +187,7 @@ fn assert_told(cases: &[(String, &str, &str)]) {
 }
 
 #[test]
-fn an_explanation_is_true_of_the_run_itself() {
+fn the_explanation_of_a_faulty_saga_describes_the_actual_run_and_not_a_replay() {
     let cases = [
         (
             format!("{REFUSED} / just after s2's 2nd log write: crash s2"),
@@ -221,7 +222,7 @@ fn an_explanation_is_true_of_the_run_itself() {
 }
 
 #[test]
-fn an_explanation_has_what_mattered_and_does_not_mislead() {
+fn an_explanation_includes_the_relevant_events_and_omits_misleading_phrases() {
     let cases = [
         (
             "protocol: 2pc / votes: no, yes".into(),
@@ -267,7 +268,7 @@ fn an_explanation_has_what_mattered_and_does_not_mislead() {
 }
 
 #[test]
-fn a_cause_has_the_deciding_event_and_the_fault_that_it_depends_on() {
+fn a_cause_names_the_deciding_event_and_the_fault_that_it_depends_on() {
     let drop = |from: &str, to: &str, nth: &str| {
         let message = format!("the {nth} message from {from} to {to}");
         format!("once {message} is in flight: drop {message}")
@@ -301,7 +302,7 @@ fn a_cause_has_the_deciding_event_and_the_fault_that_it_depends_on() {
 }
 
 #[test]
-fn a_crash_does_not_hide_the_anomaly_of_a_weak_level() {
+fn read_committed_is_not_offered_as_the_fix_of_a_lost_update_in_a_run_with_a_crash() {
     let told = in_shop(
         "protocol: kv-no-locks / \
          participants: 2 / \
@@ -314,7 +315,7 @@ fn a_crash_does_not_hide_the_anomaly_of_a_weak_level() {
 }
 
 #[test]
-fn changes_are_permanent_only_where_they_were_made() {
+fn an_explanation_names_the_participants_where_changes_are_permanent_and_where_they_are_missing() {
     let lost = "the 1st message from p1 to a1";
     let text =
         format!("protocol: paxos-commit\nmistake: m12\nonce {lost} is in flight: drop {lost}");
@@ -323,7 +324,7 @@ fn changes_are_permanent_only_where_they_were_made() {
 }
 
 #[test]
-fn a_late_fault_follows_what_happened_before_it() {
+fn an_explanation_lists_a_late_fault_after_the_events_that_preceded_it() {
     let told = in_shop(&format!(
         "{REFUSED} / just after O's 1st log write: crash O / at tick 34: recover O / \
          just after s3's 1st log write: crash s3 / at tick 200: recover s3"
@@ -335,7 +336,7 @@ fn a_late_fault_follows_what_happened_before_it() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_cause_of_every_mistake_prescribes_nothing_and_has_no_noise() {
+fn the_cause_of_every_mistake_omits_advice_receipts_and_initial_states() {
     for entry in LIBRARY {
         let trace = simulate(&entry.scenario()).with_shop_names();
         if trace.scenario.to_text().contains("\nmistake:") {
@@ -362,7 +363,7 @@ const WORK: &str =
     "on DO { perform step(0) }\non step(n) done { force did(n); send DONE to orchestrator }";
 
 #[test]
-fn the_cause_of_a_program_has_the_deciding_step() {
+fn the_cause_of_a_lab_programs_run_names_the_deciding_step() {
     let (yes, no) = (WorkOutcome::Done, WorkOutcome::Refused);
     let start = "on start { send DO to first(services) }\nignore DONE";
     let overtaken = lab_saga(
@@ -391,7 +392,7 @@ fn the_cause_of_a_program_has_the_deciding_step() {
 }
 
 #[test]
-fn a_program_with_other_steps_than_the_shop_charges_no_card() {
+fn an_explanation_mentions_a_card_charge_only_if_the_program_performs_the_shops_payment_step() {
     let told = |step: u8| {
         let service = WORK.replace("step(0)", &format!("step({step})"));
         let start =
@@ -406,7 +407,7 @@ fn a_program_with_other_steps_than_the_shop_charges_no_card() {
 }
 
 #[test]
-fn a_decision_is_placed_at_its_record() {
+fn a_cause_lists_a_decision_directly_after_its_log_record() {
     let source = source("2pc").replace(
         "force commit\n      send COMMIT to silent",
         "force commit\n      send COMMIT to silent\n      append end",

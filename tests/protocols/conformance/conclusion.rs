@@ -1,4 +1,4 @@
-//! The conclusion of every library run fits beside its picture, and agrees with it.
+//! The conclusion of every library run is short enough for the page, and agrees with the run.
 
 use coordinator_core::{
     analysis::{
@@ -29,7 +29,7 @@ fn length<'a>(texts: impl IntoIterator<Item = &'a String>) -> usize {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_conclusion_of_every_library_run_fits_its_column() {
+fn the_conclusion_of_every_library_run_is_within_its_length_limits() {
     let mut failures = Vec::new();
     for entry in LIBRARY {
         let trace = in_shop(entry.id);
@@ -100,7 +100,7 @@ fn a_blocked_outcome_names_the_transactions_that_wait() {
 }
 
 #[test]
-fn a_crashed_client_is_not_said_to_wait() {
+fn an_outcome_does_not_say_that_a_crashed_client_waits() {
     let outcome = outcome_with("kv-coordinator-crash", "at tick 100: crash T1");
     assert!(!outcome.contains("wait"), "{outcome}");
     let outcome = outcome_with("checkout-2pc-queue", "at tick 100: crash T3");

@@ -1,4 +1,4 @@
-//! What every protocol of the registry, and every run of the library, has to keep.
+//! Invariants of every built-in protocol and of every library run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ fn runs() -> impl Iterator<Item = Trace> {
 }
 
 #[test]
-fn specs_are_complete_and_their_ids_unique() {
+fn every_protocol_has_complete_metadata_and_unique_variant_ids() {
     let mut ids = BTreeSet::new();
     for protocol in ProtocolId::all() {
         let info = protocol.info();
@@ -46,7 +46,7 @@ fn specs_are_complete_and_their_ids_unique() {
 
 /// The library has every state in some run, and no process is ever in another.
 #[test]
-fn the_states_of_a_spec_are_those_that_its_processes_are_seen_in() {
+fn a_protocol_declares_exactly_the_states_that_occur_in_its_library_runs() {
     let mut seen: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for trace in runs() {
         let states = seen.entry(trace.scenario.protocol.info().id).or_default();
@@ -82,7 +82,7 @@ fn the_library_shows_every_kind_of_fault() {
 }
 
 #[test]
-fn every_commit_protocol_commits_and_aborts_and_so_its_safety_is_not_vacuous() {
+fn every_commit_protocol_commits_on_yes_votes_and_aborts_on_a_no_vote() {
     let commits = |id: &ProtocolId| id.info().family == ProtocolFamily::AtomicCommit;
     for protocol in ProtocolId::all().filter(commits) {
         let (least, greatest) = protocol.info().participants;
@@ -111,7 +111,7 @@ fn every_commit_protocol_commits_and_aborts_and_so_its_safety_is_not_vacuous() {
 }
 
 #[test]
-fn library_runs_do_what_they_are_there_for() {
+fn library_runs_apply_all_their_interventions_and_block_the_expected_processes() {
     for (entry, trace) in LIBRARY.iter().zip(runs()) {
         assert!(trace.refused.is_empty(), "{}: {:?}", entry.id, trace.refused);
         assert!(!entry.title.is_empty() && !entry.watch_for.contains("  "), "{}", entry.id);
@@ -137,7 +137,7 @@ fn library_runs_do_what_they_are_there_for() {
 }
 
 #[test]
-fn whoever_asks_frees_an_orphaned_branch_by_the_presumption() {
+fn an_orphaned_xa_branch_aborts_by_presumption_once_its_participant_asks_for_the_outcome() {
     let orphan = library("2pc-xa-orphan");
     for asks in [0, 1] {
         let draft = orphan.draft().with_option("termination", asks);
@@ -161,7 +161,7 @@ fn during_the_partition_both_participants_are_blocked_and_the_coordinator_is_not
 }
 
 #[test]
-fn replay_by_events_gives_the_same_snapshot_from_every_keyframe() {
+fn applying_events_one_by_one_gives_the_same_snapshots_as_the_keyframes() {
     let mut draft = library("2pc-partition").draft();
     draft.votes = vec![WorkOutcome::Done; 64];
     let trace = simulate(&draft.build().expect("it is valid"));
@@ -174,7 +174,7 @@ fn replay_by_events_gives_the_same_snapshot_from_every_keyframe() {
 }
 
 #[test]
-fn causes_come_before_their_effects() {
+fn every_step_in_a_trace_comes_after_the_steps_that_caused_it() {
     for trace in runs() {
         for (step, info) in (0..).zip(&trace.steps) {
             assert!(info.causes.iter().all(|cause| *cause < step));
@@ -188,7 +188,7 @@ fn causes_come_before_their_effects() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn violations_are_permanent() {
+fn a_property_that_is_violated_at_any_step_is_still_violated_at_the_end_of_the_run() {
     for (entry, trace) in LIBRARY.iter().zip(runs()) {
         let end = Verdict::at(&trace, trace.len());
         for cursor in 0..trace.len() {

@@ -1,4 +1,4 @@
-//! A story tells the act that decided its run, and blames no other.
+//! An explanation names the fault or timeout that decided the run, and blames no other event.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -37,7 +37,7 @@ fn assert_told(scenario: &Scenario, wanted: &[&str], unwanted: &[&str]) {
 }
 
 #[test]
-fn a_short_timeout_is_the_cause_in_every_protocol() {
+fn an_explanation_blames_a_too_short_timeout_in_every_protocol() {
     for (protocol, sentence) in [
         (
             "2pc",
@@ -61,13 +61,13 @@ fn a_short_timeout_is_the_cause_in_every_protocol() {
 }
 
 #[test]
-fn a_vote_that_reaches_the_acceptors_after_a_new_ballot_shows_a_short_timeout() {
+fn an_explanation_blames_a_short_timeout_if_a_vote_reaches_the_acceptors_after_a_new_ballot() {
     let slow = text("protocol: paxos-commit / slow: participant 3, 10 times");
     assert_told(&slow, &["L's timeout of 60 ticks was too short", "from p3 reached a"], &[]);
 }
 
 #[test]
-fn a_short_timeout_names_slow_work_the_deciding_timer_and_the_first_copy() {
+fn the_explanation_of_a_short_timeout_names_slow_work_the_deciding_timer_and_the_first_arrival() {
     for (run, sentence) in [
         ("2pc / work-ticks: 100", "C's timeout of 60 ticks was too short: p3 was still working"),
         (
@@ -86,7 +86,7 @@ fn faulty(protocol: &str, faults: &[&str]) -> Scenario {
 }
 
 #[test]
-fn a_crash_is_told_with_the_message_that_its_machine_missed() {
+fn an_explanation_names_the_message_that_a_crashed_machine_missed() {
     let leader = faulty("paxos-commit", &["crash L at tick 5 for 20 ticks"]);
     assert_told(&leader, &["While a1 was down, it missed BEGIN-COMMIT", "What happens"], &[]);
 
@@ -100,20 +100,20 @@ fn a_crash_is_told_with_the_message_that_its_machine_missed() {
 }
 
 #[test]
-fn a_decision_after_a_restart_is_not_taken_for_that_of_the_blocked() {
+fn an_explanation_attributes_a_decision_after_a_restart_to_the_restarted_process() {
     let store = faulty("kv", &["crash T2 at tick 56 for 40 ticks"]);
     assert_told(&store, &["until T2 restarted with an empty log. T2 then decided to abort."], &[]);
 }
 
 #[test]
-fn a_twin_is_not_blamed_on_a_fault_that_matters_only_later() {
+fn the_description_of_a_twin_run_does_not_blame_a_fault_that_matters_only_later() {
     let run = faulty("saga-orchestrated", &["isolate s2", "delay T1 to s1 by 150 ticks"]);
     let [own, _] = Twins::of(&simulate(&run)).expect("step 1 is in doubt").runs;
     assert!(own.sentence.contains("delayed") && !own.sentence.contains("missed T2"), "{own:?}");
 }
 
 #[test]
-fn the_undo_that_was_never_sent_is_named() {
+fn an_explanation_names_the_compensation_that_was_never_sent() {
     let timed_out = ["sent C1 to s1, but did not send the compensation of step 2."];
     assert_told(&named("m18-unknown-not-undone"), &timed_out, &[]);
     assert_told(&named("m20-gives-up"), &["sent C1 to s1, but did not send C2 again."], &[]);
@@ -121,7 +121,7 @@ fn the_undo_that_was_never_sent_is_named() {
 }
 
 #[test]
-fn a_crash_before_a_resend_does_not_deny_the_first_send() {
+fn the_explanation_of_a_crash_before_a_resend_also_mentions_the_first_send() {
     let run = text(
         "protocol: saga-orchestrated / after step 6: crash O / at tick 21: recover O / after step 10: crash O",
     );
@@ -129,14 +129,14 @@ fn a_crash_before_a_resend_does_not_deny_the_first_send() {
 }
 
 #[test]
-fn a_short_timeout_is_blamed_if_a_repeat_overtakes_the_reply() {
+fn an_explanation_blames_a_short_timeout_if_a_retry_overtakes_the_reply() {
     let run = text("protocol: saga-choreographed / latency: 5 to 60 / seed: 3");
     let late = "the receipt of T2 done from s3 reached it only after 79 ticks";
     assert_told(&run, &["s2's timeout of 60 ticks was too short", late], &[]);
 }
 
 #[test]
-fn a_timeout_is_not_blamed_for_an_earlier_no_vote() {
+fn an_explanation_does_not_blame_a_timeout_for_an_abort_after_a_no_vote() {
     for protocol in ["2pc", "3pc"] {
         let settings = "votes: no, yes, yes / slow: participant 2, 20 times";
         assert_told(
@@ -148,13 +148,13 @@ fn a_timeout_is_not_blamed_for_an_earlier_no_vote() {
 }
 
 #[test]
-fn work_that_ends_is_not_said_to_start() {
+fn an_explanation_does_not_describe_the_end_of_local_work_as_its_start() {
     let words = ["finishes the work to execute step 1 without logging it yet"];
     assert_told(&named("m28-undo-overtakes-work"), &words, &["starts to execute"]);
 }
 
 #[test]
-fn a_timeout_is_not_blamed_for_a_fault() {
+fn a_timeout_that_a_fault_caused_is_not_called_too_short() {
     for protocol in
         ["2pc", "3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated", "saga-choreographed"]
     {
@@ -175,12 +175,12 @@ fn a_timeout_is_not_blamed_for_a_fault() {
 }
 
 #[test]
-fn a_short_timeout_is_compared_with_the_arrival_even_if_its_process_is_then_busy() {
+fn a_short_timeout_is_compared_with_the_arrival_of_the_reply_even_if_the_receiver_is_busy() {
     assert_told(&text("protocol: 3pc / latency: 28"), &["reached it only after 62 ticks"], &[]);
 }
 
 #[test]
-fn a_short_timeout_is_told_after_an_unrelated_fault() {
+fn an_explanation_reports_a_short_timeout_after_an_unrelated_fault() {
     let run = text(
         "protocol: saga-orchestrated / latency: 70 / at tick 14: crash O / at tick 164: recover O",
     );
@@ -188,7 +188,7 @@ fn a_short_timeout_is_told_after_an_unrelated_fault() {
 }
 
 #[test]
-fn a_mistake_is_not_shown_at_the_restart_after_a_needless_crash() {
+fn an_explanation_does_not_attribute_a_mistake_to_the_restart_after_an_irrelevant_crash() {
     let faults = [
         "crash s3 after it sends T3 done to bus",
         "restart s3 300 ticks later",
@@ -203,13 +203,13 @@ fn a_mistake_is_not_shown_at_the_restart_after_a_needless_crash() {
 }
 
 #[test]
-fn a_commit_against_a_no_vote_names_that_vote() {
+fn the_explanation_of_a_commit_despite_a_no_vote_names_that_vote() {
     let run = text("protocol: 2pc / mistake: m5 / votes: no, yes, yes");
     assert_told(&run, &["C received NO from p1 and YES from p2 and p3, decided to commit"], &[]);
 }
 
 #[test]
-fn the_peer_that_answered_is_told() {
+fn an_explanation_of_cooperative_termination_names_the_peer_that_answered() {
     assert_told(&named("2pc-cooperative"), &["C crashed", "asked p3 for the outcome"], &[]);
 
     let run = text("protocol: 2pc / termination: cooperative / after step 24: crash C");
@@ -217,37 +217,37 @@ fn the_peer_that_answered_is_told() {
 }
 
 #[test]
-fn the_first_ballot_that_ignored_the_votes_is_told() {
+fn an_explanation_names_the_first_ballot_that_ignored_the_votes() {
     let run = json(include_str!("decisive_acts/second-ballot.json"));
     assert_told(&run, &["ballot 2", "but proposed Abort instead", "ballot 4"], &[]);
 }
 
 #[test]
-fn a_delay_that_the_violation_does_not_need_is_only_named() {
+fn an_explanation_lists_an_irrelevant_delay_without_describing_it_as_a_cause() {
     let run = json(include_str!("decisive_acts/dismissed-delay.json"));
     assert_told(&run, &["p1 crashed", "included the delay"], &["The network delayed"]);
 }
 
 #[test]
-fn an_ignored_duplicate_is_no_cause() {
+fn an_explanation_does_not_blame_a_duplicate_that_was_ignored() {
     let run = json(include_str!("decisive_acts/idle-duplicate.json"));
     assert_told(&run, &["p2 crashed", "did not need the duplicate"], &["network duplicated"]);
 }
 
 #[test]
-fn a_punctual_message_is_not_called_late() {
+fn an_explanation_does_not_call_a_punctual_message_late() {
     assert_told(&named("m32-silence-as-yes"), &["p1 ignores COMMIT"], &["the late"]);
 }
 
 #[test]
-fn an_acknowledgement_is_told_before_it_arrives() {
+fn an_explanation_mentions_the_sending_of_an_acknowledgement_before_its_arrival() {
     let run = text("protocol: 2pc / mistake: m33 / force-ticks: 15");
     let story = ["had not been logged by", "sent ACK to C.", "C received ACK"];
     assert_told(&run, &story, &["still waiting"]);
 }
 
 #[test]
-fn a_pre_commit_that_arrives_later_is_not_said_to_have_reached_nobody() {
+fn an_explanation_does_not_say_that_a_late_pre_commit_reached_no_participant() {
     let run = text(
         "protocol: 3pc-naive / participants: 2 / after step 16: crash C \
          / after step 17: p1 times out waiting for the decision",
@@ -256,18 +256,18 @@ fn a_pre_commit_that_arrives_later_is_not_said_to_have_reached_nobody() {
 }
 
 #[test]
-fn a_retry_after_a_reported_failure_is_no_timeout() {
+fn an_explanation_does_not_call_a_retry_after_a_reported_failure_a_timeout() {
     assert_told(&named("saga-retried"), &["O waits and sends T2 to s2 again"], &["times out"]);
 }
 
 #[test]
-fn the_arrival_of_a_copy_is_told() {
+fn a_story_mentions_the_arrival_of_a_duplicate_message() {
     let run = linked("#/play/1YqPlwAQQBQADAQACAAEBAAEGQ09NTUlUAQZDT01NSVQKACYBAwACAAswDtvXkMUP");
     assert_told(&run, &["receives a copy of COMMIT and sends ACK twice"], &[]);
 }
 
 #[test]
-fn a_client_does_not_read_an_answer_that_is_lost() {
+fn a_story_does_not_say_that_a_client_read_a_value_whose_reply_was_lost() {
     let run = linked(
         "#/play/1LjI0xwcAAmt2AQECAQEQBQIBAQABAgEBAAENVkFMVUUgYmFsYW5jZQENVkFMVUUgYmFsYW5jZRFHjYw7CsAgEESvMkWKSJpdS0NukQv460RhG6_votjbDI_hzQRffI0ZHy4mevGzg9xhtQZ9owqbHjAZNe2p2SRlcXqtm5kL7AALMg6pq8Um",
     );
@@ -275,7 +275,7 @@ fn a_client_does_not_read_an_answer_that_is_lost() {
 }
 
 #[test]
-fn a_timeout_before_a_partition_does_not_make_the_partition_a_cause() {
+fn an_explanation_does_not_blame_a_partition_that_began_after_the_deciding_timeout() {
     let run = linked(
         "#/play/1wNsRVQkADHBheG9zLWNvbW1pdAICAAIDAwoAJwcE-wEBCgACBAAKAQUFAAoFBgcBAAIGBwEAC0wOgOem4Ac",
     );
@@ -289,13 +289,13 @@ fn a_crash_is_not_blamed_for_a_message_that_a_longer_partition_stops() {
 }
 
 #[test]
-fn a_vote_that_is_lost_after_the_decision_is_not_the_effect_of_a_partition() {
+fn an_explanation_does_not_blame_a_partition_for_a_vote_that_it_stopped_after_the_decision() {
     let run = linked("#/play/1vLjyQQkAAmt2AgABCgAgBxAPAQoBRwgKADoHCBcBCgAyBAAKAcMBBQALSQ7Ulp_nCQ");
     assert_told(&run, &["decided to abort", "A partition separated s2"], &["T1 missed YES"]);
 }
 
 #[test]
-fn a_repair_and_a_fault_in_the_same_tick_do_not_interrupt_a_block() {
+fn a_repair_and_a_fault_in_the_same_tick_do_not_interrupt_the_reported_blocking_time() {
     // C logs its commit at tick 30. The outcome needs no fault, so the wait is told.
     let run = text(
         "protocol: 2pc / participants: 2 / at tick 28: cut the network between C and p1, p2 \
@@ -305,7 +305,7 @@ fn a_repair_and_a_fault_in_the_same_tick_do_not_interrupt_a_block() {
 }
 
 #[test]
-fn the_restart_of_a_machine_is_told_for_its_leader() {
+fn an_explanation_mentions_the_restart_of_a_leader_that_crashed_with_its_machine() {
     let run = linked(
         "#/play/14jpg7AoADHBheG9zLWNvbW1pdAICAAIDAwoAFwQDCgHiAQUDCgA7Bwj3AQEKAAcEBAoBDwUEC24O4LLXuQc",
     );

@@ -1,4 +1,4 @@
-//! What becomes of the protocols if a disk does not keep what was written to it.
+//! The safety and blocking of the protocols when a log write fails, or a log is lost or restored from a backup.
 
 use coordinator_core::{
     analysis::verdict::Verdict,
@@ -42,7 +42,7 @@ fn broken_in(id: &str) -> Option<&'static str> {
 /// The coordinator tells one participant, loses its log, and presumes the opposite for the other.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_two_phase_commit_breaks_if_the_coordinator_loses_its_log() {
+fn every_2pc_variant_violates_agreement_if_the_coordinator_loses_its_log() {
     let budget = Budget { log_losses: 1, ..RESTART };
     for variant in ["2pc", "2pc-pa", "2pc-pc", "2pc-cooperative"] {
         assert_eq!(
@@ -67,7 +67,7 @@ fn a_restored_backup_breaks_agreement_once_the_coordinator_has_forgotten() {
 
 /// Whoever stops at a failed write can do no harm that a crash at the same place could not.
 #[test]
-fn a_failed_write_blocks_and_breaks_nothing() {
+fn a_failed_log_write_can_block_but_violates_no_safety_property() {
     let faults = Budget { failed_writes: 1, recoveries: 1, ..Budget::NONE };
     safe_and_blocking(FaultKind::FailWrite, Budget { failed_writes: 1, ..Budget::NONE }, faults);
     assert_eq!(outcomes_of("2pc-write-fails"), [Some(Decision::Abort); 3]);
@@ -75,7 +75,7 @@ fn a_failed_write_blocks_and_breaks_nothing() {
 
 /// The record may be there after all: what counts is what the log holds after the restart.
 #[test]
-fn an_uncertain_write_blocks_and_breaks_nothing() {
+fn a_log_write_with_an_unknown_result_can_block_but_violates_no_safety_property() {
     let alone = Budget { uncertain_writes: 1, ..Budget::NONE };
     safe_and_blocking(FaultKind::UncertainWrite, alone, Budget { recoveries: 1, ..alone });
     assert_eq!(outcomes_of("2pc-write-uncertain"), [Some(Decision::Commit); 3]);
@@ -108,7 +108,7 @@ fn outcomes_of(id: &str) -> Vec<Option<Decision>> {
 /// That it breaks if an acceptor forgets and comes back is shown by a run of the library.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn paxos_commit_survives_a_lost_disk_if_its_process_stays_away() {
+fn paxos_commit_is_safe_after_a_lost_log_if_that_process_never_restarts() {
     let draft = draft("paxos-commit", 1)
         .with_option("faults", 1)
         .with_option("initiator", 0)
@@ -120,7 +120,7 @@ fn paxos_commit_survives_a_lost_disk_if_its_process_stays_away() {
 }
 
 #[test]
-fn the_library_shows_an_acceptor_that_forgets() {
+fn a_library_run_violates_agreement_when_an_acceptor_loses_its_log() {
     let scenario = library("paxos-commit-log-lost");
     let acceptors = scenario.setup().with_role(Role::Acceptor);
     let forgets = |fault: &Fault| matches!(fault, Fault::LoseLog(id) if acceptors.contains(*id));

@@ -20,7 +20,7 @@ fn parsed(text: &str) -> Scenario {
 }
 
 #[test]
-fn a_compensation_that_always_fails_is_stuck_after_a_few_retries() {
+fn a_run_whose_compensation_always_fails_ends_early_as_an_endless_loop() {
     for latency in [Latency::Constant(10), Latency::Uniform(1, 50), Latency::Exponential(10)] {
         let mut draft = parsed(&format!("{REFUSED}{UNDO_FAILS}")).draft();
         draft.environment.latency = latency;
@@ -39,13 +39,13 @@ fn a_compensation_that_always_fails_is_stuck_after_a_few_retries() {
 }
 
 #[test]
-fn a_step_after_the_pivot_that_always_fails_is_stuck() {
+fn a_run_whose_step_after_the_pivot_always_fails_ends_early_as_an_endless_loop() {
     let run = "protocol: saga-orchestrated\npivot: 2\nretriable-from: 3\nvotes: yes, yes, fail";
     assert_eq!(simulate_prefix(&parsed(run), 100).end, End::Patience);
 }
 
 #[test]
-fn retries_go_on_while_a_count_runs_out_or_a_fault_is_to_come() {
+fn retries_continue_while_a_failure_count_runs_down_or_an_intervention_is_pending() {
     let next_forty = "at tick 30: the next 40 pieces of local work of s1 fail";
     for (faults, ending) in [
         (next_forty.to_owned(), Ending::Aborted),
@@ -60,7 +60,7 @@ fn retries_go_on_while_a_count_runs_out_or_a_fault_is_to_come() {
 }
 
 #[test]
-fn retries_go_on_until_a_later_one_triggers_a_fault() {
+fn retries_continue_until_a_later_retry_triggers_an_intervention() {
     let (orchestrator, service) = (ProcessId(0), ProcessId(1));
     let retry = MessageRef::new(orchestrator, service, 30);
     let timeout = Trigger::AfterTimeout { process: orchestrator, nth: 30 };
@@ -80,7 +80,7 @@ fn statistics(draft: Draft, rates: FaultRates, seeds: u32) -> Statistics {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn more_patience_does_not_change_how_the_runs_of_a_batch_end() {
+fn a_longer_patience_limit_does_not_change_the_outcomes_of_a_batch_of_runs() {
     let losses = FaultRates { lost: 300, ..FaultRates::default() };
     let outages = FaultRates { crashed: 300, recover_after: Some(3_000), lost: 0 };
     let slow = "timeout-ticks: 100\nat tick 30: the next 20 pieces of local work of s1 fail";
@@ -101,7 +101,7 @@ fn more_patience_does_not_change_how_the_runs_of_a_batch_end() {
 }
 
 #[test]
-fn a_saga_that_never_began_is_not_waiting() {
+fn batch_statistics_count_a_saga_that_never_began_as_undecided_and_not_as_waiting() {
     for (faults, fate) in [
         ("at tick 4: crash O\nat tick 104: recover O", Fate::Undecided),
         ("at tick 4: crash O", Fate::Undecided),

@@ -1,4 +1,4 @@
-//! Goals that are expressions: they find what the goals with names find, and what the reference model shows.
+//! A search for a goal expression agrees with the search for the equivalent named goal, and with the reference model.
 #![expect(
     clippy::disallowed_types,
     reason = "states have no order, and nothing here depends on one"
@@ -48,7 +48,7 @@ fn asked(query: &Query) -> (Option<u32>, Progress) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_goal_with_a_name_is_its_expression() {
+fn a_named_goal_gives_the_same_search_result_as_its_equivalent_expression() {
     let ready = "state(p1) = READY or state(p2) = READY";
     for variant in ["2pc", "2pc-unilateral", "3pc"] {
         for budget in [CALM, ONE_CRASH, CRASH_AND_RECOVERY, ONE_LOSS] {
@@ -142,7 +142,7 @@ impl Visit for Blocking<'_> {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn who_is_blocked_is_what_the_reference_model_shows() {
+fn goals_about_blocked_processes_agree_with_the_reference_model() {
     let (mut found, mut all) = (0, 0);
     for variant in ["2pc", "2pc-cooperative"] {
         for budget in [CALM, ONE_CRASH, CRASH_AND_RECOVERY] {
@@ -169,7 +169,7 @@ fn who_is_blocked_is_what_the_reference_model_shows() {
 }
 
 #[test]
-fn the_run_that_is_found_opens_where_the_expression_holds() {
+fn a_witness_opens_at_a_step_where_the_goal_expression_holds() {
     for (text, budget) in [
         ("in_doubt(p1) and knows(C)", CALM),
         ("locks and down(C)", ONE_CRASH),
@@ -190,7 +190,7 @@ fn the_run_that_is_found_opens_where_the_expression_holds() {
 }
 
 #[test]
-fn what_a_search_cannot_know_is_refused_with_its_sentence() {
+fn a_goal_that_a_search_cannot_evaluate_is_rejected_with_an_explanation() {
     for (text, why) in [
         (
             "blockd(p1)",
@@ -228,7 +228,7 @@ fn what_a_search_cannot_know_is_refused_with_its_sentence() {
 }
 
 #[test]
-fn symmetry_reduction_keeps_the_answer_of_an_expression() {
+fn symmetry_reduction_does_not_change_the_result_for_a_goal_expression() {
     for text in ["in_doubt and knows", "decided(commit) and decided(abort)", "locks and down"] {
         let base =
             Query { grain: Grain::Step, ..query("2pc", expression(text), CRASH_AND_RECOVERY) };

@@ -1,4 +1,4 @@
-//! The entry point for checks, and the grader that the course uses.
+//! Tests of `Job`, the entry point for checks, and of the grader that the course uses.
 
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
@@ -39,7 +39,7 @@ fn given_run(report: &CheckReport) -> &str {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn settings_by_name_give_the_report_of_the_released_check() {
+fn a_job_configured_by_setting_names_gives_the_same_report_as_the_check_api() {
     let text = "crashes=1&recoveries=1&votes=all&async&timeouts=1&goal=violated&memory=64";
     let query = SearchSettings::parse(text).unwrap().of(two_phase(2));
     let mut check = Check::new(&query).unwrap();
@@ -60,7 +60,7 @@ fn failure(job: &JobBuilder) -> String {
 }
 
 #[test]
-fn one_assertion_accepts_only_a_clean_pass() {
+fn assert_passes_panics_on_a_violation_a_caveat_or_an_inconclusive_result() {
     job(two_phase(1), &[("crashes", "1")]).start().unwrap().assert_passes();
     job(two_phase(1), &[("goal", "blocked")]).start().unwrap().assert_passes();
 
@@ -81,7 +81,7 @@ fn one_assertion_accepts_only_a_clean_pass() {
 }
 
 #[test]
-fn a_value_is_never_read_as_a_second_setting() {
+fn an_ampersand_in_the_value_of_a_setting_does_not_start_a_second_setting() {
     let goal = "up(C) and down&crashes=9+1";
     let error = job(two_phase(2), &[("goal", goal)]).start().err().expect("the goal is invalid");
     assert!(error.to_string().contains(goal), "{error}");
@@ -93,14 +93,14 @@ fn a_value_is_never_read_as_a_second_setting() {
 }
 
 #[test]
-fn a_switch_can_be_turned_off_again() {
+fn a_boolean_setting_can_be_turned_off_again() {
     let settings = [("async", "true"), ("step", "true"), ("Async", "false"), ("step", "false")];
     let job = job(two_phase(2), &settings).start().unwrap();
     assert_eq!(job.query(), Job::check(two_phase(2)).start().unwrap().query());
 }
 
 #[test]
-fn a_malformed_goal_is_an_error_of_the_requirement_not_of_the_program() {
+fn the_grader_rejects_a_requirement_with_a_malformed_goal() {
     for goal in ["decided(commit) annd down(C)", "violated(XYZ)"] {
         let requirement = Requirement::default().search(job(two_phase(2), &[("goal", goal)]), true);
         assert!(Grader::new(vec![requirement]).is_err(), "{goal}");
@@ -114,7 +114,7 @@ fn the_state_limit_makes_a_check_inconclusive() {
 }
 
 #[test]
-fn a_run_outside_the_bounds_is_explained_by_its_cause() {
+fn a_report_says_why_the_search_did_not_find_the_violation_of_the_given_run() {
     let split = |settings| report(&job(library("3pc-split-brain"), settings));
     assert!(given_run(&split(&[])).ends_with("but it has more partitions than this search allows"));
     let stopped = split(&[("cuts", "2"), ("heals", "1"), ("crashes", "1"), ("states", "10")]);
@@ -170,7 +170,7 @@ fn grading_stops_at_the_first_requirement_that_is_not_met() {
 }
 
 #[test]
-fn a_missed_goal_is_stated_with_the_bounds_of_its_search() {
+fn the_grade_for_an_unreached_goal_states_the_bounds_of_the_search() {
     let why = |scenario, settings: &[(&str, &str)]| {
         let requirement = Requirement::default().search(job(scenario, settings), true);
         let mut grader = Grader::new(vec![requirement]).unwrap();

@@ -1,4 +1,4 @@
-//! What the literature says of the protocols, as tests.
+//! Tests that the protocols, the checker and the explanations agree with the literature and with the simulated runs.
 
 mod abstractions;
 mod advice;

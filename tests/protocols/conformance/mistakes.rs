@@ -1,5 +1,4 @@
-//! Each mistake breaks what the catalogue says, by its schedule; without it the same schedule does
-//! no harm.
+//! Each mistake violates its listed property in its library run, and the same run is safe without the mistake.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -11,7 +10,7 @@ use coordinator_core::{
 use coordinator_tests::library;
 
 #[test]
-fn each_mistake_breaks_what_it_is_said_to_break_and_only_it_does() {
+fn each_mistake_violates_its_listed_property_and_the_same_run_is_safe_without_the_mistake() {
     for protocol in ProtocolId::all() {
         for mistake in protocol.info().mistakes {
             let wrong = library(mistake.scenario);
@@ -31,14 +30,14 @@ fn each_mistake_breaks_what_it_is_said_to_break_and_only_it_does() {
 }
 
 #[test]
-fn a_mistake_of_another_presumption_is_refused_with_a_sentence() {
+fn a_mistake_that_belongs_to_another_presumption_is_rejected_with_an_error_that_names_it() {
     let wrong = library("m6-no-collecting-record");
     let error = wrong.draft().with_option("presumption", 1).build().expect_err("it makes no sense");
     assert!(error.to_string().contains("M6"), "{error}");
 }
 
 #[test]
-fn a_mistake_is_refused_without_the_rule_that_it_breaks() {
+fn a_mistake_is_rejected_in_a_variant_that_lacks_the_rule_that_it_changes() {
     for (variant, mistake) in [("2pc-pc", "m33"), ("3pc-course", "m34"), ("3pc-naive", "m34")] {
         let text = format!("protocol: {variant}\nmistake: {mistake}");
         let error = Scenario::from_text(&text).expect_err("the variant lacks the rule");
@@ -51,7 +50,7 @@ fn ending(text: &str) -> Ending {
 }
 
 #[test]
-fn silence_counts_as_yes_but_does_not_outweigh_a_no() {
+fn the_mistake_of_counting_a_missing_vote_as_yes_still_aborts_on_a_no_vote() {
     let vote = "the 1st message from p1 to C";
     let run = format!("protocol: 2pc\nmistake: m32\nonce {vote} is in flight: drop {vote}");
 
@@ -60,13 +59,13 @@ fn silence_counts_as_yes_but_does_not_outweigh_a_no() {
 }
 
 #[test]
-fn a_participant_that_asks_nobody_still_times_out_and_commits_alone() {
+fn the_mistake_of_committing_alone_on_a_timeout_also_applies_without_a_termination_protocol() {
     let run = library("m31-commits-alone").to_text();
     assert_eq!(ending(&format!("{run}termination: nobody")), Ending::Violated);
 }
 
 #[test]
-fn a_leader_that_ignores_the_votes_is_not_said_to_repeat_them() {
+fn an_explanation_does_not_say_that_a_leader_kept_the_votes_that_it_ignored() {
     let told = Explanation::of(&simulate(&library("m35-ignores-reported-votes"))).to_string();
     assert!(told.contains("but proposed Abort instead"), "{told}");
     assert!(!told.contains("the same votes") && !told.contains("kept each vote"), "{told}");

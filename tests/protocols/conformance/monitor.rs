@@ -1,4 +1,4 @@
-//! The monitor judges what a Lab program does, however its handlers are spelt.
+//! The monitor judges the behaviour of a Lab program, however its handlers are written.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -68,7 +68,7 @@ fn committing(handler: &str) -> Scenario {
 }
 
 #[test]
-fn a_decision_that_a_handler_passes_through_counts() {
+fn a_decided_state_that_a_handler_only_passes_through_counts_as_a_decision() {
     let scenario = edited(ABORTS_ALONE, &[]);
     for settings in ["losses=1 goal=safety", "unbounded=true goal=safety"] {
         assert!(violated(&scenario, settings).contains(&"AC1".into()), "{settings}");
@@ -92,7 +92,7 @@ fn a_decision_counts_although_the_handler_returns_to_its_state() {
 }
 
 #[test]
-fn a_passed_decision_is_not_part_of_the_digest() {
+fn a_decided_state_that_a_handler_only_passes_through_does_not_change_the_digest() {
     let digest = |handler| simulate(&committing(handler)).digest();
     assert_eq!(
         digest("force commit; goto COMMITTED; goto END; send COMMIT to participants"),
@@ -101,7 +101,7 @@ fn a_passed_decision_is_not_part_of_the_digest() {
 }
 
 #[test]
-fn a_passed_decision_counts_before_the_locks_are_released() {
+fn passing_through_a_decided_state_while_releasing_locks_does_not_violate_isolation() {
     let clean = "    CLEAN: not involved\n    COMMITTED: decided commit\n";
     let edits = [
         ("    COMMITTED: decided commit\n", clean),
@@ -115,14 +115,14 @@ fn a_passed_decision_counts_before_the_locks_are_released() {
 }
 
 #[test]
-fn an_overwritten_default_is_no_decision() {
+fn a_default_decision_that_the_same_handler_overwrites_does_not_count() {
     let scenario = edited(DEFAULTS, &[]);
     let report = check(&scenario, "rivals=1");
     assert_eq!((report.check.search.result, report.caveats), (SearchResult::None, vec![]));
 }
 
 #[test]
-fn every_spelling_of_forgetting_too_early_fails() {
+fn forgetting_a_decision_too_early_is_a_violation_however_the_handler_is_written() {
     for handler in [
         "force commit; send COMMIT to participants; goto DONE",
         "force commit; goto DONE; send COMMIT to participants",
@@ -143,7 +143,7 @@ fn every_spelling_of_forgetting_too_early_fails() {
 }
 
 #[test]
-fn a_decision_is_not_said_to_be_logged_by_a_later_record() {
+fn an_explanation_does_not_call_a_later_record_the_log_record_of_the_decision() {
     let story = Explanation::of(&simulate(&edited(FORGETS, &[]))).to_string();
     assert!(
         story.contains("C decides to commit") && !story.contains("logs the decision"),
@@ -152,13 +152,13 @@ fn a_decision_is_not_said_to_be_logged_by_a_later_record() {
 }
 
 #[test]
-fn a_restart_with_an_empty_log_forgets() {
+fn a_restart_that_loses_a_lazy_commit_record_violates_the_forget_property() {
     let lazy = edited(template("2pc-pa"), &[("force commit(silent)", "append commit(silent)")]);
     assert_eq!(violated(&lazy, &format!("{RESTART} goal=violated(FORGET)")), ["FORGET"]);
 }
 
 #[test]
-fn a_restart_forgets_in_a_state_of_any_name() {
+fn a_restart_that_loses_the_decision_violates_the_forget_property_whatever_the_state_is_named() {
     for name in ["FIRST", "RECOVERING"] {
         let first = format!("    {name}: undecided, presumes abort\n    WAIT: undecided");
         let edits = [
@@ -181,7 +181,7 @@ fn waiting_without_locks_violates_isolation_in_any_state() {
 }
 
 #[test]
-fn a_restart_without_locks_violates_isolation_under_any_name() {
+fn a_restart_without_locks_violates_isolation_whatever_the_state_is_named() {
     for state in ["ASKING", "RECOVERING"] {
         let edits = [
             ("READY: in doubt, locks\n", format!("READY: in doubt, locks\n{state}: undecided\n")),
@@ -223,7 +223,7 @@ fn expiring(late_confirm: &str) -> Scenario {
 }
 
 #[test]
-fn a_released_reservation_cannot_be_confirmed() {
+fn confirming_a_released_reservation_is_a_violation() {
     let settings = "async=true goal=safety";
     let scenario = expiring("confirm(n)");
     assert_eq!(violated(&scenario, settings), ["S4"]);
@@ -247,20 +247,20 @@ fn a_released_step_may_be_reserved_or_performed_again() {
 }
 
 #[test]
-fn a_release_without_a_reservation_gives_up_nothing() {
+fn a_release_without_a_reservation_does_not_make_a_later_confirmation_a_violation() {
     let scenario = edited(template("tcc"), &[("force reserved(n)", "force released(n)")]);
     assert_eq!(violated(&scenario, "goal=violated(S4)"), NONE);
 }
 
 #[test]
-fn a_saga_ends_only_once_its_record_is_written() {
+fn a_saga_counts_as_ended_only_once_its_final_record_is_written() {
     let early = ("force completed\n      goto COMPLETED", "goto COMPLETED\n      force completed");
     let scenario = edited(template("saga-orchestrated"), &[early]);
     assert_eq!(violated(&scenario, &format!("{RESTART} async=true goal=safety")), NONE);
 }
 
 #[test]
-fn a_saga_ends_although_its_orchestrator_starts_over() {
+fn a_saga_counts_as_ended_even_if_its_orchestrator_returns_to_the_initial_state() {
     let edits = [("      goto COMPENSATED\n", "      goto COMPENSATED; goto PENDING\n")];
     assert_eq!(violated(&edited(template("saga-orchestrated"), &edits), ""), NONE);
 
@@ -276,7 +276,7 @@ fn a_saga_ends_although_its_orchestrator_starts_over() {
 }
 
 #[test]
-fn a_record_after_the_acknowledgement_is_named_as_the_reason() {
+fn an_explanation_blames_a_record_that_is_written_after_the_acknowledgement() {
     let ack = "COMMITTED\n    send ACK to coordinator\n";
     let edits = [("  end: end", "  end, noted: end"), (ack, &format!("{ack}    append noted\n"))];
     let story = Explanation::of(&counterexample(&edited(template("2pc"), &edits), "")).to_string();
@@ -288,7 +288,7 @@ fn a_record_after_the_acknowledgement_is_named_as_the_reason() {
 }
 
 #[test]
-fn an_outcome_that_no_state_declares_is_a_caveat() {
+fn a_check_reports_a_caveat_if_a_process_finishes_in_a_state_that_declares_no_outcome() {
     let participant = edited(ABORTS_ALONE, &[("goto ABORTED; goto CLEAN", "goto CLEAN")]);
     let undecided = edited(
         ABORTS_ALONE,
@@ -331,7 +331,7 @@ fn an_outcome_that_no_state_declares_is_a_caveat() {
 }
 
 #[test]
-fn a_coordinator_may_end_undecided_if_nobody_is_in_doubt() {
+fn a_coordinator_that_ends_undecided_gets_no_caveat_if_no_participant_is_in_doubt() {
     for settings in [RESTART, "unbounded=true goal=safety"] {
         assert_eq!(check(&edited(template("2pc"), &[]), settings).caveats, []);
     }
@@ -346,7 +346,7 @@ fn the_template_of_presumed_commit_aborts_after_two_refusals() {
 }
 
 #[test]
-fn forgetting_holds_trivially_without_a_declaration() {
+fn the_forget_property_is_reported_as_trivial_if_no_state_declares_a_presumption() {
     let texts = |scenario: Scenario| {
         let row = check(&scenario, "").check.properties.into_iter().find(|it| it.id == "FORGET");
         let row = row.expect("it is a commit protocol");

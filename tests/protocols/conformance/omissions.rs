@@ -22,7 +22,7 @@ fn table(trace: &Trace) -> Option<Vec<(String, String)>> {
 }
 
 #[test]
-fn a_request_that_a_busy_service_queues_is_not_called_ignored() {
+fn an_explanation_does_not_call_a_request_ignored_if_a_busy_service_queues_it() {
     let text = why(&linked(
         "#/play/1dDYD9woAEXNhZ2Etb3JjaGVzdHJhdGVkAggKEAUAAQEABgAAAQJUMQAQBQABAgAGAAABAlQxABAFAAEDAAYAAAEC\
         VDEACgoAAwoAEAUAAQEABAABAkMxABAFAQABAAUAAQdUMSBkb25lAAswDvjhr6kI",
@@ -31,7 +31,7 @@ fn a_request_that_a_busy_service_queues_is_not_called_ignored() {
 }
 
 #[test]
-fn votes_that_a_later_ballot_finds_are_not_called_missing() {
+fn an_explanation_does_not_call_votes_missing_if_a_later_ballot_finds_them() {
     let text = why(&linked(
         "#/play/1x4wNWUEADHBheG9zLWNvbW1pdAECAgIAAgMDAgQBAgYCEAUAAgEABgAAAQdQUkVQQVJFABAFAAMBAAwAAQ\
         UxYSgxKQAQBQAEAQAMAAEFMWEoMSkACgUABQEAAAAFAQAQBgAFAQAMBQEFMWEoMSkACgMFAQwFEAUFAAEAAAABAQAB\
@@ -69,7 +69,7 @@ fn a_run_in_which_a_fault_makes_a_reader_wait_has_no_isolation_table() {
 }
 
 #[test]
-fn a_wait_has_a_duration_only_if_its_repair_ends_the_doubt_promptly() {
+fn an_explanation_gives_the_blocking_time_only_if_the_repair_ends_the_doubt_promptly() {
     // In 2PC, p2 is isolated after its vote, and the network heals at tick 495.
     let text = why(&linked("#/play/1pZcNPAQQBQIAAQAHBAsBAQNZRVMACgHvAwgLQQ7Vy9zACw"));
     assert!(text.contains("p2 was blocked until the network healed"), "{text}");
@@ -79,7 +79,7 @@ fn a_wait_has_a_duration_only_if_its_repair_ends_the_doubt_promptly() {
 }
 
 #[test]
-fn a_crash_after_several_replies_names_every_sender() {
+fn the_explanation_of_a_crash_after_several_replies_names_every_sender() {
     // In 3PC, C crashes before it logs its commit.
     let text = why(&linked("#/play/1wJRqRwQAAzNwYwoCAAEEAAs6DoDN_8MF"));
     assert!(text.contains("after it received ACK from all three participants"), "{text}");
@@ -97,7 +97,7 @@ fn a_crash_that_the_outcome_or_the_remedy_mentions_is_not_called_needless() {
 }
 
 #[test]
-fn the_restart_after_a_needless_crash_is_not_told() {
+fn an_explanation_omits_the_restart_after_an_irrelevant_crash() {
     let text = why(&linked("#/play/1ObuI-AcCAAEKARAEAgoBhAQFAgoBIQQDCgEmBQMLIg6sm9v0Bw"));
     assert!(
         text.contains("did not need the crash of p3") && !text.contains("p3 restarted"),
@@ -106,7 +106,7 @@ fn the_restart_after_a_needless_crash_is_not_told() {
 }
 
 #[test]
-fn the_fix_of_an_anomaly_is_not_blamed_for_the_aborts_of_a_crash() {
+fn the_isolation_table_does_not_blame_a_fix_for_aborts_that_a_crash_caused() {
     let rows = table(&linked(
         "#/play/1yKHLugkAAmt2AQECAQEQBQACAQALAgEBCFZPVEUtUkVRAAoBNwQCCgHjAgUCEUZNjDEKwCAQBL-yRYpImjtLJb_I\
         BzTaicI1ft9DEYQphmXYGEqof8aLi4k8PnaQO67VoG_VYNsDJqOlPUuPJimL04OJnfAACxoOgOO7pQs",
@@ -116,7 +116,7 @@ fn the_fix_of_an_anomaly_is_not_blamed_for_the_aborts_of_a_crash() {
 }
 
 #[test]
-fn the_replays_of_the_isolation_table_keep_a_refusal() {
+fn the_replays_in_the_isolation_table_keep_a_no_vote_of_the_original_run() {
     let rows = table(&simulate(&library("kv-uncommitted-read"))).expect("an anomaly has a table");
     assert!(rows.contains(&("Serialisable".into(), "T2 must retry; then $100".into())), "{rows:?}");
 }

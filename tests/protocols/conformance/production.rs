@@ -28,7 +28,7 @@ fn one_lost_message_exposes_each_planted_bug() {
 }
 
 #[test]
-fn a_crash_of_a_participant_can_block_but_a_crash_of_the_coordinator_cannot() {
+fn in_the_production_templates_a_participant_crash_can_block_but_a_coordinator_crash_cannot() {
     let waits_for_coordinator = Goal::of_text("blocked and down(C)");
     assert!(found("2pc", 2, CRASH, &waits_for_coordinator).is_some());
     for id in CORRECT {
@@ -38,7 +38,7 @@ fn a_crash_of_a_participant_can_block_but_a_crash_of_the_coordinator_cannot() {
 }
 
 #[test]
-fn a_partition_violates_no_property() {
+fn the_correct_production_templates_violate_no_property_under_a_partition() {
     let partition = Budget { cuts: 1, ..Budget::NONE };
     for id in CORRECT {
         assert_eq!(found(id, 2, partition, &Goal::Violated), None, "{id}");
@@ -47,7 +47,7 @@ fn a_partition_violates_no_property() {
 
 /// The participants of the last two start as `not involved`, which must not count as knowing the outcome.
 #[test]
-fn only_parallel_commits_answers_after_one_forced_write() {
+fn only_parallel_commits_decides_after_one_sequential_forced_write() {
     // Forced writes and message delays until C decides, and message delays until every process has decided.
     for (id, expected) in
         [("2pc", (2, 2, 3)), ("percolator", (2, 4, 5)), ("parallel-commits", (1, 2, 4))]

@@ -1,4 +1,4 @@
-//! Protocols that are written in the Lab's language, held against the same protocols of the registry.
+//! Compares protocols that are written in the Lab's language with their built-in counterparts.
 
 use coordinator_core::{
     checker::Limits,
@@ -40,7 +40,7 @@ fn answer(query: &Query) -> (bool, Option<&'static str>) {
 /// The verdicts are the same under every budget of the fault matrix.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn programs_are_judged_like_the_protocols_of_the_registry_under_every_class_of_faults() {
+fn lab_templates_get_the_same_verdicts_as_the_built_in_protocols_under_every_fault_class() {
     for id in ["2pc", "2pc-pa"] {
         let own = program(source(id));
         let row = ROWS.iter().find(|row| row.variant == id).expect("it has a row");
@@ -97,7 +97,7 @@ const MEMORY: [(&str, &str); 9] = [
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_program_that_remembers_as_much_has_as_many_states() {
+fn a_lab_program_with_the_same_variables_as_built_in_2pc_has_the_same_number_of_states() {
     let own = program(&changed(source("2pc"), &MEMORY));
     let none = Budget::default();
     let recovery = Budget { crashes: 1, recoveries: 1, ..none };
@@ -242,7 +242,7 @@ fn a_search_finds_each_mistake_that_is_made_in_a_program() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_program_that_fails_is_found_with_its_place() {
+fn a_search_reports_a_runtime_error_of_a_program_with_its_line_and_column() {
     let counts = source("2pc")
         .replace("  var yes = {}\n", "  var left = 1\n  var yes = {}\n")
         .replace("    yes += p\n", "    left -= 1\n    yes += p\n");
@@ -259,7 +259,7 @@ fn a_program_that_fails_is_found_with_its_place() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_program_travels_in_links_and_files() {
+fn a_program_round_trips_through_links_text_and_json() {
     for template in TEMPLATES {
         let scenario =
             Draft::of_program(&program(template.source), 3).build().expect("it is valid");

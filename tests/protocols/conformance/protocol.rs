@@ -1,4 +1,4 @@
-//! What the papers say of each protocol.
+//! Each protocol behaves as its paper describes.
 
 mod kv;
 mod multiversion;

@@ -74,13 +74,13 @@ fn a_message_across_a_partition_stays_in_flight_while_it_can_heal() {
 }
 
 #[test]
-fn a_message_that_is_ignored_now_is_not_dead() {
+fn the_reduction_keeps_a_message_that_is_ignored_now_but_handled_in_a_later_state() {
     let wrong = two_phase(&[POKE[0], POKE[1], (REPEATS_VOTE, "on POKE in READY { abort() }")]);
     assert_result(&wrong, "goal=violated(AC1)", "AC1");
 }
 
 #[test]
-fn a_message_that_is_ignored_until_a_restart_is_not_dead() {
+fn the_reduction_keeps_a_message_that_is_ignored_until_a_restart() {
     let wrong = two_phase(&[
         POKE[0],
         POKE[1],
@@ -106,7 +106,7 @@ fn states_that_differ_only_several_inputs_later_are_not_merged() {
 }
 
 #[test]
-fn logs_that_restart_alike_now_but_not_after_another_record_are_not_merged() {
+fn logs_that_recover_identically_now_but_differently_after_another_record_are_not_merged() {
     let wrong = two_phase(&[
         POKE[0],
         POKE[1],
@@ -135,12 +135,12 @@ fn faults_needed(scenario: &Scenario, kind: FaultKind) -> usize {
 }
 
 #[test]
-fn an_unbounded_search_finds_what_needs_many_duplicates() {
+fn an_unbounded_search_finds_a_violation_that_needs_many_duplicates() {
     assert_eq!(faults_needed(&counting(7), FaultKind::Duplicate), 6);
 }
 
 #[test]
-fn an_unbounded_search_finds_what_needs_many_crashes() {
+fn an_unbounded_search_finds_a_violation_that_needs_many_crashes() {
     let boots = "on boot when log has twice { abort() }
   on boot when log has once { force twice; goto READY; inquire() }
   on boot when log has prepare { force once; goto READY; inquire() }";
@@ -150,7 +150,7 @@ fn an_unbounded_search_finds_what_needs_many_crashes() {
 }
 
 #[test]
-fn a_proof_sees_a_commit_just_before_the_vote() {
+fn an_unbounded_search_finds_a_commit_that_comes_just_before_the_vote() {
     let wrong = two_phase(&[
         POKE[0],
         (
@@ -164,7 +164,7 @@ fn a_proof_sees_a_commit_just_before_the_vote() {
 }
 
 #[test]
-fn a_proof_sees_a_decision_that_is_forgotten_while_another_process_is_in_doubt() {
+fn every_method_finds_a_decision_that_is_forgotten_while_another_process_is_in_doubt() {
     // Only an abort contradicts the presumption. That needs a failure, so the search of calm runs cannot find it.
     let wrong = two_phase(&[
         ("END: not involved, presumes abort", "END: not involved, presumes commit"),
@@ -176,14 +176,14 @@ fn a_proof_sees_a_decision_that_is_forgotten_while_another_process_is_in_doubt()
 }
 
 #[test]
-fn a_proof_does_not_overlook_a_needless_abort() {
+fn an_unbounded_search_finds_a_needless_abort() {
     let wrong = two_phase(&[("if yes == participants {", "if yes == {} and yes != {} {")]);
     assert_result(&wrong, "", "AC4");
     assert_eq!(result(&query(&wrong, "unbounded"), Method::Automatic), "AC4");
 }
 
 #[test]
-fn a_proof_does_not_overlook_a_needless_abort_after_many_duplicates() {
+fn an_unbounded_search_finds_a_needless_abort_that_needs_many_duplicates() {
     let count = "on VOTE-REQ in INITIAL when seen == 3 { abort(); send NO to coordinator }
   on POKE in INITIAL when seen < 3 { seen += 1 }
   on VOTE-REQ in INITIAL {";
@@ -198,7 +198,7 @@ fn a_proof_does_not_overlook_a_needless_abort_after_many_duplicates() {
 }
 
 #[test]
-fn a_counter_or_a_long_handler_ends_the_proof_without_a_verdict() {
+fn a_large_counter_or_a_long_handler_makes_an_unbounded_search_inconclusive() {
     let counter = [
         (VARIABLES, "var seen = 0\n  timer request awaits"),
         (
@@ -216,7 +216,7 @@ fn a_counter_or_a_long_handler_ends_the_proof_without_a_verdict() {
 }
 
 #[test]
-fn participants_that_behave_differently_are_not_exchanged() {
+fn symmetry_reduction_is_not_applied_to_participants_that_behave_differently() {
     for which in ["first", "last"] {
         let impatient = format!(
             "on timeout decision in READY {{ if me == {which}(participants) {{ abort() }} else {{ inquire() }} }}"
@@ -230,7 +230,7 @@ fn participants_that_behave_differently_are_not_exchanged() {
 }
 
 #[test]
-fn a_way_out_does_not_rely_on_a_message_in_flight() {
+fn the_proof_of_non_blocking_does_not_rely_on_a_message_that_can_be_lost() {
     let blocked = "goal=blocked&async&losses=1&votes=all";
     assert_eq!(result(&query(&two_phase(&[]), blocked), Method::Monotonic), "holds");
     let silent = [
@@ -247,7 +247,7 @@ fn a_way_out_does_not_rely_on_a_message_in_flight() {
 }
 
 #[test]
-fn a_way_out_does_not_rely_on_a_fault() {
+fn the_proof_of_non_blocking_does_not_rely_on_a_fault_to_make_progress() {
     // A participant in doubt works forever, and leaves only if the work fails.
     let works = "on prepare yes in READY { perform prepare }
   on prepare failed in READY { abort() }
@@ -266,7 +266,7 @@ fn a_way_out_does_not_rely_on_a_fault() {
 }
 
 #[test]
-fn a_state_with_the_same_processes_and_another_message_is_not_covered() {
+fn a_state_with_an_extra_message_in_flight_is_not_subsumed_by_the_state_without_it() {
     // A restart returns the participant to the same state, with one more message in flight.
     let wrong = two_phase(&[
         POKE[0],
@@ -283,7 +283,7 @@ fn a_state_with_the_same_processes_and_another_message_is_not_covered() {
 }
 
 #[test]
-fn blocking_is_not_proved_where_the_argument_does_not_apply() {
+fn the_monotonic_method_rejects_a_blocking_goal_with_crashes_partitions_or_synchronous_timing() {
     for settings in ["goal=blocked", "goal=blocked&async&crashes=1", "goal=blocked&async&cuts=1"] {
         let search = explore_with(&query(&two_phase(&[]), settings), Method::Monotonic);
         assert!(matches!(search, Err(QueryError::GoalNotApplicable(_))), "{settings}");
@@ -291,7 +291,7 @@ fn blocking_is_not_proved_where_the_argument_does_not_apply() {
 }
 
 #[test]
-fn an_unbounded_search_accepts_only_safety() {
+fn an_unbounded_search_accepts_only_safety_goals() {
     for goal in
         ["blocked", "undecided", "commit", "violated(AC5)", "violated(AC4)", "safety&skip=1"]
     {
@@ -301,7 +301,7 @@ fn an_unbounded_search_accepts_only_safety() {
 }
 
 #[test]
-fn a_low_memory_limit_is_not_blamed_on_the_protocol() {
+fn an_unbounded_search_with_little_memory_reports_the_memory_limit() {
     let mut query = query(&draft("2pc", 3).build().expect("it is valid"), "unbounded");
     query.limits.bytes = 1 << 20;
     let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
@@ -309,7 +309,7 @@ fn a_low_memory_limit_is_not_blamed_on_the_protocol() {
 }
 
 #[test]
-fn tables_that_never_end_leave_the_result_to_the_search() {
+fn infinite_state_tables_make_an_unbounded_search_inconclusive_but_not_a_bounded_search() {
     // A shard counts its restarts.
     let store = draft("kv", 2).build().expect("it is valid");
     assert_eq!(result(&query(&store, "unbounded"), Method::Automatic), "inconclusive");

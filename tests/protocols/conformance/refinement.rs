@@ -1,13 +1,11 @@
-//! Refinement: our protocols, with their disks, crashes and recoveries, do nothing that the published
-//! specifications could not do as well. Every reachable state of the world is mapped to one of the
-//! specification, and every step between two to actions of the specification, or to none.
+//! Refinement: the protocols, with their disks, crashes and restarts, take only steps that the published specifications
+//! allow. Every reachable state of the world is mapped to a state of the specification, and every step to zero or more
+//! of its actions.
 //!
-//! Our world forgets what a specification remembers forever: which messages were sent, and what was
-//! decided by somebody who has crashed since. That is carried along as a history, which follows from the
-//! steps and which no step looks at.
+//! A specification remembers facts that the world forgets: which messages were sent, and the decisions of processes
+//! that have since crashed. The mapping keeps these facts in a history variable, which the steps update but never read.
 //!
-//! The schedules are those of asynchronous timing: timers fire whenever they are armed. Effects are
-//! steps of their own throughout.
+//! Timing is asynchronous, so an armed timer can fire at any time. Each effect is a separate step.
 #![cfg(not(playground))]
 #![expect(clippy::disallowed_types, reason = "only whether a state is known is asked")]
 

@@ -1,4 +1,4 @@
-//! Schedules that once broke something, or were judged wrongly.
+//! Regression tests: schedules that once exposed a bug in a protocol, the simulator or a verdict.
 
 use coordinator_core::{
     analysis::{
@@ -38,7 +38,7 @@ fn ruling(trace: &Trace, id: &str) -> Ruling {
 /// An ACK promises a stable record, whoever told the outcome. With a lazy one p1 acknowledged an
 /// abort, lost it in a crash, asked, and heard "commit" by presumption.
 #[test]
-fn presumed_commit_acknowledges_only_what_is_on_disk() {
+fn presumed_commit_acknowledges_an_abort_only_once_it_is_on_disk() {
     let request = MessageRef::new(C, P2, 1);
     let trace = play(
         two_phase(2)
@@ -55,7 +55,7 @@ fn presumed_commit_acknowledges_only_what_is_on_disk() {
 
 /// A vote is cast when it is said: p3 was ready to say YES, and crashed.
 #[test]
-fn a_commit_without_a_vote_that_was_never_sent_is_unfounded() {
+fn a_commit_before_a_yes_vote_was_sent_violates_ac3() {
     let trace = play(
         two_phase(3)
             .with_option("mistake", 5)
@@ -65,7 +65,7 @@ fn a_commit_without_a_vote_that_was_never_sent_is_unfounded() {
 }
 
 #[test]
-fn a_copy_takes_no_number_of_its_own() {
+fn a_duplicate_does_not_shift_the_numbering_of_later_messages() {
     let request = MessageRef::new(C, P1, 1);
     let decision = MessageRef::new(C, P1, 2);
     let copy = MessageRef { copy: 1, ..request };
@@ -84,7 +84,7 @@ fn a_copy_takes_no_number_of_its_own() {
 }
 
 #[test]
-fn times_come_in_their_order_and_not_in_that_of_the_list() {
+fn interventions_happen_in_tick_order_and_not_in_list_order() {
     let trace = play(
         two_phase(2)
             .with(Trigger::Tick(5_000), Fault::Recover(C))
@@ -100,7 +100,7 @@ fn times_come_in_their_order_and_not_in_that_of_the_list() {
 }
 
 #[test]
-fn patience_ends_only_where_nothing_but_retries_is_left() {
+fn the_patience_limit_does_not_end_a_run_with_a_pending_message_or_first_timeout() {
     let mut slow = two_phase(1);
     slow.environment.latency = coordinator_core::scenario::Latency::Constant(700);
     slow.environment.timeout_ticks = 10_000;
@@ -147,7 +147,7 @@ fn a_lazy_record_that_reached_the_disk_survives() {
 }
 
 #[test]
-fn delays_are_those_to_the_outcome_and_not_those_of_retries() {
+fn a_blocked_run_counts_no_message_delays_for_its_retries() {
     let blocked = simulate(&library("2pc-cooperative-blocked"));
     let total = MeasuredCosts::of(&blocked, blocked.len(), Convention::RStar).total;
     assert_eq!(total.delays, 0, "nobody ever knows");
@@ -159,7 +159,7 @@ fn delays_are_those_to_the_outcome_and_not_those_of_retries() {
 }
 
 #[test]
-fn a_run_with_a_timeout_has_no_formula() {
+fn a_run_with_a_timeout_has_no_cost_formula() {
     let mut hasty = two_phase(1);
     hasty.environment.latency = coordinator_core::scenario::Latency::Constant(100);
     let costs = expected(&play(hasty), Convention::RStar);
@@ -167,7 +167,7 @@ fn a_run_with_a_timeout_has_no_formula() {
 }
 
 #[test]
-fn processes_of_one_machine_crash_and_recover_together_and_are_never_cut() {
+fn processes_of_one_machine_crash_and_restart_together_and_cannot_be_partitioned() {
     let shared = || two_phase(2).with_option("colocated", 1);
     let trace = play(
         shared()
@@ -183,7 +183,7 @@ fn processes_of_one_machine_crash_and_recover_together_and_are_never_cut() {
 /// The longest search for who is blocked that a link can ask for ends soon, and says if it gave up.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_search_for_who_is_blocked_has_a_limit() {
+fn the_analysis_of_blocked_processes_stops_at_a_limit_and_reports_unknown() {
     let mut draft = two_phase(64)
         .with_option("termination", 1)
         .with(Trigger::BeforeWrite { process: C, nth: 1 }, Fault::Crash(C));
@@ -200,7 +200,7 @@ fn the_search_for_who_is_blocked_has_a_limit() {
 }
 
 #[test]
-fn enormous_times_are_refused_and_great_ones_do_not_overflow() {
+fn excessive_ticks_are_rejected_and_large_ticks_do_not_overflow() {
     let late = |tick| {
         let mut draft = two_phase(64)
             .with(Trigger::BeforeWrite { process: C, nth: 1 }, Fault::Crash(C))
@@ -217,7 +217,7 @@ fn enormous_times_are_refused_and_great_ones_do_not_overflow() {
 /// Whoever read only and finds nothing after a crash has aborted as far as it knows; it has no part
 /// in the outcome, and nobody believes it.
 #[test]
-fn a_reader_that_crashes_harms_nobody() {
+fn the_crash_of_a_read_only_participant_violates_no_property() {
     let mut draft = two_phase(3)
         .with_option("termination", 1)
         .with(Trigger::AfterSend { process: P2, nth: 1 }, Fault::Crash(P2))
@@ -232,7 +232,7 @@ fn a_reader_that_crashes_harms_nobody() {
 /// The coordinator leads the first election and p1 has come to the last one, which is the coordinator's:
 /// each waits for the other, unless the coordinator hears of it.
 #[test]
-fn an_abandoned_leader_gives_up() {
+fn a_quorum_3pc_leader_whose_participant_moved_to_a_later_election_still_terminates() {
     let mut draft = draft("3pc-quorum", 1)
         .with_option("rules", 1)
         .with_option("elections", 2)
@@ -252,7 +252,7 @@ fn an_abandoned_leader_gives_up() {
 /// p1 led election 2, crashed, and led it again the other way, since Q3PC logs no elections: the ACK of
 /// its PRE-COMMIT counted as one of its PRE-ABORT, and it aborted where p2 committed.
 #[test]
-fn an_acknowledgement_says_which_way_a_site_leans() {
+fn quorum_3pc_does_not_count_an_ack_of_pre_commit_as_an_ack_of_pre_abort() {
     let trace = linked(
         "1biFrdRUACjNwYy1xdW9ydW0BBAoFAAICAAEAAgIACgUAAwIAAQADAgAKBQAEAgABAAQCAAoBHwYBAwoFAQACAAEBAAIACgE0\
          BgECCgUBAgIAAQECAgAKBQEDAgABAQMCAAoBPAQBCgE9BQEKAT4GAQMKBQEEAwABAQQDAAoBUwYBAgoFAQMEAAMBAwQAPAoBYgQB\
@@ -264,7 +264,7 @@ fn an_acknowledgement_says_which_way_a_site_leans() {
 /// A timer fires in time only if what it waits for is missing; what another process of the machine has
 /// yet to send is not.
 #[test]
-fn a_process_with_pending_sends_is_not_silent() {
+fn a_timer_does_not_fire_while_the_awaited_process_still_has_messages_to_send() {
     for initiator in [0, 1] {
         let draft = draft("3pc", 2).with_option("initiator", initiator).with_option("colocated", 1);
         let budget = Budget { crashes: 1, ..Budget::default() };
@@ -277,7 +277,7 @@ fn a_process_with_pending_sends_is_not_silent() {
 /// How many ballots a leader may begin is a bound of ours: that it is used up breaks no promise of the
 /// protocol.
 #[test]
-fn a_bound_of_the_run_breaks_no_promise_and_is_named() {
+fn running_out_of_ballots_or_elections_is_reported_as_a_bound_and_not_as_a_violation() {
     let ballots = linked(
         "1XUKHzxAADHBheG9zLWNvbW1pdAoDAAEEAAoDBwEEBwoDAAIEAAoDBwIEBwoDAAMEAAoDBwMEBwoB4BIFAAoB4BIFBwoBsCIFAAoBs\
          CIFBwoBgDIFAAoBgDIFBwoFBQABAAEFAAEAC48BDvKLy70J",
@@ -300,7 +300,7 @@ fn a_bound_of_the_run_breaks_no_promise_and_is_named() {
 /// No service sends an event again for which it has a receipt; so the bus, which gave one for the last
 /// event, has to know of the end after a crash.
 #[test]
-fn the_bus_knows_after_a_crash_what_it_gave_receipts_for() {
+fn the_event_bus_remembers_the_outcome_of_a_saga_after_a_restart() {
     let bus = ProcessId(0);
     let trace = play(
         draft("saga-choreographed", 3)
@@ -312,7 +312,7 @@ fn the_bus_knows_after_a_crash_what_it_gave_receipts_for() {
 }
 
 #[test]
-fn the_formula_of_a_refusal_says_nothing_of_a_failure() {
+fn the_cost_formula_for_a_refused_saga_step_does_not_apply_to_a_failed_step() {
     let mut draft = draft("saga-choreographed", 3).with_option("retries", 0);
     draft.votes[2] = WorkOutcome::Failed;
     let costs = expected(&play(draft), Convention::RStar);
@@ -321,7 +321,7 @@ fn the_formula_of_a_refusal_says_nothing_of_a_failure() {
 
 /// p2 never heard the request, and says DONE for the first time; so does s2, of its compensation.
 #[test]
-fn a_message_is_sent_again_only_if_it_was_sent() {
+fn a_message_counts_as_repeated_only_if_it_was_sent_before() {
     let lost = MessageRef::new(C, P2, 1);
     let trace = play(draft("3pc", 2).with(Trigger::Sent(lost), Fault::Drop(lost)));
     let total = MeasuredCosts::of(&trace, trace.len(), Convention::RStar).total;
@@ -338,7 +338,7 @@ fn a_message_is_sent_again_only_if_it_was_sent() {
 
 /// A coordinator that finds nothing in its log has no part any more, and still knows nothing.
 #[test]
-fn there_are_no_delays_before_the_outcome() {
+fn message_and_write_delays_are_zero_until_a_process_knows_the_outcome() {
     let trace = play(
         two_phase(3)
             .with(Trigger::BeforeWrite { process: C, nth: 1 }, Fault::Crash(C))

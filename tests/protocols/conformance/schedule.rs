@@ -1,4 +1,4 @@
-//! What a search of every schedule finds.
+//! Tests of the exhaustive search over schedules.
 
 mod mistakes;
 mod search;

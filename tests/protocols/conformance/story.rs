@@ -48,7 +48,7 @@ fn assert_well_formed(trace: &Trace, name: &str) -> usize {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_few_short_beats_cover_every_step_of_every_library_run() {
+fn the_story_of_every_library_run_covers_all_steps_in_a_few_short_beats() {
     let count = |id| assert_well_formed(&simulate(&library(id)), id);
     let mut counts: Vec<_> = LIBRARY.iter().map(|entry| count(entry.id)).collect();
     counts.sort_unstable();
@@ -88,7 +88,7 @@ fn a_fault_that_does_not_change_the_outcome_is_not_a_cause() {
 }
 
 #[test]
-fn a_partition_that_has_healed_is_not_blamed_for_blocking() {
+fn the_cause_of_a_blocked_run_names_the_last_partition_and_not_only_a_healed_partition() {
     let trace = simulate(&library("e3pc-decides"));
     let is_cut =
         |step: &u32| trace.events_of(*step).iter().any(|it| matches!(it, Event::Cut { .. }));
@@ -97,7 +97,7 @@ fn a_partition_that_has_healed_is_not_blamed_for_blocking() {
 }
 
 #[test]
-fn a_reordering_stays_in_the_run_without_faults() {
+fn the_replay_without_faults_keeps_a_reordering_of_messages() {
     let head = head_of(entry("checkout-sold-out").unwrap());
     let trace = run(&format!(
         "{head}\nafter step 5: deliver the 1st message from O2 to Inventory next\nat tick 900: crash Shipping"

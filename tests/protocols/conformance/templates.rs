@@ -1,4 +1,4 @@
-//! The Lab's templates keep what the literature promises of them, and no more.
+//! The Lab's templates have the guarantees and the weaknesses that the literature gives them.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -33,7 +33,7 @@ const RESTART: Budget = Budget { recoveries: 1, ..CRASH };
 
 /// Every template without a planted bug passes with a crash and a restart, a lost message, or a duplicate.
 #[test]
-fn templates_are_what_they_claim_to_be() {
+fn every_template_without_a_planted_bug_survives_a_restart_a_loss_or_a_duplicate() {
     let duplicate = Budget { duplicates: 1, ..Budget::NONE };
     for template in TEMPLATES.iter().filter(|it| !it.id.ends_with("-bug")) {
         for budget in [RESTART, LOSS, duplicate] {
@@ -45,7 +45,7 @@ fn templates_are_what_they_claim_to_be() {
 
 /// Once who crashed is back, everybody decides; so they do after a loss.
 #[test]
-fn who_takes_part_in_an_atomic_commitment_decides_in_the_end() {
+fn every_participant_of_a_commit_template_decides_after_a_restart_or_a_lost_message() {
     for id in ["2pc", "2pc-pa", "2pc-pc", "2pc-linear", "2pc-decentralised", "3pc", "easycommit"] {
         for budget in [RESTART, LOSS] {
             assert_eq!(found(id, 2, budget, &Goal::Undecided), None, "{id}, {budget}");
@@ -74,21 +74,21 @@ fn no_template_is_both_safe_in_a_partition_and_never_blocked() {
 
 /// A participant answers the coordinator that it expects next, and not only one that takes it by surprise.
 #[test]
-fn three_phase_commit_survives_two_crashes() {
+fn the_three_phase_commit_template_survives_two_crashes() {
     let crashes = Budget { crashes: 2, ..Budget::NONE };
     assert_eq!(found("3pc", 2, crashes, &Goal::Violated), None);
 }
 
 /// Whatever is refused, if who crashed comes back.
 #[test]
-fn sagas_end() {
+fn the_saga_templates_do_not_block_after_a_crash_and_a_restart() {
     for id in ["saga-orchestrated", "tcc"] {
         assert_eq!(found(id, 2, RESTART, &Goal::Blocked), None, "{id}");
     }
 }
 
 #[test]
-fn a_last_resource_is_correct_alone_and_after_a_failed_prepare() {
+fn the_last_resource_template_is_correct_with_one_participant_and_after_a_failed_prepare() {
     let failure = Budget { work_failures: 1, ..Budget::NONE };
     for (size, budget) in [(1, RESTART), (1, LOSS), (1, failure), (2, failure), (3, Budget::NONE)] {
         assert_eq!(found("last-resource", size, budget, &Goal::Violated), None, "{size}, {budget}");

@@ -1,4 +1,4 @@
-//! A verdict claims no more than was searched.
+//! The verdict table reports that a property holds only if the search covered that property.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -48,7 +48,7 @@ fn faults_of(scenario: &Scenario) -> Budget {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn no_library_run_that_violates_a_property_passes_with_its_own_faults() {
+fn no_library_run_with_a_violation_passes_a_check_with_its_own_fault_budget() {
     let (mut found, mut inconclusive) = (0, 0);
     for entry in LIBRARY {
         let scenario = entry.scenario();
@@ -77,7 +77,7 @@ fn no_library_run_that_violates_a_property_passes_with_its_own_faults() {
 }
 
 #[test]
-fn each_violated_property_has_a_run_that_violates_it() {
+fn each_violated_property_in_a_report_links_to_a_run_that_violates_it() {
     let report = report(&query(library("2pc-xa-orphan"), "losses=1&votes=all"));
     assert_eq!(ids(&report, Violated), ["AC5", "RELEASE"]);
     assert_eq!(ids(&report, Holds), ["AC1", "AC2", "AC3", "AC4", "FORGET"]);
@@ -102,7 +102,7 @@ fn narrower_searches_leave_termination_unchecked() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn nothing_holds_before_the_search_has_finished() {
+fn no_property_is_reported_as_holding_before_the_search_has_finished() {
     let mut check =
         Check::new(&query(library("2pc-commit"), "losses=1&votes=all")).expect("it is valid");
     while check.answer() == QueryResult::Unfinished {
@@ -121,14 +121,14 @@ fn too_many_combinations_of_votes_are_an_error() {
 }
 
 #[test]
-fn a_saga_that_a_semantic_lock_turns_away_may_give_up() {
+fn a_saga_that_aborts_because_of_a_semantic_lock_is_not_a_needless_abort() {
     let impatient = library("checkout-last-item").draft().with_option("retries", 0);
     let report = report(&query(impatient.build().expect("it is valid"), "goal=violated(S8)"));
     assert_eq!(ids(&report, Holds), ["S8"]);
 }
 
 #[test]
-fn a_budget_that_cannot_test_a_property_is_pointed_out() {
+fn a_check_says_when_its_fault_budget_cannot_test_a_property() {
     let error = Check::new(&query(library("m7"), "goal=violated(ISO)")).err();
     assert!(error.expect("it is refused").to_string().contains("`rivals`"));
     let repairs = report(&query(library("2pc-commit"), "recoveries=1&log-losses=1"));

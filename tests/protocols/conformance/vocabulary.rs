@@ -1,4 +1,4 @@
-//! The shop's words for messages and records.
+//! The labels that the shop example displays for messages and log records.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ fn labels(trace: &Trace) -> Vec<String> {
 }
 
 #[test]
-fn no_code_of_a_saga_or_of_paxos_commit_reaches_the_shop() {
+fn display_labels_of_sagas_and_paxos_commit_contain_no_protocol_codes() {
     let mut count = 0;
     for entry in LIBRARY {
         let scenario = entry.scenario();
@@ -66,7 +66,7 @@ fn different_messages_of_a_saga_have_different_labels() {
 }
 
 #[test]
-fn the_words_are_only_for_the_shop() {
+fn shop_labels_replace_only_known_saga_names_and_only_when_display_names_are_on() {
     let trace = simulate(&library("m21-no-outbox"));
     assert_eq!(trace.setup.message_label("T2 done"), "T2 done");
     let setup = trace.with_shop_names().setup;

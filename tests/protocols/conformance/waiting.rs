@@ -1,5 +1,4 @@
-//! An explanation says what a blocked run is missing, and never blames the protocol for a limit of
-//! the model.
+//! An explanation says why a blocked run cannot continue, and never blames the protocol for a limit of the model.
 
 use coordinator_core::{
     batch::{Batch, FaultRates},
@@ -32,7 +31,7 @@ fn assert_says(scenario: &Scenario, present: &str, absent: &[&str]) {
 }
 
 #[test]
-fn a_missing_quorum_is_named_instead_of_a_limit() {
+fn the_explanation_of_a_blocked_run_names_a_missing_quorum_and_not_a_model_limit() {
     for (scenario, reason) in [
         (run("3pc-quorum", EVEN_SPLIT), "only 2 of 4 machines"),
         (run("e3pc", EVEN_SPLIT), "a decision needs 3"),
@@ -48,7 +47,7 @@ fn a_missing_quorum_is_named_instead_of_a_limit() {
 }
 
 #[test]
-fn a_limit_is_in_the_headline_and_has_no_fix() {
+fn a_run_that_is_blocked_by_a_model_limit_names_the_limit_in_its_outcome_and_has_no_fix() {
     let ballots = "rounds: 1\nafter step 6: crash L
 just after L2's 1st log write: crash L2\nat tick 300: recover L2";
     for (scenario, limit) in [
@@ -69,7 +68,7 @@ just after L2's 1st log write: crash L2\nat tick 300: recover L2";
 }
 
 #[test]
-fn a_limit_does_not_excuse_a_process_that_is_also_cut_off() {
+fn a_model_limit_is_not_blamed_if_a_blocked_process_is_also_partitioned() {
     let faults = "faults: 2\nat tick 0: crash L2\nafter step 15: crash L
 at tick 60: cut the network between p1 and a2, a3, a4, a5";
     let scenario = run("paxos-commit", faults);
@@ -78,7 +77,7 @@ at tick 60: cut the network between p1 and a2, a3, a4, a5";
 }
 
 #[test]
-fn a_batch_divides_its_blocked_runs_by_cause() {
+fn a_batch_counts_runs_blocked_by_faults_and_by_model_limits_separately() {
     let rates = FaultRates { crashed: 350, ..FaultRates::default() };
     let batch =
         Batch::new(&run("paxos-commit", ""), rates, Convention::RStar).expect("it is valid");
@@ -93,13 +92,13 @@ fn a_batch_divides_its_blocked_runs_by_cause() {
 }
 
 #[test]
-fn no_fix_leaves_a_blocked_coordinator_waiting() {
+fn a_fix_is_not_offered_if_it_leaves_the_coordinator_blocked() {
     let link = "#/play/19-XCPQUACjNwYy1xdW9ydW0BBRAFBQABAAcBPgEBA0FDSwALhwEO_cmeggw";
     assert_says(&linked(link), "C is blocked", &["The fix"]);
 }
 
 #[test]
-fn a_violation_that_needs_an_order_of_timeouts_says_so() {
+fn an_explanation_says_when_a_violation_needs_a_particular_order_of_timeouts() {
     let chosen = "#/play/1cjMN0wYAAzNwYwIGAhAFAQABAAEBAAEAAQNBQ0sBA0FDSwoBPAYBAws_Dov4ysQJ";
     let usual = "#/play/1y0WY3AUAAzNwYwIGAhAFAQABAAEBAAEAAQNBQ0sBA0FDSws3DuGi2ZUJ";
     assert_says(&linked(chosen), "that of p1 did. The violation needs this order", &[]);
@@ -107,25 +106,25 @@ fn a_violation_that_needs_an_order_of_timeouts_says_so() {
 }
 
 #[test]
-fn a_process_that_asks_after_a_timeout_does_not_seem_to_decide_alone() {
+fn an_explanation_says_that_a_process_learned_the_decision_when_it_asked_after_a_timeout() {
     let link = "#/play/1OHF0LQcADHBheG9zLWNvbW1pdAIAAQICAAIDAxAFAAMBAAEAAwEAAQdQUkVQQVJFAQdQUkVQQVJFC1YOrLHi7w0";
     assert_says(&linked(link), "and learn of the decision to abort", &[]);
 }
 
 #[test]
-fn a_restart_under_another_name_says_that_the_machine_is_shared() {
+fn an_explanation_mentions_the_shared_machine_when_it_suggests_restarting_another_process() {
     let crashes = "participants: 4\nafter step 6: crash a3\nafter step 7: crash a2";
     let scenario = run("paxos-commit-replicated", crashes);
     assert_says(&scenario, "until a3 or L2 restarts. L2 shares a machine with a2.", &[]);
 }
 
 #[test]
-fn an_orphan_of_xa_needs_a_recovery_scan() {
+fn the_explanation_of_an_orphaned_xa_branch_calls_for_a_recovery_scan() {
     assert_says(&library("2pc-xa-orphan"), "recovery scan", &["The fix"]);
 }
 
 #[test]
-fn a_blocked_shard_is_in_doubt_about_the_writer() {
+fn the_explanation_of_a_blocked_shard_names_the_prepared_writer_and_not_the_reader() {
     let rest = "participants: 2
 script: a = 10; b = 10; T1: w(a = a - 1) w(b = b + 1); T2: r(a) r(b); order: T1 T1 T1 T2 T2 T2
 after step 25: crash T1";
@@ -135,7 +134,7 @@ after step 25: crash T1";
 }
 
 #[test]
-fn a_statement_has_the_context_that_makes_it_true() {
+fn an_explanation_includes_qualifying_context_such_as_restarts_heals_and_shared_machines() {
     for (protocol, faults, words) in [
         (
             "paxos-commit",
@@ -160,7 +159,7 @@ fn a_statement_has_the_context_that_makes_it_true() {
 }
 
 #[test]
-fn a_cycle_names_the_values_that_were_read() {
+fn the_explanation_of_a_conflict_cycle_names_the_values_that_were_read() {
     let rest = "participants: 1
 script: x = 0; y = 0; T1: w(y = 20); T2: r(y) w(x = 5); T3: r(x) r(y); order: T2 T1 T1 T3 T3 T3 T2 T2";
     assert_says(&run("kv-snapshot", rest), "it read y = 0 and did not see T1's 20", &[]);

@@ -73,7 +73,7 @@ fn a_commit_needs_no_record_at_participants_if_it_is_presumed() {
 /// A coordinator that presumes nothing has to know that it asked: else participants in doubt wait forever, although no
 /// promise is broken.
 #[test]
-fn a_record_is_needed_if_somebody_would_wait_for_ever_without_it() {
+fn a_log_write_counts_as_needed_if_removing_it_violates_termination() {
     let changes = [
         ("records {\n", "records {\n  begin: begin\n"),
         ("  on start in INITIAL {\n", "  on start in INITIAL {\n    force begin\n"),
@@ -89,7 +89,7 @@ fn a_record_is_needed_if_somebody_would_wait_for_ever_without_it() {
 }
 
 #[test]
-fn what_is_wrong_as_it_is_cannot_be_judged() {
+fn log_writes_are_not_judged_in_a_program_that_already_violates_a_property() {
     let hasty = source("2pc").replace(
         "    force prepare\n    send YES to coordinator\n",
         "    send YES to coordinator\n    force prepare\n",

@@ -168,7 +168,7 @@ fn task_counterexample(task: &Task, wrong: &WrongAnswer, source: &str) -> Option
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_causes_in_wrong_python_answers() {
+fn large_sweep_finds_that_causes_point_to_the_bug_in_wrong_python_answers() {
     let mut score = Score::default();
     for task in Task::all() {
         let correct = task.answer(Language::Python);
@@ -204,7 +204,7 @@ fn lab_counterexample(correct: &str, wrong: &Program) -> Option<Scenario> {
 /// A deleted handler or a changed declaration leaves no handler to point to, so such mutants are skipped.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_cause_points_to_the_change_in_a_lab_mutant() {
+fn the_cause_of_a_counterexample_points_to_the_changed_code_of_a_lab_mutant() {
     let (originals, mut score) = (mutants::originals(), Score::default());
     for mutant in mutants::mutants(&originals, setting("CAUSE_SEED", 1)) {
         let sources = (mutant.original.source.as_str(), mutant.program.text());

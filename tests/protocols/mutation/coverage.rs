@@ -46,13 +46,13 @@ struct Tally {
 }
 
 #[test]
-fn the_search_finds_what_the_simulator_and_the_reference_model_reach() {
+fn the_search_finds_every_violation_and_state_that_the_simulator_or_the_reference_model_reaches() {
     compare(setting("SYSTEMS", 40));
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_finds_what_they_reach_in_a_larger_sample() {
+fn the_search_covers_the_simulator_and_the_reference_model_in_a_larger_sample() {
     compare(200);
 }
 

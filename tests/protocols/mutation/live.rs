@@ -31,7 +31,7 @@ fn play(source: &str, like: Option<Scenario>) -> Scenario {
 }
 
 #[test]
-fn each_moment_of_a_live_crash_map_plays_as_a_recording_with_its_outcome() {
+fn each_crash_in_the_crash_map_of_a_python_program_replays_with_the_predicted_outcome() {
     let task = Task::numbered(2).unwrap();
     let (correct, (old, new)) = (task.answer(Language::Python), &task.wrong[0].python[0]);
     let source = correct.replace(old, new);
@@ -66,7 +66,7 @@ fn each_moment_of_a_live_crash_map_plays_as_a_recording_with_its_outcome() {
 }
 
 #[test]
-fn the_reply_to_a_check_has_its_notes_and_is_still_an_outcome() {
+fn the_reply_to_a_check_request_parses_both_as_an_outcome_and_as_a_report_with_notes() {
     let source = Language::Python.example().replace("self.inquire(again)", "self.abort()");
     let request = Request::Check { participants: 2, query: "crashes=0&goal=safety".into() };
     let reply = execute(&source, &serde_json::to_string(&request).unwrap()).unwrap();

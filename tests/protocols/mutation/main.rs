@@ -61,19 +61,19 @@ fn setting<T: FromStr>(name: &str, default: T) -> T {
 }
 
 #[test]
-fn the_search_finds_every_violation_that_a_run_shows() {
+fn the_search_finds_every_violation_that_a_random_run_of_a_mutant_shows() {
     compare_on_mutants(setting("MUTANTS", QUICK_SAMPLE));
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_finds_every_violation_in_a_larger_sample() {
+fn the_search_finds_every_violation_in_a_larger_sample_of_mutants() {
     compare_on_mutants(GATE_SAMPLE);
 }
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_mutants_with_every_operator_and_fault() {
+fn large_sweep_finds_every_violation_in_mutants_with_every_operator_and_fault() {
     compare_on_mutants(SAMPLE);
 }
 
@@ -134,7 +134,7 @@ fn assert_coverage(tally: &Tally, count: usize) {
 }
 
 #[test]
-fn a_search_that_omits_a_fault_is_caught() {
+fn the_comparison_with_the_simulator_detects_a_search_that_omits_a_fault() {
     let template = TEMPLATES.iter().find(|template| template.id == "2pc").unwrap();
     let program = Program::parse(&template.source.replace(", locks", "")).unwrap();
     let without = Query::new(Draft::of_program(&program, 2).build().unwrap());

@@ -1,4 +1,4 @@
-//! Generates distinct, compiling mutants of the templates and stage answers.
+//! Generates distinct mutants that compile, from the templates and the course's model answers.
 
 use std::{collections::BTreeSet, fs, path::Path};
 

@@ -83,7 +83,7 @@ fn mutant(source: &str, random: &mut Random) -> (String, usize) {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_finds_every_violation_that_a_run_of_a_program_shows() {
+fn the_search_finds_every_violation_that_a_random_run_of_a_python_mutant_shows() {
     let answers = TASKS.map(|number| Task::numbered(number).unwrap().answer(Language::Python));
     let originals = [&answers[..], &[Language::Python.example()]].concat();
     let (mut witnesses, mut passed) = (0, 0);

@@ -1,4 +1,4 @@
-//! A verdict must not depend on how a program is spelt.
+//! A verdict must not depend on how a program is written, if its behaviour is the same.
 //!
 //! The simulator and the search share one monitor, so comparing them cannot show a fault in it.
 //! These tests compare programs instead: a template with a planted bug, and other spellings of it.
@@ -140,29 +140,29 @@ fn assert_templates_stay_correct(budgets: &[&str]) {
 }
 
 #[test]
-fn a_respelling_keeps_every_violation() {
+fn an_equivalent_rewrite_of_a_buggy_program_keeps_every_violation() {
     assert_no_violation_is_lost(bugs::in_code, FAULTS, 10);
 }
 
 #[test]
-fn a_respelling_keeps_every_violation_of_isolation() {
+fn an_equivalent_rewrite_of_a_buggy_program_keeps_every_violation_of_isolation() {
     assert_no_violation_is_lost(bugs::in_locks, RIVALS, 4);
 }
 
 #[test]
-fn a_respelt_template_stays_correct_without_faults() {
+fn an_equivalent_rewrite_of_a_template_stays_correct_without_faults() {
     assert_templates_stay_correct(&RIVALS[..1]);
 }
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_respelt_bugs() {
+fn large_sweep_finds_that_equivalent_rewrites_keep_every_planted_bug() {
     assert_no_violation_is_lost(bugs::in_code, FAULTS, usize::MAX);
 }
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_respelt_locks_and_templates() {
+fn large_sweep_finds_that_equivalent_rewrites_keep_lock_bugs_and_keep_templates_correct() {
     assert_no_violation_is_lost(bugs::in_locks, RIVALS, usize::MAX);
     assert_templates_stay_correct(&[FAULTS, RIVALS].concat());
 }

@@ -1,4 +1,4 @@
-//! Compares what random runs and the search say about one protocol.
+//! Compares the violations in random runs of one protocol with the results of the search.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! A fix or a safeguard of a random run is confirmed by its own link.
+//! The link of a fix or a safeguard of a random run replays with the outcome that the advice claims.
 
 use coordinator_core::{
     fault::{Fault, FaultKind},
@@ -46,7 +46,7 @@ proptest! {
     })]
 
     #[test]
-    fn advice_holds_in_its_links(scenario in runs()) {
+    fn the_links_of_fixes_and_safeguards_replay_with_the_claimed_outcomes(scenario in runs()) {
         let trace = simulate(&scenario);
         let (Advice { fix, safeguards, .. }, own) = (Advice::of(&trace), Ending::of_run(&trace));
         let opened = |link: &str| simulate(&Link::parse(link).expect("it is a link").scenario);

@@ -1,4 +1,5 @@
-//! A fault that is anchored to an event does what it did at its step, and means something wherever a run is taken.
+//! A fault that is triggered by an event has the same effect as the fault at the equivalent step. After a change of
+//! protocol or size, the fault takes effect or is reported.
 
 use coordinator_core::{
     analysis::{
@@ -66,12 +67,12 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases() / 2, ..ProptestConfig::default() })]
 
     #[test]
-    fn an_anchored_run_comes_to_the_same(scenario in any_run()) {
+    fn anchoring_faults_to_events_does_not_change_the_result_of_a_run(scenario in any_run()) {
         check_anchored(&scenario)?;
     }
 
     #[test]
-    fn an_anchored_run_with_quorums_comes_to_the_same(
+    fn anchoring_faults_to_events_does_not_change_the_result_of_a_quorum_3pc_run(
         scenario in faulted(quorum_commit(), FaultClass::Anything),
     ) {
         check_anchored(&scenario)?;

@@ -1,4 +1,4 @@
-//! The anomalies of random runs at every level, against definitions that try every pair of operations.
+//! Compares the anomalies of random runs at every isolation level with definitions that try every pair of operations.
 
 use std::collections::BTreeSet;
 
@@ -164,7 +164,9 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn the_anomalies_are_those_that_trying_every_pair_finds(scenario in run()) {
+    fn the_detected_anomalies_match_a_brute_force_check_of_every_pair_of_operations(
+        scenario in run(),
+    ) {
         let (trace, link) = (simulate(&scenario), Link::new(scenario));
         let (log, all) = (Log::of(&trace), Occurrence::all(&trace, trace.len()));
         let roles = all.iter().map(|it| (it.anomaly, it.reader.0, it.writer.0, it.key, it.other_key));

@@ -1,4 +1,4 @@
-//! Random runs of a batch are runs like any other, and how seeds are shared out changes nothing.
+//! The random runs of a batch replay from their links, and the statistics do not depend on how the seeds are divided.
 
 use coordinator_core::{
     batch::{Batch, FaultRates, MachineFaults},
@@ -24,7 +24,9 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases().div_ceil(10), ..ProptestConfig::default() })]
 
     #[test]
-    fn tallies_are_merged(scenario in any_run(), rates in rates(), parts in [0..4u32, 0..4u32]) {
+    fn merged_statistics_of_two_seed_ranges_equal_those_of_the_whole_range(
+        scenario in any_run(), rates in rates(), parts in [0..4u32, 0..4u32],
+    ) {
         let batch = Batch::new(&scenario, rates, Convention::RStar).expect("the rates are possible");
         let [first, all] = [parts[0], parts[0] + parts[1]];
         let mut merged = batch.statistics(first..all);
@@ -34,7 +36,7 @@ proptest! {
     }
 
     #[test]
-    fn the_link_of_a_random_run_plays_it_again(
+    fn the_link_of_a_random_run_replays_with_the_same_digest(
         scenario in any_run(),
         rates in rates(),
         partitioned in 0..=1000u16,

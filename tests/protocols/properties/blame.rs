@@ -24,7 +24,7 @@ fn violation(trace: &Trace) -> Option<&'static str> {
 }
 
 #[test]
-fn a_run_says_whether_the_right_rules_fail_under_the_same_fault() {
+fn an_explanation_says_whether_the_correct_rules_also_fail_under_the_same_fault() {
     let dice = &mut Dice(157);
     let (mut blameless, mut blamed) = (0, 0);
     for _ in 0..400 {

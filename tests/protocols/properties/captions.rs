@@ -51,13 +51,13 @@ fn check_library(stride: usize) {
 }
 
 #[test]
-fn a_later_crash_changes_no_caption_in_a_sample() {
+fn a_later_crash_changes_no_earlier_caption_in_a_sample_of_runs() {
     check_library(23);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_later_crash_changes_no_caption() {
+fn a_later_crash_changes_no_earlier_caption() {
     check_library(1);
 }
 
@@ -71,7 +71,7 @@ fn a_round_has_its_caption_once_its_messages_are_in_flight() {
 }
 
 #[test]
-fn a_command_is_described_before_its_reply() {
+fn a_caption_describes_a_saga_command_before_its_reply_exists() {
     let trace = simulate(&draft("saga-orchestrated", 3).build().expect("it is valid"));
     assert_eq!(text_at(&trace, 0), "");
     assert_eq!(text_at(&trace, 3), "O sends T1 to s1.");
@@ -79,7 +79,7 @@ fn a_command_is_described_before_its_reply() {
 }
 
 #[test]
-fn a_read_has_no_value_while_its_request_is_in_flight() {
+fn a_caption_shows_no_value_for_a_read_whose_request_is_in_flight() {
     let trace = simulate(&library("kv-lost-update")).with_shop_names();
     let [request, reply] = [0, 1].map(|nth| text_at(&trace, trace.messages[nth].sent_in + 1));
     assert!(request.starts_with("Client 1 sends READ"), "{request}");
@@ -87,7 +87,7 @@ fn a_read_has_no_value_while_its_request_is_in_flight() {
 }
 
 #[test]
-fn the_last_caption_of_a_split_decision_says_so() {
+fn the_last_caption_reports_a_split_decision_exactly_if_a_property_is_violated() {
     let calm = simulate(&draft("3pc", 3).build().expect("it is valid"));
     let from = ProcessSet::one(ProcessId(0));
     let isolation = Fault::Cut { from, to: calm.setup.workers(), both_ways: true };

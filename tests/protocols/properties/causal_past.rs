@@ -1,4 +1,4 @@
-//! What a process can know: all that happened before, and nothing else.
+//! The causal past of a process contains exactly the events that happened before its current state.
 
 use coordinator_core::{
     analysis::causal_past::CausalPast,
@@ -28,7 +28,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn a_past_is_what_happened_before(
+    fn the_causal_past_of_a_process_is_exactly_the_events_that_happened_before(
         scenario in any_run(),
         cursor in any::<Index>(),
         process in any::<Index>(),

@@ -1,4 +1,4 @@
-//! A changed rule is listed under one name, and can be taken back.
+//! A changed rule has the same name everywhere, and can be reverted.
 
 use coordinator_core::{
     protocols::ProtocolId,
@@ -13,7 +13,7 @@ fn chosen(run: &Scenario, choice: &RuleChoice) -> Scenario {
 }
 
 #[test]
-fn every_choice_changes_the_variant_or_is_listed_and_can_be_reverted() {
+fn every_rule_choice_selects_a_variant_or_is_listed_as_a_change_that_can_be_reverted() {
     for protocol in ProtocolId::all() {
         let info = protocol.info();
         for variant in info.variants {
@@ -42,7 +42,7 @@ fn every_choice_changes_the_variant_or_is_listed_and_can_be_reverted() {
 }
 
 #[test]
-fn a_mistake_has_one_name_in_its_chip_its_title_and_its_fix() {
+fn a_mistake_has_the_same_name_in_the_list_of_changed_rules_the_run_title_and_the_fix() {
     let named = ProtocolId::all().flat_map(|protocol| protocol.info().mistakes);
     let unnamed = [
         "3pc-naive-crash",

@@ -31,7 +31,7 @@ fn assert_told(run: &Scenario, wanted: &str, unwanted: &str) {
 }
 
 #[test]
-fn a_fix_names_the_needless_fault_that_it_lacks() {
+fn a_fix_names_an_irrelevant_fault_that_its_replay_lacks() {
     for name in ["late-loss", "late-loss-by-step"] {
         assert_told(&file(name), "This replay lacks the lost message at step", "same faults");
     }
@@ -53,7 +53,7 @@ fn a_fix_must_survive_a_fault_that_the_violation_did_not_need() {
 }
 
 #[test]
-fn a_crash_after_a_commit_stays_after_it_at_every_level() {
+fn a_crash_after_a_commit_stays_after_the_commit_in_the_replay_at_every_isolation_level() {
     for name in ["crash-after-commit", "crash-after-commit-by-step"] {
         assert_told(&file(name), "Serialisable     T2 must retry; then $120\n", "Both must retry");
     }
@@ -62,13 +62,13 @@ fn a_crash_after_a_commit_stays_after_it_at_every_level() {
 }
 
 #[test]
-fn a_process_that_follows_its_rules_is_not_blamed() {
+fn an_explanation_does_not_blame_a_process_that_follows_its_rules() {
     assert_told(&file("late-step"), "and began step 1.", "instead of");
     assert_told(&file("early-yes"), "with an empty log, and aborted.", "instead of");
 }
 
 #[test]
-fn luck_is_not_a_safeguard() {
+fn an_explanation_credits_no_safeguard_if_a_run_survives_by_luck() {
     for name in ["lost-pre-commit", "lost-request", "lost-vote"] {
         assert_told(&file(name), "The network lost", "What saved it");
     }
@@ -78,14 +78,14 @@ fn luck_is_not_a_safeguard() {
 }
 
 #[test]
-fn an_abort_is_not_said_to_end_a_deadlock() {
+fn an_explanation_does_not_claim_that_an_abort_ended_a_deadlock() {
     for run in [file("crash-in-deadlock"), library("kv-deadlock-timeout")] {
         assert_told(&run, "T1 timed out in a deadlock, and aborted.", "the deadlock");
     }
 }
 
 #[test]
-fn a_deadlock_is_told_once_if_both_clients_time_out() {
+fn an_explanation_mentions_a_deadlock_once_if_both_clients_time_out() {
     let run = text(
         "protocol: kv-read-committed / participants: 2 / script: a = 10; b = 10; \
          T1: r(a for update) r(b for update); T2: r(b for update) r(a for update)",
@@ -96,7 +96,7 @@ fn a_deadlock_is_told_once_if_both_clients_time_out() {
 }
 
 #[test]
-fn a_restart_is_told_once() {
+fn an_explanation_mentions_a_restart_only_once() {
     let other = text(
         "protocol: 2pc-pa / just after p3's 1st log write: crash p3 / at tick 170: recover p3",
     );
@@ -106,7 +106,7 @@ fn a_restart_is_told_once() {
 }
 
 #[test]
-fn a_blocked_run_names_its_mistake_and_a_harmful_repair() {
+fn the_explanation_of_a_blocked_run_names_its_mistake_and_warns_of_a_harmful_restart() {
     let other = text("protocol: 2pc / mistake: m2 / just after C's 4th message: crash C");
     for run in [file("harmful-restart"), other] {
         assert_told(&run, "If C restarted, the guarantee ", "The fix");
@@ -124,38 +124,38 @@ fn a_wait_for_a_timestamp_is_not_called_a_wait_for_votes() {
 }
 
 #[test]
-fn a_crash_names_all_receivers_of_a_vote_or_none() {
+fn the_explanation_of_a_crash_during_a_vote_broadcast_does_not_name_only_some_receivers() {
     for name in ["crash-after-first-vote", "early-crash-after-first-vote"] {
         assert_told(&file(name), "p1 crashed after it sent a YES vote.", "vote to a2");
     }
 }
 
 #[test]
-fn a_shard_is_not_blocked_by_a_transaction_that_it_refused() {
+fn the_explanation_of_a_blocked_shard_omits_a_transaction_that_the_shard_refused() {
     assert_told(&file("blocked-shard"), "logged “prepare T2” and voted YES", "voted NO");
 }
 
 #[test]
-fn no_level_is_offered_for_blocking() {
+fn no_isolation_level_is_offered_as_a_fix_for_blocking() {
     for name in ["blocked-shard", "blocked-shards"] {
         assert_told(&file(name), " blocked", "Serialisable");
     }
 }
 
 #[test]
-fn a_level_is_a_fix_without_a_fault_that_the_anomaly_did_not_need() {
+fn a_higher_isolation_level_is_offered_as_the_fix_despite_an_irrelevant_fault() {
     assert_told(&file("loss-after-dirty-read"), "The fix: raise the level", "Prevents it too");
 }
 
 #[test]
-fn an_anomaly_that_needs_a_fault_keeps_its_fix() {
+fn a_higher_isolation_level_is_offered_as_the_fix_of_an_anomaly_that_needs_a_fault() {
     // Without the loss, the run has a read skew instead.
     let told = explained(&file("loss-before-dirty-read"));
     assert!(told.contains("The fix: raise the level") && !told.contains("Not a fix"), "{told}");
 }
 
 #[test]
-fn a_wait_that_began_at_different_times_has_no_duration() {
+fn an_explanation_gives_no_blocking_time_if_processes_began_to_wait_at_different_times() {
     let run = text(
         "protocol: kv / \
          participants: 2 / \
@@ -169,7 +169,7 @@ fn a_wait_that_began_at_different_times_has_no_duration() {
 }
 
 #[test]
-fn a_partition_also_stops_messages_to_a_process_that_is_down() {
+fn an_explanation_credits_a_partition_with_stopping_a_message_to_a_crashed_process() {
     let run = text(
         "protocol: 3pc-recovered-vote / \
          votes: yes, yes, yes, no, yes / \
@@ -181,7 +181,7 @@ fn a_partition_also_stops_messages_to_a_process_that_is_down() {
 }
 
 #[test]
-fn a_one_way_partition_does_not_divide_a_machine() {
+fn the_explanation_of_a_one_way_partition_excepts_processes_on_the_same_machine() {
     let run = text(
         "protocol: faster-paxos-commit / \
          participants: 4 / \
@@ -195,7 +195,7 @@ fn a_one_way_partition_does_not_divide_a_machine() {
 }
 
 #[test]
-fn a_missed_yes_does_not_hide_a_missed_no() {
+fn an_explanation_does_not_blame_a_missed_yes_vote_if_a_no_vote_was_also_missed() {
     let run = text(
         "protocol: 2pc-unilateral / \
          votes: yes, yes, yes, no, yes / \
@@ -207,7 +207,7 @@ fn a_missed_yes_does_not_hide_a_missed_no() {
 }
 
 #[test]
-fn a_crash_that_changes_who_is_blocked_is_told() {
+fn an_explanation_mentions_a_crash_that_changes_which_processes_are_blocked() {
     let run = text(
         "protocol: 2pc-pa / \
          participants: 4 / \
@@ -223,7 +223,7 @@ fn a_crash_that_changes_who_is_blocked_is_told() {
 }
 
 #[test]
-fn the_crash_of_a_leader_that_was_out_of_reach_is_not_blamed() {
+fn an_explanation_does_not_blame_the_crash_of_a_leader_that_was_already_unreachable() {
     let run = text(
         "protocol: paxos-commit / \
          participants: 4 / \
@@ -234,7 +234,7 @@ fn the_crash_of_a_leader_that_was_out_of_reach_is_not_blamed() {
 }
 
 #[test]
-fn a_partition_that_turns_a_model_limit_into_blocking_is_named() {
+fn an_explanation_names_a_partition_that_turns_a_model_limit_into_real_blocking() {
     let run = text(
         "protocol: paxos-commit / \
          participants: 4 / \
@@ -245,7 +245,7 @@ fn a_partition_that_turns_a_model_limit_into_blocking_is_named() {
 }
 
 #[test]
-fn blocked_shards_cite_the_vote_that_began_their_wait() {
+fn the_explanation_of_blocked_shards_cites_the_vote_that_began_their_wait() {
     let run = text(
         "protocol: kv-read-committed / \
          participants: 2 / \
@@ -258,7 +258,7 @@ fn blocked_shards_cite_the_vote_that_began_their_wait() {
 }
 
 #[test]
-fn equal_votes_of_a_blocked_run_are_told_together() {
+fn the_explanation_of_a_blocked_run_groups_equal_votes_in_one_sentence() {
     let run = text(
         "protocol: 2pc / \
          participants: 4 / \
@@ -282,7 +282,7 @@ fn three_phase_commit_is_no_fix_for_a_partition() {
 }
 
 #[test]
-fn a_deadlock_is_told_by_its_whole_cycle() {
+fn the_explanation_of_a_deadlock_lists_exactly_the_waits_in_its_cycle() {
     let run = text(
         "protocol: kv-timeout / participants: 1 / script: T1: w(a) w(b); T2: w(b) w(c); \
          T3: w(c) w(a); T4: w(b); order: T1 T2 T3 T4 T1 T2 T3",
@@ -293,19 +293,19 @@ fn a_deadlock_is_told_by_its_whole_cycle() {
 }
 
 #[test]
-fn a_refusal_is_not_among_the_faults_that_changed_nothing() {
+fn an_explanation_does_not_list_a_no_vote_among_the_faults_that_changed_nothing() {
     let wanted = "The duplicate and the lost message did not change the outcome.";
     assert_told(&file("refusal-and-faults"), wanted, "The faults");
     assert_told(&file("unsaid-refusal"), "would have refused", "did not change");
 }
 
 #[test]
-fn another_serial_order_is_another_outcome() {
+fn a_fault_that_changes_the_serial_order_counts_as_changing_the_outcome() {
     assert_told(&file("order-changed"), "the result would have been as if", "did not change");
 }
 
 #[test]
-fn a_coordinator_that_has_ended_a_transaction_is_said_to_have_forgotten_it() {
+fn an_explanation_says_that_a_coordinator_had_forgotten_a_transaction_that_it_ended() {
     assert_told(
         &file("unsaid-forgetting"),
         "C had forgotten the transaction",
@@ -314,40 +314,40 @@ fn a_coordinator_that_has_ended_a_transaction_is_said_to_have_forgotten_it() {
 }
 
 #[test]
-fn a_repair_names_a_machine_once() {
+fn a_suggested_restart_names_only_one_process_of_each_machine() {
     let run = text("protocol: paxos-commit / at tick 30: crash L / at tick 30: crash a2");
     assert_told(&run, "until L or a2 restarts", "or a1");
 }
 
 #[test]
-fn many_faults_are_counted() {
+fn an_explanation_summarises_many_faults_by_their_number() {
     let crashes: Vec<_> = (1..=20).map(|number| format!("at tick 30: crash p{number}")).collect();
     let run = text(&format!("protocol: 2pc / participants: 20 / {}", crashes.join(" / ")));
     assert_told(&run, "The run also included the eight crashes.", "did not need");
 }
 
 #[test]
-fn a_fault_is_not_called_needless_if_its_replay_moves_another() {
+fn a_fault_is_not_called_needless_if_removing_it_moves_another_fault() {
     assert_told(&file("moved-partition"), "and the crash of L.", "did not need");
 }
 
 #[test]
-fn the_answer_of_a_restarted_process_that_misleads_another_is_told() {
+fn an_explanation_mentions_a_misleading_answer_from_a_restarted_process() {
     assert_told(&file("answer-while-recovering"), "and sent UNKNOWN to C.", "did not need");
 }
 
 #[test]
-fn equal_reactions_of_one_tick_are_told_together() {
+fn an_explanation_groups_equal_timeouts_of_one_tick_in_one_sentence() {
     assert_told(&file("equal-timeouts"), "p1 and p3 timed out", "p1 timed out");
 }
 
 #[test]
-fn a_replay_that_aborts_names_a_refusal_that_the_run_never_reached() {
+fn an_explanation_names_a_refusal_that_only_the_replay_without_faults_reaches() {
     assert_told(&file("unreached-refusal"), "because s3 would have refused", "would still");
 }
 
 #[test]
-fn an_abort_is_not_contrasted_with_a_blocked_run_that_has_aborted() {
+fn the_explanation_of_a_blocked_abort_says_that_participants_would_have_learned_the_outcome() {
     let run = text(
         "protocol: 2pc / votes: yes, yes, no / at tick 1: crash p3 / \
          just after C's 1st log write: crash C",
@@ -356,24 +356,24 @@ fn an_abort_is_not_contrasted_with_a_blocked_run_that_has_aborted() {
 }
 
 #[test]
-fn a_shard_that_is_down_is_said_to_miss_its_request() {
+fn an_explanation_says_that_a_crashed_shard_missed_its_request_and_does_not_blame_the_network() {
     assert_told(&file("request-while-down"), "While it was down, it missed VOTE-REQ", "network");
 }
 
 #[test]
-fn a_proposal_is_rejected_only_by_the_acceptors_that_answered_it() {
+fn an_explanation_names_only_the_acceptors_that_rejected_a_proposal() {
     assert_told(&file("wrong-acceptor"), "a1 had promised to reject", "a2 had promised");
 }
 
 #[test]
-fn a_presumption_names_every_asker_and_a_block_within_a_longer_doubt_has_no_duration() {
+fn an_explanation_names_every_inquirer_and_gives_no_blocking_time_within_a_longer_doubt() {
     let run = file("presumed");
     assert_told(&run, "answered INQUIRY from all three participants", "from p1 with");
     assert_told(&run, "All three participants were blocked until C restarted", " ticks");
 }
 
 #[test]
-fn partitions_after_the_deciding_loss_are_only_named() {
+fn an_explanation_lists_partitions_after_the_deciding_loss_without_describing_them() {
     let run = file("two-partitions");
     assert_told(&run, "The network lost NO from p4 to C.", "It stopped");
     assert_told(
@@ -384,28 +384,28 @@ fn partitions_after_the_deciding_loss_are_only_named() {
 }
 
 #[test]
-fn the_retries_of_a_step_are_blamed_on_the_fault_that_was_enough() {
+fn an_explanation_blames_the_retries_of_a_step_on_the_fault_that_alone_caused_them() {
     let run = file("saga-delay");
     assert_told(&run, "also included the delay of T1 from O to s1", "The network delayed");
     assert_told(&run, "It stopped “T1 done” from s1 to O.", "did not need");
 }
 
 #[test]
-fn a_wait_names_the_crash_that_kept_the_decision_away() {
+fn an_explanation_names_the_crash_that_made_a_process_miss_the_decision() {
     let run = file("3pc-restarted");
     assert_told(&run, "While it was down, it missed COMMIT from C.", "also included");
     assert_told(&run, "After a restart, p1 may only ask for the outcome", "took over");
 }
 
 #[test]
-fn a_refusal_that_is_retried_is_told() {
+fn an_explanation_mentions_the_refusals_of_a_retriable_step() {
     let run = text("protocol: saga-orchestrated / retriable-from: 2 / votes: yes, no, yes");
     let wanted = "s2 refused to execute step 2 in 5 attempts. The step is retriable";
     assert_told(&run, wanted, "no reply");
 }
 
 #[test]
-fn a_block_has_no_duration_if_the_doubt_lasts_through_a_later_crash() {
+fn an_explanation_gives_no_blocking_time_if_the_doubt_lasts_through_a_later_crash() {
     let run = text(
         "protocol: 2pc / once the 1st COMMIT from C to p1 is in flight: drop the 1st COMMIT from C to p1 \
          / at tick 50: crash C / at tick 100: recover C / at tick 105: crash p1 / at tick 400: recover p1",
@@ -423,7 +423,7 @@ fn a_timeout_is_blamed_on_the_first_crash_after_the_request() {
 }
 
 #[test]
-fn a_missed_message_names_every_sender() {
+fn an_explanation_names_every_sender_of_a_missed_message() {
     let run = text("protocol: kv-snapshot / at tick 0: crash ts / at tick 300: recover ts");
     assert_told(&run, "missed TS-REQ start from T1 and T2", "from T1.");
 }

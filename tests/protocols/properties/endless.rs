@@ -50,7 +50,7 @@ fn overlapping_retries_of_a_failing_compensation_end_the_run() {
 }
 
 #[test]
-fn overlapping_retries_go_on_while_a_count_of_failures_runs_out() {
+fn overlapping_retries_continue_until_a_finite_number_of_failures_is_used_up() {
     for timing in OVERLAPS {
         let trace = failing_compensation(timing, "the next 60 pieces of local work of s1 fail");
         assert_eq!(trace.end, End::Quiet, "{timing}");
@@ -70,7 +70,7 @@ fn overlapping_retries_go_on_until_a_repair() {
 }
 
 #[test]
-fn a_cycle_of_many_retries_is_found() {
+fn an_endless_cycle_of_retries_by_many_participants_is_detected() {
     // The participants would time out before a request arrived by itself.
     let requests: Vec<_> = (1..=20)
         .map(|id| format!("at tick 1: deliver the 1st message from C to p{id} next"))

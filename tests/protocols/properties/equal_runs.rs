@@ -1,4 +1,5 @@
-//! A translation depends on what happens in a run, and not on how its scenario spells it.
+//! The translation of faults to another protocol or size depends on the events of a run, and not on the triggers that
+//! its scenario uses.
 
 use coordinator_core::{
     analysis::verdict::Verdict,
@@ -62,7 +63,7 @@ fn respelt(trace: &Trace, trigger_at: fn(&Trace, u32) -> Trigger) -> Trace {
 }
 
 #[test]
-fn respelling_a_run_changes_no_translation() {
+fn equivalent_triggers_give_the_same_faults_when_a_run_is_translated_to_another_protocol() {
     let runs = LIBRARY.iter().map(|entry| (entry.id, entry.scenario()));
     let runs =
         runs.filter(|(_, run)| run.user_program().is_none() && !run.interventions.is_empty());
@@ -90,7 +91,7 @@ fn respelling_a_run_changes_no_translation() {
 }
 
 #[test]
-fn a_tick_stays_a_tick() {
+fn a_fault_at_a_tick_keeps_its_tick_in_another_protocol_or_size() {
     let run = played(draft("2pc", 3).with(Trigger::Tick(20), Fault::Crash(ProcessId(0)))).scenario;
     for other in [larger(&run), under(&run, "3pc").draft(), under(&run, "paxos-commit").draft()] {
         assert_eq!(other.interventions, run.interventions);
@@ -106,7 +107,7 @@ fn crashes_after_decision(trace: &Trace) -> Option<bool> {
 }
 
 #[test]
-fn no_crash_moves_across_the_decision_of_its_process() {
+fn a_translated_crash_stays_on_the_same_side_of_the_decision_of_its_process() {
     let mut moved = vec![];
     for from in COMMIT_PROTOCOLS {
         for vote in [WorkOutcome::Done, WorkOutcome::Refused] {
@@ -130,7 +131,7 @@ fn no_crash_moves_across_the_decision_of_its_process() {
 }
 
 #[test]
-fn a_violation_survives_one_more_participant() {
+fn library_runs_keep_their_violation_with_one_more_participant_apart_from_listed_exceptions() {
     let violates = |trace: Trace| Verdict::at(&trace, trace.len()).violated().is_some();
     let harmless = LIBRARY.iter().filter(|entry| {
         let run = entry.scenario();

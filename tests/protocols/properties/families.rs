@@ -1,4 +1,4 @@
-//! The faults of a coordinator become those of an orchestrator, and back.
+//! Translates faults between commit protocols and sagas, such as from a coordinator to an orchestrator and back.
 
 use coordinator_core::{
     compare::{Side, Under, as_variant, divergence},
@@ -33,7 +33,7 @@ fn switched(trace: &Trace, protocol: &str) -> Trace {
 }
 
 #[test]
-fn a_crash_matters_in_the_other_family_unless_it_precedes_or_follows_the_order() {
+fn a_leader_crash_in_mid_transaction_leaves_the_translated_2pc_or_saga_run_unfinished() {
     for (from, to, ending) in [("2pc", SAGA, Ending::Undecided), (SAGA, "2pc", Ending::Blocked)] {
         for run in [1, 3].map(|size| calm(from, size)) {
             let crashed = |cursor| switched(&with_fault(&run, cursor, Fault::Crash(LEADER)), to);
@@ -49,7 +49,7 @@ fn a_crash_matters_in_the_other_family_unless_it_precedes_or_follows_the_order()
 }
 
 #[test]
-fn a_crash_keeps_its_stage_there_and_back() {
+fn a_crash_keeps_its_phase_when_translated_from_2pc_to_a_saga_and_back() {
     for (cursor, expected) in [(4, 4), (19, 22), (22, 22), (26, 23)] {
         let crashed = with_fault(&calm("2pc", 3), cursor, Fault::Crash(LEADER));
         let back = switched(&switched(&crashed, SAGA), "2pc");
@@ -58,7 +58,7 @@ fn a_crash_keeps_its_stage_there_and_back() {
 }
 
 #[test]
-fn repairs_and_later_faults_follow_the_first_fault() {
+fn repairs_and_later_faults_keep_their_order_when_translated_to_a_saga_and_back() {
     for protocol in ["2pc", "3pc", "paxos-commit"] {
         let run = calm(protocol, 3);
         let from = run.setup.on_host_of(LEADER);
@@ -77,14 +77,14 @@ fn repairs_and_later_faults_follow_the_first_fault() {
 }
 
 #[test]
-fn a_comparison_translates_as_an_edit_does() {
+fn comparing_protocols_translates_faults_the_same_way_as_switching_the_protocol() {
     let crash = library("2pc-coordinator-crash");
     let saga = Under::new(&crash, &draft(SAGA, 3)).expect("it is valid");
     assert_eq!(saga.scenario, switched(&simulate(&crash), SAGA).scenario);
 }
 
 #[test]
-fn a_crash_after_the_last_commit_blocks_nobody_at_any_size() {
+fn a_crash_after_the_last_commit_message_blocks_no_process_at_any_size() {
     let run = calm("2pc", 3);
     let last = run.messages.iter().rfind(|message| message.name == "COMMIT").expect("it commits");
     let crashed = with_fault(&run, last.sent_in + 1, Fault::Crash(LEADER));
@@ -110,7 +110,7 @@ fn compared(text: &str, variant: &str) -> (Trace, Trace, Option<String>) {
 }
 
 #[test]
-fn a_crash_of_the_last_participant_does_not_postpone_that_of_the_orchestrator() {
+fn a_translated_crash_of_the_last_participant_does_not_postpone_the_orchestrators_crash() {
     for moment in ["just after C receives its 1st vote", "just after C's 1st log write"] {
         let first = "protocol: 2pc\nonce the 1st message from p3 to C is in flight: crash p3";
         let (origin, saga, difference) = compared(&format!("{first}\n{moment}: crash C"), SAGA);
@@ -121,14 +121,14 @@ fn a_crash_of_the_last_participant_does_not_postpone_that_of_the_orchestrator() 
 }
 
 #[test]
-fn a_crash_that_spares_a_process_of_its_machine_is_not_the_same_test() {
+fn a_comparison_reports_a_difference_if_a_crash_hits_a_shared_machine_in_only_one_protocol() {
     let text = "protocol: paxos-commit\nmachines: colocated\nat tick 30: crash p1";
     let (.., difference) = compared(text, "2pc");
     assert_eq!(difference.as_deref(), Some("L, p1 and a1 share a machine in Paxos Commit"));
 }
 
 #[test]
-fn a_crash_during_a_rollback_stays_there() {
+fn a_crash_during_compensation_stays_there_when_translated_to_a_choreographed_saga() {
     let text = "protocol: saga-orchestrated\nvotes: yes, yes, no\n\
         once the 2nd message from O to s1 is in flight: crash s1";
     let (_, trace, _) = compared(text, "saga-choreographed");
@@ -153,7 +153,7 @@ fn voters_at_fault(trace: &Trace) -> (ProcessSet, u32) {
 }
 
 #[test]
-fn a_crash_after_a_whole_vote_follows_the_whole_vote_in_every_protocol() {
+fn a_crash_after_all_votes_are_sent_stays_after_the_vote_in_every_commit_protocol() {
     let protocols = ["2pc", "3pc", "paxos-commit"];
     let pairs = protocols.into_iter().flat_map(|from| protocols.map(|to| (from, to)));
 
@@ -176,7 +176,7 @@ fn a_crash_after_a_whole_vote_follows_the_whole_vote_in_every_protocol() {
 }
 
 #[test]
-fn a_crash_in_the_middle_of_a_vote_stays_there_in_a_larger_run() {
+fn a_crash_in_the_middle_of_a_vote_broadcast_stays_there_in_a_larger_run() {
     let text = "protocol: paxos-commit\n\
         once the 1st message from p2 to a1 is in flight: crash p2";
     let scenario = Scenario::from_text(text).expect("it is a scenario");
@@ -188,7 +188,7 @@ fn a_crash_in_the_middle_of_a_vote_stays_there_in_a_larger_run() {
 }
 
 #[test]
-fn a_lost_vote_is_lost_on_its_way_to_the_same_machine_in_paxos_commit() {
+fn a_lost_2pc_vote_translates_to_a_lost_vote_to_the_leaders_machine_in_paxos_commit() {
     let text = "protocol: 2pc\n\
         once the 1st YES from p2 to C is in flight: drop the 1st YES from p2 to C";
     let (_, trace, difference) = compared(text, "paxos-commit");
@@ -199,7 +199,7 @@ fn a_lost_vote_is_lost_on_its_way_to_the_same_machine_in_paxos_commit() {
 }
 
 #[test]
-fn two_crashes_of_one_moment_keep_their_order() {
+fn two_consecutive_crashes_keep_their_order_when_translated() {
     let run = calm("3pc", 3);
     let last = run.messages.iter().rfind(|it| it.name == "PRE-COMMIT").expect("it commits");
     let first = with_fault(&run, last.sent_in + 1, Fault::Crash(LEADER));
@@ -210,7 +210,7 @@ fn two_crashes_of_one_moment_keep_their_order() {
 }
 
 #[test]
-fn a_standby_that_decides_last_gets_no_credit_for_the_outcome() {
+fn the_outcome_does_not_credit_a_standby_leader_that_decides_last() {
     let outcome = |fault: &str| {
         let (_, trace, _) = compared(&format!("protocol: 2pc\n{fault}"), "paxos-commit");
         Explanation::of(&trace.with_shop_names()).outcome
@@ -222,7 +222,7 @@ fn a_standby_that_decides_last_gets_no_credit_for_the_outcome() {
 }
 
 #[test]
-fn a_restart_that_follows_a_vote_keeps_the_length_of_its_outage() {
+fn a_translated_restart_that_a_vote_triggers_keeps_the_length_of_its_outage() {
     let text = "protocol: 2pc-pc\nat tick 5: crash p1\n\
         once the 1st YES from p2 to C is in flight: recover p1";
     let (origin, trace, _) = compared(text, "3pc");
@@ -239,7 +239,7 @@ fn on_message(fault: &str, message: &str) -> String {
 }
 
 #[test]
-fn messages_correspond_by_phase_and_participant() {
+fn a_message_fault_translates_to_the_message_of_the_same_phase_and_participant() {
     for (message, protocol, counterpart) in [
         ("ACK from p1 to C", "3pc", "DONE from p1 to C"),
         ("VOTE-REQ from C to p2", SAGA, "T2 from O to s2"),
@@ -261,7 +261,7 @@ fn messages_correspond_by_phase_and_participant() {
 }
 
 #[test]
-fn a_message_without_a_counterpart_is_not_the_same_test() {
+fn a_fault_on_a_message_without_a_counterpart_is_dropped_and_reported_as_a_difference() {
     for (message, protocol) in [
         ("ACK from p1 to C", "2pc"),
         ("COMMIT from C to p1", SAGA),

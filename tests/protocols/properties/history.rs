@@ -1,4 +1,5 @@
-//! The values of random store runs, at every level and under every class of faults.
+//! The values that transactions read and write in random store runs, at every isolation level and under every fault
+//! class.
 
 use coordinator_core::{
     analysis::history::{History, State, Verb, VersionState},
@@ -55,7 +56,9 @@ proptest! {
     }
 
     #[test]
-    fn a_result_is_known_and_final(scenario in run(Level::ALL.map(Level::variant).into())) {
+    fn a_finished_statement_has_a_value_that_never_changes_and_matches_the_transactions_outcome(
+        scenario in run(Level::ALL.map(Level::variant).into()),
+    ) {
         let (trace, link) = (simulate(&scenario), Link::new(scenario));
         let at = |cursor| History::at(&trace, cursor).expect("it is a store");
         let (middle, last) = (at(trace.len() / 2), at(trace.len()));

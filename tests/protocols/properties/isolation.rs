@@ -111,7 +111,7 @@ impl Coverage {
 }
 
 #[test]
-fn one_snapshot_is_snapshot_isolation_in_real_time_order() {
+fn the_global_snapshot_level_gives_snapshot_isolation_in_real_time_order() {
     let coverage = sweep("kv-snapshot", |history, _| history.is_snapshot_isolated());
     assert!(coverage.counts.contains_key("service restarts"));
 }
@@ -144,7 +144,7 @@ fn read_committed_reads_its_own_or_a_committed_write() {
 
 /// The real-time order is left out, so that a stale but consistent snapshot does not count.
 #[test]
-fn the_definition_rejects_runs_of_the_weaker_stores() {
+fn the_snapshot_isolation_oracle_rejects_runs_of_the_weaker_stores() {
     let stores: [(&str, Draft); 3] = [
         ("read committed", draft("kv-read-committed", 1)),
         ("a snapshot per shard", draft("kv-shard-snapshot", 2)),

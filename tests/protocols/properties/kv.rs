@@ -1,5 +1,5 @@
-//! The key-value store under each class of faults: with its locks it is always serialisable and nobody
-//! reads what is undone, and every transaction ends once all is repaired.
+//! The key-value store under each fault class: with locks it is serialisable and has no dirty reads, and every
+//! transaction ends once all faults are repaired.
 
 use coordinator_core::{
     analysis::verdict::{Monitor, Ruling, Verdict},
@@ -44,7 +44,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn with_locks_it_is_serialisable_and_all_ends(
+    fn the_locking_store_is_serialisable_and_finishes_once_all_faults_are_repaired(
         (class, scenario) in under_any_class(store(0..1)),
     ) {
         let trace = simulate(&scenario);
@@ -73,7 +73,9 @@ proptest! {
 
     /// The judge of the exhaustive search knows no steps and no words, and rules the same.
     #[test]
-    fn the_monitor_rules_as_the_verdict_does((_, scenario) in under_any_class(store(0..4))) {
+    fn the_monitor_and_the_verdict_find_the_same_violation_in_a_store_run(
+        (_, scenario) in under_any_class(store(0..4)),
+    ) {
         let trace = simulate(&scenario);
         let mut watch = Monitor::new(scenario.info(), &trace.setup);
         for event in &trace.events {
@@ -89,7 +91,9 @@ proptest! {
     }
 
     #[test]
-    fn links_and_files_hold_the_script((_, scenario) in under_any_class(store(0..4))) {
+    fn a_store_run_round_trips_through_links_and_json(
+        (_, scenario) in under_any_class(store(0..4)),
+    ) {
         prop_assert_eq!(Scenario::from_json(&scenario.to_json()), Ok(scenario.clone()));
         let link = Link::new(scenario);
         prop_assert_eq!(Link::parse(&link.address()), Ok(link));

@@ -1,6 +1,6 @@
-//! Random schedules and faults: no promise is broken that the protocols make, replay is exact, and
-//! no bytes make a reader panic. A few hundred cases each; `cargo xtask test sweeps` runs three thousand, and
-//! `COORDINATOR_CASES=100000 cargo test --test properties` as many as it says.
+//! Random schedules and faults: the protocols keep their properties, replay is exact, and no input makes a parser
+//! panic. Each test tries a few hundred cases, and `cargo xtask test sweeps` tries three thousand. To choose the
+//! number, run `COORDINATOR_CASES=100000 cargo test --test properties`.
 
 mod advice;
 mod anchors;
@@ -59,7 +59,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn no_schedule_breaks_a_correct_variant(scenario in faulty_run()) {
+    fn no_random_schedule_violates_a_property_of_a_correct_variant(scenario in faulty_run()) {
         let trace = simulate(&scenario);
         let verdict = Verdict::at(&trace, trace.len());
         for property in &verdict.properties {
@@ -72,7 +72,9 @@ proptest! {
     }
 
     #[test]
-    fn a_run_replays_exactly_and_every_reader_reads_it(scenario in any_run()) {
+    fn a_run_replays_with_the_same_digest_and_every_analysis_accepts_any_cursor(
+        scenario in any_run(),
+    ) {
         let trace = simulate(&scenario);
         prop_assert_eq!(trace.digest(), simulate(&scenario).digest());
         let middle = trace.len() / 2;
@@ -87,7 +89,9 @@ proptest! {
 
     /// The judge of the exhaustive search knows no steps and no words, and rules the same.
     #[test]
-    fn the_monitor_rules_as_the_verdict_does(scenario in any_run(), mistake in 0..15u8) {
+    fn the_monitor_and_the_verdict_find_the_same_violation_in_any_run(
+        scenario in any_run(), mistake in 0..15u8,
+    ) {
         let mut draft = scenario.draft();
         let known = draft.set_option("mistake", mistake);
         let mistaken = known.and_then(|()| draft.build());

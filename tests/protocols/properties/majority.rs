@@ -119,7 +119,7 @@ fn a_participant_that_reaches_a_majority_decides() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_majority_is_not_enough_with_two_leaders() {
+fn with_only_two_leaders_a_participant_that_reaches_a_majority_can_stay_undecided() {
     let each = crate::cases().max(crate::CASES).div_ceil(4);
     assert!(!sample(["paxos-commit", "faster-paxos-commit"], 3, each).failures.is_empty());
 }

@@ -1,4 +1,4 @@
-//! A cause, a pair of twins or a verdict says that blocked processes must wait only if nobody within their reach could help.
+//! An explanation or a verdict says that blocked processes must wait only if no reachable process could help them.
 //!
 //! The explanation reads the states of the processes. These checks read their logs, and replay the run under cooperative termination.
 #![cfg(not(playground))]
@@ -66,7 +66,7 @@ fn blocked_runs(variant: &str, seed: u64) -> impl Iterator<Item = Trace> {
 }
 
 #[test]
-fn processes_must_wait_only_if_nobody_within_reach_can_help() {
+fn an_explanation_says_must_wait_only_if_no_reachable_process_can_help() {
     let (mut helped, mut helpless) = (0, 0);
     for (seed, variant) in (101..).zip(COMMITS) {
         for trace in blocked_runs(variant, seed).take(6) {
@@ -95,7 +95,7 @@ fn processes_must_wait_only_if_nobody_within_reach_can_help() {
 }
 
 #[test]
-fn after_one_crash_participants_must_wait_exactly_if_cooperation_would_not_free_them() {
+fn after_one_crash_an_explanation_says_must_wait_exactly_if_cooperative_termination_blocks() {
     let mut counts = [0, 0];
     for votes in ["yes, yes, yes", "yes, no, yes", "read, yes, yes"] {
         for step in 1..30 {
@@ -123,7 +123,7 @@ fn after_one_crash_participants_must_wait_exactly_if_cooperation_would_not_free_
 }
 
 #[test]
-fn a_peer_that_knows_the_outcome_is_named() {
+fn the_explanation_of_a_blocked_run_names_a_peer_that_knows_the_outcome() {
     let trace = played(PEER_KNOWS);
     let help = "p1 knows the outcome and could tell p2 and p3, but this protocol asks only C.";
     for text in [cause(&trace), verdict(&trace)] {
@@ -138,7 +138,7 @@ fn a_peer_that_knows_the_outcome_is_named() {
 }
 
 #[test]
-fn a_shard_that_knows_the_outcome_is_named() {
+fn the_explanation_of_a_blocked_run_names_a_shard_that_knows_the_outcome() {
     let trace = played(
         "protocol: kv\nscript: T1: w(x) w(y)\nonce the 1st COMMIT from T1 to s1 is in flight: crash T1",
     );
@@ -149,7 +149,7 @@ fn a_shard_that_knows_the_outcome_is_named() {
 }
 
 #[test]
-fn a_peer_that_has_lost_its_read_only_vote_is_no_help() {
+fn a_peer_that_has_lost_its_read_only_vote_is_not_named_as_able_to_help() {
     let trace = played(
         "protocol: 2pc-pa\nvotes: read, yes, yes\njust before C's 1st log write: crash C\n\
          at tick 60: crash p1\nat tick 70: recover p1",
@@ -158,7 +158,7 @@ fn a_peer_that_has_lost_its_read_only_vote_is_no_help() {
 }
 
 #[test]
-fn a_leader_that_the_published_protocol_would_elect_is_named() {
+fn the_explanation_of_a_blocked_run_names_a_leader_that_the_published_protocol_would_elect() {
     let scenario = Scenario::from_json(
         r#"{"coordinator": 1, "protocol": "paxos-commit-replicated", "votes": ["yes", "yes", "yes"], "interventions": [
             {"when": {"sent": {"from": "L", "to": "p3", "nth": 1}},
@@ -177,7 +177,7 @@ fn accounts(trace: &Trace) -> [String; 3] {
 }
 
 #[test]
-fn a_process_behind_a_cut_is_not_named_beside_direct_helpers() {
+fn an_explanation_names_only_directly_reachable_peers_as_helpers_across_a_partition() {
     for cut in ["between C and p1", "from C to p1"] {
         let trace = played(&format!("protocol: 2pc\nat tick 40: cut the network {cut}"));
         let help = ". p2 and p3 know the outcome and could tell p1, but this protocol asks only C.";
@@ -188,7 +188,7 @@ fn a_process_behind_a_cut_is_not_named_beside_direct_helpers() {
 }
 
 #[test]
-fn only_the_nearest_helpers_are_named() {
+fn an_explanation_names_only_the_nearest_processes_that_know_the_outcome() {
     for (variant, cuts, help) in [
         (
             "paxos-commit",
@@ -210,7 +210,7 @@ fn only_the_nearest_helpers_are_named() {
 }
 
 #[test]
-fn a_peer_that_aborted_on_an_empty_log_is_said_to_be_no_help() {
+fn an_explanation_says_that_a_peer_that_aborted_on_an_empty_log_cannot_help() {
     let trace =
         played("protocol: 2pc\nat tick 1: crash C\nat tick 5: crash p1\nat tick 15: recover p1");
     let reason = "p1 cannot help: it has no record, and cannot rule out that it only read.";

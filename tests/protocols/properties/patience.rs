@@ -77,7 +77,7 @@ fn assert_outcome_is_independent_of_patience(mut run: Draft) {
 }
 
 #[test]
-fn more_patience_changes_only_a_saga_that_stopped_early() {
+fn a_longer_patience_limit_changes_the_outcome_only_of_a_saga_that_stopped_early() {
     let protocols = ProtocolId::all().map(ProtocolId::info);
     let sagas = protocols.filter(|info| info.family == ProtocolFamily::Saga);
 

@@ -114,7 +114,7 @@ fn the_chosen_values_are_wrong_in_exactly_the_library_runs_that_violate_a_proper
 }
 
 #[test]
-fn other_protocols_have_no_stored_votes() {
+fn protocols_other_than_paxos_commit_have_no_votes_stored_at_acceptors() {
     let trace = simulate(&draft("2pc", 2).build().expect("it is valid"));
     assert_eq!(StoredVotes::at(&trace, u32::MAX), None);
 }
@@ -123,7 +123,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn the_chosen_values_justify_every_decision_under_every_mistake(
+    fn decisions_contradict_the_chosen_values_only_with_a_mistake_or_a_lost_log(
         (mistake, loses_logs, scenario) in (0..5u8, proptest::bool::weighted(0.2))
             .prop_flat_map(|(mistake, loses_logs)| {
                 let drafts = paxos_commit().prop_map(move |it| it.with_option("mistake", mistake));
@@ -136,7 +136,7 @@ proptest! {
     }
 
     #[test]
-    fn it_is_safe_under_every_class_of_faults_and_blocks_only_without_a_majority(
+    fn paxos_commit_is_safe_under_every_fault_class_and_blocks_only_without_a_majority(
         (class, scenario) in proptest::sample::select(&FaultClass::ALL[..])
             .prop_flat_map(|class| (Just(class), faulted(paxos_commit(), class))),
     ) {

@@ -1,5 +1,4 @@
-//! Readers of links, files and texts: what was written is read back, and nothing that looks like it, and is
-//! not, makes anything panic.
+//! The parsers of links, JSON and scenario text: a run round-trips, and malformed input causes no panic.
 
 mod changed;
 
@@ -38,7 +37,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn what_is_written_is_read_back(
+    fn a_run_round_trips_through_its_link_and_files(
         scenario in any_run(),
         cursor in proptest::option::of(any::<u32>()),
         panel in any::<u8>(),
@@ -51,7 +50,7 @@ proptest! {
     }
 
     #[test]
-    fn no_text_makes_a_reader_panic(text in any::<String>()) {
+    fn no_text_makes_the_link_or_scenario_parsers_panic(text in any::<String>()) {
         let _ = Link::parse(&text);
         let _ = Scenario::from_json(&text);
         let _ = Scenario::from_text(&text);
@@ -59,14 +58,16 @@ proptest! {
 
     /// A checksum keeps random bytes out; here they have a right one.
     #[test]
-    fn no_bytes_make_the_decoder_panic(bytes in vec(any::<u8>(), 0..200)) {
+    fn no_bytes_make_the_link_decoder_panic(bytes in vec(any::<u8>(), 0..200)) {
         if let Ok(link) = Link::parse(&code_of(&bytes)) {
             plays(&link.scenario)?;
         }
     }
 
     #[test]
-    fn no_changed_link_makes_anything_panic(scenario in any_run(), edits in edits(any::<u8>())) {
+    fn a_link_with_mutated_bytes_causes_no_panic(
+        scenario in any_run(), edits in edits(any::<u8>()),
+    ) {
         let mut bytes = payload_of(&Link::new(scenario).code());
         for edit in &edits {
             edit.apply(&mut bytes);
@@ -77,7 +78,7 @@ proptest! {
     }
 
     #[test]
-    fn no_changed_byte_of_a_file_makes_anything_panic(
+    fn a_json_scenario_with_mutated_bytes_causes_no_panic(
         scenario in any_run(),
         edits in edits(of_a_text()),
     ) {
@@ -87,21 +88,21 @@ proptest! {
     }
 
     #[test]
-    fn no_changed_value_of_a_file_makes_anything_panic(file in changed_file()) {
+    fn a_json_scenario_with_mutated_values_causes_no_panic(file in changed_file()) {
         if let Ok(scenario) = Scenario::from_json(&file) {
             plays(&scenario)?;
         }
     }
 
     #[test]
-    fn no_values_in_the_shape_of_a_file_make_anything_panic(file in of_the_shape()) {
+    fn random_json_that_follows_the_scenario_schema_causes_no_panic(file in of_the_shape()) {
         if let Ok(scenario) = Scenario::from_json(&file.to_string()) {
             plays(&scenario)?;
         }
     }
 
     #[test]
-    fn no_changed_character_of_a_text_makes_anything_panic(
+    fn a_text_scenario_with_mutated_characters_causes_no_panic(
         scenario in any_run(),
         edits in edits(of_a_text()),
     ) {
@@ -113,7 +114,7 @@ proptest! {
 
 /// What is generated above goes deep into the readers: much of it is refused, and much of it is a run.
 #[test]
-fn changed_files_are_neither_all_refused_nor_all_runs() {
+fn the_mutated_scenario_files_include_both_valid_and_invalid_files() {
     let mut runner = TestRunner::deterministic();
     let mut runs = |file: BoxedStrategy<String>, read: fn(&str) -> bool| {
         let file = |_| file.new_tree(&mut runner).expect("it is generated").current();

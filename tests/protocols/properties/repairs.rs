@@ -1,4 +1,4 @@
-//! A repaired run is played to its end, where nobody waits unless a limit was reached.
+//! After every fault is repaired, a run continues to its end, where no process waits unless a limit was reached.
 
 use coordinator_core::{
     protocol::{OutcomeStatus, ProcessId, ProcessSet},
@@ -99,7 +99,7 @@ proptest! {
     })]
 
     #[test]
-    fn repairing_everything_leaves_nobody_waiting(
+    fn repairing_every_fault_leaves_no_process_waiting_unless_a_limit_is_reached(
         protocol in select(&["2pc", "paxos-commit", "saga-orchestrated"][..]),
         size in select(&[1, 2, 3, 5, 8][..]),
         faults in vec(any::<[Index; 4]>(), 1..=4),
@@ -117,7 +117,7 @@ proptest! {
 }
 
 #[test]
-fn a_run_that_stopped_early_says_so_and_links_to_its_end() {
+fn the_explanation_of_a_run_that_stopped_early_says_so_and_links_to_its_continuation() {
     let trace = opened(HEALED);
     let mut told = AdvisedExplanation::of(&trace);
     let text = told.to_string();
@@ -131,7 +131,7 @@ fn a_run_that_stopped_early_says_so_and_links_to_its_end() {
 }
 
 #[test]
-fn a_repair_is_found_however_short_the_patience() {
+fn a_repair_is_suggested_however_short_the_patience_limit_is() {
     let mut impatient = opened(HEALED).scenario.draft();
     impatient.interventions.retain(|own| own.fault != Fault::Heal);
     for patience in [1, 100, 600] {
@@ -158,7 +158,7 @@ fn no_run_of_the_library_stops_early() {
 }
 
 #[test]
-fn the_ending_of_a_continued_run_does_not_depend_on_its_patience() {
+fn the_outcome_of_a_continued_run_does_not_depend_on_its_patience_limit() {
     for entry in LIBRARY {
         let mut impatient = entry.scenario().draft();
         impatient.environment.patience_ticks = 1;
@@ -185,7 +185,7 @@ fn assert_says(trace: Trace, parts: &[&str]) {
 }
 
 #[test]
-fn a_recovery_names_every_process_that_it_concerns() {
+fn the_explanation_of_a_repaired_run_names_every_process_involved_in_the_recovery() {
     let healed = "#/play/1hpAl9gQQBQADAQAHAQ4BAQZDT01NSVQACgBOCAt1DqShs6YF";
     assert_says(opened(healed), &["All three databases timed out, asked Checkout"]);
 

@@ -1,4 +1,4 @@
-//! The rule sheets say what the protocols do, and every choice in their menus works.
+//! The rule sheets describe the behaviour of the protocols, and every choice in their menus gives a valid run.
 
 mod choices;
 mod meanings;
@@ -198,12 +198,14 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn every_reaction_does_what_its_line_says(run in any_run()) {
+    fn every_reaction_of_a_process_matches_its_line_in_the_rule_sheet(run in any_run()) {
         check_reactions(&simulate(&run), &Meanings::read());
     }
 
     #[test]
-    fn every_choice_gives_a_valid_run_with_that_text(run in any_run()) {
+    fn every_rule_sheet_choice_gives_a_valid_run_whose_sheet_shows_the_chosen_text(
+        run in any_run(),
+    ) {
         // A few faults show that they are carried over, and keep the many replays short.
         let mut draft = run.draft();
         draft.interventions.truncate(2);
@@ -231,7 +233,7 @@ proptest! {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_line_fires_in_some_run() {
+fn every_rule_sheet_line_fires_in_some_run() {
     let meanings = Meanings::read();
     let library = LIBRARY.iter().map(Entry::scenario);
     let known: Vec<_> =
@@ -266,7 +268,7 @@ fn mistakes_of(run: &Scenario) -> Vec<Scenario> {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_menus_offer_every_mistake_and_each_one_can_be_watched_breaking() {
+fn the_rule_menus_offer_every_mistake_and_each_mistake_has_a_run_with_a_violation() {
     for protocol in with_sheets() {
         let info = protocol.info();
         let variants = info

@@ -1,5 +1,5 @@
-//! Sagas under each class of faults: S1 to S4 and the isolation of the checkout always hold, and a saga
-//! ends wherever everything that failed is repaired in the end.
+//! Sagas under each fault class: the safety properties S1 to S4 and the isolation of the checkout always hold, and a
+//! saga ends once all faults are repaired.
 
 use coordinator_core::{
     analysis::verdict::{Monitor, Ruling, Verdict},
@@ -113,18 +113,22 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases() / 2, ..ProptestConfig::default() })]
 
     #[test]
-    fn orchestrated_sagas_keep_their_promises((class, scenario) in under_any_class(orchestrated(0..1))) {
+    fn orchestrated_sagas_violate_no_property_under_any_fault_class(
+        (class, scenario) in under_any_class(orchestrated(0..1)),
+    ) {
         keeps_its_promises(class, &scenario)?;
     }
 
     #[test]
-    fn choreographed_sagas_keep_their_promises((class, scenario) in under_any_class(choreographed(0..1))) {
+    fn choreographed_sagas_violate_no_property_under_any_fault_class(
+        (class, scenario) in under_any_class(choreographed(0..1)),
+    ) {
         keeps_its_promises(class, &scenario)?;
     }
 
     /// The judge of the exhaustive search knows no steps and no words, and rules the same.
     #[test]
-    fn the_monitor_rules_as_the_verdict_does(
+    fn the_monitor_and_the_verdict_find_the_same_violation_in_a_saga_run(
         (_, scenario) in prop_oneof![
             under_any_class(orchestrated(0..11)),
             under_any_class(choreographed(0..2)),

@@ -82,7 +82,7 @@ fn statements(trace: &Trace, words: &str) -> Vec<Cause> {
 }
 
 #[test]
-fn a_decision_is_kept_only_by_a_process_that_restarts_with_it() {
+fn a_caption_mentions_an_earlier_decision_only_at_a_fault_or_restart() {
     for_each_run(&["protocol: 2pc-pa\nvotes: yes, no", "protocol: 2pc-pc"], |trace| {
         let beats = Beat::all(trace);
         let mut keeping = beats.iter().filter(|beat| beat.caption.contains("earlier decision"));
@@ -107,7 +107,7 @@ fn a_request_that_is_answered_later_is_not_called_ignored() {
 }
 
 #[test]
-fn a_crash_after_the_work_of_a_step_is_not_placed_before_it() {
+fn an_explanation_does_not_place_a_crash_before_a_step_that_had_already_executed() {
     for_each_run(&SAGAS, |trace| {
         statements(trace, "before it executed").iter().all(|statement| {
             let victim = trace.events_of(statement.step - 1).iter().find_map(Event::process);
@@ -120,7 +120,7 @@ fn a_crash_after_the_work_of_a_step_is_not_placed_before_it() {
 }
 
 #[test]
-fn a_crash_after_a_broadcast_names_all_its_receivers() {
+fn the_explanation_of_a_crash_after_a_broadcast_names_all_its_receivers() {
     for_each_run(&["protocol: 2pc"], |trace| {
         statements(trace, "C crashed after it sent VOTE-REQ to p").iter().all(|statement| {
             let (start, _) =
@@ -132,7 +132,7 @@ fn a_crash_after_a_broadcast_names_all_its_receivers() {
 }
 
 #[test]
-fn a_client_that_is_down_is_not_said_to_write() {
+fn no_caption_says_that_a_crashed_client_writes() {
     for_each_run(&STORES[2..], |trace| {
         Beat::all(trace).iter().all(|beat| {
             let then = trace.snapshot(beat.first_step - 1);
@@ -143,7 +143,7 @@ fn a_client_that_is_down_is_not_said_to_write() {
 }
 
 #[test]
-fn a_step_is_told_no_more_often_than_it_runs() {
+fn captions_mention_a_saga_step_no_more_often_than_it_runs() {
     for_each_run(&SAGAS, |trace| {
         let beats = Beat::all(trace);
         (0..3).all(|step| {
@@ -157,7 +157,7 @@ fn a_step_is_told_no_more_often_than_it_runs() {
 }
 
 #[test]
-fn a_vote_is_not_told_before_its_prepare_record() {
+fn no_caption_mentions_a_vote_before_its_prepare_record() {
     for_each_run(&STORES[2..], |trace| {
         Beat::all(trace).iter().all(|beat| {
             let after_votes = beat.caption.split_once("YES to T1 and T2");
@@ -167,7 +167,7 @@ fn a_vote_is_not_told_before_its_prepare_record() {
 }
 
 #[test]
-fn a_leader_finds_votes_only_at_acceptors_that_hold_them() {
+fn an_explanation_says_that_a_leader_found_votes_only_at_acceptors_that_hold_them() {
     for_each_run(&["protocol: paxos-commit"], |trace| {
         statements(trace, "it found YES").iter().all(|Cause { sentence, step, .. }| {
             let (start, _) = sentence.split_once("it found YES").expect("it has these words");
@@ -191,7 +191,7 @@ fn a_leader_finds_votes_only_at_acceptors_that_hold_them() {
 }
 
 #[test]
-fn a_commit_without_pre_commit_names_the_process_that_reported_it() {
+fn the_explanation_of_a_commit_after_an_unsent_pre_commit_names_the_process_that_reported_it() {
     let logged =
         "protocol: 3pc-quorum\njust after C's 1st log write: crash C\nat tick 60: recover C";
     for_each_run(&[logged], |trace| {
@@ -211,7 +211,7 @@ fn a_commit_without_pre_commit_names_the_process_that_reported_it() {
 }
 
 #[test]
-fn a_copy_that_arrives_during_its_step_is_said_to_be_ignored() {
+fn an_explanation_says_that_a_duplicate_was_ignored_if_it_arrived_during_its_step() {
     for_each_run(&SAGAS, |trace| {
         let mut is_working = vec![false; trace.setup.processes.len()];
         let mut has_copy = false;
@@ -238,7 +238,7 @@ fn is_unfinished(trace: &Trace) -> bool {
 }
 
 #[test]
-fn a_level_that_prevents_the_anomaly_is_never_called_no_fix() {
+fn an_isolation_level_that_prevents_the_anomaly_is_never_listed_as_not_a_fix() {
     for_each_run(&STORES[..2], |trace| {
         let Some(occurrence) = Occurrence::all(trace, trace.len()).pop() else { return true };
         let Some(table) = Alternatives::of(trace) else { return is_unfinished(trace) };
@@ -257,7 +257,7 @@ fn a_level_that_prevents_the_anomaly_is_never_called_no_fix() {
 }
 
 #[test]
-fn a_row_of_the_table_of_levels_has_a_fault_only_if_it_fixes_an_anomaly() {
+fn a_row_of_the_isolation_table_keeps_a_fault_only_if_the_row_fixes_an_anomaly() {
     let has_fault = |row: &Alternative| {
         let mut all = row.scenario().interventions.iter();
         all.any(|it| it.fault.kind().info().nature == Nature::Fault)

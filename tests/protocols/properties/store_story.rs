@@ -153,7 +153,9 @@ proptest! {
 
     #[test]
     #[cfg_attr(playground, ignore)]
-    fn no_anomaly_is_told_as_a_success_and_each_row_agrees_with_its_replay(scenario in runs()) {
+    fn no_anomaly_is_described_as_a_success_and_each_isolation_table_row_matches_its_replay(
+        scenario in runs(),
+    ) {
         let trace = simulate(&scenario);
         assert_well_told(&trace.clone().with_shop_names());
         let Some(Alternatives { rows, .. }) = Alternatives::of(&trace) else {
@@ -170,7 +172,7 @@ proptest! {
 }
 
 #[test]
-fn a_crash_map_calls_no_run_with_an_anomaly_fine() {
+fn a_crash_map_marks_every_run_with_an_anomaly_unless_the_run_is_blocked() {
     let trace = simulate(&coordinator_tests::library("kv-lost-update"));
     let map = CrashMap::of(&trace, "T1", true).expect("it is a process");
     for moment in &map.moments {
@@ -187,7 +189,7 @@ fn scripted(protocol: &str, shards: u8, script: &str) -> Trace {
 }
 
 #[test]
-fn the_sentences_fit_unusual_forms_of_an_anomaly() {
+fn explanations_describe_unusual_forms_of_an_anomaly_correctly() {
     let deposit = "r(n) w(n = n + 10)";
     let cases = [
         (
@@ -237,7 +239,7 @@ fn a_stale_read_is_listed_before_the_commit_that_it_missed() {
 }
 
 #[test]
-fn a_level_that_allows_the_anomaly_is_not_offered_as_its_fix() {
+fn an_isolation_level_that_allows_the_anomaly_is_not_offered_as_its_fix() {
     let script = "a = $100; b = $100; T1: r(a) w(a = a - 50) r(b) w(b = b + 50); T2: r(a) r(b); \
         order: T1 T1 T2 T2 T1 T1 T1 T2";
     let text = Alternatives::of(&scripted("kv-no-locks", 2, script)).expect("a store").to_string();
@@ -247,7 +249,7 @@ fn a_level_that_allows_the_anomaly_is_not_offered_as_its_fix() {
 }
 
 #[test]
-fn an_anomaly_changes_no_result_of_a_released_store_and_hides_no_blocking() {
+fn a_dirty_read_without_locks_still_ends_as_committed_and_an_anomaly_does_not_hide_blocking() {
     let trace = scripted("kv-no-locks", 1, "T1: w(x); T2: r(x)");
     let Explanation { result, anomaly, .. } = Explanation::of(&trace);
     assert_eq!((result, anomaly.as_deref()), (Ending::Committed, Some("Dirty read")));
@@ -259,7 +261,7 @@ fn an_anomaly_changes_no_result_of_a_released_store_and_hides_no_blocking() {
 }
 
 #[test]
-fn every_replay_keeps_the_restart_at_the_end_of_a_run() {
+fn every_replay_in_the_isolation_table_keeps_the_restart_at_the_end_of_a_run() {
     let calm = simulate(&coordinator_tests::library("kv-lost-update"));
     let with = |trace: &Trace, step, fault| {
         simulate(
@@ -281,7 +283,7 @@ fn every_replay_keeps_the_restart_at_the_end_of_a_run() {
 }
 
 #[test]
-fn a_run_in_which_a_crash_aborts_both_clients_has_no_table() {
+fn a_run_in_which_a_crash_aborts_both_clients_has_no_isolation_table() {
     let calm = coordinator_tests::library("kv-lost-update").to_text();
     let text = format!("{calm}\nafter step 13: crash s1\nat tick 1000: recover s1");
     let run = simulate(&Scenario::from_text(&text).expect("it is valid"));

@@ -1,5 +1,4 @@
-//! Random runs, built through the same validated constructor as every other run, so that a shrunk
-//! failure is a link that opens.
+//! Generates random runs through the validating constructor of scenarios, so that a shrunk failure has a valid link.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use coordinator_core::{

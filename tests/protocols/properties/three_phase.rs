@@ -1,5 +1,5 @@
-//! Three-phase commit and its relatives under each class of faults: safe, and free of blocking, where the
-//! literature says so.
+//! The variants of three-phase commit are safe and non-blocking under the fault classes for which the literature claims
+//! it.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -56,7 +56,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn elected_termination_is_safe_and_blocks_nobody_under_fail_stop(
+    fn three_phase_commit_with_elected_termination_is_safe_and_non_blocking_under_fail_stop(
         (class, scenario) in proptest::sample::select(&FAIL_STOP[..])
             .prop_flat_map(|class| (Just(class), faulted(three_phase(ELECTED), class))),
     ) {
@@ -71,7 +71,7 @@ proptest! {
     }
 
     #[test]
-    fn the_courses_rule_is_safe_under_every_class_of_faults(
+    fn three_phase_commit_as_taught_in_the_course_is_safe_under_every_fault_class(
         (class, scenario) in proptest::sample::select(&FaultClass::ALL[..])
             .prop_flat_map(|class| (Just(class), faulted(three_phase(COURSE), class))),
     ) {
@@ -79,7 +79,7 @@ proptest! {
     }
 
     #[test]
-    fn quorums_are_safe_under_every_class_of_faults(
+    fn quorum_three_phase_commit_is_safe_under_every_fault_class(
         (class, scenario) in proptest::sample::select(&FaultClass::ALL[..])
             .prop_flat_map(|class| (Just(class), faulted(quorum_commit(), class))),
     ) {
@@ -87,7 +87,7 @@ proptest! {
     }
 
     #[test]
-    fn one_crash_leaves_a_quorum_that_decides(
+    fn every_survivor_of_one_crash_decides_in_quorum_three_phase_commit(
         scenario in faulted(quorum_commit(), FaultClass::CrashStop)
             .prop_filter("three sites", |scenario| scenario.votes.len() >= 2),
     ) {

@@ -1,4 +1,4 @@
-//! A fault stays the same fault in every other commit protocol and saga, and at every other size.
+//! A fault that is translated to another commit protocol, a saga or another size hits the corresponding processes.
 
 use coordinator_core::{
     compare::{FaultFate, Side, Under, as_variant},
@@ -151,7 +151,7 @@ fn translated(side: Side<'_>, index: usize) -> Option<(u32, Fault)> {
 }
 
 #[test]
-fn every_fault_whose_processes_have_counterparts_happens_to_them() {
+fn a_translated_fault_hits_the_corresponding_processes_whenever_they_exist() {
     for_every_pair(|origin, side| {
         let told = told(origin, side);
         let there = |ids| counterparts(ids, &origin.setup, &side.trace.setup);
@@ -194,7 +194,7 @@ fn every_fault_whose_processes_have_counterparts_happens_to_them() {
 }
 
 #[test]
-fn the_nth_database_refuses_as_the_nth_service() {
+fn the_no_vote_of_the_nth_participant_stays_with_the_nth_participant_in_every_variant() {
     for (from, to) in VARIANTS.iter().flat_map(|from| VARIANTS.map(|to| (*from, to))) {
         for (size, place) in [(2, 0), (3, 2), (5, 3)] {
             let mut origin = draft(from, size);
@@ -212,7 +212,7 @@ fn the_nth_database_refuses_as_the_nth_service() {
 }
 
 #[test]
-fn no_message_crosses_a_split_and_an_isolated_participant_stays_in_doubt() {
+fn no_message_crosses_a_translated_partition_and_an_isolated_participant_stays_in_doubt() {
     for_every_pair(|origin, side| {
         let told = told(origin, side);
         let trace = side.trace;

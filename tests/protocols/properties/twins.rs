@@ -1,4 +1,5 @@
-//! The observers of every offered pair of twins see what they see in the user's run, and the twins disagree.
+//! Twins are two runs with different outcomes that some processes, the observers, cannot tell from the user's run.
+//! These tests check every pair of twins that is offered.
 //!
 //! The search compares events. This check replays each run on a bare `World`, and compares whole messages and nodes.
 #![cfg(not(playground))]
@@ -207,20 +208,20 @@ fn pairs(each: usize, latency: Latency) -> usize {
 }
 
 #[test]
-fn the_twins_of_a_sample_of_blocked_runs_are_true() {
+fn the_twins_of_sampled_blocked_runs_are_indistinguishable_and_have_different_outcomes() {
     assert!(pairs(4, Latency::Constant(10)) >= 30);
     assert!(pairs(2, Latency::Uniform(5, 15)) >= 8);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn at_least_85_percent_of_300_blocked_runs_have_true_twins() {
+fn at_least_85_percent_of_300_blocked_runs_have_valid_twin_runs() {
     assert!(pairs(30, Latency::Constant(10)) >= 255);
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_twins_of_runs_with_replicated_leaders_are_true() {
+fn runs_with_replicated_leaders_have_valid_twin_runs() {
     for variant in ["paxos-commit-replicated", "faster-paxos-commit-replicated"] {
         let all = runs(variant, 1, Latency::Constant(10));
         let blocked = all.filter(|trace| Ending::of_run(trace) == Ending::Blocked);
@@ -229,7 +230,7 @@ fn the_twins_of_runs_with_replicated_leaders_are_true() {
 }
 
 #[test]
-fn the_twins_of_sagas_and_library_runs_are_true() {
+fn sagas_and_library_runs_have_valid_twin_runs() {
     for variant in ["saga-orchestrated", "checkout"] {
         assert!(
             runs(variant, 1, Latency::Constant(10)).take(40).filter(has_true_pair).count() >= 10
@@ -241,7 +242,7 @@ fn the_twins_of_sagas_and_library_runs_are_true() {
 }
 
 #[test]
-fn a_forged_pair_is_rejected() {
+fn the_twin_oracle_rejects_runs_that_agree_or_that_an_observer_can_distinguish() {
     let trace = simulate(&library("2pc-coordinator-crash"));
     let mut twins = Twins::of(&trace).unwrap();
 
@@ -254,7 +255,7 @@ fn a_forged_pair_is_rejected() {
 }
 
 #[test]
-fn nothing_is_offered_without_a_pair_or_under_wrong_rules() {
+fn no_twin_runs_are_offered_if_none_is_found_or_the_protocol_has_a_mistake() {
     for text in [
         "protocol: 3pc-quorum\nparticipants: 2\nat tick 45: cut the network between p1 and C, p2",
         "protocol: 2pc\nmistake: m1\njust before C's 1st log write: crash C",
@@ -266,7 +267,7 @@ fn nothing_is_offered_without_a_pair_or_under_wrong_rules() {
 }
 
 #[test]
-fn a_twin_tells_what_makes_the_difference() {
+fn the_description_of_each_twin_run_names_the_event_that_differs() {
     for (text, wanted) in [
         (
             "protocol: 3pc-course\nparticipants: 2\nafter step 10: cut the network between p1 and C, p2",

@@ -1,5 +1,5 @@
-//! Two-phase commit under each class of faults: never unsafe, and nobody is blocked where the
-//! literature says so.
+//! Two-phase commit is safe under every fault class, and blocks no process under the classes for which the literature
+//! claims it.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -18,7 +18,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn it_is_safe_under_every_class_of_faults_and_blocks_only_where_it_may(
+    fn two_phase_commit_is_safe_under_every_fault_class_and_never_blocks_under_non_blocking_classes(
         (class, scenario) in proptest::sample::select(&FaultClass::ALL[..])
             .prop_flat_map(|class| (Just(class), faulted(two_phase(), class))),
     ) {

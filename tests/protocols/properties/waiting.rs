@@ -99,7 +99,7 @@ fn check(trace: &Trace, name: &str) {
 }
 
 #[test]
-fn waits_agree_with_the_events_of_the_library() {
+fn recorded_tallies_and_timers_agree_with_the_events_of_library_runs() {
     for entry in LIBRARY.iter().filter(|entry| entry.scenario().setup().program.is_none()) {
         check(&simulate(&entry.scenario()), entry.id);
     }
@@ -109,7 +109,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
 
     #[test]
-    fn waits_agree_with_the_events_under_any_faults(
+    fn recorded_tallies_and_timers_agree_with_the_events_under_any_faults(
         scenario in faulted(select(systems()), FaultClass::Anything),
     ) {
         check(&simulate(&scenario), "the run");

@@ -1,4 +1,5 @@
-//! A cause tells what each process did by itself, which message was stopped, and how faults were survived.
+//! A cause names the decisions that processes made alone, the messages that were stopped, and how the run survived its
+//! faults.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -77,7 +78,7 @@ fn tells_decision(sentence: &str, name: &str) -> bool {
 }
 
 #[test]
-fn one_fault_hides_no_decision_of_a_participant_and_no_stopped_vote() {
+fn the_cause_of_a_run_with_one_fault_names_every_independent_decision_and_stopped_vote() {
     let setups = ["2pc", "2pc / votes: yes, no, yes", "3pc", "3pc / votes: yes, no, yes"];
     let runs = setups.map(|setup| one_fault_runs(&text(&format!("protocol: {setup}")))).concat();
     assert!(runs.len() >= 68, "{}", runs.len());
@@ -102,13 +103,13 @@ const ISOLATED: &str =
     "once the 1st YES from p1 to C is in flight: cut the network between p1 and C, p2, p3";
 
 #[test]
-fn a_participant_that_decides_after_the_coordinator_is_told() {
+fn a_cause_mentions_a_participant_that_takes_over_and_decides_after_the_coordinator() {
     let run = text(&format!("protocol: 3pc / {ISOLATED}"));
     assert_told(&run, "p1 took over, and nobody answered it", "must wait");
 }
 
 #[test]
-fn a_refusal_that_reaches_nobody_is_told() {
+fn a_cause_mentions_a_no_vote_that_reaches_no_process() {
     let run = text(
         "protocol: 2pc / votes: yes, no, yes / once the 1st VOTE-REQ from C to p3 is in flight: crash C",
     );
@@ -116,18 +117,18 @@ fn a_refusal_that_reaches_nobody_is_told() {
 }
 
 #[test]
-fn equal_decisions_share_a_statement_even_if_they_are_sent_to_different_processes() {
+fn a_cause_groups_equal_decisions_even_if_they_are_sent_to_different_processes() {
     let run = text("protocol: 3pc-course / participants: 4 / after step 40: crash C");
     assert_told(&run, "All 4 participants timed out", "p4 timed out");
 }
 
 #[test]
-fn a_stopped_vote_is_named_although_equal_votes_arrive() {
+fn a_cause_names_a_stopped_vote_although_equal_votes_arrive() {
     assert_told(&text(&format!("protocol: 2pc / {ISOLATED}")), "C missed YES from p1.", "from p2");
 }
 
 #[test]
-fn a_saga_omits_the_effects_of_a_fault_without_a_statement() {
+fn the_cause_of_a_saga_run_omits_the_effects_of_a_fault_that_it_only_lists() {
     let run = text(
         "protocol: saga-orchestrated / votes: yes, yes, yes / after step 7: crash O / \
          at tick 35: recover O / after step 29: crash s3 / after step 36: crash O",
@@ -137,7 +138,7 @@ fn a_saga_omits_the_effects_of_a_fault_without_a_statement() {
 }
 
 #[test]
-fn a_crash_that_the_outcome_does_not_need_is_only_named_beside_the_crash_that_it_needs() {
+fn a_cause_describes_the_crash_that_mattered_and_only_lists_the_crash_that_did_not() {
     let run = text(
         "protocol: 2pc / once the 1st message from p1 to C is in flight: crash p1 / \
          once the 1st message from p3 to C is in flight: crash p3 / at tick 200: recover p1",
@@ -147,7 +148,7 @@ fn a_crash_that_the_outcome_does_not_need_is_only_named_beside_the_crash_that_it
 }
 
 #[test]
-fn a_timeout_that_was_due_does_not_stand_in_for_the_loss_that_caused_it() {
+fn a_cause_blames_the_lost_message_and_not_the_timeout_that_followed_from_it() {
     // The search found this run, and fires the timer of p1 to order it before that of C.
     let run = text(
         "protocol: 3pc-naive / participants: 2 / after step 4: p1 is scheduled next / \
@@ -163,7 +164,7 @@ fn a_timeout_that_was_due_does_not_stand_in_for_the_loss_that_caused_it() {
 }
 
 #[test]
-fn a_presumed_abort_is_told_after_its_crash_although_the_wait_needs_neither() {
+fn a_cause_mentions_a_presumed_abort_after_its_crash_even_if_blocking_needs_neither() {
     for variant in ["2pc", "2pc-pa"] {
         let run = text(&format!(
             "protocol: {variant} / at tick 1: crash C / at tick 180: recover C / \
@@ -181,7 +182,7 @@ fn a_presumed_abort_is_told_after_its_crash_although_the_wait_needs_neither() {
 }
 
 #[test]
-fn a_presumed_abort_is_told_in_three_phase_commit() {
+fn a_cause_mentions_a_presumed_abort_in_three_phase_commit() {
     let run = text(
         "protocol: 3pc-course / participants: 4 / \
          once the 1st YES from p1 to C is in flight: crash C / at tick 60: recover C / \

@@ -1,4 +1,4 @@
-//! Golden runs: each file here is a run and what comes of it, and a test of its own. See `README.md`.
+//! Golden runs: each text file here holds a scenario and its expected trace, and is a separate test. See `README.md`.
 
 use std::{
     collections::BTreeSet,

@@ -7,7 +7,7 @@
 //!
 //! Each rule stands under a heading that names its states, and says which state comes next. A process
 //! that follows those next states from the start must be in one of the heading's states whenever it
-//! uses the rule (`every_reaction_does_what_its_line_says`).
+//! uses the rule (`every_reaction_of_a_process_matches_its_line_in_the_rule_sheet`).
 
 use alloc::{string::String, vec::Vec};
 

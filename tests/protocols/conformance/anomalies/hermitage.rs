@@ -83,7 +83,7 @@ fn g1b_an_intermediate_write_is_never_read() {
 }
 
 #[test]
-fn g1c_information_does_not_flow_in_a_circle() {
+fn g1c_concurrent_transactions_do_not_read_each_others_uncommitted_writes() {
     let script = "w(x) r(y); w(y) r(x); order: T1 T2 T1 T2 T1 T2";
     assert_observed(READ_COMMITTED, script, "T1 y=initial, T2 x=initial, WRITE-SKEW");
 }
@@ -107,7 +107,7 @@ fn p4_the_second_writer_blocks_and_then_overwrites_or_fails() {
 }
 
 #[test]
-fn g_single_needs_a_snapshot() {
+fn g_single_read_skew_occurs_under_read_committed_but_not_under_snapshot_isolation() {
     let script = "r(x) r(y); r(x) r(y) w(x) w(y); order: T1 T2 T2 T2 T2 T2 T1 T1";
     let first = "T1 x=initial, T2 x=initial, T2 y=initial";
     assert_observed(READ_COMMITTED, script, &format!("{first}, T1 y=T2, READ-SKEW"));
@@ -115,7 +115,7 @@ fn g_single_needs_a_snapshot() {
 }
 
 #[test]
-fn g2_item_needs_serialisability() {
+fn g2_item_write_skew_occurs_under_snapshot_isolation_but_not_under_serialisability() {
     let script = "r(x) r(y) w(x); r(x) r(y) w(y); order: T1 T1 T2 T2 T1 T2 T1 T2";
     let reads = "T1 x=initial, T1 y=initial, T2 x=initial, T2 y=initial";
     assert_observed(REPEATABLE_READ, script, &format!("{reads}, WRITE-SKEW"));

@@ -18,7 +18,7 @@ fn can_have(variant: &str, shards: u8, script: &str, anomaly: Anomaly) -> bool {
 }
 
 #[test]
-fn no_level_loses_an_atomic_update() {
+fn no_isolation_level_loses_an_atomic_update() {
     for variant in Level::ALL.map(Level::variant).into_iter().chain(["kv-timeout"]) {
         assert!(!can_have(variant, 1, INCREMENTS, Anomaly::LostUpdate), "{variant}");
     }
@@ -35,7 +35,7 @@ fn an_atomic_update_takes_part_in_anomalies_as_a_read_and_as_a_write() {
 }
 
 #[test]
-fn an_atomic_update_is_one_turn_and_one_request_at_every_level() {
+fn an_atomic_update_is_one_statement_and_one_request_at_every_isolation_level() {
     let script = format!("{INCREMENTS}; order: T1 T2 T1 T2");
     for (variant, expected) in [
         ("kv-no-locks", 11),
@@ -62,7 +62,7 @@ fn an_atomic_update_is_one_turn_and_one_request_at_every_level() {
 }
 
 #[test]
-fn a_story_tells_the_value_that_an_update_read_from_the_one_that_it_wrote() {
+fn a_story_distinguishes_the_value_that_an_update_read_from_the_value_that_it_wrote() {
     let script =
         "x = 0; y = 0; T1: w(x = 1) w(y = 1); T2: r(x) w(y = y + 10); order: T2 T1 T1 T1 T2";
     let story = Explanation::of(&simulate(&store("kv-read-committed", 1, script))).to_string();

@@ -1,4 +1,5 @@
-//! Measured costs equal the published formulas, for every N, k and r that they are given for.
+//! Measured costs equal the published formulas, for every number of participants (N), NO votes (k) and read-only votes
+//! (r).
 
 use coordinator_core::{
     analysis::{costs::MeasuredCosts, formulas::expected},
@@ -98,7 +99,7 @@ fn agrees(scenario: &Scenario, convention: Convention) -> usize {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn commits_cost_what_the_conventions_say_for_every_number_of_participants() {
+fn two_phase_commit_costs_match_the_formulas_for_every_number_of_participants() {
     for n in 1..=64 {
         for variant in ["2pc", "2pc-pa", "2pc-pc"] {
             assert_eq!(commit(variant, n, Convention::RStar).agrees(), 3);
@@ -116,7 +117,7 @@ fn commits_cost_what_the_conventions_say_for_every_number_of_participants() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn aborts_cost_what_the_conventions_say_for_every_number_of_no_votes() {
+fn two_phase_abort_costs_match_the_formulas_for_every_number_of_no_votes() {
     for n in 1..=64 {
         for k in 1..=n {
             for variant in ["2pc", "2pc-pa", "2pc-pc"] {
@@ -131,7 +132,7 @@ fn aborts_cost_what_the_conventions_say_for_every_number_of_no_votes() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn read_only_participants_cost_what_the_conventions_say() {
+fn costs_with_read_only_participants_match_the_formulas() {
     for n in 1..=64 {
         for r in 1..=n {
             for variant in ["2pc-pa", "2pc-pc"] {
@@ -147,7 +148,7 @@ fn read_only_participants_cost_what_the_conventions_say() {
 /// The tables of R* and of Gray and Lamport, with the numbers written out: formulas that were wrong
 /// together with what they are compared with would not get past these.
 #[test]
-fn the_published_numbers_come_out() {
+fn two_phase_commit_costs_match_the_published_numbers() {
     use Convention::{Bernstein, GrayLamport, RStar};
     let colocated = |run| Counted { colocated: true, ..run };
     for (run, published) in [
@@ -178,7 +179,7 @@ fn the_published_numbers_come_out() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_commit_leaves_as_many_records_as_the_table_says() {
+fn a_two_phase_commit_with_n_participants_writes_2n_plus_2_log_records() {
     for n in 1..=64u8 {
         for variant in ["2pc", "2pc-pa", "2pc-pc"] {
             let trace = commit(variant, n, Convention::RStar).trace();
@@ -194,7 +195,7 @@ fn a_commit_leaves_as_many_records_as_the_table_says() {
 
 /// Counters of one run differ between conventions only by what the conventions leave out.
 #[test]
-fn conventions_change_what_is_counted_and_never_the_run() {
+fn cost_conventions_differ_only_by_the_messages_and_writes_that_they_leave_out() {
     for n in 1..=8 {
         let trace = commit("2pc", n, Convention::RStar).trace();
         let of = |convention| MeasuredCosts::of(&trace, trace.len(), convention).total;
@@ -218,7 +219,7 @@ const fn paxos(variant: &'static str, participants: u8, faults: u8) -> Counted {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn paxos_commits_cost_what_gray_and_lamport_say_for_every_n_and_f() {
+fn paxos_commit_costs_match_the_formulas_of_gray_and_lamport_for_every_n_and_f() {
     for n in 1..=64 {
         for faults in 0..=4 {
             for variant in ["paxos-commit", "faster-paxos-commit"] {
@@ -245,7 +246,7 @@ fn paxos_commits_cost_what_gray_and_lamport_say_for_every_n_and_f() {
 /// Section 5 of the paper, with the numbers written out, as (messages, delays, stable writes, write
 /// delays).
 #[test]
-fn the_published_numbers_of_paxos_commit_come_out() {
+fn paxos_commit_costs_match_the_published_numbers() {
     let colocated = |run| Counted { colocated: true, ..run };
     let (classic, faster) = ("paxos-commit", "faster-paxos-commit");
     for (run, published) in [
@@ -267,7 +268,7 @@ fn the_published_numbers_of_paxos_commit_come_out() {
 /// Two-phase commit is the case F = 0.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn without_faults_to_tolerate_paxos_commit_costs_what_two_phase_commit_does() {
+fn paxos_commit_with_f_zero_costs_the_same_as_two_phase_commit() {
     for n in 1..=64 {
         for colocated in [false, true] {
             let two_phase = Counted { colocated, ..commit("2pc-pa", n, Convention::GrayLamport) };
@@ -281,7 +282,7 @@ fn without_faults_to_tolerate_paxos_commit_costs_what_two_phase_commit_does() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn three_phases_cost_what_the_conventions_say_for_every_number_of_participants() {
+fn three_phase_commit_costs_match_the_formulas_for_every_number_of_participants() {
     for n in 1..=64 {
         for (variant, formulas) in
             [("3pc", 3), ("3pc-naive", 3), ("3pc-course", 2), ("3pc-quorum", 2), ("e3pc", 2)]
@@ -306,7 +307,7 @@ fn three_phases_cost_what_the_conventions_say_for_every_number_of_participants()
 
 /// The table of three-phase commit, with the numbers written out.
 #[test]
-fn the_published_numbers_of_three_phases_come_out() {
+fn three_phase_commit_costs_match_the_published_numbers() {
     use Convention::{Bernstein, GrayLamport, RStar};
     let colocated = Counted { colocated: true, ..commit("3pc", 5, GrayLamport) };
     for (run, messages, delays, forced_writes) in [

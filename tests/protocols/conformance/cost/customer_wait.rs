@@ -1,4 +1,4 @@
-//! The end of the customer's wait in each protocol.
+//! How long the customer waits for the outcome in each protocol, and which process answers.
 
 use coordinator_core::{
     compare::CustomerWait,
@@ -58,14 +58,14 @@ fn waits(convention: Convention, vote: WorkOutcome) -> [String; 8] {
 }
 
 #[test]
-fn two_phase_commit_answers_when_its_commit_record_is_on_disk() {
+fn the_customers_wait_in_two_phase_commit_ends_when_the_commit_record_is_on_disk() {
     let trace = run(draft("2pc", Convention::RStar, WorkOutcome::Done));
     let wait = CustomerWait::of(&trace).expect("it commits");
     assert_eq!((trace.setup.name(wait.process), wait.ticks, wait.hops), ("C", 72, 2));
 }
 
 #[test]
-fn the_leader_answers_unless_it_does_not_learn_of_a_commit() {
+fn the_customers_wait_ends_at_the_leader_unless_the_leader_does_not_learn_of_commits() {
     assert_eq!(
         waits(Convention::RStar, WorkOutcome::Done),
         ["C 72 2", "C 72 2", "C 88 2", "C 128 4", "L 92 3", "p1 92 3", "O 160 4", "bus 88 2"]
@@ -77,7 +77,7 @@ fn the_leader_answers_unless_it_does_not_learn_of_a_commit() {
 }
 
 #[test]
-fn a_participant_that_initiates_answers_without_waiting_for_its_own_record() {
+fn the_customers_wait_ends_at_an_initiating_participant_before_it_logs_the_outcome() {
     assert_eq!(
         waits(Convention::GrayLamport, WorkOutcome::Done),
         [
@@ -88,7 +88,7 @@ fn a_participant_that_initiates_answers_without_waiting_for_its_own_record() {
 }
 
 #[test]
-fn a_participant_that_refuses_answers_once_it_has_decided() {
+fn the_customers_wait_ends_as_soon_as_the_answering_participant_has_refused() {
     let mut refusal = draft("faster-paxos-commit", Convention::RStar, WorkOutcome::Done);
     refusal.votes[0] = WorkOutcome::Refused;
     refusal.environment.work_ticks = 3;
@@ -97,7 +97,7 @@ fn a_participant_that_refuses_answers_once_it_has_decided() {
 }
 
 #[test]
-fn no_crash_after_the_wait_changes_the_outcome() {
+fn no_crash_after_the_customer_is_answered_changes_the_outcome() {
     let outcomes = [(WorkOutcome::Done, Decision::Commit), (WorkOutcome::Refused, Decision::Abort)];
     for variant in VARIANTS {
         for convention in [Convention::RStar, Convention::GrayLamport] {
@@ -131,7 +131,7 @@ fn check_crashes(draft: &Draft, outcome: Decision) {
 }
 
 #[test]
-fn a_run_with_a_fault_or_a_mistake_has_no_wait() {
+fn the_customers_wait_is_not_measured_in_a_run_with_a_fault_or_a_mistake() {
     let mut mistaken =
         Draft::clone(&entry("m2-commit-before-force").expect("it exists").scenario());
     mistaken.interventions.clear();

@@ -1,4 +1,4 @@
-//! The parts of a cost that reach the outcome and that close the transaction.
+//! The split of a cost into the part that reaches the outcome and the part that closes the transaction afterwards.
 
 use coordinator_core::{
     analysis::costs::{MeasuredCosts, SplitCosts},
@@ -27,7 +27,7 @@ fn scenarios() -> Vec<Scenario> {
 }
 
 #[test]
-fn the_parts_add_up_to_the_measured_costs_at_every_cursor() {
+fn the_costs_before_and_after_the_outcome_add_up_to_the_measured_costs_at_every_step() {
     for (index, scenario) in scenarios().iter().enumerate() {
         let trace = simulate(scenario);
         let is_commit = scenario.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
@@ -55,7 +55,7 @@ fn the_parts_add_up_to_the_measured_costs_at_every_cursor() {
 }
 
 #[test]
-fn only_what_the_convention_counts_is_set_apart() {
+fn the_costs_after_the_outcome_include_only_messages_and_writes_that_the_convention_counts() {
     let parts = |id, convention| {
         let trace = simulate(&entry(id).expect("it is in the library").scenario());
         let SplitCosts { messages, writes, .. } = SplitCosts::of_run(&trace, convention);
@@ -70,7 +70,7 @@ fn only_what_the_convention_counts_is_set_apart() {
 }
 
 #[test]
-fn the_leading_part_of_each_formula_is_measured() {
+fn the_formulas_for_the_costs_up_to_the_outcome_match_the_measured_costs() {
     let mut closing_parts = 0;
     for variant in ProtocolId::all().flat_map(|protocol| protocol.info().variants) {
         for convention in Convention::ALL {

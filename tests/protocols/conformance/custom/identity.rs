@@ -1,4 +1,4 @@
-//! A custom protocol is never taken for another protocol, whatever id it declares.
+//! A custom protocol is never confused with another protocol, whatever id it declares.
 
 use std::collections::BTreeSet;
 
@@ -61,7 +61,7 @@ fn a_broken_protocol_called_2pc_fails_under_every_method() {
 }
 
 #[test]
-fn protocols_with_one_name_are_different() {
+fn protocols_with_the_same_id_but_different_code_are_not_equal() {
     let built_in = ProtocolId::named("2pc").unwrap();
     let wrapped = ProtocolId::custom::<TwoPhase>().unwrap();
     let all = [built_in, wrapped, handle::<Honest>(), handle::<Broken>()];
@@ -74,7 +74,7 @@ fn protocols_with_one_name_are_different() {
 }
 
 #[test]
-fn the_ids_of_programs_mean_nothing() {
+fn a_custom_protocol_with_the_id_lab_or_workflow_is_not_treated_as_a_program() {
     twist!(Lab { const INFO: ProtocolInfo = ProtocolInfo { id: "lab", ..BASE }; });
     twist!(Flow { const INFO: ProtocolInfo = ProtocolInfo { id: "workflow", variants: &[], ..BASE }; });
     for scenario in [scenario::<Lab>(2), scenario::<Flow>(2)] {
@@ -85,7 +85,7 @@ fn the_ids_of_programs_mean_nothing() {
 }
 
 #[test]
-fn no_link_or_file_opens_another_run() {
+fn links_and_files_of_a_custom_protocol_do_not_open_as_a_built_in_protocol() {
     // With three participants and no faults, the built-in protocol has an empty link and a name in the library.
     let broken = scenario::<Broken>(3);
     let (trace, link) = (simulate(&broken), Link::new(broken.clone()));
@@ -112,7 +112,7 @@ fn no_link_or_file_opens_another_run() {
 }
 
 #[test]
-fn derived_runs_keep_the_code() {
+fn shrunk_random_and_compared_runs_keep_their_custom_protocol() {
     let broken = scenario::<Broken>(2).with_lines(&["at tick 900: crash p1"]).unwrap();
     let trace = simulate(&broken);
     let crashes = CrashMap::of(&trace, "p1", true).unwrap();
@@ -131,7 +131,7 @@ fn derived_runs_keep_the_code() {
 }
 
 #[test]
-fn an_option_is_not_read_back_as_another_setting() {
+fn a_custom_option_with_the_name_of_a_scenario_setting_is_reported_as_ambiguous() {
     const SEED: OptionInfo = OptionInfo {
         id: "seed",
         kind: OptionKind::Number { least: 0, greatest: 9 },
@@ -143,7 +143,7 @@ fn an_option_is_not_read_back_as_another_setting() {
 }
 
 #[test]
-fn a_built_in_protocol_has_the_same_verdicts_as_a_custom_one() {
+fn a_built_in_protocol_keeps_its_verdicts_when_it_is_wrapped_as_a_custom_protocol() {
     let custom = |id| match id {
         "2pc" => ProtocolId::custom::<TwoPhase>().ok(),
         "3pc" => ProtocolId::custom::<ThreePhase>().ok(),

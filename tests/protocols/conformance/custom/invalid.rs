@@ -56,7 +56,7 @@ fn invalid_metadata_is_rejected() {
 }
 
 #[test]
-fn a_timer_that_its_type_lacks_is_rejected() {
+fn a_protocol_that_declares_more_timers_than_its_timer_type_has_is_rejected() {
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
     struct FewTimers;
 
@@ -93,7 +93,7 @@ fn a_timer_that_its_type_lacks_is_rejected() {
 }
 
 #[test]
-fn invalid_processes_are_rejected() {
+fn an_invalid_list_of_processes_is_rejected() {
     macro_rules! rejects {
         ($change:expr, $words:literal) => {{
             twist!(Wrong {
@@ -120,14 +120,14 @@ fn invalid_processes_are_rejected() {
 }
 
 #[test]
-fn the_machines_that_need_other_code_are_rejected() {
+fn the_erased_and_scripted_state_machines_are_rejected_as_custom_protocols() {
     for protocol in [ProtocolId::custom::<Erased>(), ProtocolId::custom::<Scripted>()] {
         assert!(protocol.ok().is_none_or(|it| Draft::new(it, 2).build().is_err()));
     }
 }
 
 #[test]
-fn effects_before_the_start_are_rejected() {
+fn a_protocol_that_has_effects_before_its_start_input_is_rejected() {
     twist!(Eager {
         fn boot(_: &[Record], out: &mut Out) {
             out.arm(0);
@@ -138,7 +138,7 @@ fn effects_before_the_start_are_rejected() {
 }
 
 #[test]
-fn an_invalid_effect_violates_runs() {
+fn an_invalid_effect_violates_the_runs_property() {
     macro_rules! fails {
         ($effect:expr, $words:literal) => {{
             const EFFECT: fn(&mut Out) = $effect;

@@ -1,4 +1,5 @@
-//! A search trusts no declaration of a custom protocol. [`Twisted`](super::twisted::Twisted) lies in all of them.
+//! A search trusts no declaration of a custom protocol. Every declaration of [`Twisted`](super::twisted::Twisted) is
+//! false.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -34,7 +35,7 @@ fn false_declarations_do_not_fail_a_correct_protocol() {
 }
 
 #[test]
-fn participants_are_not_taken_to_be_interchangeable() {
+fn the_search_does_not_assume_that_participants_of_a_custom_protocol_are_interchangeable() {
     // The bug shows only if p1 votes NO and p2 votes YES, which symmetry would skip.
     twist!(IgnoresFirstVote {
         fn step(_: ProcessId, _: &mut State, mut input: Event, _: &mut Out) -> Option<Event> {
@@ -55,7 +56,7 @@ fn participants_are_not_taken_to_be_interchangeable() {
 }
 
 #[test]
-fn a_wrong_awaits_hides_no_timeout() {
+fn a_wrong_awaits_declaration_hides_no_timeout_from_the_search() {
     // Every process starts after a timeout, and a participant commits if another one fires while it prepares.
     twist!(Impatient {
         fn step(me: ProcessId, state: &mut State, input: Event, out: &mut Out) -> Option<Event> {
@@ -72,7 +73,7 @@ fn a_wrong_awaits_hides_no_timeout() {
 }
 
 #[test]
-fn counting_the_attempts_of_a_timer_is_reported() {
+fn a_protocol_that_depends_on_the_attempt_number_of_a_timer_violates_the_runs_property() {
     twist!(GivesUp {
         fn step(_: ProcessId, state: &mut State, input: Event, _: &mut Out) -> Option<Event> {
             if matches!(input, Input::Timeout(timer) if timer.attempt == 200) {
@@ -90,7 +91,7 @@ fn counting_the_attempts_of_a_timer_is_reported() {
 }
 
 #[test]
-fn no_goal_passes_because_a_process_was_stopped() {
+fn a_search_is_inconclusive_if_an_invalid_effect_stopped_a_process() {
     // The coordinator is stopped at once, so nothing else ever happens.
     twist!(Stopped {
         fn step(me: ProcessId, _: &mut State, input: Event, out: &mut Out) -> Option<Event> {
@@ -125,7 +126,7 @@ fn no_goal_passes_because_a_process_was_stopped() {
 }
 
 #[test]
-fn a_protocol_that_reports_no_decision_fails() {
+fn a_protocol_that_reports_no_decision_violates_termination() {
     twist!(Silent {
         fn status(status: &mut Status) {
             status.outcome_status = OutcomeStatus::NotInvolved;
@@ -135,7 +136,7 @@ fn a_protocol_that_reports_no_decision_fails() {
 }
 
 #[test]
-fn a_participant_that_denies_its_doubt_is_blocked() {
+fn a_participant_that_voted_yes_counts_as_blocked_even_if_it_reports_not_involved() {
     twist!(Denies {
         fn status(status: &mut Status) {
             if status.outcome_status == OutcomeStatus::InDoubt {
@@ -149,7 +150,7 @@ fn a_participant_that_denies_its_doubt_is_blocked() {
 }
 
 #[test]
-fn an_endless_log_is_inconclusive() {
+fn the_search_of_a_protocol_whose_log_grows_forever_is_inconclusive() {
     twist!(LogsRetries {
         fn step(_: ProcessId, state: &mut State, input: Event, out: &mut Out) -> Option<Event> {
             if matches!((&input, state), (Input::Timeout(_), State::Ready)) {

@@ -1,4 +1,4 @@
-//! The protocol of the example, with hooks to change it.
+//! The example's custom protocol, with hooks through which a test changes its behaviour.
 
 use std::{borrow::Cow, fmt::Debug, hash::Hash, marker::PhantomData};
 

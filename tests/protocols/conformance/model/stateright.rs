@@ -1,4 +1,4 @@
-//! Stateright finds what ours finds.
+//! Stateright and the project's checker get the same results on the published specifications.
 
 use coordinator_core::{
     checker::{Limits, Model, Progress, Search, SearchOutcome},
@@ -34,7 +34,7 @@ fn instance(specification: Specification, resource_managers: u32) -> Instance {
 }
 
 #[test]
-fn on_t_commit() {
+fn stateright_agrees_with_the_checker_on_the_t_commit_model() {
     for n in [3, 5] {
         let model = TCommit::new(&instance(Specification::TCommit, n)).expect("it is valid");
         agree(&ours(model).progress(), &theirs(Ours(model)));
@@ -42,7 +42,7 @@ fn on_t_commit() {
 }
 
 #[test]
-fn on_two_phase() {
+fn stateright_agrees_with_the_checker_on_the_two_phase_model() {
     for n in [3, 5] {
         let model = TwoPhase::new(&instance(Specification::TwoPhase, n)).expect("it is valid");
         let ours = ours(model).progress();
@@ -52,7 +52,7 @@ fn on_two_phase() {
 }
 
 #[test]
-fn on_paxos_commit() {
+fn stateright_agrees_with_the_checker_on_the_paxos_commit_model() {
     for (resource_managers, acceptors, max_ballot) in
         [(1, 1, 0), (1, 3, 1), (2, 1, 1), (2, 2, 0), (1, 2, 3), (1, 3, 2), (1, 4, 1)]
     {
@@ -77,7 +77,7 @@ fn on_paxos_commit() {
 }
 
 #[test]
-fn on_acp() {
+fn stateright_agrees_with_the_checker_on_the_acp_model() {
     for broadcast in [Broadcast::Simple, Broadcast::Reliable] {
         let model = Acp::<2> { broadcast };
         agree(&ours(model).progress(), &theirs(Ours(model)));
@@ -85,7 +85,7 @@ fn on_acp() {
 }
 
 #[test]
-fn on_the_shortest_counterexample() {
+fn stateright_and_the_checker_find_shortest_counterexamples_of_equal_length() {
     let model = Acp::<2> { broadcast: Broadcast::TooLate };
     let ours = ours(model).counterexample().expect("it is broken");
     let theirs = theirs(Ours(model)).discovery("every invariant").expect("it is broken");

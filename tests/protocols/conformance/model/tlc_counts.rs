@@ -1,4 +1,4 @@
-//! The checker finds in published models exactly what TLC found in them.
+//! The checker finds the same state counts and depths in the published models as TLC did.
 
 use coordinator_core::{
     checker::{Limit, Limits, Model, Progress, Search, SearchOutcome},
@@ -32,7 +32,7 @@ fn search<M: Model>(model: M) -> Search<M> {
 }
 
 #[test]
-fn t_commit() {
+fn the_t_commit_model_has_the_state_counts_of_tlc() {
     for n in 1..=10_u32 {
         let progress = end_of(Specification::TCommit, n, false);
         holds(&progress, 3_u64.pow(n) + 2_u64.pow(n) - 1, 2 * u64::from(n) + 1);
@@ -43,7 +43,7 @@ fn t_commit() {
 }
 
 #[test]
-fn two_phase() {
+fn the_two_phase_model_has_the_state_counts_of_tlc() {
     let published = [12, 56, 288, 1_568, 8_832, 50_816, 296_448];
     let generated = [20, 154, 1_146, 8_258, 58_146, 402_306];
     for (n, states) in (1..).zip(published) {
@@ -61,7 +61,7 @@ fn choose(n: u64, k: u64) -> u64 {
 }
 
 #[test]
-fn two_phase_up_to_names() {
+fn the_two_phase_model_has_the_state_counts_of_tlc_under_symmetry_reduction() {
     let published = [(2, 34), (3, 80), (4, 166), (5, 314), (6, 553), (7, 920), (9, 2_232)];
     for (n, states) in published {
         holds(&end_of(Specification::TwoPhase, n, true), states, 3 * u64::from(n) + 2);
@@ -75,7 +75,7 @@ fn two_phase_up_to_names() {
 
 /// What is chosen for n resource managers: how many are prepared and aborted, or how many committed.
 #[test]
-fn t_commit_up_to_names() {
+fn the_state_counts_of_the_t_commit_model_match_the_formula_under_symmetry_reduction() {
     for n in 1..=32_u32 {
         let progress = end_of(Specification::TCommit, n, true);
         let n = u64::from(n);
@@ -84,21 +84,21 @@ fn t_commit_up_to_names() {
 }
 
 #[test]
-fn paxos_commit() {
+fn the_paxos_commit_model_has_the_state_count_of_tlc() {
     holds(&end_of(Specification::PaxosCommit, 2, false), 1_321_761, 28);
 }
 
 /// Nobody has published this one. That equal canonical forms mean equal up to names is tested beside the
 /// model; here, that there are as few as there can be if nearly all twelve renamings of a state differ.
 #[test]
-fn paxos_commit_up_to_names() {
+fn the_paxos_commit_model_has_the_expected_state_count_under_symmetry_reduction() {
     let progress = end_of(Specification::PaxosCommit, 2, true);
     holds(&progress, 119_992, 28);
     assert!(progress.states >= 1_321_761_u64.div_ceil(12));
 }
 
 #[test]
-fn two_searches_agree_at_every_step() {
+fn two_searches_of_the_same_model_report_the_same_progress_at_every_step() {
     let instance = Instance { resource_managers: 5, ..Instance::of(Specification::TwoPhase) };
     let mut searches = [(); 2].map(|()| check(&instance, Limits::default()).expect("it is valid"));
     while searches[0].progress().outcome == SearchOutcome::Unfinished {
@@ -108,7 +108,7 @@ fn two_searches_agree_at_every_step() {
 }
 
 #[test]
-fn a_search_that_ran_out_of_memory_claims_nothing() {
+fn a_search_that_runs_out_of_memory_reports_the_limit_and_no_verdict() {
     let instance = Instance { resource_managers: 9, ..Instance::of(Specification::TwoPhase) };
     let limits = Limits { bytes: 10_000_000, ..Limits::default() };
     let progress = end(&instance, limits);
@@ -119,7 +119,7 @@ fn a_search_that_ran_out_of_memory_claims_nothing() {
 }
 
 #[test]
-fn instances_are_bounded() {
+fn a_model_instance_outside_the_supported_sizes_is_rejected() {
     let refused = |instance: Instance| {
         check(&instance, Limits::default()).err().expect("it is refused").to_string()
     };
@@ -147,13 +147,13 @@ fn instances_are_bounded() {
 }
 
 #[test]
-fn acp() {
+fn the_acp_models_have_the_state_counts_of_tlc() {
     holds(&search(Acp::<3> { broadcast: Broadcast::Simple }).progress(), 54_944, 21);
     holds(&search(Acp::<2> { broadcast: Broadcast::Reliable }).progress(), 4_284, 19);
 }
 
 #[test]
-fn acp_that_forwards_too_late() {
+fn the_acp_model_that_forwards_the_decision_too_late_violates_agreement() {
     let mut search = search(Acp::<2> { broadcast: Broadcast::TooLate });
     assert_eq!(search.progress().outcome, SearchOutcome::Violated("AC1"));
     let path = search.counterexample().expect("it is broken");

@@ -1,4 +1,4 @@
-//! The key-value store: scripts, locks, what a commit costs, and that all ends well whoever crashes when.
+//! The key-value store: its scripts, its locks, the costs of a commit, and recovery from a crash at any step.
 
 use coordinator_core::{
     analysis::{
@@ -36,7 +36,7 @@ fn reason(trace: &Trace, property: &str) -> TransactionReason {
 }
 
 #[test]
-fn a_script_is_read_as_it_is_written() {
+fn a_transaction_script_round_trips_through_parsing_and_printing() {
     for protocol in ProtocolId::all() {
         let Some(info) = protocol.info().script else { continue };
         let initial = info.initial();
@@ -48,7 +48,7 @@ fn a_script_is_read_as_it_is_written() {
 }
 
 #[test]
-fn malformed_scripts_are_refused_with_place_and_reason() {
+fn a_malformed_script_is_rejected_with_the_position_and_the_reason() {
     let cases = [
         ("", "a script needs a transaction, as in `T1: r(x)`"),
         (";\n;", "a script needs a transaction"),
@@ -71,7 +71,7 @@ fn malformed_scripts_are_refused_with_place_and_reason() {
 }
 
 #[test]
-fn transactions_end_as_the_library_says() {
+fn the_transactions_of_library_runs_have_the_expected_outcomes() {
     use Decision::{Abort, Commit};
     let ends = [
         ("kv-two-transactions", Some(Commit), Some(Commit)),
@@ -99,7 +99,7 @@ fn transactions_end_as_the_library_says() {
 }
 
 #[test]
-fn the_reasons_name_the_order_and_the_cycle() {
+fn store_verdicts_name_the_serial_order_the_conflict_cycle_or_the_dirty_read() {
     const X: u8 = 0;
     let [t1, t2, t3] = [0, 1, 2].map(ProcessId);
     let trace = played("kv-two-transactions");
@@ -128,7 +128,7 @@ fn the_reasons_name_the_order_and_the_cycle() {
 }
 
 #[test]
-fn reads_see_what_their_own_transaction_wrote() {
+fn a_transaction_reads_its_own_writes_unless_locks_are_disabled() {
     let trace = play(scripted("kv", 2, "T1: w(x) r(x)"));
     assert!(trace.messages.iter().any(|message| message.name == "VALUE x by T1"));
     let overwritten = play(scripted("kv-no-locks", 2, "T1: w(x) r(z) r(x); T2: r(z) w(x)"));
@@ -152,7 +152,7 @@ fn facts(trace: &Trace, process: &str, name: &str) -> Vec<ProcessSet> {
 }
 
 #[test]
-fn a_shard_says_who_holds_a_lock_and_who_waits() {
+fn the_status_of_a_shard_lists_the_holders_and_waiters_of_a_lock() {
     let trace = played("kv-two-transactions");
     let (t1, t2) = (ProcessSet::one(ProcessId(0)), ProcessSet::one(ProcessId(1)));
     assert_eq!(facts(&trace, "s2", "y locked by"), [t2, t1]);
@@ -161,7 +161,7 @@ fn a_shard_says_who_holds_a_lock_and_who_waits() {
 }
 
 #[test]
-fn in_doubt_without_its_client_a_shard_is_blocked_with_its_locks() {
+fn a_shard_in_doubt_is_blocked_and_keeps_its_locks_while_its_client_is_down() {
     let trace = played("kv-coordinator-crash");
     let blocked = trace.blocked_at(trace.len());
     assert_eq!(trace.setup.names(blocked), "s1 and s2");
@@ -172,7 +172,7 @@ fn in_doubt_without_its_client_a_shard_is_blocked_with_its_locks() {
 }
 
 #[test]
-fn locks_of_a_branch_in_doubt_are_taken_again_before_a_request_is_served() {
+fn a_restarted_shard_in_doubt_takes_its_locks_again_before_it_serves_a_request() {
     let trace = played("kv-crash-in-ready");
     let s1 = trace.setup.named("s1").expect("it is a process");
     let recovered =
@@ -184,7 +184,7 @@ fn locks_of_a_branch_in_doubt_are_taken_again_before_a_request_is_served() {
 
 /// Presumed abort among the N shards that the transaction has to do with.
 #[test]
-fn the_commit_costs_what_presumed_abort_costs() {
+fn a_store_commit_has_the_costs_of_presumed_abort() {
     let keys = ["x", "y", "z", "stock", "balance", "shipment", "a", "b"];
     for shards in 1..=8u8 {
         for asked in 1..=shards {
@@ -218,7 +218,7 @@ const SCRIPTS: [&str; 4] = [
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_process_may_crash_anywhere_and_come_back() {
+fn the_store_keeps_every_property_when_any_process_crashes_at_any_step_and_restarts() {
     for variant in ["kv", "kv-timeout"] {
         for script in SCRIPTS {
             let base = scripted(variant, 2, script);
@@ -251,7 +251,7 @@ fn every_process_may_crash_anywhere_and_come_back() {
 /// Small enough to be searched to the end.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn no_schedule_breaks_a_promise() {
+fn no_schedule_of_a_small_store_violates_a_safety_property() {
     let none = Budget { timeouts: Some(2), total_failure: true, ..Budget::default() };
     let deadlock = "T1: w(x) w(y); T2: w(y) w(x)";
     let restart = Budget { crashes: 1, recoveries: 1, ..none };
@@ -276,7 +276,7 @@ fn answer(query: &Query) -> QueryResult {
 /// Nobody waits forever, in whatever order it all happens: neither in doubt nor in a deadlock.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn no_schedule_of_a_deadlock_is_without_an_end() {
+fn no_schedule_of_deadlocking_transactions_blocks_forever() {
     for variant in ["kv", "kv-timeout"] {
         for losses in [0, 1] {
             let scenario = scripted(variant, 2, "T1: w(x) w(y); T2: w(y) w(x)").build();
@@ -289,7 +289,7 @@ fn no_schedule_of_a_deadlock_is_without_an_end() {
 }
 
 #[test]
-fn without_a_failure_and_without_a_conflict_all_commit() {
+fn all_transactions_commit_without_faults_or_conflicts() {
     for variant in ["kv", "kv-timeout"] {
         let trace = play(scripted(variant, 3, "T1: r(x) w(x); T2: r(y) w(y); T3: w(z); T4: r(a)"));
         let verdict = Verdict::at(&trace, trace.len());

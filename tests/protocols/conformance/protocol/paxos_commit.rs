@@ -1,4 +1,4 @@
-//! What the library's runs of Paxos Commit are there to show.
+//! The outcomes and the blocking in the library's runs of Paxos Commit.
 
 use coordinator_core::{
     analysis::verdict::Verdict,
@@ -34,7 +34,7 @@ fn says(trace: &Trace, word: &str) -> bool {
 }
 
 #[test]
-fn nobody_is_blocked_by_what_f_faults_can_do() {
+fn paxos_commit_blocks_no_process_in_library_runs_with_at_most_f_faults() {
     use Decision::{Abort, Commit};
     for (id, decided, ballot) in [
         ("paxos-commit-happy", Commit, 0),
@@ -73,7 +73,7 @@ fn without_a_majority_of_the_acceptors_participants_wait_for_the_repair() {
 }
 
 #[test]
-fn co_location_needs_a_participant_for_each_acceptor_of_the_normal_case() {
+fn colocated_paxos_commit_needs_at_least_f_plus_1_participants() {
     let run = |n| draft("paxos-commit", n).with_option("faults", 2).with_option("machines", 1);
     assert!(run(3).build().is_ok());
     let error = run(2).build().expect_err("a3 has no machine").to_string();
@@ -82,7 +82,7 @@ fn co_location_needs_a_participant_for_each_acceptor_of_the_normal_case() {
 
 /// With F = 0 it is two-phase commit, and blocks where that does.
 #[test]
-fn without_faults_to_tolerate_a_crash_of_the_leader_blocks() {
+fn paxos_commit_with_f_zero_blocks_when_the_leader_crashes() {
     let leader = ProcessId(0);
     let alone = library("paxos-commit-happy");
     let crash = Trigger::AfterSend { process: ProcessId(4), nth: 1 };

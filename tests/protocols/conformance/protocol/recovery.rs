@@ -1,4 +1,5 @@
-//! Crash and recovery at every single effect of a run: whatever the last record, the run ends well.
+//! A process crashes after each effect of a run in turn, and restarts. The run must finish correctly whichever record
+//! was logged last.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -34,7 +35,7 @@ fn crash_at_every_step(base: &Draft, process: ProcessId) {
 }
 
 #[test]
-fn every_process_may_crash_anywhere_and_come_back_under_every_presumption() {
+fn every_2pc_variant_finishes_when_a_process_crashes_at_any_step_and_restarts() {
     for presumption in 0..3 {
         for termination in 0..2 {
             for initiator in 0..2 {
@@ -58,7 +59,7 @@ fn every_process_may_crash_anywhere_and_come_back_under_every_presumption() {
 }
 
 #[test]
-fn with_paxos_commit_too() {
+fn paxos_commit_finishes_when_any_process_crashes_at_any_step_and_restarts() {
     for learners in 0..2 {
         for (faults, machines) in [(0, 0), (1, 0), (1, 1), (1, 2)] {
             for abort in 0..2 {

@@ -1,4 +1,5 @@
-//! A choreographed saga whose failure goes to everybody at once: its costs, its disorder, its end.
+//! A choreographed saga that broadcasts a failure to all earlier services: its costs, the order of its compensations,
+//! and its termination.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,7 @@ use crate::protocol::sagas::{counted, every_schedule_within, is_kept, play, play
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_failure_that_is_fanned_out_costs_what_the_formulas_say() {
+fn the_costs_of_a_saga_that_broadcasts_its_failure_match_the_formulas() {
     for n in 1..=64u8 {
         for k in 1..=n {
             let steps = u32::from(k);
@@ -39,7 +40,7 @@ fn a_failure_that_is_fanned_out_costs_what_the_formulas_say() {
 
 /// k events bring about all that happens: what is told to the bus alone is left out.
 #[test]
-fn of_a_failure_that_is_fanned_out_k_events_are_reacted_to() {
+fn a_saga_that_broadcasts_a_failure_at_step_k_reacts_to_k_distinct_events() {
     for k in 1..=12u8 {
         let trace = play(refused_at(draft("saga-choreographed-fan-out", 12), k));
         let (bus, service) = (ProcessId(0), |step: u8| ProcessId(step));
@@ -59,7 +60,7 @@ fn of_a_failure_that_is_fanned_out_k_events_are_reacted_to() {
 }
 
 #[test]
-fn compensations_that_are_fanned_out_come_in_any_order_and_only_those_may() {
+fn compensations_may_run_in_any_order_only_if_the_saga_broadcasts_its_failure() {
     for id in ["saga-events-fan-out", "saga-events-fan-out-lost"] {
         let trace = played(id);
         let verdict = Verdict::at(&trace, trace.len());
@@ -78,7 +79,7 @@ fn compensations_that_are_fanned_out_come_in_any_order_and_only_those_may() {
 
 /// The receipt of one does not stand for those of the others; the bus gives none before the end.
 #[test]
-fn a_failure_is_sent_again_only_to_services_without_a_receipt() {
+fn a_failure_event_is_resent_only_to_services_that_have_not_acknowledged_it() {
     let failure = |trace: &Trace| -> Vec<(u8, bool)> {
         let named = trace.messages.iter().filter(|message| message.name == "T3 failed");
         named.map(|message| (message.to.0, message.again)).collect()
@@ -89,7 +90,7 @@ fn a_failure_is_sent_again_only_to_services_without_a_receipt() {
 
 /// Without an outbox a failure reaches some of the services and never the others.
 #[test]
-fn without_an_outbox_a_failure_that_is_fanned_out_reaches_some() {
+fn without_an_outbox_a_crash_during_a_failure_broadcast_leaves_the_saga_unfinished() {
     let s3 = ProcessId(3);
     let crashed = |mistake, nth| {
         let draft = refused_at(draft("saga-choreographed-fan-out", 3), 3)
@@ -111,7 +112,7 @@ fn without_an_outbox_a_failure_that_is_fanned_out_reaches_some() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn no_schedule_breaks_a_saga_whose_failure_is_fanned_out() {
+fn no_schedule_violates_a_property_of_a_saga_that_broadcasts_its_failure() {
     let refused = |steps| refused_at(draft("saga-choreographed-fan-out", steps), steps);
     let crash = Budget { crashes: 1, recoveries: 1, ..Budget::default() };
     let loss = Budget { losses: 1, duplicates: 1, ..Budget::default() };

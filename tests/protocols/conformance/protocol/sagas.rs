@@ -1,4 +1,4 @@
-//! Sagas: what they cost, that they end well whoever crashes when, and that each mistake is found.
+//! Sagas: their costs, recovery from a crash at any step, and the search for each mistake.
 
 use coordinator_core::{
     analysis::{
@@ -48,7 +48,7 @@ pub(crate) fn counted(draft: Draft) -> (u32, u32, u32, u32) {
 }
 
 #[test]
-fn completed_sagas_cost_what_the_formulas_say_for_every_number_of_steps() {
+fn the_costs_of_completed_sagas_match_the_formulas_for_every_number_of_steps() {
     for n in 1..=64u8 {
         let steps = u32::from(n);
         let writes = 2 * steps + 1;
@@ -62,7 +62,7 @@ fn completed_sagas_cost_what_the_formulas_say_for_every_number_of_steps() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn refused_sagas_cost_what_the_formulas_say_for_every_step_that_is_refused() {
+fn the_costs_of_refused_sagas_match_the_formulas_for_every_refused_step() {
     for n in 1..=64u8 {
         // Beyond the refused step nothing happens, so a few lengths stand for all.
         for k in (1..=n).filter(|k| n <= 12 || *k == n || k % 16 == 0) {
@@ -79,7 +79,7 @@ fn refused_sagas_cost_what_the_formulas_say_for_every_step_that_is_refused() {
 }
 
 #[test]
-fn a_step_of_unknown_outcome_costs_4k_messages() {
+fn a_saga_whose_step_k_has_an_unknown_outcome_costs_4k_messages() {
     let total = |id| {
         let trace = played(id);
         MeasuredCosts::of(&trace, trace.len(), Convention::RStar).total.messages
@@ -112,7 +112,7 @@ fn crash_at_every_step(base: &Draft, process: ProcessId) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_process_may_crash_anywhere_and_come_back() {
+fn a_saga_finishes_when_any_process_crashes_at_any_step_and_restarts() {
     for variant in [
         "saga-orchestrated",
         "checkout",
@@ -140,7 +140,7 @@ fn every_process_may_crash_anywhere_and_come_back() {
 }
 
 #[test]
-fn runs_end_as_the_library_says() {
+fn the_sagas_of_library_runs_have_the_expected_outcomes() {
     use Decision::{Abort, Commit};
     let ends = [
         ("saga-completed", Some(Commit)),
@@ -177,7 +177,7 @@ fn runs_end_as_the_library_says() {
 }
 
 #[test]
-fn the_courses_way_breaks_what_the_other_way_keeps() {
+fn each_saga_as_taught_in_the_course_violates_a_property_that_its_corrected_version_keeps() {
     let pairs = [
         ("course-19-3-1", "S1"),
         ("course-19-3-2", "S5"),
@@ -207,7 +207,7 @@ fn fact(trace: &Trace, process: &str, name: &str) -> Option<u32> {
 }
 
 #[test]
-fn stock_and_payments_balance() {
+fn checkout_runs_end_with_the_expected_stock_balances_and_shipments() {
     let books = |id: &str| {
         let trace = played(id);
         let balance = |customer| fact(&trace, "s2", &format!("balance of customer {customer}"));
@@ -226,7 +226,7 @@ fn stock_and_payments_balance() {
 }
 
 #[test]
-fn options_that_contradict_each_other_are_refused_with_a_sentence() {
+fn contradictory_saga_options_are_rejected_with_an_explanation() {
     let saga = |steps| draft("saga-orchestrated", steps);
     let cases = [
         (
@@ -313,7 +313,7 @@ fn orchestrated_in_two_steps() -> [Draft; 5] {
 }
 
 #[test]
-fn a_schedule_of_two_steps_shows_each_mistake() {
+fn the_search_finds_each_saga_mistake_in_a_saga_of_two_steps() {
     // By its place among the choices, and the property that is broken first.
     for (mistake, id) in
         [(1, "M14"), (2, "M15"), (3, "M16"), (4, "M17"), (5, "M18"), (6, "M19"), (7, "M20")]
@@ -330,7 +330,7 @@ fn a_schedule_of_two_steps_shows_each_mistake() {
 }
 
 #[test]
-fn two_customers_and_no_lock_need_no_fault_to_go_wrong() {
+fn two_checkouts_without_a_semantic_lock_violate_isolation_even_without_faults() {
     let without = draft("checkout-no-lock", 3);
     let with = without.clone().with_option("mistake", 0);
     let searched = |draft: Draft| {

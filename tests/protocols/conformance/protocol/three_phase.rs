@@ -1,4 +1,4 @@
-//! The schedules on which three-phase commit and its relatives are told apart, each with its outcome.
+//! The schedules that distinguish the variants of three-phase commit, each with its expected outcome.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -28,7 +28,7 @@ fn is_broken(trace: &Trace) -> bool {
 }
 
 #[test]
-fn counterexamples_end_as_the_literature_says() {
+fn the_known_counterexamples_to_3pc_violate_agreement_with_the_expected_decisions() {
     for (id, made) in [
         ("x2", "-ac"),
         ("x3", "cca"),
@@ -52,7 +52,7 @@ fn counterexamples_end_as_the_literature_says() {
 }
 
 #[test]
-fn the_same_schedules_do_no_harm_where_the_rule_is_kept() {
+fn the_counterexample_schedules_of_3pc_violate_nothing_under_the_correct_rules() {
     let with = |id: &str, option: &str, value: u8| {
         let draft: Draft = library(id).draft();
         simulate(&draft.with_option(option, value).build().expect("it is valid"))
@@ -112,7 +112,7 @@ fn survivors_of_crashes_decide_as_the_termination_rules_say() {
 }
 
 #[test]
-fn exactly_the_named_processes_are_blocked() {
+fn only_the_expected_library_runs_of_3pc_end_blocked() {
     let ours = |id: &str| id.starts_with("3pc") || id.starts_with("course-19-2-2");
     for entry in LIBRARY.iter().filter(|entry| ours(entry.id)) {
         let trace = simulate(&entry.scenario());

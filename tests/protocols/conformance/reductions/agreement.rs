@@ -81,28 +81,28 @@ fn compare(scenarios: &[Scenario], budgets: &[&str], step: usize, states: u32) -
 }
 
 #[test]
-fn the_methods_agree_on_small_queries() {
+fn the_search_methods_agree_on_small_queries() {
     let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS[..2], 1, 2_000);
     assert!(found > 50 && none > 50, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_methods_agree_on_every_variant() {
+fn the_search_methods_agree_on_every_variant() {
     let [found, none] = compare(&variants(), &BUDGETS, SAMPLE_STEP, 15_000);
     assert!(found > 30 && none > 30, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_methods_agree_on_every_mistake() {
+fn the_search_methods_agree_on_every_mistake() {
     let [found, none] = compare(&mistakes(), &BUDGETS, SAMPLE_STEP, 15_000);
     assert!(found > 40 && none > 40, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_every_variant_and_mistake_under_every_budget() {
+fn large_sweep_finds_that_the_search_methods_agree_on_every_variant_mistake_and_budget() {
     let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS, 1, 15_000);
     assert!(found > 350 && none > 350, "{found} found, {none} not found");
 }

@@ -1,4 +1,4 @@
-//! The automatic choice of a method, and what a check reports about it.
+//! The automatic choice of a search method, and how a check reports that choice.
 
 use coordinator_core::{
     checker::Limits,
@@ -18,7 +18,7 @@ fn report(query: &Query) -> CheckReport {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
+fn a_check_that_reaches_a_limit_reports_the_results_for_smaller_systems() {
     let paxos = draft("paxos-commit", 3).build().expect("it is valid");
     let limits = Limits { states: 100_000, ..Limits::default() };
     let report = report(&Query { limits, ..query(&paxos, "unbounded") });
@@ -29,7 +29,7 @@ fn a_check_that_reaches_a_limit_reports_the_smaller_cases() {
 }
 
 #[test]
-fn the_smaller_cases_are_answered_even_if_the_limit_comes_early() {
+fn a_check_reports_results_for_smaller_systems_even_if_it_reaches_its_limit_early() {
     let scenario = draft("2pc", 6).build().expect("it is valid");
     let limits = Limits { states: 3_000, ..Limits::default() };
     let report = report(&Query { limits, ..query(&scenario, &format!("goal=violated&{RESTART}")) });
@@ -54,7 +54,7 @@ fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
 }
 
 #[test]
-fn the_result_does_not_depend_on_the_slices() {
+fn the_search_result_does_not_depend_on_how_much_work_each_advance_call_does() {
     let query = query(&draft("3pc", 3).build().expect("it is valid"), "crashes=1&goal=blocked");
     let results = [1, 700, 100_000].map(|slice| {
         let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
@@ -68,7 +68,7 @@ fn the_result_does_not_depend_on_the_slices() {
 }
 
 #[test]
-fn a_proof_states_how_far_it_goes_and_what_never_ran() {
+fn a_proof_states_the_faults_that_it_covers_and_reports_no_unused_handler_in_2pc() {
     let bound = |scenario: &Scenario, settings: &str, name: &str| {
         let bounds = report(&query(scenario, settings)).bounds;
         bounds.into_iter().find(|it| it.name == name).map(|it| it.value)

@@ -1,26 +1,27 @@
-//! Paxos Commit and its faster variant, with their disks, crashes and bundles, and the specification
+//! Paxos Commit and Faster Paxos Commit, with their disks, crashes and bundled messages, refine the specification
 //! `PaxosCommit`.
 //!
-//! The history is the state of the specification itself: its messages are never taken back. Where the
-//! mapping has to think:
+//! The history is the state of the specification itself, which never removes a message. These parts of the mapping are
+//! not obvious:
 //!
-//! - **Instances are bundled.** What a leader or an acceptor does in one step for all of them is an action
-//!   for each in the module, one after the other; no order matters, because no instance looks at another.
-//! - **A resource manager is prepared, and its 2a is sent, once its record is on disk.** If it crashes
-//!   before the 2a leaves, that is to the module a message that nobody receives.
-//! - **An acceptor has accepted or promised once its record is on disk, or its answer leaves,** whichever
-//!   comes first: both at once, as it should be, to the module. A record that it wrote lazily is there when
-//!   a forced one follows: then it accepts and promises in one step.
-//! - **Votes that wait for the rest of their bundle are on their way.**
-//! - **Who aborts without having prepared chooses to,** also if it was told: the module lets it. Its vote
-//!   may be heard later, if it forgets what it was told in a crash, and is asked once more.
-//! - **Whoever knows the outcome decides.** In the faster variant that is a participant, which to the
-//!   module announces the outcome and receives it.
-//! - **A promise that is repeated after its ballot was accepted in reports that,** which no promise of the
-//!   module does. It is none of its messages: the leader to which it goes is past phase 1, and would not
-//!   lead that ballot again. If it took it for a promise it would propose twice, which is no step.
-//! - **With the abort short cut an outcome is announced that no instance has chosen.** The paper has it in
-//!   prose and the module does not: it needs one more action, and `TCConsistent` still holds.
+//! - **Instances are bundled.** One step of a leader or an acceptor maps to one action for each instance. The order of
+//!   those actions does not matter, because the instances are independent.
+//! - **A resource manager is prepared, and its 2a is sent, once its record is on disk.** If it crashes before the 2a
+//!   leaves, the specification has a message that is never received.
+//! - **An acceptor has accepted or promised once its record is on disk or its answer leaves,** whichever comes first.
+//!   In the specification both happen at once. A lazy record reaches the disk with the next forced record, so the
+//!   acceptor then accepts and promises in one step.
+//! - **Votes that wait for the rest of their bundle count as in flight.**
+//! - **A participant that aborts without having prepared chooses to abort,** even if it was told to, which the
+//!   specification allows. Its vote may still arrive later, if it crashes, forgets the outcome and is asked again.
+//! - **Any process that knows the outcome decides.** In the faster variant that process is a participant, which in the
+//!   specification both announces and receives the outcome.
+//! - **A promise that is repeated after the acceptor has accepted in that ballot reports the accepted value.** The
+//!   specification has no such message, so the mapping omits it. The leader that receives it is past phase 1, and never
+//!   leads that ballot again. If the leader treated it as a promise, it would propose twice, which the specification
+//!   does not allow.
+//! - **The abort short cut announces an outcome that no instance has chosen.** The paper describes the short cut, but
+//!   the specification lacks it. It needs one more action, with which `TCConsistent` still holds.
 
 mod replicated;
 mod short_cut;
@@ -314,7 +315,7 @@ fn faults(crashes: u8, recoveries: u8, losses: u8, timeouts: u8) -> Budget {
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_of_three_acceptors_with_a_crash_and_a_recovery() {
+fn large_sweep_finds_that_three_acceptors_with_a_crash_and_a_restart_refine_the_specification() {
     refines(run(NORMAL, 1, &[YES]), faults(1, 1, 0, 0), &with_short_cut());
     // Instances in one bundle, and a quorum in two ballots.
     refines(run(NORMAL, 1, &[YES, YES]), faults(0, 0, 0, 1), &with_short_cut());
@@ -322,14 +323,14 @@ fn large_sweep_of_three_acceptors_with_a_crash_and_a_recovery() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn three_acceptors_with_a_false_suspicion() {
+fn three_acceptors_with_a_premature_timeout_refine_the_specification() {
     refines(run_by_the_module(NORMAL, 1, &[YES]), faults(0, 0, 0, 1), &ALL);
     refines(run(NORMAL, 1, &[YES]), faults(0, 0, 0, 1), &with_short_cut());
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn with_one_acceptor_crashes_and_timeouts_come_together() {
+fn one_acceptor_with_both_a_crash_and_a_timeout_refines_the_specification() {
     let once = faults(1, 1, 0, 1);
     refines(run_by_the_module(NORMAL, 0, &[YES, YES]), once, &ALL);
     refines(run(NORMAL, 0, &[YES, YES]), once, &with_short_cut());
@@ -344,7 +345,7 @@ fn as_the_paper_counts(variant: &str) -> Draft {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
+fn a_colocated_leader_and_an_initiating_participant_refine_the_specification() {
     for variant in [NORMAL, FASTER] {
         refines(as_the_paper_counts(variant), faults(1, 1, 0, 0), &with_short_cut());
     }
@@ -352,19 +353,19 @@ fn a_leader_that_is_an_acceptor_and_a_participant_that_begins() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn lost_messages_are_messages_that_nobody_receives() {
+fn paxos_commit_with_a_lost_message_refines_the_specification() {
     refines(run(NORMAL, 0, &[YES]), faults(1, 1, 1, 1), &with_short_cut());
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_faster_variant_does_what_the_specification_allows() {
+fn faster_paxos_commit_refines_the_specification() {
     refines(run(FASTER, 0, &[YES, YES]), faults(1, 1, 0, 0), &with_short_cut());
     refines(run_by_the_module(FASTER, 0, &[YES]), faults(1, 1, 0, 2), &ALL);
 }
 
 #[test]
-fn the_short_cut_is_no_action_of_the_module() {
+fn the_abort_short_cut_does_not_refine_the_unmodified_specification() {
     let draft = run(NORMAL, 0, &[YES, NO]);
     let mut mapping = Mapped::new(&draft);
     mapping.info.has_short_cut = false;
@@ -374,7 +375,7 @@ fn the_short_cut_is_no_action_of_the_module() {
 }
 
 #[test]
-fn a_mistake_is_no_refinement() {
+fn paxos_commit_with_a_mistake_does_not_refine_the_specification() {
     for (mistake, acceptors, faults, strays, to) in [
         // M10: ballot 1 is promised, and ballot 0 accepted in.
         (1, 1, faults(0, 0, 0, 1), "Advance(ProcessId(2))", "r1 ballot 0: prepared, accepted by {"),

@@ -1,20 +1,20 @@
-//! Two-phase commit, with its disks, crashes and presumptions, and the specification `TwoPhase`.
+//! Two-phase commit, with its disks, crashes and presumptions, refines the specification `TwoPhase`.
 //!
-//! Where the mapping has to think:
+//! These parts of the mapping are not obvious:
 //!
-//! - **A participant is prepared once its YES leaves**, not once its record is written: in the module both
-//!   are one step. Whoever has written and not said so may still be aborted, as anybody who is working.
-//! - **A participant that never promised aborts alone:** one that votes NO, one that is tired of waiting to
-//!   be asked, and one that finds nothing in its log after a crash.
-//! - **What a participant decided it has decided,** though a crash may lose the unforced record: it is in
-//!   doubt again, and a step of the specification only if it comes to the same decision.
-//! - **The transaction manager aborts spontaneously,** at the latest when it says so: a coordinator that
-//!   finds nothing in its log has decided nothing, until it presumes an abort to answer an inquiry.
-//! - **A YES that comes with the abort was never received:** the coordinator counts the last vote and
-//!   aborts in one step, because somebody else had said NO.
-//! - **What a coordinator says after its end is no decision.** An inquiry from the past finds it without
-//!   memory and is answered by presumption, which may be wrong: everybody who could be misled has
-//!   acknowledged. If anybody acted on it, that step would not be one of the specification.
+//! - **A participant is prepared once its YES leaves**, not once its record is written. In the specification both are
+//!   one step, so a participant that has logged but not voted counts as working, and may still abort.
+//! - **A participant that has not voted YES aborts alone** if it votes NO, times out waiting for the request, or finds
+//!   its log empty after a crash.
+//! - **A participant's decision is final,** although a crash may lose the lazy record. The participant is then in doubt
+//!   again, and the specification allows only the same decision.
+//! - **The transaction manager aborts spontaneously,** at the latest when it announces the abort. A coordinator with an
+//!   empty log is undecided until it presumes abort to answer an inquiry.
+//! - **A YES that arrives in the step that aborts counts as never received.** The coordinator counts the last vote and
+//!   aborts in one step, because another participant voted NO.
+//! - **An answer of a coordinator that has ended the transaction is not a decision.** The coordinator answers a late
+//!   inquiry by presumption, which may be wrong, but every participant that could be misled has already acknowledged.
+//!   If a participant acted on the answer, the specification would not allow that step.
 
 use coordinator_core::{
     explore::{
@@ -152,24 +152,24 @@ const ALL: [&str; 7] = [
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn presumed_nothing_does_what_the_specification_allows() {
+fn presumed_nothing_refines_the_specification() {
     refines("2pc", &[YES, YES], crash(), &ALL);
 }
 
 #[test]
-fn presumed_abort_does_what_the_specification_allows() {
+fn presumed_abort_refines_the_specification() {
     refines("2pc-pa", &[YES, YES], crash(), &ALL);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn presumed_commit_does_what_the_specification_allows() {
+fn presumed_commit_refines_the_specification() {
     refines("2pc-pc", &[YES, YES], crash(), &ALL);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_no_vote_rules_out_commit() {
+fn two_phase_commit_with_a_no_vote_refines_the_specification_without_a_commit_action() {
     let without_commit = ALL.into_iter().filter(|name| !name.contains("Commit"));
     let without_commit: Vec<&str> = without_commit.collect();
     for variant in VARIANTS {
@@ -179,7 +179,7 @@ fn a_no_vote_rules_out_commit() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn three_participants_do_no_more() {
+fn two_phase_commit_with_three_participants_refines_the_specification() {
     let patient = Budget { timeouts: Some(0), ..crash() };
     let impatient = Budget { timeouts: Some(2), ..Budget::default() };
     for variant in VARIANTS {
@@ -190,7 +190,7 @@ fn three_participants_do_no_more() {
 }
 
 #[test]
-fn a_mistake_is_no_refinement() {
+fn two_phase_commit_with_a_mistake_does_not_refine_the_specification() {
     for (mistake, strays) in [
         // The promise was not on disk, and is forgotten.
         (1, "Fault(Recover("),

@@ -1,5 +1,5 @@
-//! Every mistake of the catalogue is found by the search, with only its option switched on; without it
-//! the same search finds nothing.
+//! The search finds every mistake of the catalogue when only that mistake is enabled, and finds no violation without
+//! the mistake.
 
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
@@ -55,7 +55,7 @@ fn calm(scenario: &Scenario) -> Draft {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_mistake_is_found_and_nothing_without_it() {
+fn the_search_finds_every_mistake_and_finds_no_violation_without_the_mistake() {
     let limits = Limits { states: 1_500_000, ..Limits::default() };
     for protocol in ProtocolId::all() {
         for mistake in protocol.info().mistakes {

@@ -1,4 +1,4 @@
-//! The exhaustive search over the world that the page animates.
+//! The goals, witnesses, limits and symmetry reduction of the exhaustive search.
 #![cfg(not(playground))]
 
 use coordinator_core::{
@@ -57,7 +57,7 @@ fn without_a_fault_two_phase_commit_commits_in_every_schedule() {
 }
 
 #[test]
-fn another_run_is_one_whose_last_fault_falls_elsewhere() {
+fn skipping_witnesses_gives_finitely_many_runs_with_different_faults() {
     for (goal, budget) in
         [(Goal::Blocked, ONE_CRASH), (Goal::Decided(Decision::Abort), Budget { losses: 1, ..CALM })]
     {
@@ -108,7 +108,7 @@ fn transient_goals_are_found_and_the_link_opens_at_them() {
 }
 
 #[test]
-fn a_witness_is_an_ordinary_run_with_a_link() {
+fn a_witness_replays_as_an_ordinary_run_from_its_link() {
     let finding = found(&query("2pc", 3, Goal::Blocked, ONE_CRASH));
     assert!(finding.steps <= 8, "{}", finding.steps);
     let link = Link::parse(&Link::new(finding.scenario).address()).expect("it is a link");
@@ -124,7 +124,7 @@ fn a_witness_is_an_ordinary_run_with_a_link() {
 }
 
 #[test]
-fn cooperative_termination_frees_if_a_participant_has_not_voted() {
+fn cooperative_termination_blocks_only_after_every_participant_has_voted() {
     // Shortest: with the coordinator only, one crash blocks the first who votes; with everybody's help
     // all have to have voted.
     let alone = found(&query("2pc", 2, Goal::Blocked, ONE_CRASH));
@@ -156,7 +156,7 @@ fn a_connected_quorum_can_be_blocked_in_skeens_protocol() {
 }
 
 #[test]
-fn a_coarser_grain_finds_no_more_and_an_asynchronous_timing_no_less() {
+fn step_granularity_explores_fewer_states_and_asynchronous_timing_explores_more() {
     let fine = query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY);
     let (answer_fine, states_fine) = exact(&fine);
     let (answer_coarse, states_coarse) = exact(&Query { grain: Grain::Step, ..fine.clone() });
@@ -170,7 +170,7 @@ fn a_coarser_grain_finds_no_more_and_an_asynchronous_timing_no_less() {
 }
 
 #[test]
-fn a_limit_ends_a_search_and_says_which() {
+fn a_search_that_reaches_the_state_or_memory_limit_reports_which_limit() {
     let limits = Limits { states: 500, ..Limits::default() };
     let bounded = Query { limits, ..query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY) };
     assert_eq!(answer(&bounded).0, QueryResult::Limit(QueryLimit::States));
@@ -190,7 +190,7 @@ fn invalid_queries_are_refused() {
 }
 
 #[test]
-fn symmetry_keeps_the_verdict_and_its_run_is_a_run() {
+fn symmetry_reduction_keeps_the_verdict_and_gives_a_witness_that_replays() {
     let base = Query {
         grain: Grain::Step,
         ..query("2pc", 4, Goal::Decided(Decision::Commit), CRASH_AND_RECOVERY)
@@ -208,7 +208,7 @@ fn symmetry_keeps_the_verdict_and_its_run_is_a_run() {
 }
 
 #[test]
-fn symmetry_where_there_is_none_is_refused() {
+fn symmetry_reduction_is_rejected_for_queries_that_are_not_symmetric() {
     let calm = Query { symmetry: true, ..query("2pc", 2, Goal::Violated, CALM) };
     let crashing = Query { budget: ONE_CRASH, ..calm.clone() };
     assert_eq!(explore(&crashing).err(), Some(QueryError::SymmetryWithCrashes));
@@ -221,7 +221,7 @@ fn symmetry_where_there_is_none_is_refused() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_smaller_case_of_paxos_commit_tells_that_one_crash_blocks_no_process() {
+fn one_crash_blocks_no_process_in_the_smaller_case_of_paxos_commit() {
     let asked = query("paxos-commit", 3, Goal::Blocked, ONE_CRASH);
     let case = asked.smaller_case().expect("it has one");
     let limits = Limits { states: 600_000, ..Limits::default() };

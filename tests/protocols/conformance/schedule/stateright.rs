@@ -55,7 +55,7 @@ fn compared(query: &Query) -> Option<bool> {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn agrees_on_every_row_of_the_truth_table() {
+fn stateright_agrees_with_the_search_on_every_row_of_the_fault_matrix() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let asked = ROWS.iter().flat_map(|row| {
         FaultClass::ALL
@@ -112,20 +112,20 @@ fn is_reachable(query: &Query) -> bool {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn agrees_on_ordered_timeouts_after_a_crash() {
+fn stateright_agrees_with_the_search_on_ordered_timeouts_after_a_crash() {
     assert_agreement_on_ordered_timeouts(Budget { crashes: 1, ..Budget::NONE });
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn agrees_on_ordered_timeouts_after_a_second_crash_or_a_restart() {
+fn stateright_agrees_with_the_search_on_ordered_timeouts_after_a_second_crash_or_a_restart() {
     assert_agreement_on_ordered_timeouts(Budget { crashes: 2, ..Budget::NONE });
     assert_agreement_on_ordered_timeouts(Budget { crashes: 1, recoveries: 1, ..Budget::NONE });
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn agrees_on_transient_goals() {
+fn stateright_agrees_with_the_search_on_transient_goals() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);
     for row in ROWS {
@@ -147,7 +147,7 @@ fn agrees_on_transient_goals() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn on_expressions() {
+fn stateright_agrees_with_the_search_on_goal_expressions() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);
     for row in ROWS {
@@ -176,7 +176,7 @@ fn on_expressions() {
 /// complete.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn with_each_kind_of_fault_that_is_budgeted() {
+fn stateright_agrees_with_the_search_under_each_kind_of_budgeted_fault() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);
     for (row, info) in ROWS.iter().flat_map(|row| BUDGET_KINDS.iter().map(move |info| (row, info)))

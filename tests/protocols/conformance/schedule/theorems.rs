@@ -81,12 +81,12 @@ fn assert_agreement(wanted: Level) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_quick_cells_agree_with_the_papers() {
+fn the_quick_searches_agree_with_the_published_theorems() {
     assert_agreement(Level::Quick);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_long_cells_agree_with_the_papers() {
+fn the_long_searches_agree_with_the_published_theorems() {
     assert_agreement(Level::Long);
 }

@@ -185,18 +185,18 @@ fn assert_hides_nothing(runs: usize) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_order_forbids_no_timeout_of_the_simulator() {
+fn the_timeout_order_of_the_search_allows_every_timeout_that_the_simulator_fires() {
     assert_hides_nothing(500);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_order_forbids_no_timeout_in_ten_thousand_runs() {
+fn the_timeout_order_of_the_search_allows_every_timeout_in_ten_thousand_simulated_runs() {
     assert_hides_nothing(10_000);
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn an_over_strict_order_forbids_timeouts_of_the_simulator() {
+fn an_over_strict_timeout_order_forbids_timeouts_that_the_simulator_fires() {
     assert_ne!(Tally::of(Rule::OrderedAfterRestarts, 500).forbidden, [""; 0]);
 }

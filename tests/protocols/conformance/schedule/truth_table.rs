@@ -58,7 +58,7 @@ fn cells() -> impl Iterator<Item = (&'static Row, FaultClass)> {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_stored_results_are_current_and_as_published() {
+fn the_stored_results_of_the_fault_matrix_are_current_and_match_the_literature() {
     let reports = confirmed(Limits::default());
     assert_eq!(reports.len(), cells().count(), "every cell is conclusive");
     if std::env::var_os("COORDINATOR_UPDATE").is_some() {
@@ -72,7 +72,7 @@ fn the_stored_results_are_current_and_as_published() {
 }
 
 #[test]
-fn the_cells_with_few_states_match_the_stored_results() {
+fn fault_matrix_cells_with_few_states_match_the_stored_results() {
     let reports = confirmed(Limits { states: 10_000, ..Limits::default() });
     assert!(reports.len() > cells().count() / 2, "{} cells", reports.len());
     for report in reports {
@@ -84,7 +84,7 @@ fn the_cells_with_few_states_match_the_stored_results() {
 }
 
 #[test]
-fn every_row_is_checked_with_three_participants_and_no_cell_with_one() {
+fn every_fault_matrix_cell_is_checked_with_three_participants_and_never_with_only_one() {
     for (row, class) in cells() {
         let sizes = |goal| -> Vec<usize> {
             let queries = class.queries(row, goal, Limits::default());
@@ -97,7 +97,7 @@ fn every_row_is_checked_with_three_participants_and_no_cell_with_one() {
 }
 
 #[test]
-fn a_cell_states_the_bounds_of_each_result_that_has_no_run() {
+fn a_fault_matrix_cell_states_the_bounds_of_each_result_without_a_counterexample() {
     let bounds = |variant, class| {
         let report = CellReport::stored(row(variant), class).expect("every cell is stored");
         report.bounds(row(variant), class)
@@ -116,7 +116,7 @@ fn a_cell_states_the_bounds_of_each_result_that_has_no_run() {
 }
 
 #[test]
-fn a_cell_has_a_blocking_result_or_says_why_not() {
+fn a_fault_matrix_cell_has_a_blocking_result_or_says_why_not() {
     for (row, class) in cells() {
         let report = CellReport::stored(row, class).expect("every cell is stored");
         let is_skipped =
@@ -144,7 +144,7 @@ fn confirm(name: &str, cell: &Cell) {
 /// The row says that one crash blocks nobody, since one acceptor of three may be down. The same query
 /// with a single acceptor has another answer.
 #[test]
-fn a_crash_blocks_nobody_in_paxos_commit_because_there_are_more_acceptors_than_one() {
+fn one_crash_blocks_paxos_commit_with_one_acceptor_but_not_with_three() {
     let row = row("paxos-commit");
     let mut queries = FaultClass::CrashStop.queries(row, Goal::Blocked, Limits::default());
     let mut query = queries.pop().expect("it is asked");
@@ -164,7 +164,7 @@ fn answer(query: &Query) -> QueryResult {
 }
 
 #[test]
-fn every_column_is_searched_under_the_faults_that_it_stands_for() {
+fn every_fault_matrix_column_is_searched_with_the_faults_and_timing_of_its_class() {
     for row in ROWS {
         for class in FaultClass::ALL {
             let name = format!("{} under {}", row.variant, class.id());
@@ -200,7 +200,7 @@ fn every_column_is_searched_under_the_faults_that_it_stands_for() {
 }
 
 #[test]
-fn rows_name_variants_and_no_row_stands_twice() {
+fn every_fault_matrix_row_names_a_distinct_existing_variant() {
     let mut seen = std::collections::BTreeSet::new();
     for row in ROWS {
         assert!(ProtocolId::variant(row.variant).is_some(), "{}", row.variant);

@@ -1,4 +1,4 @@
-//! Other ways to write a program. Each sends, works and decides as the original does.
+//! Rewrites that preserve the behaviour of a program: its messages, local work and decisions stay the same.
 
 use super::outline::{
     Block, Head, Line, Outline, declare, each_block, each_block_of, section, states,

@@ -135,7 +135,7 @@ impl Transaction {
 }
 
 #[test]
-fn the_definition_allows_write_skew_and_no_other_anomaly() {
+fn the_snapshot_isolation_oracle_allows_write_skew_and_no_other_anomaly() {
     use Access::{Read, Write};
     let allows = |all: [(&[Access], bool); 2]| {
         let transactions = all.map(|(accesses, is_committed)| Transaction {

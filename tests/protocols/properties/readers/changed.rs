@@ -1,4 +1,5 @@
-//! Texts that are nearly a run: changed by byte, changed by value, and any values in the shape of a file.
+//! Generates nearly valid scenario files: with mutated bytes, with mutated values, or with random values that follow
+//! the schema.
 
 use std::{collections::BTreeSet, sync::LazyLock};
 

@@ -75,19 +75,19 @@ fn assert_survival(participants: u8, changes: usize) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn each_choice_without_a_warning_survives_a_crash_and_a_restart() {
+fn each_rule_choice_without_a_warning_survives_a_crash_and_a_restart() {
     assert_survival(2, 1);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn choices_without_a_warning_survive_in_a_larger_system_and_in_pairs() {
+fn rule_choices_without_a_warning_survive_a_restart_in_a_larger_system_and_in_pairs() {
     assert_survival(3, 1);
     assert_survival(2, 2);
 }
 
 #[test]
-fn the_search_finds_what_the_warnings_of_two_phase_commit_announce() {
+fn the_search_finds_a_counterexample_for_every_2pc_rule_choice_with_a_warning() {
     let run = searchable(protocol("2pc"), 2);
     let sheet = RuleSheet::of(&run).unwrap();
     let choices = sheet.lines().flat_map(|line| &line.choices);

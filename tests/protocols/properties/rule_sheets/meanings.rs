@@ -1,4 +1,4 @@
-//! Compares a firing with the meaning of its line.
+//! Compares a reaction of a process with the meaning of the rule sheet's line that it fired.
 //!
 //! `meanings/` has a file for each protocol, which is written from the sentences of its sheet and
 //! not from the code. The first entry that fits a sentence applies, and `…` stands for any text.

@@ -1,4 +1,4 @@
-//! The lines that a run uses, the labels in the menus, and the state diagram.
+//! The rules that a run uses, the labels in the rule menus, and the state diagram.
 
 use std::collections::BTreeSet;
 
@@ -52,14 +52,14 @@ fn a_plain_commit_uses_five_rules_and_a_fault_adds_those_that_handle_it() {
 }
 
 #[test]
-fn a_line_at_which_a_process_only_waits_is_used() {
+fn a_rule_at_which_a_process_only_waits_counts_as_used() {
     let trace = played("protocol: 2pc / termination: nobody / at tick 15: crash C");
     assert!(used(&trace.scenario).contains(&"Prepared: The decision is overdue".into()));
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_released_choice_is_still_in_a_menu() {
+fn every_released_rule_choice_is_still_in_a_menu() {
     for row in RELEASED_CHOICES.lines() {
         let (settings, released) = row.split_once(" => ").expect("a row has an arrow");
         let sheet = RuleSheet::of(&played(settings).scenario).expect("it has a sheet");
@@ -73,7 +73,7 @@ fn every_released_choice_is_still_in_a_menu() {
 }
 
 #[test]
-fn a_plain_commit_lights_only_the_textbooks_arrows() {
+fn the_state_diagram_of_a_plain_commit_highlights_only_textbook_transitions() {
     for protocol in ["2pc", "3pc"] {
         let (svg, caption) = drawn(&format!("protocol: {protocol}"));
         assert!(svg.contains("All three databases are in Committed."), "{svg}");
@@ -84,7 +84,7 @@ fn a_plain_commit_lights_only_the_textbooks_arrows() {
 }
 
 #[test]
-fn aborting_alone_does_not_light_the_arrow_for_abort() {
+fn the_state_diagram_draws_a_unilateral_abort_as_a_separate_dashed_transition() {
     let (svg, caption) = drawn("protocol: 2pc / mistake: m4 / at tick 15: crash C");
     assert!(caption.starts_with("Dashed: Prepared to Aborted on a timeout."), "{caption}");
     assert_eq!(svg.matches("is-lit").count(), 1, "{svg}");
@@ -92,7 +92,7 @@ fn aborting_alone_does_not_light_the_arrow_for_abort() {
 }
 
 #[test]
-fn a_restarted_database_leaves_the_textbooks_arrows() {
+fn the_state_diagram_shows_the_non_textbook_transitions_of_a_restarted_database() {
     let skips = "protocol: 3pc / at tick 20: crash p1 / at tick 200: recover p1";
     assert!(drawn(skips).1.contains("Prepared to Committed on COMMIT"));
 
@@ -102,14 +102,14 @@ fn a_restarted_database_leaves_the_textbooks_arrows() {
 }
 
 #[test]
-fn a_leader_that_logs_twice_in_one_reaction_skips_no_state() {
+fn the_state_diagram_shows_both_transitions_of_a_leader_that_logs_twice_in_one_reaction() {
     let (_, caption) = drawn("protocol: 3pc / just after C's 5th message: crash C");
     let moves = "Prepared to Pre-committed as leader; Pre-committed to Committed as leader.";
     assert!(caption.contains(moves), "{caption}");
 }
 
 #[test]
-fn a_database_without_a_record_is_named_beside_the_drawing() {
+fn the_state_diagram_lists_a_restarted_database_without_a_record_separately() {
     let reader = "protocol: 2pc / votes: yes, yes, read / at tick 20: crash p3";
     assert!(drawn(reader).0.contains("Shipping crashed in Finished."));
     let (svg, _) = drawn(&format!("{reader} / at tick 60: recover p3"));
@@ -117,7 +117,7 @@ fn a_database_without_a_record_is_named_beside_the_drawing() {
 }
 
 #[test]
-fn many_databases_are_counted_and_other_protocols_have_no_diagram() {
+fn the_state_diagram_shows_counts_for_many_databases_and_is_absent_for_other_protocols() {
     let (svg, _) = drawn("protocol: 2pc / participants: 32 / at tick 20: crash p7");
     assert!(svg.contains(">×31<") && svg.contains(">×1 crashed<"), "{svg}");
 
@@ -130,7 +130,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases() / 2, ..ProptestConfig::default() })]
 
     #[test]
-    fn no_step_marks_a_line_that_the_run_does_not_use(run in any_run()) {
+    fn no_step_highlights_a_rule_that_is_not_listed_as_used_by_the_run(run in any_run()) {
         let trace = simulate(&run);
         let firings = RuleFirings::of(&trace).unwrap();
         let used = firings.used(&trace);
@@ -142,7 +142,7 @@ proptest! {
     }
 
     #[test]
-    fn the_labels_of_a_menu_are_short_and_differ(run in any_run()) {
+    fn the_labels_of_a_rule_menu_are_short_and_distinct(run in any_run()) {
         for line in RuleSheet::of(&run).unwrap().lines() {
             let labels: BTreeSet<_> = line.choices.iter().map(|choice| &choice.label).collect();
             prop_assert_eq!(labels.len(), line.choices.len(), "{:?}", labels);
@@ -151,7 +151,9 @@ proptest! {
     }
 
     #[test]
-    fn the_diagram_ends_where_the_logs_do_and_draws_every_move(run in any_run()) {
+    fn the_state_diagram_matches_the_final_logs_and_captions_every_dashed_transition(
+        run in any_run(),
+    ) {
         let trace = simulate(&run);
         let Some(diagram) = diagram(&trace) else { return Ok(()) };
         let svg = diagram.svg(&trace, 0..trace.len());

@@ -1,4 +1,4 @@
-//! Each line fires only in a state that its heading names.
+//! Each line of a rule sheet fires only in a state that its heading names.
 //!
 //! A process's state is not read from the protocol. It is the chain of the next states that the
 //! sheet prints, narrowed by the records that the process writes.

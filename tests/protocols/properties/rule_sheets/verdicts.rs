@@ -1,4 +1,4 @@
-//! The verdict on a changed rule is true of both runs, and agrees with their explanations.
+//! The summary of a rule change is true of the runs before and after the change, and agrees with their explanations.
 
 use coordinator_core::{
     protocol::WorkOutcome,
@@ -46,7 +46,7 @@ fn assert_has(told: &str, wanted: &str) {
 }
 
 #[test]
-fn the_previous_outcome_is_that_of_the_run_that_was_watched() {
+fn the_summary_of_a_rule_change_compares_with_the_outcome_of_the_previous_run() {
     for (id, did) in [("2pc-coordinator-crash", "blocked"), ("2pc-coordinator-recovers", "aborted")]
     {
         let told = changed(&played(&library(id)), "protocol: 2pc / mistake: m2");
@@ -57,7 +57,7 @@ fn the_previous_outcome_is_that_of_the_run_that_was_watched() {
 }
 
 #[test]
-fn faults_before_the_first_difference_keep_their_steps() {
+fn a_rule_change_keeps_the_steps_of_faults_that_precede_the_first_difference() {
     let runs = [
         ("1Is3aHwUKABoBAAICABAFAAMBAAQAAQZDT01NSVQACy0NCg6x57LpDw", "protocol: 2pc-cooperative"),
         (
@@ -79,7 +79,7 @@ fn faults_before_the_first_difference_keep_their_steps() {
 }
 
 #[test]
-fn harm_that_waits_for_a_restart_is_harm() {
+fn a_mistake_is_reported_as_harmful_if_a_restart_would_cause_the_violation() {
     let trace = text("protocol: 2pc / mistake: m1 / just before p2's 1st log write: crash p2");
     let warning = Safeguard::observed(&trace).expect("it has a mistake");
     assert_has(&warning, "if Payment restarts, this run breaks the guarantee ");
@@ -98,7 +98,7 @@ fn linked(code: &str) -> Trace {
 }
 
 #[test]
-fn a_demonstration_names_its_votes_and_faults() {
+fn the_demonstration_of_a_mistake_names_its_votes_and_faults() {
     let shown = Demonstration::of(&text("protocol: 2pc / mistake: m31")).expect("it has one");
     assert_has(&shown.sentence, "If Inventory votes NO and Checkout then crashes, ");
 }
@@ -125,7 +125,7 @@ fn every_demonstration_names_each_crash_restart_and_refusal() {
 }
 
 #[test]
-fn a_broken_assumption_is_named() {
+fn the_summary_of_a_rule_change_names_an_assumption_that_the_faults_break() {
     let partitioned = linked("1wDtKowYAAzNwYwIGAhAFAAEBAAcECwEBClBSRS1DT01NSVQACz8NCg6H4dOnAg");
     assert_has(&mistaken(&partitioned), "The rules assume that the network never partitions");
 
@@ -142,21 +142,21 @@ fn a_broken_assumption_is_named() {
 }
 
 #[test]
-fn a_crash_that_moves_is_told_although_both_runs_commit() {
+fn the_summary_of_a_rule_change_mentions_a_moved_crash_although_both_runs_commit() {
     let told = mistaken(&linked("1iYk0vQUCBQIKAgABBAALJg0KDrTu4YoG"));
     assert_has(&told, "With the correct rule, it also commits.");
     assert_has(&told, "The crash moves: Checkout crashes before it logs “commit” in this run");
 }
 
 #[test]
-fn a_demonstration_does_not_repeat_the_harm_of_the_run_itself() {
+fn a_demonstration_says_that_the_harm_is_the_same_instead_of_repeating_it() {
     let split = linked("1agCb5gYAAzNwYwIGARAFAAEBAAcIBwEBClBSRS1DT01NSVQACzMNCg6k6YzkAQ");
     let shown = Demonstration::of(&split).expect("the correct rule breaks here too");
     assert!(shown.sentence.ends_with("then heals, the harm is the same."), "{}", shown.sentence);
 }
 
 #[test]
-fn a_violation_is_told_by_its_harm() {
+fn the_summary_of_a_mistake_describes_the_concrete_harm_of_its_violation() {
     let reader = mistaken(&played(&library("m27-ignores-read")));
     assert_has(&reader, "Checkout waits forever for an acknowledgement.");
 
@@ -166,7 +166,7 @@ fn a_violation_is_told_by_its_harm() {
 }
 
 #[test]
-fn two_different_harms_are_both_told() {
+fn the_summary_of_a_rule_change_describes_the_harm_of_both_runs_if_it_differs() {
     let [before, after] =
         ["m16-key-after-effect", "m14-refunded-twice"].map(|id| played(&library(id)));
     let told = told(&RuleChange::between(&before, &after));
@@ -189,7 +189,7 @@ fn a_limit_of_the_model_or_of_the_simulation_is_not_called_blocking() {
 }
 
 #[test]
-fn a_fault_that_no_longer_happens_is_named() {
+fn the_summary_of_a_rule_change_names_a_fault_that_no_longer_happens() {
     let ack = "the 2nd message from p1 to C";
     let before = text(&format!("protocol: 2pc / once {ack} is in flight: drop {ack}"));
     assert_has(&changed(&before, "protocol: 2pc-pc"), "This run lacks the lost message");
@@ -197,13 +197,13 @@ fn a_fault_that_no_longer_happens_is_named() {
 }
 
 #[test]
-fn a_fault_without_effect_is_not_removed_silently() {
+fn a_rule_change_reports_a_fault_that_never_triggers_as_left_out() {
     let before = text("protocol: 2pc / just after C's 9th log write: crash C");
     assert_eq!(RuleChange::replay(&before, &text("protocol: 2pc-pc").scenario).left_out.len(), 1);
 }
 
 #[test]
-fn harm_that_the_correct_rule_shares_does_not_demonstrate_a_mistake() {
+fn a_mistake_gets_a_separate_demonstration_if_the_correct_rule_also_fails_in_the_run() {
     let split = played(&library("3pc-split-brain"));
     let trace = replayed(&split, &split.scenario.draft().with_option("mistake", 1));
     assert_eq!(Ending::of_run(&trace), Ending::Violated);
@@ -211,7 +211,7 @@ fn harm_that_the_correct_rule_shares_does_not_demonstrate_a_mistake() {
 }
 
 #[test]
-fn a_changed_decision_is_told_although_both_runs_block() {
+fn the_summary_of_a_rule_change_mentions_a_changed_decision_although_both_runs_block() {
     let link = "#/play/1z_tluQcADHBheG9zLWNvbW1pdAICAAIDAwoIAQEHBPsBAQtTDQoOttby-gs";
     let before = played(&Link::parse(link).expect("it is a link").scenario);
     let wrong = mistakes_of(&before.scenario);
@@ -220,7 +220,7 @@ fn a_changed_decision_is_told_although_both_runs_block() {
 }
 
 #[test]
-fn a_replay_keeps_the_title() {
+fn the_replay_after_a_rule_change_keeps_the_title_of_the_run() {
     let mut titled = library("2pc-coordinator-crash").draft();
     titled.notes.title = "Monday's outage".into();
     let after = replayed(&played(&titled.build().unwrap()), &text("protocol: 2pc-pa").scenario);
@@ -228,7 +228,7 @@ fn a_replay_keeps_the_title() {
 }
 
 #[test]
-fn only_a_correct_rule_is_credited_with_its_savings() {
+fn the_summary_of_a_rule_change_reports_cost_savings_only_for_a_correct_rule() {
     let calm = text("protocol: 2pc");
     let presumed = changed(&calm, "protocol: 2pc-pc");
     assert_has(&presumed, "9 messages instead of 12, and 5 forced writes instead of 7.");
@@ -236,7 +236,7 @@ fn only_a_correct_rule_is_credited_with_its_savings() {
 }
 
 #[test]
-fn a_demonstration_harms_the_customer_under_the_same_settings() {
+fn the_demonstration_of_a_mistake_harms_the_customer_without_changing_the_settings() {
     for run in ["protocol: 2pc / mistake: m4", "protocol: 2pc / mistake: m3"] {
         let shown = Demonstration::of(&text(run)).expect("the order itself is whole");
         assert_has(&shown.sentence, "the card is charged $30");
@@ -321,7 +321,7 @@ fn check_mistake(trace: &Trace) {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_rules_and_the_story_agree_on_every_mistake_in_the_library() {
+fn the_rule_change_summary_and_the_explanation_agree_on_every_mistake_in_the_library() {
     for run in LIBRARY.iter().map(Entry::scenario) {
         check_mistake(&played(&run));
     }
@@ -329,7 +329,7 @@ fn the_rules_and_the_story_agree_on_every_mistake_in_the_library() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_rules_and_the_story_agree_on_a_crash_at_any_time() {
+fn the_rule_change_summary_and_the_explanation_agree_on_a_crash_at_any_time() {
     for (mistake, victim) in [("m1", "p2"), ("m2", "C"), ("m3", "p2"), ("m4", "C")] {
         for tick in (0..50).step_by(3) {
             let crash = format!("at tick {tick}: crash {victim}");
@@ -342,7 +342,9 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: cases() / 2, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_rules_and_the_story_name_the_same_outcomes(run in any_run(), pick in any::<Index>()) {
+    fn the_rule_change_summary_and_the_explanation_name_the_same_outcomes(
+        run in any_run(), pick in any::<Index>(),
+    ) {
         let mut draft = run.draft();
         draft.interventions.truncate(3);
         let before = played(&draft.build().unwrap());

@@ -1,4 +1,4 @@
-//! A line mentions every write that its handler forces. This reads the sheet's own text, so a wrong
+//! A line of a rule sheet mentions every write that its handler forces. The check reads the sheet's own text, so a wrong
 //! entry in `meanings/` cannot hide an omission.
 
 use coordinator_core::event::Planned;
@@ -53,7 +53,7 @@ fn refer_to(words: &[&str], record: &str) -> bool {
 }
 
 #[test]
-fn only_a_forced_write_of_the_same_record_counts_as_a_mention() {
+fn a_rule_mentions_a_forced_write_only_if_its_text_says_to_force_that_record() {
     let plan = [Planned::Write { name: "compensate 2".into(), forced: true }];
     assert_eq!(unmentioned("Log the next undo, then request it", &plan), None);
 

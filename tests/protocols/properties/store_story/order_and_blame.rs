@@ -22,7 +22,7 @@ fn assert_told_in_order(trace: &Trace, phrases: &[&str]) {
 }
 
 #[test]
-fn a_wait_for_a_timestamp_names_the_service_and_the_fault() {
+fn the_explanation_of_a_wait_for_a_timestamp_names_the_service_and_the_fault() {
     let run = Scenario::from_json(include_str!("partition.json")).expect("it is valid");
     let phrases = [
         "While it was down, it missed TS-REQ commit from T1.",
@@ -35,7 +35,7 @@ fn a_wait_for_a_timestamp_names_the_service_and_the_fault() {
 }
 
 #[test]
-fn a_timeout_that_two_faults_could_cause_blames_the_earlier_fault() {
+fn a_timeout_that_two_faults_could_cause_is_blamed_on_the_earlier_fault() {
     let request = "the 1st message from T1 to s1";
     let cases = [
         (format!("once {request} is in flight: drop {request}"), "did not need the loss of READ x"),
@@ -54,7 +54,7 @@ fn a_timeout_that_two_faults_could_cause_blames_the_earlier_fault() {
 }
 
 #[test]
-fn a_timeout_blames_the_first_lost_vote_and_only_names_the_second() {
+fn a_timeout_is_blamed_on_the_first_lost_vote_and_the_second_loss_is_only_listed() {
     let lose = |shard| {
         let vote = format!("the 2nd message from {shard} to T1");
         format!("once {vote} is in flight: drop {vote}")
@@ -65,7 +65,7 @@ fn a_timeout_blames_the_first_lost_vote_and_only_names_the_second() {
 }
 
 #[test]
-fn a_wait_for_a_lock_names_the_fault_that_kept_it_held() {
+fn the_explanation_of_a_wait_for_a_lock_names_the_fault_that_kept_the_lock_held() {
     let request = "the 2nd message from T1 to s1";
     let commit = "the 3rd message from T1 to s1";
     let script = format!(
@@ -77,7 +77,7 @@ fn a_wait_for_a_lock_names_the_fault_that_kept_it_held() {
 }
 
 #[test]
-fn reads_and_writes_keep_the_order_of_their_transaction() {
+fn a_story_lists_reads_and_writes_in_the_order_of_their_transaction() {
     let phrases = [
         "21  T1 wrote left = 4, and then read right = 5.",
         "25  T2 wrote right = 4, and then read left = 5.",
@@ -89,7 +89,7 @@ fn reads_and_writes_keep_the_order_of_their_transaction() {
 }
 
 #[test]
-fn an_abort_comes_before_the_statement_that_gets_its_lock() {
+fn a_story_lists_an_abort_before_the_statement_that_gets_the_released_lock() {
     let phrases = [
         "T1 waited for T2's lock on right, and read 5 after T2 aborted.",
         "13  T2 aborted rather than wait",
@@ -104,7 +104,7 @@ fn an_abort_comes_before_the_statement_that_gets_its_lock() {
 }
 
 #[test]
-fn a_fix_that_deadlocks_says_so() {
+fn the_isolation_table_says_when_a_fix_causes_a_deadlock() {
     let table = Alternatives::of(&scripted("kv-snapshot", 1, WRITE_THEN_READ)).expect("a store");
     let fixes: Vec<_> = table.parts().0.iter().map(|row| (&*row.name, &*row.summary)).collect();
     assert_eq!(

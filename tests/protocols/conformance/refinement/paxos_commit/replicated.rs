@@ -59,7 +59,7 @@ fn sampled(draft: Draft, schedules: usize) -> (Covered, Vec<String>) {
 }
 
 #[test]
-fn sampled_schedules_do_what_the_specification_allows() {
+fn sampled_schedules_with_replicated_leaders_refine_the_specification() {
     for variant in VARIANTS {
         for (faults, votes) in [(1, &[YES, YES][..]), (2, &[YES])] {
             let (covered, ends) = sampled(replicated(variant, faults, votes), 200);
@@ -74,7 +74,7 @@ fn sampled_schedules_do_what_the_specification_allows() {
 }
 
 #[test]
-fn sampled_schedules_expose_every_mistake() {
+fn sampled_schedules_with_replicated_leaders_break_the_refinement_for_every_mistake() {
     for (faults, mistake) in [1, 2].into_iter().flat_map(|f| [(f, 1), (f, 2), (f, 3), (f, 4)]) {
         let draft = replicated(VARIANTS[0], faults, &[YES]).with_option("mistake", mistake);
         assert!(sampled(draft, 5_000).0.stray.is_some(), "F = {faults}, mistake {mistake}");
@@ -83,6 +83,6 @@ fn sampled_schedules_expose_every_mistake() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn every_schedule_with_a_false_suspicion_does_what_the_specification_allows() {
+fn every_schedule_with_replicated_leaders_and_a_premature_timeout_refines_the_specification() {
     refines(replicated(VARIANTS[0], 1, &[YES]), faults(0, 0, 0, 1), &with_short_cut());
 }

@@ -1,4 +1,5 @@
-//! The specification `PaxosCommit` with the abort short cut.
+//! The specification `PaxosCommit`, extended with the short cut that announces an abort before an instance has chosen
+//! it.
 
 use coordinator_core::{
     checker::{Invariant, Limits, Model, Search, SearchOutcome},
@@ -67,7 +68,7 @@ impl Model for ProtocolInfo {
 }
 
 #[test]
-fn the_module_with_the_short_cut_is_consistent() {
+fn the_specification_with_the_abort_short_cut_keeps_its_consistency_invariant() {
     for (resource_managers, acceptors, max_ballot) in [(1, 3, 2), (2, 1, 2), (2, 2, 1), (3, 1, 1)] {
         let info = ProtocolInfo::new(resource_managers, acceptors, max_ballot, true);
         let mut search = Search::new(info, Limits::default());
