@@ -1,4 +1,4 @@
-//! The address holds the run, the step and the view, both ways.
+//! The URL stores the run, the step and the view, and opening a URL restores them.
 
 use coordinator_core::{
     protocol::{Convention, ProcessId},
@@ -17,7 +17,7 @@ fn crashed_by_hand() -> Scenario {
 }
 
 #[wasm_bindgen_test]
-async fn the_address_follows_the_step() {
+async fn stepping_updates_the_url() {
     let page = Page::at("#/play/2pc-abort").await;
     Page::press("Shift+ArrowRight");
     Page::press("Shift+ArrowRight");
@@ -27,7 +27,7 @@ async fn the_address_follows_the_step() {
 }
 
 #[wasm_bindgen_test]
-async fn run_step_and_view_come_back_from_the_address() {
+async fn a_url_restores_the_run_the_step_and_the_view() {
     let scenario = crashed_by_hand();
     let link = Link {
         scenario: scenario.clone(),
@@ -47,7 +47,7 @@ async fn run_step_and_view_come_back_from_the_address() {
 }
 
 #[wasm_bindgen_test]
-async fn a_pasted_address_opens() {
+async fn changing_the_url_fragment_opens_the_linked_run() {
     let page = Page::at("#/play/2pc-commit@4").await;
     window().location().set_hash("#/play/2pc-abort@6").expect("an address can be set");
     page.until("the other run is open", |page| page.text(".picker").contains("votes NO")).await;
@@ -56,7 +56,7 @@ async fn a_pasted_address_opens() {
 }
 
 #[wasm_bindgen_test]
-async fn a_broken_address_explains_itself_and_changes_nothing() {
+async fn an_invalid_url_shows_an_error_and_keeps_the_current_run() {
     let page = Page::at("#/play/2pc-abort@6").await;
     let cut = &Link::new(crashed_by_hand()).address()[..15];
     window().location().set_hash(cut).expect("an address can be set");
@@ -73,7 +73,7 @@ async fn a_broken_address_explains_itself_and_changes_nothing() {
 }
 
 #[wasm_bindgen_test]
-async fn a_page_that_starts_at_a_broken_address_explains_it_too() {
+async fn loading_a_misspelt_url_suggests_the_nearest_run_and_does_not_autoplay() {
     let page = Page::at("#/play/2pc-comit").await;
     let explained = page.text("[role=alert]");
     assert!(explained.contains("2pc-commit"), "it names the nearest: {explained}");

@@ -1,5 +1,5 @@
-//! A run is the same in the browser as natively: the very list of links and check values that the
-//! native tests hold, played here.
+//! A run has the same digest in the browser as in a native build. These tests read the same lists
+//! of links and digests as the native tests.
 
 use coordinator_core::{scenario::Link, simulate::simulate};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -17,7 +17,7 @@ fn every_published_link_plays_in_the_browser_as_it_plays_natively() {
 }
 
 #[wasm_bindgen_test]
-fn every_frozen_design_plays_in_the_browser_as_it_plays_natively() {
+fn every_released_design_link_has_the_same_digest_in_the_browser_as_natively() {
     for line in include_str!("../compatibility/links/designs.jsonl").lines() {
         let address = line.split('"').find(|it| it.starts_with("#/play/")).expect("it has a link");
         let link = Link::parse(address).expect("it opens");

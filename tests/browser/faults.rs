@@ -1,5 +1,4 @@
-//! Breaking a run where one sees it: every fault by mouse and by keyboard, through the stage and the
-//! menu as the page mounts them.
+//! Injects each kind of fault through the network view and its menu, by mouse and by keyboard.
 
 mod bench;
 
@@ -28,7 +27,7 @@ fn first(from: ProcessId, to: ProcessId) -> MessageRef {
     MessageRef::new(from, to, 1)
 }
 
-/// Chooses an act with every hand, and compares what it adds to the scenario.
+/// Chooses a menu item with each input method, and checks the intervention that the item adds.
 async fn adds(cursor: u32, target: &str, act: &str, expected: Intervention) {
     for hand in HANDS {
         let bench = Bench::at(cursor).await;
@@ -39,35 +38,35 @@ async fn adds(cursor: u32, target: &str, act: &str, expected: Intervention) {
     }
 }
 
-/// The VOTE-REQ to a participant.
+/// Returns a reference to the VOTE-REQ for a participant.
 fn request(to: ProcessId) -> MessageRef {
     MessageRef::labelled(C, to, 1, Label::new("VOTE-REQ").expect("it is a label"))
 }
 
-/// A fault by hand, anchored to a VOTE-REQ's being sent.
+/// Returns an intervention that triggers when the VOTE-REQ for `asked` is sent.
 fn once_asked(asked: ProcessId, fault: Fault) -> Intervention {
     Intervention { trigger: Trigger::Sent(request(asked)), fault }
 }
 
-/// A fault by hand at no process and no message of its own, anchored to what happened last.
+/// Returns an intervention that triggers on the latest event at `ASKED`: the last VOTE-REQ is sent.
 fn now(fault: Fault) -> Intervention {
     once_asked(ProcessId(3), fault)
 }
 
 #[wasm_bindgen_test]
-async fn a_message_in_flight_is_delivered_dropped_duplicated_and_delayed() {
+async fn the_message_menu_delivers_drops_duplicates_or_delays_a_message() {
     let message = request(P2);
     let sent = |fault| once_asked(P2, fault);
     adds(ASKED, "m1", "deliver", now(Fault::Deliver(message))).await;
     adds(ASKED, "m1", "drop", sent(Fault::Drop(message))).await;
-    // A copy takes the next number of a message, so that it comes after what was sent by then.
+    // A duplicate takes the next message number, so its trigger is the latest send.
     adds(ASKED, "m1", "duplicate", now(Fault::Duplicate(message))).await;
     adds(ASKED, "m1", "delay-30", sent(Fault::Delay { message, ticks: 30 })).await;
     adds(ASKED, "m1", "delay", sent(Fault::Delay { message, ticks: 100 })).await;
 }
 
 #[wasm_bindgen_test]
-async fn a_process_crashes_here_or_around_its_next_write_or_message() {
+async fn the_process_menu_adds_a_crash_now_or_at_the_next_write_or_send() {
     let planned = |when| Intervention { trigger: when, fault: Fault::Crash(P1) };
     let next = (P1, 1);
     adds(ASKED, "p1", "crash", once_asked(P1, Fault::Crash(P1))).await;
@@ -80,7 +79,7 @@ async fn a_process_crashes_here_or_around_its_next_write_or_message() {
 }
 
 #[wasm_bindgen_test]
-async fn a_process_crashes_after_the_kth_message() {
+async fn the_process_menu_adds_a_crash_after_a_chosen_number_of_sends() {
     for hand in HANDS {
         let bench = Bench::at(ASKED).await;
         bench.act("p0", "crash-after-sends", hand).await;
@@ -107,7 +106,7 @@ async fn a_process_crashes_after_the_kth_message() {
 }
 
 #[wasm_bindgen_test]
-async fn a_process_that_is_down_recovers() {
+async fn the_process_menu_restarts_a_crashed_process() {
     for hand in HANDS {
         let bench = Bench::at(ASKED).await;
         bench.act("p1", "crash", hand).await;
@@ -120,7 +119,7 @@ async fn a_process_that_is_down_recovers() {
 }
 
 #[wasm_bindgen_test]
-async fn a_timer_fires_a_vote_changes_and_another_transaction_asks() {
+async fn the_process_menu_fires_a_timer_starts_a_rival_transaction_or_changes_a_vote() {
     let bench = Bench::at(ASKED).await;
     let timers = &bench.state().run.trace.snapshot(ASKED).processes[1].timers;
     let kind = timers[0].kind;
@@ -136,7 +135,7 @@ async fn a_timer_fires_a_vote_changes_and_another_transaction_asks() {
 }
 
 #[wasm_bindgen_test]
-async fn a_link_is_cut_and_healed_and_loses_its_next_message() {
+async fn the_menu_of_a_network_link_cuts_it_heals_it_or_drops_its_next_message() {
     let cut = |from, to, both_ways| {
         let (from, to) = (ProcessSet::one(from), ProcessSet::one(to));
         once_asked(P2, Fault::Cut { from, to, both_ways })
@@ -157,14 +156,14 @@ async fn a_link_is_cut_and_healed_and_loses_its_next_message() {
 }
 
 #[wasm_bindgen_test]
-async fn the_network_is_cut_in_two() {
+async fn the_process_menu_isolates_a_process_or_partitions_the_network() {
     let others: ProcessSet = [C, P2, ProcessId(3)].into_iter().collect();
     let isolated = Fault::Cut { from: ProcessSet::one(P1), to: others, both_ways: true };
     adds(ASKED, "p1", "isolate", now(isolated)).await;
     for hand in HANDS {
         let bench = Bench::at(ASKED).await;
         bench.act("p1", "partition", hand).await;
-        // The process itself stands on the other side already; the coordinator joins it.
+        // The menu has already put p1 on the far side, and this moves the coordinator there too.
         bench.choose("partition-side", hand).await;
         bench.choose("partition-cut", hand).await;
         let state = bench.state();
@@ -175,7 +174,7 @@ async fn the_network_is_cut_in_two() {
 }
 
 #[wasm_bindgen_test]
-async fn a_long_press_opens_the_menu_and_its_click_does_nothing_more() {
+async fn a_long_press_opens_the_menu_and_the_click_on_release_is_ignored() {
     let bench = Bench::at(ASKED).await;
     let node = bench.find(".stage [data-target=p1]");
     fire(&node, touch("pointerdown"));
@@ -196,7 +195,7 @@ async fn a_long_press_opens_the_menu_and_its_click_does_nothing_more() {
 }
 
 #[wasm_bindgen_test]
-async fn arrows_move_among_processes_messages_and_links_and_escape_comes_back() {
+async fn arrow_keys_focus_processes_messages_and_links_and_closing_a_menu_restores_the_focus() {
     let bench = Bench::at(ASKED).await;
     focus(&bench.find(".stage [data-target=p0]"));
     yew::scheduler::flush().await;
@@ -219,7 +218,7 @@ async fn arrows_move_among_processes_messages_and_links_and_escape_comes_back() 
 }
 
 #[wasm_bindgen_test]
-async fn the_receiver_gets_the_focus_of_a_message_that_goes_away() {
+async fn the_focus_moves_to_the_receiver_when_the_focused_message_disappears() {
     let bench = Bench::at(ASKED).await;
     bench.act("m1", "drop", Hand::Keyboard).await;
     yew::scheduler::flush().await;
@@ -239,7 +238,7 @@ async fn the_receiver_gets_the_focus_of_a_message_that_goes_away() {
 }
 
 #[wasm_bindgen_test]
-async fn the_focus_is_handed_over_even_if_the_view_renders_again_at_once() {
+async fn the_focus_moves_from_a_removed_message_to_its_receiver_despite_a_second_render() {
     let bench = Bench::at(ASKED).await;
     let message = bench.find(".stage [data-target=m1]");
     focus(&message);
@@ -258,7 +257,7 @@ async fn the_focus_is_handed_over_even_if_the_view_renders_again_at_once() {
 }
 
 #[wasm_bindgen_test]
-async fn everything_on_the_stage_has_a_name() {
+async fn messages_links_and_processes_have_accessible_names() {
     let bench = Bench::at(ASKED).await;
     let name = |query: &str| bench.find(query).get_attribute("aria-label").unwrap_or_default();
     assert_eq!(
@@ -271,7 +270,7 @@ async fn everything_on_the_stage_has_a_name() {
 }
 
 #[wasm_bindgen_test]
-async fn the_diagram_selects_messages_and_seeks_events() {
+async fn a_click_in_the_sequence_diagram_selects_a_message_or_seeks_to_an_event() {
     let bench = Bench::at(ASKED).await;
     fire(&bench.find(".space-time [data-target=m2] .st-hit"), mouse("click"));
     yew::scheduler::flush().await;

@@ -1,4 +1,4 @@
-//! The one line that screen readers are told.
+//! The ARIA live region, which announces the run to screen readers.
 
 use coordinator_core::{analysis::narrate, scenario::entry, simulate::simulate, story::Beat};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::Page;
 
 #[wasm_bindgen_test]
-async fn the_live_line_says_each_step_and_then_the_beat() {
+async fn the_live_region_announces_each_step_and_the_caption_at_the_end_of_a_beat() {
     let run = entry("2pc-commit").expect("it is in the library").scenario();
     let trace = simulate(&run).with_shop_names();
     let page = Page::at("#/play/2pc-commit@1").await;
@@ -21,7 +21,7 @@ async fn the_live_line_says_each_step_and_then_the_beat() {
 }
 
 #[wasm_bindgen_test]
-async fn there_is_one_live_line_and_it_is_polite() {
+async fn the_page_has_a_single_live_region_with_aria_live_polite() {
     let page = Page::at("#/play/2pc-commit").await;
     assert_eq!(page.get("[role=status]").get_attribute("aria-live").as_deref(), Some("polite"));
     assert!(page.find("[role=status] ~ [role=status]").is_none());
@@ -29,7 +29,7 @@ async fn there_is_one_live_line_and_it_is_polite() {
 }
 
 #[wasm_bindgen_test]
-async fn what_became_of_an_act_is_said_before_the_step() {
+async fn the_result_of_an_action_is_announced_before_the_step() {
     let page = Page::at("#/play/2pc-commit@5").await;
     let step = page.live();
     page.click(".share");

@@ -1,4 +1,4 @@
-//! The page in a headless browser.
+//! Tests of the web application that `wasm-pack test` runs in a headless browser.
 
 mod address;
 mod digests;

@@ -1,4 +1,4 @@
-//! What the page and its worker say to each other comes over whole, or is refused in words.
+//! Messages between the page and its worker decode to the encoded value, or fail with an error.
 
 use coordinator_core::{
     explore::{Goal, SearchSettings},
@@ -16,7 +16,7 @@ fn parsed(json: &str) -> JsValue {
 }
 
 #[wasm_bindgen_test]
-fn a_message_survives_its_way() {
+fn worker_messages_round_trip() {
     let mut settings = SearchSettings::default();
     settings.budget.timeouts = Some(3);
     settings.goal = Goal::of_text("blocked(p1) and up(C)");
@@ -63,7 +63,7 @@ fn a_message_survives_its_way() {
 }
 
 #[wasm_bindgen_test]
-fn another_version_is_told_from_garbage() {
+fn decoding_distinguishes_a_version_mismatch_from_a_malformed_worker_message() {
     let message = encode(0, &Reply::Ready);
     Reflect::set(&message, &"version".into(), &254.into()).expect("it is an object");
     assert_eq!(decode::<Reply>(&message), Err(Unread::Version(254)));

@@ -1,4 +1,4 @@
-//! What moves by itself, and what does not for a reader who asked for less motion.
+//! Autoplay, with and without the preference for reduced motion.
 
 use js_sys::{Function, Reflect};
 use wasm_bindgen::JsValue;
@@ -6,7 +6,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, window};
 
-/// Lets the browser answer as if the reader had asked for less motion, until it is dropped.
+/// Makes `matchMedia` report a preference for reduced motion until this guard is dropped.
 struct LessMotion(JsValue);
 
 impl LessMotion {
@@ -27,7 +27,7 @@ impl Drop for LessMotion {
 }
 
 #[wasm_bindgen_test]
-async fn a_first_visit_plays_by_itself() {
+async fn a_first_visit_starts_playback_automatically() {
     let page = Page::at("").await;
     page.until("it plays", |page| page.step() >= 2).await;
     Page::press(".");
@@ -35,7 +35,7 @@ async fn a_first_visit_plays_by_itself() {
 }
 
 #[wasm_bindgen_test]
-async fn with_less_motion_nothing_plays_by_itself_and_steps_are_all_there() {
+async fn reduced_motion_disables_autoplay_but_not_stepping_by_keyboard() {
     let asked = LessMotion::asked();
     let page = Page::at("").await;
     assert!(page.find("[aria-label='Pause']").is_none());

@@ -1,4 +1,4 @@
-//! A page under test: mounted at an address, found by roles, moved by keys, taken down at the end.
+//! Mounts the application at a URL, finds its elements, and simulates clicks and key presses.
 
 use coordinator_web::{
     app::{
@@ -16,7 +16,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlElement, KeyboardEvent, KeyboardEventInit, Window};
 use yew::AppHandle;
 
-/// How often a condition is looked at before it counts as failed, and how long apart.
+/// How many times a condition is polled before the test fails, and the interval between polls.
 const MOST_LOOKS: u32 = 6_000;
 const LOOK_MS: u32 = 10;
 
@@ -28,7 +28,7 @@ pub(crate) fn document() -> Document {
     window().document().expect("a window has a document")
 }
 
-/// What stands behind the `#`.
+/// Returns the fragment of the URL, including the `#`.
 pub(crate) fn hash() -> String {
     window().location().hash().expect("an address can be read")
 }
@@ -40,10 +40,10 @@ pub(crate) struct Page {
 }
 
 impl Page {
-    /// Mounts the page at an address; an empty one is a first visit.
+    /// Mounts the page at a URL fragment. An empty fragment is a first visit.
     pub(crate) async fn at(hash: &str) -> Self {
         window().location().set_hash(hash).expect("an address can be set");
-        // The event of this change must not reach the page that is mounted next.
+        // The `hashchange` event must fire before the page is mounted.
         TimeoutFuture::new(LOOK_MS).await;
         // The details that an earlier test opened must not be restored.
         let storage = window().local_storage().ok().flatten().expect("a browser has storage");
@@ -85,12 +85,12 @@ impl Page {
         self.get(selector).text_content().unwrap_or_default()
     }
 
-    /// What screen readers are told.
+    /// Returns the text of the live region, which screen readers announce.
     pub(crate) fn live(&self) -> String {
         self.text("[role=status]")
     }
 
-    /// The step at which the page stands.
+    /// Returns the current step, as the slider shows it.
     pub(crate) fn step(&self) -> u32 {
         let slider = self.get("input[type=range]");
         let slider: web_sys::HtmlInputElement = slider.dyn_into().expect("it is an input");
@@ -102,12 +102,12 @@ impl Page {
         element.click();
     }
 
-    /// Presses a key with nothing focused. `Shift+` and `Control+` may stand before its name.
+    /// Presses a key with nothing focused. `key` may have the prefixes `Shift+` and `Control+`.
     pub(crate) fn press(key: &str) {
         Self::press_in(&document().body().expect("a body"), key);
     }
 
-    /// Presses a key in an element; tells whether the page left it to the browser.
+    /// Presses a key in an element. Returns `false` if the page prevented the default action.
     pub(crate) fn press_in(element: &Element, key: &str) -> bool {
         let plain = key.rsplit('+').next().unwrap_or(key);
         let init = KeyboardEventInit::new();
@@ -121,7 +121,7 @@ impl Page {
         element.dispatch_event(&event).expect("an event can be dispatched")
     }
 
-    /// Waits until something is so.
+    /// Waits until the condition `so` holds. On a timeout, panics with the description `what`.
     pub(crate) async fn until(&self, what: &str, so: impl Fn(&Self) -> bool) {
         for _ in 0..MOST_LOOKS {
             yew::scheduler::flush().await;
@@ -133,12 +133,12 @@ impl Page {
         panic!("it never came to be that {what}; the address is {}", hash());
     }
 
-    /// Waits until the page stands at a step.
+    /// Waits until the current step is `step`.
     pub(crate) async fn until_step(&self, step: u32) {
         self.until(&format!("the page stands at step {step}"), |page| page.step() == step).await;
     }
 
-    /// Takes the page down.
+    /// Unmounts the page.
     pub(crate) async fn close(mut self) {
         if let Some(app) = self.app.take() {
             app.destroy();

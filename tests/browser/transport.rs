@@ -1,4 +1,4 @@
-//! Going through a run by keys.
+//! The keyboard shortcuts for playback.
 
 use coordinator_core::{scenario::entry, simulate::simulate};
 use wasm_bindgen::JsCast;
@@ -12,7 +12,7 @@ fn steps(name: &str) -> u32 {
 }
 
 #[wasm_bindgen_test]
-async fn arrows_move_by_beat_and_with_shift_by_step_and_m_goes_to_key_events() {
+async fn arrow_keys_seek_by_beat_shift_arrows_by_step_and_the_m_key_by_key_event() {
     let page = Page::at("#/play/2pc-coordinator-crash").await;
     for (key, step) in [
         ("ArrowRight", 4),
@@ -32,7 +32,7 @@ async fn arrows_move_by_beat_and_with_shift_by_step_and_m_goes_to_key_events() {
 }
 
 #[wasm_bindgen_test]
-async fn home_and_end_go_to_the_ends() {
+async fn the_home_and_end_keys_seek_to_the_first_and_last_step() {
     let page = Page::at("#/play/2pc-commit@7").await;
     Page::press("End");
     page.until_step(steps("2pc-commit")).await;
@@ -42,7 +42,7 @@ async fn home_and_end_go_to_the_ends() {
 }
 
 #[wasm_bindgen_test]
-async fn space_and_the_full_stop_play_and_pause() {
+async fn the_space_key_starts_playback_and_the_full_stop_key_pauses_it() {
     let page = Page::at("#/play/2pc-commit").await;
     let body = crate::page::document().body().expect("a body");
     assert!(!Page::press_in(&body, " "), "space must not scroll");
@@ -54,7 +54,7 @@ async fn space_and_the_full_stop_play_and_pause() {
 }
 
 #[wasm_bindgen_test]
-async fn brackets_change_the_speed() {
+async fn the_bracket_keys_change_the_playback_speed() {
     let page = Page::at("#/play/2pc-commit@0/9").await;
     let speed = |page: &Page| {
         let select: HtmlSelectElement = page.get("#speed").dyn_into().expect("it is a select");
@@ -70,7 +70,7 @@ async fn brackets_change_the_speed() {
 }
 
 #[wasm_bindgen_test]
-async fn a_restart_can_be_undone_and_done_again() {
+async fn rewinding_to_the_start_with_the_r_key_can_be_undone_and_redone() {
     let page = Page::at("#/play/2pc-commit@9").await;
     Page::press("r");
     page.until_step(0).await;
@@ -82,7 +82,7 @@ async fn a_restart_can_be_undone_and_done_again() {
 }
 
 #[wasm_bindgen_test]
-async fn whoever_types_keeps_the_keys() {
+async fn shortcuts_are_ignored_in_a_text_field() {
     let page = Page::at("#/play/2pc-commit@9/4").await;
     page.until("the choices are there", |page| page.find("#participants").is_some()).await;
     let field = page.get("#participants");
@@ -95,7 +95,7 @@ async fn whoever_types_keeps_the_keys() {
 }
 
 #[wasm_bindgen_test]
-async fn whoever_looks_for_a_choice_keeps_the_letters() {
+async fn shortcuts_are_ignored_in_a_drop_down_list() {
     let page = Page::at("#/play/2pc-commit@9/4").await;
     page.until("the votes are there", |page| page.find("#vote-1").is_some()).await;
     for key in ["r", ".", "[", "?", "ArrowLeft", "+"] {
@@ -107,7 +107,7 @@ async fn whoever_looks_for_a_choice_keeps_the_letters() {
 }
 
 #[wasm_bindgen_test]
-async fn a_click_on_an_event_goes_there_and_the_keys_go_on_from_it() {
+async fn clicking_an_event_seeks_to_it_and_shortcuts_work_in_the_event_list() {
     let page = Page::at("#/play/2pc-commit@0/9").await;
     page.click("#event-11");
     page.until_step(12).await;

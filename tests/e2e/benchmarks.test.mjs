@@ -39,23 +39,23 @@ describe('the runner of the benchmarks', () => {
     return { completed: await runParts(parts, names, (line) => lines.push(line)), output: lines.join('\n') };
   }
 
-  test('prints each result as it arrives, carries on after a failure, and says how to repeat it', async () => {
+  test('the benchmark runner prints each result at once, continues after a failure, and prints the command to rerun it', async () => {
     const { completed, output } = await run();
     assert.equal(completed, false);
     assert.match(output, /size: 2 .*FAILED: Error: thrown after "early: 3".*time: 4 .*cargo xtask bench page broken$/s);
   });
 
-  test('runs only the named parts, and does not fail on a missed goal', async () => {
+  test('the benchmark runner runs only the named parts, and a missed goal does not fail it', async () => {
     const output = 'last\n  time: 4  [ok, goal: 5]\nfirst\n  size: 2  [MISSED, goal: 1]\n\nmissed goals: 1';
     assert.deepEqual(await run('last', 'first'), { completed: true, output });
   });
 
-  test('lists the parts, and runs none, if a name is unknown', async () => {
+  test('the benchmark runner lists its parts and runs none if a part name is unknown', async () => {
     const output = 'error: there is no part `toString`; the parts are first, broken, last';
     assert.deepEqual(await run('first', 'toString'), { completed: false, output });
   });
 
-  test('reaches the pages only through functions that this file calls', () => {
+  test('benchmarks drive pages only through functions of measure.mjs, and this file calls each function', () => {
     const direct = /\.(goto|locator|getBy\w+|querySelector\w*|waitForSelector|keyboard|mouse)\b|harness\/(play|header|learn|editor|check)\./;
     for (const name of readdirSync(BENCH).filter((name) => name.endsWith('.mjs'))) {
       const [found] = direct.exec(readFileSync(new URL(name, BENCH), 'utf8')) ?? [];
@@ -69,7 +69,7 @@ describe('the runner of the benchmarks', () => {
 
 // Loading a page costs more than most interactions, so each test does several on one page.
 suite('the benchmarks', (test) => {
-  test('measure the search for twins', async ({ page, url }) => {
+  test('the benchmark helpers time the search for twin runs', async ({ page, url }) => {
     for (const run of Object.values(BLOCKED)) {
       await page.goto('about:blank');
       await measure.openRun(page, url, run);
@@ -77,7 +77,7 @@ suite('the benchmarks', (test) => {
     }
   });
 
-  test('measure Play and Compare', async ({ page, url }) => {
+  test('the benchmark helpers time loading, playback and faults in Play and Compare', async ({ page, url }) => {
     const { seen, usable, shift } = await measure.timeLoad(page, url, 'play');
     assertTimes(seen, usable, shift);
     assertTimes((await measure.timeLoad(page, url, 'fault')).crashed);
@@ -109,7 +109,7 @@ suite('the benchmarks', (test) => {
     assert.match(await measure.simulateMany(page, url, 1_000), /^1,000 of 1,000 runs, [\d,]+ per second$/);
   });
 
-  test('measure the time to the crash map, and changes of the protocol and of N', async ({ page, url }) => {
+  test('the benchmark helpers time the crash map, and changes of the protocol and the number of participants', async ({ page, url }) => {
     assertTimes((await measure.timeLoad(page, url, 'map')).mapped);
 
     const { protocol, add, remove } = await measure.systemTimers(page, url);
@@ -119,14 +119,14 @@ suite('the benchmarks', (test) => {
     assert.equal(await card(page, 'p4', '.*').count(), 0);
   });
 
-  test('measure the answers of the tab "Is it safe?"', async ({ page, url }) => {
+  test('the benchmark helpers time the first and final answers of the tab "Is it safe?"', async ({ page, url }) => {
     const time = await measure.safetyTimer(page, url);
     const { first, final } = await time('2PC');
     assertTimes(first, final - first);
     await page.getByText('A crash can block 2PC.').waitFor();
   });
 
-  test('measure a fault', async ({ page, url }) => {
+  test('the benchmark helpers time the injection of a crash', async ({ page, url }) => {
     await measure.openRun(page, url, FAMILIES['Paxos Commit']);
     const crash = await measure.faultTimer(page);
     assertTimes(await crash(), await crash());
@@ -134,7 +134,7 @@ suite('the benchmarks', (test) => {
     assert.equal(await card(page, 'L', 'Crashed').count(), 0);
   });
 
-  test('measure the stalls of the faults in the menus', async ({ page, url }) => {
+  test('the benchmark helpers time how long each action of the fault menus blocks the main thread', async ({ page, url }) => {
     const stalls = [];
     for await (const stall of measure.timeFaultMenus(page, url, '2PC', 4)) stalls.push(stall);
 
@@ -146,19 +146,19 @@ suite('the benchmarks', (test) => {
     assert.equal(await card(page, 'p4', '.*').count(), 1);
   });
 
-  test('measure an idle visit', async ({ page, url }) => {
+  test('the benchmark helpers play a visit without input to its end', async ({ page, url }) => {
     await measure.visitIdly(page, url, () => playToEnd(page));
     assert.ok(await measure.hasEnded(page));
   }, MOTION);
 
-  test('measure the table of isolation levels', async ({ page, url }) => {
+  test('the benchmark helpers time each cell of the table of isolation levels', async ({ page, url }) => {
     const { cells, total } = await measure.timeIsolationTable(page, url, 1);
     assert.equal(cells.length, 20);
     assertTimes(total);
     for (const cell of cells) assertAnswer(cell, /: (Occurs|Prevented)$/);
   });
 
-  test('measure a lesson', async ({ page, url }) => {
+  test('the benchmark helpers time the loading of a lesson and its proof exercise', async ({ page, url }) => {
     const { first, last } = await measure.timeLoad(page, url, 'task');
     assertTimes(first, last);
 
@@ -168,7 +168,7 @@ suite('the benchmarks', (test) => {
     assertAnswer(await measure.timeProof(page, id), /states explored/);
   });
 
-  test('measure the Lab', async ({ page, url }) => {
+  test('the benchmark helpers time runs, error messages and checks in the Lab', async ({ page, url }) => {
     const time = await measure.programTimer(page, url, 'javascript');
     assertTimes(await time(await modelAnswer(url, 1, 'javascript'), RUN));
 
@@ -185,7 +185,7 @@ suite('the benchmarks', (test) => {
     assertAnswer(await editDesign('final'), /Both rules hold/);
   });
 
-  test('measure Check my saga', async ({ page, context, url }) => {
+  test('the benchmark helpers time the checks of a pasted function and a file in Check my saga', async ({ page, context, url }) => {
     await measure.openSagaCode(page, url, 'javascript');
     const paste = await measure.pasteTimer(page);
     assertAnswer(await paste(FUNCTIONS.TypeScript(['flights']), 'flights'), /reserve/);

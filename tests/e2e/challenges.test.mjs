@@ -28,7 +28,7 @@ function isInSight(element) {
 
 suite('the challenges', (test) => {
   for (const [device, options] of [['a desktop', {}], ['a phone', PHONE]]) {
-    test(`tick the first one after two actions on ${device}`, async ({ page, open }) => {
+    test(`the first challenge is marked as solved once a NO vote has aborted the run on ${device}`, async ({ page, open }) => {
       await open();
       await challenge(page, 'Make the order abort').waitFor();
       await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
@@ -40,7 +40,7 @@ suite('the challenges', (test) => {
       assert.deepEqual(await marks(page), { '2pc/abort': 'solved' });
     }, { ...MOTION, ...options });
 
-    test(`keep the hint closed, and offer the checker after a failed attempt on ${device}`, async ({ page, open }) => {
+    test(`a failed attempt at a challenge offers the checker, and the hint stays closed, on ${device}`, async ({ page, open }) => {
       const hint = list(page).getByText('Checkout needs a YES');
       const checker = button(page, 'Let the checker try');
       await open('#/play/2pc-commit@99');
@@ -69,7 +69,7 @@ suite('the challenges', (test) => {
     }, options);
   }
 
-  test('give no credit for an example, and keep their marks and their hiding', async ({ page, open }) => {
+  test('a library run solves no challenge, and solved marks and the hidden list survive a reload', async ({ page, open }) => {
     await open('#/play/2pc-abort@99');
     await endsAs(page, 'Aborted');
     await settled(page);
@@ -89,7 +89,7 @@ suite('the challenges', (test) => {
   });
 
   for (const [device, options] of [['a laptop', { viewport: { width: 1280, height: 720 } }], ['a phone', PHONE]]) {
-    test(`give no credit for the suggestions, which state each problem on ${device}`, async ({ page, open }) => {
+    test(`following the suggested actions solves no challenge, and each suggested run states its problem on ${device}`, async ({ page, open }) => {
       async function showsProblem(words) {
         const text = page.getByText(words);
         // A phone states the problem in the tab Story, below the causes.
@@ -117,7 +117,7 @@ suite('the challenges', (test) => {
     }, options);
   }
 
-  test('rule out an impossible one, and then offer its mistake', async ({ page, open }) => {
+  test('the checker shows that a challenge is impossible, and the page then offers a mistake that makes it possible', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await challenge(page, 'Make two of them disagree').click();
     await choose(page, faultButton(page, 'Vote NO'), /Payment/);
@@ -135,7 +135,7 @@ suite('the challenges', (test) => {
     assert.deepEqual(await marks(page), { '2pc/abort': 'solved', '2pc/disagree': 'ruled-out', '2pc/disagree/m4': 'shown' });
   });
 
-  test('credit a fault after "What if" enables a mistake', async ({ page, open }) => {
+  test('a fault of the user solves a challenge after the "What if" button enables a mistake', async ({ page, open }) => {
     await open('#/play/saga-completed@99');
     await choose(page, await revealFault(page, 'Duplicate'), 'Charge from Checkout to Payment');
     await page.keyboard.press('End');
@@ -146,7 +146,7 @@ suite('the challenges', (test) => {
     assert.deepEqual(await marks(page), { 'saga/twice/m14': 'solved' });
   });
 
-  test('name the assumption that a run breaks', async ({ page, open }) => {
+  test('the challenge list names the assumption that a run breaks, and marks nothing as solved', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy@999');
     await choose(page, faultButton(page, 'Partition'), 'Isolate Inventory');
     await page.keyboard.press('End');
@@ -155,7 +155,7 @@ suite('the challenges', (test) => {
     assert.equal(await marks(page), undefined);
   });
 
-  test('say that a changed rule does not count', async ({ page, open }) => {
+  test('the challenge list says that a run with a changed rule does not count', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await abortTheOrder(page);
     await seek(page, 19);
@@ -169,7 +169,7 @@ suite('the challenges', (test) => {
     await disagree.getByText('This run does not count: you changed a rule.').waitFor();
   });
 
-  test('credit an earlier run while the one on the stage does not count', async ({ page, open }) => {
+  test('a challenge says that it was solved in an earlier run if the current run does not count', async ({ page, open }) => {
     const progress = { version: 1, solved: [], challenges: { 'paxos-commit/block': 'solved' } };
     await page.addInitScript(([key, text]) => localStorage.setItem(key, text), [KEY, JSON.stringify(progress)]);
     await open('#/play/paxos-commit-happy@0');
@@ -184,7 +184,7 @@ suite('the challenges', (test) => {
     await challenge(page, /Solved by you in an earlier run$/).waitFor();
   });
 
-  test('never overwrite progress that cannot be read', async ({ page, open }) => {
+  test('solving a challenge does not overwrite saved progress that cannot be read', async ({ page, open }) => {
     await open('#/play/2pc-commit@19');
     await page.evaluate((key) => localStorage.setItem(key, '{"version":9}'), KEY);
     await button(stage(page), 'Crash Checkout').click();
@@ -196,7 +196,7 @@ suite('the challenges', (test) => {
     assert.equal(await stored(page), '{"version":9}');
   });
 
-  test('lead to a section of Learn after the third of each family', async ({ page, open }) => {
+  test('after the third challenge of each protocol family, a link leads to harder challenges in Learn', async ({ page, open }) => {
     const thirds = { '2PC': '2pc/disagree', '3PC': '3pc/disagree', 'Paxos Commit': 'paxos-commit/disagree', Saga: 'saga/twice', Isolation: 'isolation/write-skew' };
     const challenges = Object.fromEntries(Object.values(thirds).map((id) => [id, 'shown']));
     await page.addInitScript(([key, text]) => localStorage.setItem(key, text), [KEY, JSON.stringify({ version: 1, solved: [], challenges })]);

@@ -27,7 +27,7 @@ async function enter(page, name, text) {
 
 suite('the costs in Compare', (test) => {
   for (const [device, options] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
-    test(`give the messages at N = 10 within four actions on a ${device}`, async ({ page, open }) => {
+    test(`the message counts for 10 databases are at most four actions from the home page on a ${device}`, async ({ page, open }) => {
       await open();
       // On a phone this is two actions, because the header's entries are in a list.
       await goTo(page, 'Compare');
@@ -47,7 +47,7 @@ suite('the costs in Compare', (test) => {
   }
 
   for (const n of [3, 5]) {
-    test(`are those of Play and Side by side at N = ${n}`, async ({ page, open }) => {
+    test(`the cost view, Play and the side-by-side view agree on the costs for ${n} participants`, async ({ page, open }) => {
       const table = { '2PC': [3 * n, 3, n + 1], '3PC': [5 * n, 5, 2 * n + 1], 'Paxos Commit': [4 * n + 1, 4, n + 2] };
       const rows = Object.values(table);
       const leads = (locator, expected, pattern = /^\d+/) => eventually(async () => {
@@ -82,17 +82,17 @@ suite('the costs in Compare', (test) => {
     });
   }
 
-  test('keep the released size and count in a bare link', async ({ page, open }) => {
+  test('a cost link without settings keeps the default size and counting convention of earlier releases', async ({ page, open }) => {
     await open(COST);
     await shows(messages(page, 'Two-phase commit'), '14 (3N−1)');
   });
 
-  test('send a link to Play there', async ({ page, url }) => {
+  test('a Play link that is opened on compare.html redirects to Play', async ({ page, url }) => {
     await page.goto(`${url}compare.html#/play/saga-events-completed`);
     await page.waitForURL((address) => !address.pathname.endsWith('compare.html') && address.hash.includes('saga-events-completed'));
   });
 
-  test('keep an edited network in the URL, refuse an invalid one, and open a row in Play', async ({ page, open }) => {
+  test('the cost view keeps an edited latency in the URL, rejects an invalid latency, and opens a row in Play', async ({ page, open }) => {
     await open(COST);
     const time = page.getByRole('definition').first();
     await shows(time, '163 ms');
@@ -111,7 +111,7 @@ suite('the costs in Compare', (test) => {
     await shows(time, '13 ms');
   });
 
-  test('count acknowledgements once a presumption is added, and leave Paxos Commit out', async ({ page, open }) => {
+  test('adding presumed abort makes the cost view count acknowledgements, and mark Paxos Commit as not comparable', async ({ page, open }) => {
     await open(COST);
     const chart = page.getByRole('img', { name: /^Messages, as databases are added/ });
     await chart.getByText('Paxos Commit').waitFor();
@@ -125,7 +125,7 @@ suite('the costs in Compare', (test) => {
     await assertAccessible(page);
   });
 
-  test('end the customer’s wait at a named process, in the bars and the headline', async ({ page, open }) => {
+  test('the latency chart names the process at which the customer’s wait ends, for each counting convention', async ({ page, open }) => {
     const query = `${COST}&n=2&regions=20,16&add=faster-paxos-commit,saga-choreographed`;
     const chart = page.getByRole('region', { name: 'How long does this customer wait?' });
     const blocks = () => chart.locator('.cost-hops').evaluateAll((bars) => bars.map((bar) => Number(bar.style.getPropertyValue('--hops'))));
@@ -148,7 +148,7 @@ suite('the costs in Compare', (test) => {
     await page.getByText('presumed commit commits with 5 fewer messages than 2PC, and 1 ms later.').waitFor();
   });
 
-  test('show how long an item is locked, the price of a short lock, and a queue', async ({ page, open }) => {
+  test('the cost view shows each lock duration and the drawback of a short lock, and links to a run with a queue', async ({ page, open }) => {
     await open(`${COST}&n=3`);
     const locks = page.getByRole('region', { name: /^How long is the item locked/ }).getByRole('definition');
     await shows(locks.first(), '164 ms: at most 6.1 orders a second');
@@ -161,7 +161,7 @@ suite('the costs in Compare', (test) => {
   });
 
   for (const [valid, damaged] of [['table=cost', 'n=8…'], ['table=isolation', 'cell=kv-snapshot.WRITE-SK…'], ['cell=2pc.F1', 'ref=news']]) {
-    test(`name the setting ${damaged}, which cannot be read after ${valid}`, async ({ page, open }) => {
+    test(`Compare shows a notice that names the invalid URL setting ${damaged} after ${valid}`, async ({ page, open }) => {
       await open(`compare.html#/compare?${valid}&${damaged}`);
       const notice = page.getByRole('alert');
       await notice.getByText(`The setting “${damaged}” in this link is not valid`).waitFor();
@@ -174,7 +174,7 @@ suite('the costs in Compare', (test) => {
     });
   }
 
-  test('are one of four views, which share a switch', async ({ page, open }) => {
+  test('the navigation of Compare switches between its four views', async ({ page, open }) => {
     await open(COST);
     const views = page.getByRole('navigation', { name: 'Comparisons' });
     for (const name of ['Side by side', 'Isolation', 'Failures', 'Cost']) {

@@ -1,4 +1,4 @@
-// The shared controls of side by side, the rows of its panes, and the panes that lack a fault.
+// Faults in the side-by-side view: the shared controls, the rows of each pane, and panes to which a fault does not apply.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
@@ -39,8 +39,8 @@ async function breakIt(page, kind, entry) {
   await choose(page, button(page, kind), entry);
 }
 
-suite('the faults of side by side', (test) => {
-  test('a crash reaches every pane, and can be repaired and removed', async ({ page, open }) => {
+suite('faults in the side-by-side view', (test) => {
+  test('a shared crash applies to every pane, and can be followed by a restart and removed', async ({ page, open }) => {
     await open(`${CALM}?at=999`);
     await breakIt(page, 'Crash a process', 'Crash Checkout');
     await read(tags(page), /^Blocked\|Committed\|Unfinished$/);
@@ -55,7 +55,7 @@ suite('the faults of side by side', (test) => {
     await button(page, 'Break it').and(page.locator(':focus')).waitFor();
   }, LAPTOP);
 
-  test('a refusal has one chip', async ({ page, open }) => {
+  test('a NO vote applies to every pane, and is shown as a single removable chip', async ({ page, open }) => {
     await open(CALM);
     await breakIt(page, 'Vote NO', 'Payment votes NO');
     await read(chips(page), /^Payment votes NO$/);
@@ -64,7 +64,7 @@ suite('the faults of side by side', (test) => {
     await read(tags(page), /^Committed\|Committed\|Completed$/);
   }, LAPTOP);
 
-  test('the chip of a partition names both sides, also after N changes', async ({ page, open }) => {
+  test('the chip of a partition names both sides, also after a participant is added', async ({ page, open }) => {
     await open(`${CALM}?at=999`);
     await breakIt(page, 'Partition the network', 'Isolate Shipping');
     await read(chips(page), /^Shipping cut off from Checkout, Inventory and Payment$/);
@@ -73,7 +73,7 @@ suite('the faults of side by side', (test) => {
     await eventually(async () => assert.equal(await card(page, '[ps]4', '.*').count(), 3));
   }, LAPTOP);
 
-  test('a message is chosen in the pane that was used last', async ({ page, open }) => {
+  test('the message to drop is chosen in the pane that was used last', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-commit,3pc');
     await card(pane(page, 1), 'p1', '.*').click();
     await menu(page).press('Escape');
@@ -85,7 +85,7 @@ suite('the faults of side by side', (test) => {
     await read(chips(page), /^[^|]+ lost$/);
   }, DESKTOP);
 
-  test('playback waits while a fault is chosen', async ({ page, open }) => {
+  test('playback pauses while the fault menu is open, and then resumes', async ({ page, open }) => {
     await open(CALM);
     await button(page, 'Break it').click();
     await button(page, 'Play').waitFor();
@@ -96,7 +96,7 @@ suite('the faults of side by side', (test) => {
     await button(page, 'Pause').waitFor();
   }, MOTION);
 
-  test('"2PC or a saga?" shows what each costs other buyers, in aligned rows', async ({ page, open }) => {
+  test('the example "2PC or a saga?" shows the locks and visible partial state of both protocols in aligned rows', async ({ page, open }) => {
     await open(CRASH);
     await button(page, 'Examples').click();
     await link(page, '2PC or a saga?').click();
@@ -116,7 +116,7 @@ suite('the faults of side by side', (test) => {
     assert.equal(await page.getByText(/the same outcome/).count(), 0);
   }, LAPTOP);
 
-  test('an acceptor crashes through its menu, and the other panes say that they have none', async ({ page, open }) => {
+  test('crashing an acceptor from its menu makes a pane without acceptors say that the test differs', async ({ page, open }) => {
     await open(`${CRASH}?at=999`);
     const acceptor = pane(page, 2).locator('.node.acceptor').nth(1);
     await acceptor.waitFor();
@@ -130,7 +130,7 @@ suite('the faults of side by side', (test) => {
     await read(tags(page), /^Blocked\|Aborted\|Committed$/);
   }, LAPTOP);
 
-  test('every view of a run that lacks a fault says so', async ({ page, open }) => {
+  test('every view of a comparison warns if a fault does not apply to one of its runs', async ({ page, open }) => {
     await open(`compare.html${UNEQUAL}?at=999`);
     await pane(page, 1).getByText(CAVEAT).waitFor();
     await read(tags(page), /^Blocked$/);

@@ -1,4 +1,4 @@
-// The first view of Compare: crash maps, a table of answers, and the ways to the other comparisons.
+// The first view of Compare: crash maps, a table of answers, and the links to the other comparisons.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
@@ -16,7 +16,7 @@ const map = (page, name) => page.getByRole('slider', { name: `Crash map of ${nam
 const cells = (page) => page.getByRole('table').getByRole('button');
 
 suite('the overview of Compare', (test) => {
-  test('opens with computed crash maps, whose moments open in Play', async ({ page, open }) => {
+  test('the overview shows a crash map for each protocol, and a click on a map opens that crash in Play', async ({ page, open }) => {
     await open('#/compare');
     await heading(page, TITLE).waitFor();
     await eventually(async () => {
@@ -32,7 +32,7 @@ suite('the overview of Compare', (test) => {
     await page.getByRole('button', { name: /^Process C, .*(crashed|down)/i }).first().waitFor();
   }, STILL);
 
-  test('answers in words, and explains every cell with a run of its own', async ({ page, open }) => {
+  test('each cell of the overview states its verdict in words, and links to a different run', async ({ page, open }) => {
     await open(OVERVIEW);
     await heading(page, 'Is three-phase commit safe if the network splits? No.').waitFor();
     assert.deepEqual(await cells(page).allTextContents(), [
@@ -50,7 +50,7 @@ suite('the overview of Compare', (test) => {
     assert.equal(runs.size, 16);
   }, STILL);
 
-  test('returns to the selected cell after its run, and shows it in the fault matrix', async ({ page, open }) => {
+  test('Back from the run of a cell restores the selected cell, which links to the fault matrix', async ({ page, open }) => {
     await open(OVERVIEW);
     await cells(page).first().click();
     await eventually(async () => assert.equal(await fragment(page), '#/compare?cell=2pc.F1'));
@@ -65,14 +65,14 @@ suite('the overview of Compare', (test) => {
     await page.getByRole('region', { name: 'Selected cell' }).getByRole('heading', { name: /^2PC under crash-stop/ }).waitFor();
   }, STILL);
 
-  test('plays the run of a cell at once, and leaves the request out of the URL', async ({ page, open }) => {
+  test('the run of a cell plays automatically, and the autoplay parameter is removed from the URL', async ({ page, open }) => {
     await open(OVERVIEW);
     await link(page, 'Watch it happen').click();
     await button(page, 'Pause').waitFor();
     await eventually(async () => assert.match(await fragment(page), /^#\/play\/3pc-split-brain(@\d+)?$/));
   }, MOTION);
 
-  test('fits a phone, and leads to the side-by-side view and back', async ({ page, open }) => {
+  test('the overview fits a phone, and links to the side-by-side view, from which Back returns', async ({ page, open }) => {
     await open('compare.html');
     await map(page, 'Paxos Commit').waitFor();
     assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));

@@ -28,7 +28,7 @@ for (const { commit: release } of releasesWith('client.mjs')) {
   });
 }
 
-nodeTest('every page, exercise and interview question still exists', () => {
+nodeTest('every released page, exercise and interview question still exists', () => {
   const sites = releasesWith('site.json').map((release) => JSON.parse(release.read('site.json')));
   const progress = JSON.parse(read('e5ffda5/coordinator-progress.json'));
   const questions = Object.keys(progress.cards).map((id) => `learn/interview/${id}.html`);
@@ -45,7 +45,7 @@ suite('data saved by 0.1.5', (test) => {
 
   const accepted = (page) => page.getByRole('list', { name: 'Accepted defects' });
 
-  test('links open with their design, script, cell or accepted defect', async ({ page, url }) => {
+  test('links of 0.1.5 open with their design, script, isolation cell or accepted defect', async ({ page, url }) => {
     await page.goto(url + links.design);
     await showsSource(page, sources[DESIGN]);
     await shows(page, 'The run that breaks the rule');
@@ -67,7 +67,7 @@ suite('data saved by 0.1.5', (test) => {
     await page.getByRole('heading', { name: /read skew.*snapshot per shard/ }).waitFor();
   }, STILL);
 
-  test('designs, roles and acceptances open whole', async ({ page, url }) => {
+  test('designs, call roles and accepted defects saved by 0.1.5 are restored completely', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     for (const path of [DESIGN, `${DESIGN}/inbox`]) {
       await page.goto(url + path);
@@ -96,7 +96,7 @@ suite('data saved by 0.1.5', (test) => {
 suite('data saved by 0.1.6', (test) => {
   const { links, attachments, sources, local, session } = JSON.parse(read('d49b9469/site.json'));
 
-  test('links open with their cost settings or cautions', async ({ page, url }) => {
+  test('links of 0.1.6 open with their cost settings or saga cautions', async ({ page, url }) => {
     await page.goto(url + links.cost);
     await becomes(() => page.getByRole('spinbutton', { name: 'ms a hop' }).inputValue(), '2.5');
     const databases = page.getByRole('slider', { name: 'Databases' });
@@ -108,7 +108,7 @@ suite('data saved by 0.1.6', (test) => {
     for (const { message } of attachments.cautions.cautions) await shows(page, message.replaceAll('`', ''));
   }, STILL);
 
-  test('the paste box, the saga and the fast track open whole', async ({ page, url }) => {
+  test('the text of the paste box, the saga and the fast-track choice saved by 0.1.6 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     await page.goto(url + SAGA);
     const box = page.getByPlaceholder(/^Paste JSON/);
@@ -148,7 +148,7 @@ suite('data saved by 0.1.7', (test) => {
   }
 
   // Each owner is also in a `runs.jsonl`, so `saved_data.rs` compares its trace with the released one.
-  test('the run that owns the faults of a comparison keeps its trace', async ({ page, url }) => {
+  test('in a comparison link of 0.1.7, the run that defines the shared faults keeps its trace', async ({ page, url }) => {
     assert.ok(comparisons.length > 0);
     for (const { link, owner } of comparisons) {
       await page.goto('about:blank');
@@ -158,7 +158,7 @@ suite('data saved by 0.1.7', (test) => {
     }
   }, STILL);
 
-  test('the challenges stay hidden, and keep their marks', async ({ page, url }) => {
+  test('challenges that were hidden and solved in 0.1.7 stay hidden and solved', async ({ page, url }) => {
     // The open sequence diagram would take the place of the challenges.
     const entries = Object.entries(local).filter(([key]) => key !== 'coordinator-details');
     await restoreStorage(page, { local: Object.fromEntries(entries), session });
@@ -167,7 +167,7 @@ suite('data saved by 0.1.7', (test) => {
     await showsMarks(page);
   }, STILL);
 
-  test('exported progress brings its marks', async ({ page, url }) => {
+  test('importing a progress file of 0.1.7 restores the solved challenges', async ({ page, url }) => {
     await page.goto(`${url}learn/index.html`);
     await page.getByText('Export, import or reset your progress').click();
     await page.getByLabel('Import a file').setInputFiles(file('progress.json', text('coordinator-progress.json')));
@@ -185,7 +185,7 @@ suite('data saved by 0.1.8', (test) => {
   /** @param {import('playwright-core').Page} page */
   const caveats = (page) => page.getByRole('list', { name: 'Caveats' }).getByRole('listitem');
 
-  test('a comparison keeps the origins of its faults', async ({ page, url }) => {
+  test('a comparison link of 0.1.8 keeps its faults and its `origins` parameter', async ({ page, url }) => {
     const origins = (/** @type {string} */ link) => new URLSearchParams(link.split('?')[1]).get('origins');
     await page.goto(url + links.origins);
     const faults = page.getByRole('list', { name: 'Faults in these runs' }).locator('li:not(.is-rule)');
@@ -197,7 +197,7 @@ suite('data saved by 0.1.8', (test) => {
     assert.equal(origins(page.url()), origins(links.origins));
   }, STILL);
 
-  test('links open with their caveats, or with the number of them', async ({ page, url }) => {
+  test('links of 0.1.8 open with their caveats, or with the number of omitted caveats', async ({ page, url }) => {
     await page.goto(url + links.caveats);
     await verdict(page, /with caveats/);
     await becomes(() => caveats(page).count(), attachments.caveats.caveats.length);
@@ -207,7 +207,7 @@ suite('data saved by 0.1.8', (test) => {
     await verdict(page, /with caveats/);
   }, STILL);
 
-  test('a saved saga keeps its accepted caveat', async ({ page, url }) => {
+  test('a saga saved by 0.1.8 keeps its accepted caveat', async ({ page, url }) => {
     await restoreStorage(page, { local, session: {} });
     await page.goto(url + SAGA);
     await button(page, 'Files').click();
@@ -220,7 +220,7 @@ suite('data saved by 0.1.8', (test) => {
 suite('data saved by 0.1.9', (test) => {
   const { links, local } = JSON.parse(read('6c311567/site.json'));
 
-  test('many runs keep their machines and their random faults', async ({ page, url }) => {
+  test('a "Many runs" link of 0.1.9 keeps its number of machines and its random fault settings', async ({ page, url }) => {
     await page.goto(url + links.manyRuns);
     await page.getByRole('region', { name: 'Many runs' }).getByRole('group', { name: 'Paxos Commit' }).getByText('6 machines').waitFor();
     await becomes(() => page.getByLabel('Partitions').inputValue(), 'Partitions: 50% of runs');
@@ -230,14 +230,14 @@ suite('data saved by 0.1.9', (test) => {
     await becomes(() => page.url(), url + links.manyRuns.replace('?', '?at=2&'));
   }, STILL);
 
-  test('the costs keep their count', async ({ page, url }) => {
+  test('a cost link of 0.1.9 keeps its counting convention', async ({ page, url }) => {
     await page.goto(url + links.outcomeCost);
     await shows(page, /^Counted up to the outcome/);
     await page.getByRole('slider', { name: 'Databases' }).fill('4');
     await becomes(() => page.url(), url + links.outcomeCost.replace('n=3', 'n=4'));
   }, STILL);
 
-  test('a task stays marked as passed', async ({ page, url }) => {
+  test('a task that was marked as passed in 0.1.9 stays marked', async ({ page, url }) => {
     await restoreStorage(page, { local, session: {} });
     await page.goto(`${url}learn/tasks/orchestration.html#implement-it`);
     await button(page, 'Remove the mark').waitFor();
@@ -250,7 +250,7 @@ suite('data saved by 0.1.10', (test) => {
   /** @param {import('playwright-core').Page} page */
   const showsRules = (page) => page.getByRole('tab', { name: 'Rules', selected: true }).waitFor();
 
-  test('links open their twin and its step, and lead back to the run', async ({ page, open }) => {
+  test('links of 0.1.10 open a twin run at the linked step, with a button back to the original run', async ({ page, open }) => {
     for (const [link, state] of [[links.firstTwin, 'Decided to abort'], [links.secondTwin, 'Decided to commit']]) {
       await open(link);
       await process(page, 'C').getByText(state).waitFor();
@@ -263,7 +263,7 @@ suite('data saved by 0.1.10', (test) => {
     await endsAs(page, 'Blocked');
   }, STILL);
 
-  test('a link keeps its changed rule, its fault and the open sheet', async ({ page, open }) => {
+  test('a link of 0.1.10 keeps its changed rule, its fault and the open Rules tab', async ({ page, open }) => {
     await open(links.changedRule);
     await showsRules(page);
     await becomes(() => faultChips(page).count(), 1);
@@ -272,7 +272,7 @@ suite('data saved by 0.1.10', (test) => {
     await cardsShow(page, 'Aborted');
   }, STILL);
 
-  test('the rules stay open', async ({ page, open }) => {
+  test('the Rules tab is selected if storage of 0.1.10 says that it was open', async ({ page, open }) => {
     await restoreStorage(page, { local, session: {} });
     await open('#/play/2pc-commit');
     await showsRules(page);

@@ -1,10 +1,10 @@
-// A store's run leaves the page as SQL.
+// Exporting a run of the key-value store as SQL for PostgreSQL.
 import assert from 'node:assert/strict';
 import { downloadAs, openShare } from './harness/header.mjs';
 import { suite } from './harness/suite.mjs';
 
 suite('copy as SQL', (test) => {
-  test('the conclusion shows the SQL, even without a clipboard', async ({ page, open }) => {
+  test('"Copy as SQL" shows the same SQL as the download, even without a clipboard', async ({ page, open }) => {
     await open('#/play/kv-lost-update@1');
     await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
     await page.keyboard.press('End');
@@ -17,7 +17,7 @@ suite('copy as SQL', (test) => {
     assert.deepEqual(await downloadAs(page, 'SQL for PostgreSQL').then((it) => it.text), shown);
   });
 
-  test('Share says why a level has no SQL', async ({ page, open }) => {
+  test('the Share dialog explains why a run without isolation cannot be exported as SQL', async ({ page, open }) => {
     await open('#/play/kv-no-locks@1');
     await openShare(page);
     await page.getByRole('button', { name: 'SQL for PostgreSQL' }).click();

@@ -15,7 +15,7 @@ const numbers = (page) => counters(page).locator('> li > b').allTextContents();
 const becomes = (actual, expected) => eventually(async () => assert.deepEqual(await actual(), expected));
 
 suite('the Play screen', (test) => {
-  test('counts the costs of a run, and its retries separately', async ({ page, open }) => {
+  test('the counters show the costs of a run, and count retries separately', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     assert.deepEqual(await numbers(page), ['0', '0', '0']);
     await seek(page, await lastStep(page));
@@ -33,7 +33,7 @@ suite('the Play screen', (test) => {
     await counters(page).getByText('6 retries').waitFor();
   }, STILL);
 
-  test('draws a dot for each message as it is sent, or only numbers if a beat is narrow', async ({ page, open }) => {
+  test('the timeline draws a dot for each sent message, or numbers if a beat is too narrow for dots', async ({ page, open }) => {
     const beats = page.locator('.beat-messages');
     const dots = () => beats.locator('i').evaluateAll((all) => all.map((row) => row.offsetWidth / row.offsetHeight));
     await open('#/play/2pc-commit');
@@ -53,7 +53,7 @@ suite('the Play screen', (test) => {
     await eventually(async () => assert.match((await beats.allTextContents()).join(), /^(\d+,)+\d+$/));
   }, STILL);
 
-  test('injects a fault by keyboard, resumes playback and restores the focus', async ({ page, open }) => {
+  test('injecting a fault by keyboard resumes playback and returns the focus to the fault button', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await button(page, 'Play').click();
     await button(page, 'Pause').waitFor();
@@ -82,7 +82,7 @@ suite('the Play screen', (test) => {
     }, options);
   }
 
-  test('moves to the nearest messages if it shows none, and back on Escape', async ({ page, open }) => {
+  test('the Drop menu seeks to the nearest messages if none is in flight, and Escape returns to the earlier step', async ({ page, open }) => {
     for (const [cursor, name, from, to] of [[0, 'VOTE-REQ', 'C', 'p1'], [39, 'ACK', 'p1', 'C']]) {
       await open(`#/play/2pc-commit@${cursor}`);
       await eventually(async () => assert.equal(await step(page), cursor));
@@ -96,7 +96,7 @@ suite('the Play screen', (test) => {
     }
   }, STILL);
 
-  test('changes a card only once its message has arrived', async ({ page, open }) => {
+  test('the card of a process changes its state only after the message animation has arrived', async ({ page, open }) => {
     await open('#/play/2pc-commit@4');
     await button(page, 'Next beat').click();
     await eventually(async () => {
@@ -110,25 +110,25 @@ suite('the Play screen', (test) => {
     await cardsShow(page, 'in doubt');
   }, MOTION);
 
-  test('says that a database starts a commit', async ({ page, open }) => {
+  test('the counters name the database that starts the commit in Paxos Commit', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy');
     await counters(page).getByText('Normally 5 (Inventory starts)').waitFor();
   }, STILL);
 
-  test('says that the costs without faults include a refusal', async ({ page, open }) => {
+  test('the counters say when their fault-free values include a NO vote or a refusal', async ({ page, open }) => {
     for (const [id, label] of [['2pc-abort', /^Normally 10 with a NO, including 2 ACKs$/], ['saga-refused', /^Normally 6 with a refusal$/]]) {
       await open(`#/play/${id}`);
       await counters(page).getByText(label).first().waitFor();
     }
   }, STILL);
 
-  test('says that the receipts of a choreography are not counted', async ({ page, open }) => {
+  test('the explanation of the costs says that the receipts of a choreographed saga are not counted', async ({ page, open }) => {
     await open('#/play/saga-events-completed@11');
     await button(page, 'About costs').click();
     await page.getByText('Receipts are drawn but not counted').waitFor();
   }, STILL);
 
-  test('lets an untouched timeout follow the latency', async ({ page, open }) => {
+  test('the timeout scales with the latency unless the user has edited the timeout', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await showPanel(page, 'Setup');
     await page.locator('#latency-ticks').fill('30');
@@ -141,7 +141,7 @@ suite('the Play screen', (test) => {
     await counters(page).getByText('Normally').first().waitFor({ state: 'detached' });
   }, STILL);
 
-  test('opens its library with featured runs and three recent ones, and keeps the older ones', async ({ page, open }) => {
+  test('the library lists featured runs and three recent runs, and shows older runs on request', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     const stored = ['3pc-commit', '2pc-abort', 'x1', 'x5'].map((id) => `${id} Saved ${id}\n`).join('');
     await page.evaluate((text) => localStorage.setItem('coordinator-runs', text), stored);
@@ -157,7 +157,7 @@ suite('the Play screen', (test) => {
     await page.locator('.library li [title=m21-no-outbox]').waitFor();
   }, STILL);
 
-  test('fits its name, purpose, message count and fault buttons on a phone', async ({ page, open }) => {
+  test('the site name, purpose, message count and fault buttons fit the first screen of a phone', async ({ page, open }) => {
     await open();
     const purpose = page.getByRole('heading', { name: /^One order, three databases/ });
     for (const part of [page.getByRole('heading', { name: 'Coordinator' }), purpose, page.locator('.message-count'), page.locator('.dashboard')]) {
@@ -170,14 +170,14 @@ suite('the Play screen', (test) => {
     await choose(page, await revealFault(page, 'Partition'), 'Heal the network');
   }, PHONE);
 
-  test('names the values of saga options', async ({ page, open }) => {
+  test('the settings show the values of saga options in words', async ({ page, open }) => {
     await open('#/play/checkout-last-item');
     await showPanel(page, 'Setup');
     assert.equal(await page.locator('#pivot :checked').textContent(), 'none');
     assert.equal(await page.locator('#declined :checked').textContent(), 'customer 1');
   });
 
-  test('restores an edited run after a visit to Learn or the Lab', async ({ page, open }) => {
+  test('Play restores an edited run after a visit to Learn or the Lab', async ({ page, open }) => {
     await open('#/play/2pc-commit@6');
     await choose(page, button(page, 'Crash'), 'Crash Payment');
     const before = await told(page);
@@ -191,7 +191,7 @@ suite('the Play screen', (test) => {
     }
   }, STILL);
 
-  test('opens Lab links in the Lab', async ({ page, open, url }) => {
+  test('a Lab link that is pasted or entered in Play opens in the Lab', async ({ page, open, url }) => {
     await open('#/resume');
     await page.waitForURL(/#\/play\/2pc-commit/);
     await page.evaluate((text) => {

@@ -49,7 +49,7 @@ const withholdReports = (page) =>
   });
 
 suite('the check of a design', (test) => {
-  test('plays the run of a caveat, and keeps and shares the text as written', async ({ page, open }) => {
+  test('a caveat shows a run of the weakened design, while a reload and a shared link keep the original source', async ({ page, open }) => {
     const weakened = page.getByText('A run of the weakened design');
     await open('lab.html#/design');
     await setSource(page, OVERSELL);
@@ -70,7 +70,7 @@ suite('the check of a design', (test) => {
     assert.equal(await source(page), OVERSELL);
   }, DEVICES.desktop);
 
-  test('does not look final before its caveats arrive, even if it is stopped', async ({ page, open }) => {
+  test('a design is not shown as passed before the search for caveats has finished, even after Stop', async ({ page, open }) => {
     const next = page.getByRole('link', { name: 'Next bug' });
     const assertUnfinished = async () => assert.deepEqual([await page.locator(GREEN).count(), await next.count()], [0, 0]);
     await withholdReports(page);
@@ -89,7 +89,7 @@ suite('the check of a design', (test) => {
     await next.waitFor();
   }, DEVICES.desktop);
 
-  test('shows its size, and ends its worker on Stop', async ({ page, open }) => {
+  test('the check of a design shows its number of states, and Stop terminates its worker', async ({ page, open }) => {
     await withholdReports(page);
     await page.addInitScript((text) => localStorage.setItem('coordinator-design', text), ENDLESS);
     await open('lab.html#/design');
@@ -101,7 +101,7 @@ suite('the check of a design', (test) => {
     await eventually(async () => assert.equal(page.workers().length, 0));
   }, DEVICES.desktop);
 
-  test('leads from a test and an insert that race to a transaction', async ({ page, open }) => {
+  test('the hint for a design with a check-then-insert race suggests a transaction', async ({ page, open }) => {
     const transaction = page.locator('.design-hint code', { hasText: 'transaction' }).first();
     await open('lab.html#/design/idempotency-key-not-passed-on');
     await page.getByRole('heading', { name: 'A customer was charged twice' }).waitFor();

@@ -35,7 +35,7 @@ function watchModules(page) {
 
 suite('the code for designs', (test) => {
   for (const route of ['#/play/', 'embed.html#/embed/']) {
-    test(`reaches ${route} only with a design`, async ({ page, open }) => {
+    test(`${route} downloads the design compiler only when a design is opened`, async ({ page, open }) => {
       const hasCompiler = watchModules(page);
       await open(`${route}2pc-coordinator-crash@999`);
       await endsAs(page, 'Blocked');
@@ -47,7 +47,7 @@ suite('the code for designs', (test) => {
     });
   }
 
-  test('is loaded for a design in the undo history', async ({ page, open }) => {
+  test('Undo restores a design after a reload, which needs the design compiler', async ({ page, open }) => {
     await open(`#/play/${DESIGN}`);
     await showsDesign(page);
     await page.evaluate(() => { location.hash = '#/play/2pc-coordinator-crash@999'; });
@@ -62,7 +62,7 @@ suite('the code for designs', (test) => {
     });
   });
 
-  test('is part of a run that is saved as one file', async ({ page, open, browserContext, expectProblem }) => {
+  test('a design that is saved as a single HTML file opens offline', async ({ page, open, browserContext, expectProblem }) => {
     expectProblem(/request to another origin: file:/);
     await open(`#/play/${DESIGN}`);
     await openShare(page, 'Embed');
@@ -75,7 +75,7 @@ suite('the code for designs', (test) => {
     await showsDesign(file);
   });
 
-  test('has an error if its download fails', async ({ page, url, expectProblem }) => {
+  test('the page shows an error if the design compiler fails to download', async ({ page, url, expectProblem }) => {
     expectProblem(/split_designs\.wasm|Failed to fetch/);
     await page.route('**/split_designs.wasm', (route) => route.abort());
     await page.goto(`${url}#/play/${DESIGN}`);

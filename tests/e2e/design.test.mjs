@@ -29,7 +29,7 @@ async function share(page) {
 }
 
 suite('a design', (test) => {
-  test('is checked as it is typed, apart from changes to its run', async ({ page, open }) => {
+  test('a design is checked again after each edit of its source, and a change to its run does not alter the verdict', async ({ page, open }) => {
     await open('lab.html');
     await page.getByRole('link', { name: 'Write a design' }).click();
     await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
@@ -55,7 +55,7 @@ suite('a design', (test) => {
     await says(page, 'Line 13');
   }, STILL);
 
-  test('keeps its stored format, and survives patterns, links and files', async ({ page, context, open, url }) => {
+  test('a saved design keeps its storage format, is not overwritten by patterns or links, and can be saved as a file', async ({ page, context, open, url }) => {
     const mine = `${FIX}// Mine\n`;
     await open('lab.html#/design/outbox-dual-write');
     await says(page, 'Broken: Every order ships');
@@ -87,7 +87,7 @@ suite('a design', (test) => {
     await page.getByText('The run that breaks the rule').waitFor();
   }, DEVICES.desktop);
 
-  test('plays the run that breaks its rule', async ({ page, open }) => {
+  test('the counterexample of a design plays automatically', async ({ page, open }) => {
     await open('lab.html#/design/outbox-dual-write');
     // The check starts on a timer without a delay.
     await eventually(async () => {
@@ -99,7 +99,7 @@ suite('a design', (test) => {
     await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
   }, MOTION);
 
-  test('plays on every page in its own words, which stay text', async ({ page, open }) => {
+  test('every page describes the run of a design without protocol terms, and shows markup in its names as plain text', async ({ page, open }) => {
     const markup = '<img src=x onerror=alert(1)>';
     await open('lab.html#/design');
     await setSource(page, BUG.replace(/"(An order was placed but never shipped|place|A|Every order ships)"/g, `"${markup}"`));
@@ -122,14 +122,14 @@ suite('a design', (test) => {
     await says(page, `Broken: ${markup}`);
   }, STILL);
 
-  test('is refused by Compare, which sets its command as code', async ({ page, open }) => {
+  test('Compare rejects a design, and shows the CLI command for it formatted as code', async ({ page, open }) => {
     await open('lab.html#/design/outbox-dual-write');
     await says(page, 'Broken: Every order ships');
     await open(`compare.html#/compare/${(await share(page)).split('#/lab/')[1]}`);
     await page.getByRole('alert').locator('code', { hasText: 'coordinator design check' }).waitFor();
   }, STILL);
 
-  test('marks the crash of a changed run above the line that it prevents', async ({ page, open }) => {
+  test('the editor marks a crash that the user added above the first line that the crash prevents', async ({ page, open }) => {
     await open('lab.html#/design');
     await setSource(page, BUG.replace('saved placed', 'assume no crashes\n  saved placed'));
     await says(page, 'Both rules hold');
@@ -141,7 +141,7 @@ suite('a design', (test) => {
     assert.deepEqual(await markedLines(page, 'banner'), [10]);
   }, STILL);
 
-  test('does not export the run of an earlier text', async ({ page, open }) => {
+  test('the Share dialog does not offer the previous run after an edit makes the design invalid', async ({ page, open }) => {
     await open('lab.html#/design/outbox');
     await says(page, 'Both rules hold');
     await setSource(page, `${BUG}oops`);
@@ -150,7 +150,7 @@ suite('a design', (test) => {
     assert.equal(await page.getByTitle('Open this run in Play').count(), 0);
   }, STILL);
 
-  test('is not replaced while it is too large to back up', async ({ page, open }) => {
+  test('a design that is too large to back up is not replaced by a file or a pattern', async ({ page, open }) => {
     const large = FIX + '// Mine\n'.repeat(9000);
     /** @type {(text: string, notice: RegExp) => Promise<void>} */
     const refuses = async (text, notice) => {
@@ -173,7 +173,7 @@ suite('a design', (test) => {
     assert.equal(await source(page), large);
   }, STILL);
 
-  test('has its own guide in Help', async ({ page, open }) => {
+  test('Help explains the picture of a design without the terms of commit protocols', async ({ page, open }) => {
     await open('lab.html#/design');
     for (const next of ['Play', 'Edit in the Lab']) {
       await page.locator('.design-value').first().waitFor();
@@ -182,7 +182,7 @@ suite('a design', (test) => {
     }
   }, STILL);
 
-  test('scrolls to the cause only if it is out of view', async ({ page, open }) => {
+  test('the editor scrolls to the line that causes a violation only if that line is out of view', async ({ page, open }) => {
     await open('lab.html#/design/outbox-dual-write');
     await page.getByRole('slider', { name: 'Crash map' }).waitFor();
     assert.equal(await page.locator('.cm-scroller').evaluate((it) => it.scrollTop), 0);
@@ -192,7 +192,7 @@ suite('a design', (test) => {
     await page.waitForFunction(() => document.querySelector('.cm-scroller').scrollTop < 50);
   }, { ...STILL, viewport: { width: 1280, height: 660 } });
 
-  test('shows its result beside the run on a phone, and offers the next bug', async ({ page, open }) => {
+  test('on a phone, a design shows its verdict with the run, and links to the next bug after a pass', async ({ page, open }) => {
     await open('lab.html#/design/idempotency-key-not-passed-on');
     await says(page, 'Broken');
     assert.deepEqual(await clipped(page.locator('.design-head .text-bar h2')), []);

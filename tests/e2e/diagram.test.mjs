@@ -44,7 +44,7 @@ function illegible(root) {
 }
 
 suite('the sequence diagram', (test) => {
-  test('fits the whole run, ends each lane with its result, and zooms', async ({ page, open }) => {
+  test('the sequence diagram fits the whole run, ends each lane with the final state of its process, and can be zoomed', async ({ page, open }) => {
     const diagram = await play(page, open);
     const hidden = () => diagram.locator('.st-scroll').evaluate((it) => it.scrollWidth - it.clientWidth);
     await eventually(async () => assert.equal(await hidden(), 0));
@@ -58,7 +58,7 @@ suite('the sequence diagram', (test) => {
     assert.ok(await diagram.getByRole('button', { name: /zoom out/ }).isDisabled());
   }, STILL);
 
-  test('seeks to a clicked event without being drawn again, and selects a message', async ({ page, open }) => {
+  test('a click in the sequence diagram seeks to an event or selects a message, without a redraw', async ({ page, open }) => {
     const diagram = await play(page, open);
     const cursor = () => diagram.locator('.st-cursor').evaluate((it) => it.getBoundingClientRect().left);
     for (const mark of [diagram.locator('.st-mark-crash'), diagram.locator('.st-mark-forced').first()]) {
@@ -76,14 +76,14 @@ suite('the sequence diagram', (test) => {
     assert.ok(await drawn.evaluate((it) => it.isConnected));
   }, STILL);
 
-  test('has legible figures for a crash, a partition, Paxos Commit and a saga', async ({ page, url }) => {
+  test('the SVG diagrams of a crash, a partition, Paxos Commit and a saga have legible labels', async ({ page, url }) => {
     for (const run of ['2pc-coordinator-crash', '3pc-split-brain', 'paxos-commit-leader-crash', 'checkout-last-item']) {
       await page.goto(`${url}learn/figures/${run}.svg`);
       assert.deepEqual(await page.locator('.st').evaluate(illegible), [], run);
     }
   });
 
-  test("has figures that follow the system's theme, unless their URL names one", async ({ page, url }) => {
+  test('an SVG diagram follows the system theme, unless its URL names a theme', async ({ page, url }) => {
     const paper = () => page.locator('.st-paper').evaluate((it) => getComputedStyle(it).fill);
     const [light, dark] = ['rgb(255, 255, 255)', 'rgb(28, 31, 37)'];
     for (const [colorScheme, fragment, expected] of [['light', '', light], ['light', '#dark', dark], ['dark', '#light', light], ['dark', '', dark]]) {
@@ -93,7 +93,7 @@ suite('the sequence diagram', (test) => {
     }
   });
 
-  test('fills the width of a lesson on every screen, and never shrinks', async ({ page, open }) => {
+  test('a diagram in a lesson fills the available width at each screen size, and is never scaled down', async ({ page, open }) => {
     await open(LESSON);
     await live(page);
     const picture = page.locator('.picture').first();

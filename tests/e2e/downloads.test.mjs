@@ -71,7 +71,7 @@ function assertWithin(t, budget, paths) {
 }
 
 describe('a visit', () => {
-  test('to the home page stays within its budget, and needs no worker to crash Checkout', async (t) => {
+  test('a visit to the home page stays within its download budget, and crashing Checkout loads no worker', async (t) => {
     const { page, url, paths, problems } = await visit(t, {}, MOTION);
     await visitIdly(page, url, () => playToEnd(page));
     await settled(page);
@@ -87,7 +87,7 @@ describe('a visit', () => {
     assertWithin(t, IDLE_VISIT_GZIP, idlePaths);
   });
 
-  test('needs no worker for the safeguard of a small run', async (t) => {
+  test('finding the safeguard of a small run loads no worker', async (t) => {
     const { page, url, paths } = await visit(t);
     await page.goto(`${url}#/play/saga-events-outbox@999`);
     await button(outcome(page), 'What if there were no outbox?').waitFor();
@@ -96,7 +96,7 @@ describe('a visit', () => {
 });
 
 describe('the worker', () => {
-  test('of the first search stays within its budget, and is not that of Check my saga', async (t) => {
+  test('the first search stays within its download budget, and does not load the saga worker', async (t) => {
     const { page, url, paths, problems } = await visit(t);
     await page.goto(`${url}#/play/2pc-commit`);
     await tab(page, 'Is it safe?').click();
@@ -107,7 +107,7 @@ describe('the worker', () => {
     assertWithin(t, FIRST_SEARCH_GZIP, paths.filter(isOfWorker));
   });
 
-  test('of Check my saga is all that a check needs, and is kept when an export loads the other', async (t) => {
+  test('Check my saga loads only the saga worker, and does not download it again after an export loads the general worker', async (t) => {
     const { page, url, paths, problems } = await visit(t);
     await page.goto(`${url}lab.html#/saga/parallel`);
     await verdict(page, DEFECTS);
@@ -123,7 +123,7 @@ describe('the worker', () => {
     assert.deepEqual(paths.filter(isModule), [`${BASE}saga_worker_bg.wasm`, `${BASE}worker_bg.wasm`]);
   });
 
-  test('shows its progress on a host that compresses, and is downloaded once for all searches', async (t) => {
+  test('the worker download shows its progress on a host that uses gzip, and happens once for searches and exports', async (t) => {
     const { release, onHalfSent } = heldModule();
     const { page, url, paths, problems } = await visit(t, { gzip: true, onHalfSent });
     await page.goto(`${url}#/check/2pc-coordinator-crash`);
@@ -147,7 +147,7 @@ describe('the worker', () => {
     assert.deepEqual(problems, []);
   });
 
-  test('shows its progress for an export, reports a broken download, and tries again', async (t) => {
+  test('an export shows the progress of the worker download, reports a broken download, and succeeds on a retry', async (t) => {
     const { release, onHalfSent: hold } = heldModule();
     let isBroken = true;
     const onHalfSent = async (path, response) => {
@@ -168,7 +168,7 @@ describe('the worker', () => {
     assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);
   });
 
-  test('starts if the host gives its module another media type', async (t) => {
+  test('the worker starts even if the host serves its WebAssembly module with the wrong media type', async (t) => {
     const { page, url, problems } = await visit(t);
     await page.route('**/*worker_bg.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
     await page.goto(`${url}#/play/2pc-commit`);

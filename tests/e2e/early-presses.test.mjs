@@ -1,4 +1,4 @@
-// What the controls of a page do before its code has arrived, and if that code fails to download.
+// The controls of a page before its WebAssembly code has loaded, and after that code fails to download.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -97,9 +97,9 @@ async function flawsOfPress(context, url, name) {
 
 const releaseSuite = (name, define) => IS_RELEASE && suite(name, define);
 
-releaseSuite('a page without its later code', (test) => {
+releaseSuite('a page whose chunks have not loaded', (test) => {
   for (const region of REGIONS) {
-    test(`has no control in ${region} that ignores a press`, async ({ page, browserContext, url }) => {
+    test(`before the chunks load, each control in ${region} either responds to a press or looks disabled`, async ({ page, browserContext, url }) => {
       await holdBack(page, CHUNKS);
       await openEarly(page, url);
       const controls = (await controlsOf(page)).filter((control) => control.isVisible && control.region === region);
@@ -112,7 +112,7 @@ releaseSuite('a page without its later code', (test) => {
     }, { ...DEVICES.desktop, ...MOTION });
   }
 
-  test('waits for a tapped fault, and applies it before the menus have come', async ({ page, url }) => {
+  test('a crash that is tapped before the chunks load pauses the run, and applies without the chunk of the menus', async ({ page, url }) => {
     const arrive = await holdBack(page, CHUNKS);
     await holdBack(page, /split_later\.wasm$/);
     await openEarly(page, url);
@@ -130,7 +130,7 @@ releaseSuite('a page without its later code', (test) => {
     assert.equal(await page.locator('.notice').count(), 0);
   }, { ...PHONE, ...MOTION });
 
-  test('offers to repeat a failed download, and keeps the press', async ({ page, url, expectProblem }) => {
+  test('a failed chunk download offers a retry, which applies the crash that was tapped meanwhile', async ({ page, url, expectProblem }) => {
     expectProblem(/\.wasm/);
     await page.route(CHUNKS, (route) => route.abort());
     await openEarly(page, url);
@@ -143,7 +143,7 @@ releaseSuite('a page without its later code', (test) => {
     await faultChips(page).getByText('Checkout crashes').waitFor();
   }, { ...PHONE, ...MOTION });
 
-  test('reloads if a deployment has removed its files', async ({ page, url, expectProblem }) => {
+  test('"Try again" reloads the page if a new deployment has removed a chunk', async ({ page, url, expectProblem }) => {
     expectProblem(/\.wasm|WebAssembly/);
     await page.route(/split_later\.wasm$/, (route) => route.fulfill({ status: 404 }), { times: 1 });
     await page.goto(`${url}#/play/2pc-abort@99`);
@@ -154,7 +154,7 @@ releaseSuite('a page without its later code', (test) => {
 
 releaseSuite('a page without its main module', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`says that it is loading on a ${device}, and queues nothing`, async ({ page, url }) => {
+    test(`before its main module loads, the home page shows a loading message and ignores clicks on a ${device}`, async ({ page, url }) => {
       const arrive = await holdBack(page, MAIN);
       await page.goto(url, { waitUntil: 'domcontentloaded' });
       await finishAnimations(page);
@@ -176,7 +176,7 @@ releaseSuite('a page without its main module', (test) => {
     'a lesson': ['learn/tasks/two-phase-commit.html', (page) => page.locator('html[data-live]').waitFor()],
   };
   for (const [name, [path, hasStarted]] of Object.entries(PAGES)) {
-    test(`says that ${name} is loading, and offers to repeat a failed download`, async ({ page, url, expectProblem }) => {
+    test(`${name} shows a loading message, and offers a retry if the main module fails to download`, async ({ page, url, expectProblem }) => {
       expectProblem(MAIN);
       const fail = await holdBack(page, MAIN, (route) => route.abort());
       await page.goto(url + path, { waitUntil: 'domcontentloaded' });

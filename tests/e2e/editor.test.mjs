@@ -17,7 +17,7 @@ async function isInView(page, element) {
 }
 
 suite('the editor', (test) => {
-  test('is loaded only by the Lab, and each language pack only for its language', async ({ page, open }) => {
+  test('only the Lab loads the editor, and a language pack loads only when its language is opened', async ({ page, open }) => {
     const loaded = [];
     page.on('request', (request) => loaded.push(request.url()));
     const scripts = () => loaded.filter((url) => url.includes('/editor/')).length;
@@ -38,7 +38,7 @@ suite('the editor', (test) => {
     ['Python', 'lab.html#/program/python', ['if a:', 'if b:', 'c'], 'if a:\n    if b:\n        c'],
     ['JavaScript', 'lab.html#/program/javascript', ['f([', 'a,', 'b'], 'f([\n  a,\n  b'],
   ]) {
-    test(`indents ${language}`, async ({ page, open }) => {
+    test(`the editor indents ${language} automatically while typing`, async ({ page, open }) => {
       await open(url);
       await page.locator('.editor .is-keyword', { hasText: /^(protocol|import)$/ }).first().waitFor();
       assert.equal(await editor(page).getAttribute('data-language'), url.split('/program/')[1] ?? null);
@@ -50,7 +50,7 @@ suite('the editor', (test) => {
     }, STILL);
   }
 
-  test('completes self and the members that a Python source uses', async ({ page, open }) => {
+  test('the editor completes `self` and the members that a Python source uses', async ({ page, open }) => {
     await open('lab.html#/program/python');
     await page.locator('#program[data-language=python]').waitFor();
     await caretAfter(page, 'def on_start(self) -> None:');
@@ -63,7 +63,7 @@ suite('the editor', (test) => {
     assert.match(await source(page), /None:\n {8}self\.participants\n/);
   }, STILL);
 
-  test('indents and outdents selected lines with Tab', async ({ page, open }) => {
+  test('Tab indents and Shift+Tab outdents the selected lines', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await setSource(page, 'a\n  b');
     await page.keyboard.press('ControlOrMeta+a');
@@ -73,7 +73,7 @@ suite('the editor', (test) => {
     await hasSource(page, 'a\n  b');
   }, STILL);
 
-  test('marks, selects and fixes an error that follows characters of several bytes', async ({ page, open }) => {
+  test('the editor marks, selects and fixes an error at the right position after multi-byte characters', async ({ page, open }) => {
     await open('lab.html#/lab/');
     const original = `// ü€𝄞\n${await source(page)}`;
     await setSource(page, original.replace('goto WAIT', 'goto WAIX'));
@@ -87,7 +87,7 @@ suite('the editor', (test) => {
     assert.match(await source(page), /goto WAIX/);
   }, STILL);
 
-  test('scrolls to the line that the run executes', async ({ page, open }) => {
+  test('the editor scrolls to the line that the run executes', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await editor(page).waitFor();
     await eventually(async () => {
@@ -97,7 +97,7 @@ suite('the editor', (test) => {
     await eventually(async () => assert.ok(await isInView(page, page.locator('.editor .acts'))));
   }, STILL);
 
-  test('keeps the caret in view when an error takes space from the editor', async ({ page, open }) => {
+  test('the editor keeps the caret in view when an error message reduces its height', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await caretAfter(page, 'on start in INITIAL {');
     await page.keyboard.type('\nzz');
@@ -106,7 +106,7 @@ suite('the editor', (test) => {
     assert.ok(await isInView(page, page.locator('.cm-lintRange-error').first()));
   }, { ...STILL, viewport: PHONE.viewport });
 
-  test('finds text that is scrolled out of view', async ({ page, open }) => {
+  test('the search of the editor finds text that is scrolled out of view', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await caretAfter(page, 'lab 1');
     await page.keyboard.press('ControlOrMeta+f');
@@ -115,7 +115,7 @@ suite('the editor', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('does not undo into a shared program, which no key edits', async ({ page, open }) => {
+  test('a shared program is read-only, and Undo in the user’s own program does not bring back the shared text', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await setSource(page, 'mine');
     await open('lab.html#/lab/3pc');
@@ -131,7 +131,7 @@ suite('the editor', (test) => {
     assert.equal(await source(page), 'mine');
   }, STILL);
 
-  test('reports that its script is missing', async ({ page, open, expectProblem }) => {
+  test('the Lab shows an error if the script of the editor fails to load', async ({ page, open, expectProblem }) => {
     expectProblem(/editor\.js/);
     await page.route('**/editor/editor.js', (route) => route.abort());
     await open('lab.html#/lab/');

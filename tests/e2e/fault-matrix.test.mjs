@@ -13,7 +13,7 @@ const details = (page) => page.getByRole('region', { name: 'Selected cell' });
 const hasFocus = (element) => eventually(async () => assert.ok(await element.evaluate((it) => it === document.activeElement)));
 
 suite('the fault matrix', (test) => {
-  test('opens filled with stored results, main protocols first', async ({ page, open }) => {
+  test('the fault matrix opens with precomputed results, and lists the main protocols first', async ({ page, open }) => {
     await open(TABLE);
     await page.getByText(/^These results were computed in advance by the same checker/).waitFor();
     const variants = await page.getByRole('rowheader').locator('code').allTextContents();
@@ -22,7 +22,7 @@ suite('the fault matrix', (test) => {
     assert.equal(await cells(page, /differs from the published|inconclusive/).count(), 0);
   });
 
-  test('a selected cell shows its bounds or its run', async ({ page, open }) => {
+  test('a selected cell shows the bounds of its check, or opens its counterexample in Play', async ({ page, open }) => {
     await open(TABLE);
     await cell(page, '2pc under omission').click();
     await details(page).getByText(/Safety is proved for 3 participants.*Blocking is checked for 2 participants/).waitFor();
@@ -34,7 +34,7 @@ suite('the fault matrix', (test) => {
     await endsAs(page, 'Blocked');
   }, { reducedMotion: 'reduce' });
 
-  test('an exception is marked and explained, and a phone shows it together with its cell', async ({ page, open }) => {
+  test('a cell that was checked with exceptional bounds has an asterisk, and a phone shows the cell with its explanation', async ({ page, open }) => {
     await open(TABLE);
     const marked = cell(page, 'paxos-commit under crash-stop');
     assert.match(await marked.textContent(), /\*$/);

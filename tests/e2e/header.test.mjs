@@ -12,7 +12,7 @@ const NAMES = ['Learn', 'Play', 'Compare', 'Lab'];
 
 suite('the header', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`has the same four entries on every page of a ${device}`, async ({ page, open }) => {
+    test(`the header has the same four navigation entries on every page on a ${device}`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
       for (const name of ['Learn', 'Compare', 'Lab']) {
         await goTo(page, name);
@@ -26,7 +26,7 @@ suite('the header', (test) => {
     }, { ...options, ...STILL });
   }
 
-  test('leads back to Play from Check, whose link can be shared', async ({ page, open }) => {
+  test('the Check page has a link to share, and its header leads back to Play', async ({ page, open }) => {
     await open('#/play/2pc-abort');
     await openCheck(page);
     await button(page, 'Screen: Check').waitFor();
@@ -38,7 +38,7 @@ suite('the header', (test) => {
 });
 
 suite('the footer', (test) => {
-  test('is on every screen except a presentation or an embedded run, and links to the manual resolve', async ({ page, open, url }) => {
+  test('the footer is on every page except presentations and embeds, and all links to the manual resolve', async ({ page, open, url }) => {
     const footer = page.locator('.site-footer');
     const linked = new Set();
     const screens = ['#/play/2pc-commit', '#/check/2pc', 'compare.html', 'lab.html#/saga/step-functions',
@@ -64,7 +64,7 @@ suite('the footer', (test) => {
 });
 
 suite('the Share dialog', (test) => {
-  test('copies the link, and folds the less common formats', async ({ page, open, url }) => {
+  test('the Share dialog copies the link, and lists the less common formats under "More formats"', async ({ page, open, url }) => {
     await open('#/play/2pc-commit@7');
     const dialog = await openShare(page);
     await page.keyboard.press('Enter');
@@ -79,7 +79,7 @@ suite('the Share dialog', (test) => {
     await eventually(async () => assert.equal(await page.evaluate(() => document.activeElement.textContent), 'Share'));
   }, { ...STILL, permissions: ['clipboard-read', 'clipboard-write'] });
 
-  test('makes homework with the title of the run and a preview, and saves the draft', async ({ page, open }) => {
+  test('the Homework tab previews a custom task with the title of the run, and keeps the draft when it is closed', async ({ page, open }) => {
     await open('#/play/2pc-commit@4');
     await showPanel(page, 'Notes');
     await page.getByRole('textbox', { name: 'Title' }).fill('Why it <b>blocks</b>');
@@ -98,7 +98,7 @@ suite('the Share dialog', (test) => {
     await page.getByText('Use one crash.').waitFor();
   }, STILL);
 
-  test('removes a condition of the homework that is pressed again', async ({ page, open }) => {
+  test('pressing a selected goal condition again removes it from the homework', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     const dialog = await openShare(page, 'Homework');
     const condition = button(dialog, 'Inventory is blocked');
@@ -110,7 +110,7 @@ suite('the Share dialog', (test) => {
     }
   }, STILL);
 
-  test('opens released homework that repeats a condition', async ({ page, open }) => {
+  test('a released homework link whose goal repeats a condition still opens', async ({ page, open }) => {
     await open('learn/task.html#1KgSvDgoycGMtY29tbWl0G2Jsb2NrZWQocDEpIGFuZCBibG9ja2VkKHAxKQAARXZlcnlib2R5IHZvdGVzIFlFUw');
     await page.locator('.goal li', { hasText: 'Inventory is blocked' }).first().waitFor();
   }, STILL);

@@ -1,4 +1,4 @@
-// Back undoes the edits of a run or a comparison before it leaves the site, and they share one history entry.
+// The browser's Back button undoes the edits of a run or a comparison before it leaves the site. The edits share one history entry.
 import assert from 'node:assert/strict';
 import { MOTION } from './harness/clock.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -19,7 +19,7 @@ async function edit(page, act) {
 }
 
 suite('Back', (test) => {
-  test('undoes the edits of a first visit, and then leaves', async ({ page, open }) => {
+  test('Back undoes all edits of a first visit, and a second Back leaves the site', async ({ page, open }) => {
     await open();
     await settled(page);
     const before = await entries(page);
@@ -42,7 +42,7 @@ suite('Back', (test) => {
     assert.equal(page.url(), 'about:blank');
   });
 
-  test('has one entry for the edits across moves, a reload and an earlier Back', async ({ page, open }) => {
+  test('all edits of a run share one history entry, even after seeking, a reload or Back', async ({ page, open }) => {
     await open('#/play/2pc-commit@5');
     const before = await entries(page);
     await seek(page, 17);
@@ -66,7 +66,7 @@ suite('Back', (test) => {
     }
   });
 
-  test('returns to each opened run, and to its edits', async ({ page, open }) => {
+  test('Back returns to each run that was opened, in its edited and then its original form', async ({ page, open }) => {
     await open('#/resume');
     await isAt(page, /^#\/play\/2pc-commit/);
     await edit(page, () => crash(stage(page), 'Payment'));
@@ -81,7 +81,7 @@ suite('Back', (test) => {
     }
   });
 
-  test('undoes the edits of a comparison, even while it plays', async ({ page, open }) => {
+  test('Back undoes the edits of a comparison, even during playback', async ({ page, open }) => {
     const restarts = page.getByRole('button', { name: /^Restart / });
     await open('compare.html#/compare/2pc-commit,3pc?at=5');
     const before = await entries(page);
@@ -97,7 +97,7 @@ suite('Back', (test) => {
     assert.equal(await entries(page), before + 1);
   }, MOTION);
 
-  test('undoes the edits of the cost page', async ({ page, open }) => {
+  test('Back undoes the edits of the cost view', async ({ page, open }) => {
     const network = (name) => page.getByRole('radio', { name });
     await open('compare.html#/compare?table=cost&n=5');
     const before = await entries(page);

@@ -88,7 +88,7 @@ describe('hosting', () => {
     }
   });
 
-  test('the download starts on request, and shows its progress on the next page too', async (site) => {
+  test('the offline download starts only on request, and still shows its progress after a navigation', async (site) => {
     await deploy(site.folder, 'v1');
     const [tab, other] = [await site.open(), await site.open('lab.html')];
     for (const page of [tab, other]) await offer(page).waitFor();
@@ -108,7 +108,7 @@ describe('hosting', () => {
   });
 
   for (const missing of ['sw.js', 'lab.html']) {
-    test(`a download that lacks ${missing} is reported, and succeeds when it is tried again`, async ({ folder, open, server }) => {
+    test(`an offline download that fails on ${missing} is reported, and succeeds on a retry`, async ({ folder, open, server }) => {
       await deploy(folder, 'v1');
       await rm(join(folder, missing));
       const tab = await open();
@@ -124,7 +124,7 @@ describe('hosting', () => {
     });
   }
 
-  test('installing the app starts the download', async ({ folder, open }) => {
+  test('installing the app starts the offline download', async ({ folder, open }) => {
     await deploy(folder, 'v1');
     const tab = await open();
     await offer(tab).waitFor();
@@ -132,14 +132,14 @@ describe('hosting', () => {
     await isReady(tab);
   });
 
-  test('opening the installed app starts the download', async ({ folder, open, context }) => {
+  test('opening the installed app starts the offline download', async ({ folder, open, context }) => {
     await deploy(folder, 'v1');
     // Playwright cannot emulate a display mode.
     await context.addInitScript(() => { window.matchMedia = (query) => ({ matches: query === '(display-mode: standalone)' }); });
     await isReady(await open());
   });
 
-  test('a host that has turned offline use off is not reported as saved', async ({ folder, open }) => {
+  test('the site is not reported as saved offline if the host has retired the service worker', async ({ folder, open }) => {
     await deploy(folder, 'v1');
     await retire(folder);
     const tab = await open();
@@ -147,7 +147,7 @@ describe('hosting', () => {
     await button(tab, 'Not saved offline. Try again').waitFor();
   });
 
-  test('both spellings of a URL open on a host that redirects, online and offline', async ({ install, server }) => {
+  test('URLs with and without .html open on a host that redirects between them, online and offline', async ({ install, server }) => {
     const tab = await install('v1');
     const pages = {
       lab: ['lab.html', 'lab', 'lab.html?from=mail#text', 'lab?from=mail#text'],
@@ -205,7 +205,7 @@ describe('hosting', () => {
     }, host);
   }
 
-  test('only versions in use stay cached, across updates and a rollback', async ({ install, open, folder }) => {
+  test('only the site versions that open tabs use stay cached, across updates and a rollback', async ({ install, open, folder }) => {
     const [oldest, tab] = [await install('v1'), await open('lab.html')];
     for (const versions of [['v2'], ['v1'], ['v3', 'v4', 'v5']]) {
       for (const version of versions) {
@@ -256,7 +256,7 @@ describe('hosting', () => {
     });
   }
 
-  test('a rewritten or stale file is not copied to the next version', async ({ install, folder }) => {
+  test('a cached file that the host has altered is downloaded again for the next version', async ({ install, folder }) => {
     const tab = await install('v1', { replaced: { 'unchanged.txt': 'rewritten' } });
     assert.equal(await textOf(tab, 'unchanged.txt'), 'rewritten');
     await deploy(folder, 'v2');
@@ -265,7 +265,7 @@ describe('hosting', () => {
     assert.equal(await textOf(tab, 'unchanged.txt'), 'the same in every version');
   });
 
-  test('a Learn page installs nothing, but offers a version that is installed later', async (site) => {
+  test('a Learn page registers no service worker, but offers to reload once another tab installs a new version', async (site) => {
     await deploy(site.folder, 'v1');
     const tab = await site.open('learn/task.html');
     await assertVersion(tab, 'v1');
@@ -295,7 +295,7 @@ describe('hosting', () => {
 
   // One sibling's name starts with the other's.
   for (const [name, path, otherPath] of [['parent', '', 'preview/'], ['nested', 'preview/', ''], ['sibling', 'b/', 'beta/']]) {
-    test(`installing, updating and retiring a ${name} deployment leaves the other alone`, async (site) => {
+    test(`installing, updating and retiring a ${name} deployment does not affect a second deployment on the same origin`, async (site) => {
       const other = await site.install('other', { path: otherPath });
       const tab = await site.install('v1', { path });
       assert.deepEqual(await cachedVersions(tab), ['other', 'v1']);
@@ -315,7 +315,7 @@ describe('hosting', () => {
   }
 
   for (const name of ['parent', 'nested']) {
-    test(`a legacy ${name} deployment coexists with a current one`, async ({ install }) => {
+    test(`a ${name} deployment with the legacy service worker and a current deployment keep each other’s caches`, async ({ install }) => {
       // The parent comes last, because a worker deletes caches when it is installed.
       await install('nested', { path: 'preview/', legacy: name === 'nested' });
       const tab = await install('parent', { legacy: name === 'parent' });
@@ -324,7 +324,7 @@ describe('hosting', () => {
     });
   }
 
-  test('tabs of the legacy worker survive the upgrade, and their Reload buttons work', async (site) => {
+  test('tabs of the legacy service worker keep working after an upgrade, and their Reload buttons load the new version', async (site) => {
     const first = await site.install('v1', { legacy: true });
     await first.reload();
     const second = await site.open('#/play/opened');

@@ -1,4 +1,4 @@
-// Input lands where it was aimed: the wheel and a swipe scroll the page, and a press outside a menu only closes it.
+// Pointer input: the wheel and a swipe scroll the page, a press outside a menu only closes it, and fault buttons use the selection.
 import assert from 'node:assert/strict';
 import { DEVICES, SIZES } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
@@ -40,7 +40,7 @@ const chipsAre = (page, pattern) => eventually(async () => assert.match((await f
 
 suite('the page', (test) => {
   for (const device of ['laptop', 'phone']) {
-    test(`scrolls over a lesson's picture on a ${device}`, async ({ page, open }) => {
+    test(`the page scrolls when a scroll gesture starts on a lesson's picture on a ${device}`, async ({ page, open }) => {
       await open('learn/tasks/coordinator-failure.html#break-1');
       const picture = block(page, 'break-1').locator('.stage-slot');
       await picture.evaluate((slot) => slot.scrollIntoView({ block: 'center', behavior: 'instant' }));
@@ -51,7 +51,7 @@ suite('the page', (test) => {
     }, SIZES[device]);
   }
 
-  test('keeps scrolling to itself only in menus, dialogs and its own frame', async ({ page, open }) => {
+  test('no element of the main content except menus and dialogs stops a scroll from reaching the page', async ({ page, open }) => {
     const traps = () => [...document.querySelectorAll('main *:not(dialog, [popover])')]
       .filter((element) => getComputedStyle(element).overscrollBehaviorY !== 'auto')
       .map((element) => element.className);
@@ -73,7 +73,7 @@ suite('the page', (test) => {
 
 for (const [name, device] of Object.entries(DEVICES)) {
   suite(`on a ${name}`, (test) => {
-    test('a press outside a menu only closes it', async ({ page, open }) => {
+    test('a press outside a menu closes the menu without activating the control under the pointer', async ({ page, open }) => {
       await open('#/play/2pc-commit@19');
       const power = button(stage(page), 'Crash Checkout');
       const menus = page.locator('[role=menu], :popover-open');
@@ -120,7 +120,7 @@ for (const [name, device] of Object.entries(DEVICES)) {
 }
 
 suite('a fault button', (test) => {
-  test('asks for a message if the selected one cannot have its fault', async ({ page, open }) => {
+  test('a fault button asks for a message if its fault cannot apply to the selected message', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     await message(page, 'COMMIT', 'C', 'p2').click();
     await faultButton(page, 'Drop').click();
@@ -131,7 +131,7 @@ suite('a fault button', (test) => {
     await page.getByRole('menu', { name: 'Drop a message' }).waitFor();
   });
 
-  test('of a comparison acts on the selected message', async ({ page, open }) => {
+  test('a fault button of a comparison acts on the selected message', async ({ page, open }) => {
     // In a lower window, the messages of a pane share one label.
     await page.setViewportSize(DEVICES.desktop.viewport);
     await open('compare.html#/compare/2pc-commit,3pc');

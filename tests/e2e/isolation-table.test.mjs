@@ -21,7 +21,7 @@ async function assertTable(page, expected) {
 }
 
 suite('isolation levels and their anomalies', (test) => {
-  test('the table is computed for one shard and for two, and a cell opens its run', async ({ page, open }) => {
+  test('the table of isolation levels is computed for one shard and for two, and a cell opens its run', async ({ page, open }) => {
     await open('compare.html#/compare');
     await link(page, 'Isolation').click();
     await assertTable(page, 'xxxx .xxx ...x ...x ....');
@@ -36,7 +36,7 @@ suite('isolation levels and their anomalies', (test) => {
     await heading(page, 'Is read skew prevented at the level “snapshot per shard”? No.').waitFor();
   }, STILL);
 
-  test('read committed is never called safe, and each allowed anomaly can be searched for', async ({ page, open }) => {
+  test('Check says that read committed is not safe, and offers a search for each anomaly that it allows', async ({ page, open }) => {
     await open('#/check/kv-lost-update');
     await page.getByRole('button', { name: /^Is it safe\?/ }).click();
     await heading(page, 'No. Read committed allows lost updates, read skew and write skew.').waitFor();

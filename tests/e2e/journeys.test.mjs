@@ -62,7 +62,7 @@ async function startOverAt(page, cursor) {
 }
 
 suite('a journey', (test) => {
-  test('through Play counts the messages, breaks the run with each fault button, and shares it', async ({ page, open }) => {
+  test('Play counts the messages, injects a fault with each fault button, and restores the run from a shared link', async ({ page, open }) => {
     await open();
     await countersShow(page, ['0', '0', '0']);
     const faultFree = () => counters(page).locator('li > small').allTextContents();
@@ -110,7 +110,7 @@ suite('a journey', (test) => {
     await stage(page).getByRole('button', { name: /^Message YES from Payment.*(2 times|1 more)$/ }).waitFor();
   });
 
-  test('through Check finds a crash that blocks, and opens its run', async ({ page, open }) => {
+  test('Check finds a crash that blocks 2PC, and opens that run in Play', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     await startSearch(page);
     await page.getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
@@ -120,7 +120,7 @@ suite('a journey', (test) => {
     await runsTo(page, 'Blocked');
   });
 
-  test('through Compare shows the crash maps, and one crash in three protocols', async ({ page, open }) => {
+  test('Compare shows the crash maps, and the outcomes of the same crash in three protocols', async ({ page, open }) => {
     await open('compare.html');
     for (const text of ['24 of 39', 'none of 54', 'none of 43']) await page.getByText(`Blocks at ${text} moments`).waitFor();
 
@@ -129,7 +129,7 @@ suite('a journey', (test) => {
     await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   });
 
-  test('through a store loses an update, which a higher isolation level prevents', async ({ page, open }) => {
+  test('a store loses an update at read committed, but not at snapshot isolation', async ({ page, open }) => {
     await open('#/play/kv-lost-update@999');
     await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
 
@@ -143,7 +143,7 @@ suite('a journey', (test) => {
 
 // The first part that `cargo xtask serve` builds has only the pages above.
 if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
-  test('through the Lab passes a protocol, and finds the bug in an edit', async ({ page, open }) => {
+  test('the Lab passes a correct protocol, and finds a violation after a forced write is made lazy', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await button(check(page), 'Check').click();
     await check(page).getByText(/^No property can be violated/).waitFor();
@@ -155,7 +155,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await endsAs(page, 'Went wrong');
   });
 
-  test('through a design finds a broken rule, which the pattern repairs', async ({ page, open }) => {
+  test('the Lab finds a broken rule in a dual-write design, and passes the outbox design', async ({ page, open }) => {
     const says = (text) => page.locator('.design-verdict', { hasText: text }).waitFor({ state: 'attached' });
     await open('lab.html#/design/outbox-dual-write');
     await says('Broken: Every order ships');
@@ -165,7 +165,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await says('Both rules hold');
   });
 
-  test('through Check my saga imports a definition of each format, and fixes a defect', async ({ page, open }) => {
+  test('Check my saga imports a definition in each format, and applies the fix for a defect', async ({ page, open }) => {
     await open(SAGA);
     await pick(page, file('trip.asl.json', template('step-functions.asl.json')));
     await verdict(page, DEFECTS);
@@ -182,7 +182,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await cards(page).getByText(/Withdraw stays applied: the refusal of Deposit is ignored/).waitFor();
   });
 
-  test('through a pasted TypeScript function finds a call that stays applied', async ({ page, open }) => {
+  test('Check my saga finds a call that is never compensated in a pasted TypeScript function', async ({ page, open }) => {
     await open(SAGA);
     await page.getByLabel(/^Paste a Step Functions/).fill(PASTED['checkout.ts']);
     await button(page, 'Check').click();
@@ -194,7 +194,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await calls(page).getByLabel(/^payments\.refund/).first().waitFor();
   });
 
-  test('through Learn grades a prediction, and the manual offers the sources if the site has them', async ({ page, open }) => {
+  test('Learn grades a prediction, and the manual links to the source archive if the site has the archive', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html#predict-1');
     const exercise = block(page, 'predict-1');
     await exercise.getByRole('textbox').fill('12');
@@ -212,7 +212,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     }
   });
 
-  test('through an embedded run steps to its end', async ({ page, open }) => {
+  test('an embedded run can be stepped to its end', async ({ page, open }) => {
     await open('embed.html#/embed/2pc-abort');
     await showSteps(page);
     await button(page, 'Next step').click();

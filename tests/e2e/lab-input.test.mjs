@@ -16,7 +16,7 @@ const FUNCTION = `async function checkout(order) {
 const fenced = (text) => `\`\`\`\n${text}\n\`\`\``;
 
 suite('input in the wrong place or form', (test) => {
-  test('a design that is pasted into the Lab replaces nothing, and opens as a design', async ({ page, open }) => {
+  test('a design that is pasted into the protocol editor does not replace the source, and can be opened as a design', async ({ page, open }) => {
     await open('lab.html#/lab/');
     const mine = `${await source(page)}// Mine.\n`;
     await setSource(page, mine);
@@ -42,7 +42,7 @@ suite('input in the wrong place or form', (test) => {
     await showsSource(page, mine);
   }, STILL);
 
-  test('Play hands a design to its editor, and Check my saga checks fenced code', async ({ page, open }) => {
+  test('Play offers to open an imported design in the Lab, and Check my saga accepts code in a Markdown fence', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await importRun(page, 'one.design', DESIGN);
     await problem(page).getByText(/this is a service design/).waitFor();
@@ -55,7 +55,7 @@ suite('input in the wrong place or form', (test) => {
     await failures(page).getByRole('row', { name: /cards\.charge/ }).first().waitFor();
   }, STILL);
 
-  test('the editors name the lines outside a fence that they ignore', async ({ page, open }) => {
+  test('the editors report the pasted lines that they ignore outside a Markdown fence', async ({ page, open }) => {
     const notice = page.getByRole('alert').filter({ hasText: 'outside the Markdown fence' });
     await open('lab.html#/design/inbox-marks-first');
     await select(page, 0, (await source(page)).length);
@@ -71,7 +71,7 @@ suite('input in the wrong place or form', (test) => {
     await notice.getByText(/ignored line 6, which/).waitFor();
   }, STILL);
 
-  test('Compare and an embed lead from the run of a Lab program to the Lab', async ({ page, open }) => {
+  test('Compare and an embed reject the run of a Lab program, and link to the Lab', async ({ page, open }) => {
     await open('lab.html#/lab/');
     const [, code] = (await sharedLink(page, /opens this program/)).split('#/lab/');
     for (const url of [`compare.html#/compare/${code},2pc`, `embed.html#/embed/${code}`]) {

@@ -20,7 +20,7 @@ async function openStage(page, open, number) {
 }
 
 suite('work in the Lab', (test) => {
-  test('each stage restores its solution, even after Next, a template or a shared link', async ({ page, open }) => {
+  test('each Lab stage restores its solution after the user continues, opens a template or copies a shared program', async ({ page, open }) => {
     const answer = await readFile(new URL('../../learn/course/stages/votes-counted.lab', import.meta.url), 'utf8');
     for (const number of [1, 2]) {
       await openStage(page, open, number);
@@ -44,7 +44,7 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /solution 2$/);
   }, STILL);
 
-  test('a template chosen in a stage backs up the program outside the stages', async ({ page, open }) => {
+  test('choosing a template in a Lab stage backs up the user’s own program', async ({ page, open }) => {
     await open('lab.html#/lab/');
     await setSource(page, 'my work');
     await openStage(page, open, 1);
@@ -54,7 +54,7 @@ suite('work in the Lab', (test) => {
     assert.match(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions')), /"my work"/);
   }, STILL);
 
-  test('the source and stage saved by an earlier release become a solution', async ({ page, open }) => {
+  test('a source and a stage saved by an earlier release are migrated to the solution of that stage', async ({ page, open }) => {
     await page.addInitScript(() => {
       if (localStorage.length === 0) Object.assign(localStorage, { 'coordinator-lab': 'old work', 'coordinator-lab-stage': 'collect-votes' });
     });
@@ -63,7 +63,7 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /^old work$/);
   }, STILL);
 
-  test('the program of an earlier release is not overwritten while it cannot be copied', async ({ page, open }) => {
+  test('a program saved by an earlier release is not overwritten if full storage prevents its migration', async ({ page, open }) => {
     await page.addInitScript(() => {
       localStorage.setItem('coordinator-lab', 'my work');
       Storage.prototype.setItem = function (key, value) {
@@ -83,7 +83,7 @@ suite('work in the Lab', (test) => {
     await hasSource(page, /^unsaved$/);
   }, STILL);
 
-  test('a stage opens at the line to edit, with only its own warnings', async ({ page, open }) => {
+  test('a Lab stage opens at the line to edit, and hides warnings that belong to later stages', async ({ page, open }) => {
     await openStage(page, open, 1);
     await eventually(async () => {
       const line = await page.locator('.editor .to-edit').boundingBox();

@@ -1,4 +1,4 @@
-// The supervision of a process of tests.
+// Tests `harness/lane.mjs`, which supervises a lane: one process that runs several test files.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe } from 'node:test';
@@ -31,16 +31,16 @@ async function runStalling(t, script) {
 }
 
 describe('a lane', () => {
-  test('passes or fails as its process does', async () => {
+  test('a lane passes or fails according to the exit status of its test process', async () => {
     assert.deepEqual(await run('', PATIENCE_MS), { hasPassed: true, starts: 1 });
     assert.deepEqual(await run('process.exitCode = 1', PATIENCE_MS), { hasPassed: false, starts: 1 });
   });
 
-  test('fails at its first stall', async (t) => {
+  test('a lane whose test process stalls fails, and is not restarted', async (t) => {
     assert.deepEqual(await runStalling(t, 'stall()'), { hasPassed: false, starts: 1 });
   });
 
-  test('names a test that hangs', () => {
+  test('a test that hangs fails with a timeout that names the test', () => {
     const script = `import { test } from '${new URL('harness/test.mjs', import.meta.url)}';
       test('endless', (t) => new Promise(() => {
         const timer = setInterval(() => {}, 1000);

@@ -21,7 +21,7 @@ async function setParticipants(page, count) {
 }
 
 suite('a check with any number of faults', (test) => {
-  test('hides the settings that it overrides, and is kept in the URL', async ({ page, open }) => {
+  test('the option "Any number of faults" hides the settings that it overrides, and is kept in the URL', async ({ page, open }) => {
     await open('#/check/2pc?losses=2&symmetry&skip=1');
     await field(page, UNBOUNDED).press('Space');
     await eventually(async () => assert.match(await fragment(page), /goal=safety.*unbounded/));
@@ -37,14 +37,14 @@ suite('a check with any number of faults', (test) => {
     assert.equal(await field(page, 'Lost messages').inputValue(), '2');
   });
 
-  test('finds one counterexample, and does not offer another', async ({ page, open }) => {
+  test('a check with any number of faults finds a counterexample, and does not offer "Find another"', async ({ page, open }) => {
     await open('#/check/m1-yes-before-force?unbounded');
     await startSearch(page);
     await answer(page).getByRole('list', { name: 'Faults' }).waitFor();
     assert.equal(await button(page, 'Find another').count(), 0);
   });
 
-  test('is available in the Lab', async ({ page, open }) => {
+  test('the Lab can check a protocol with any number of faults', async ({ page, open }) => {
     await open('lab.html#/lab/2pc');
     const panel = page.getByRole('region', { name: 'Check' });
     await panel.getByText('More faults').click();
@@ -56,7 +56,7 @@ suite('a check with any number of faults', (test) => {
 });
 
 suite('the smaller cases of a large check', (test) => {
-  test('appear while it runs, stay when it is stopped, and never look like a pass', async ({ page, open }) => {
+  test('results for smaller cases appear during a large check, remain after Stop, and are not shown as a pass', async ({ page, open }) => {
     await open('#/check/paxos-commit-happy?recoveries=1&goal=safety');
     await startSearch(page);
     const first = cases(page).getByText(/^2 participants, ballots per leader: 1\. No safety property can be violated/);
@@ -71,7 +71,7 @@ suite('the smaller cases of a large check', (test) => {
     await assertAccessible(page);
   });
 
-  test('are listed in the Lab until the settings change', async ({ page, open }) => {
+  test('the Lab lists the results for smaller cases until the settings change', async ({ page, open }) => {
     await open('lab.html#/lab/2pc');
     const panel = page.getByRole('region', { name: 'Check' });
     await field(page, 'Lost messages').selectOption('2');
@@ -83,7 +83,7 @@ suite('the smaller cases of a large check', (test) => {
     await cases(page).waitFor({ state: 'detached' });
   });
 
-  test('link to the run that they found', async ({ page, open }) => {
+  test('the result for a smaller case links to its counterexample', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&cuts=1&goal=safety');
     await setParticipants(page, 7);
     await startSearch(page);

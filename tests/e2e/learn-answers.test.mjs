@@ -1,4 +1,4 @@
-// The pages that answer in one click: comparisons, common mistakes and interview questions.
+// Learn's pages of short answers: comparisons, common mistakes and interview questions.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
@@ -13,7 +13,7 @@ const COMPARISONS = 'learn/reference/comparison.html';
 const fits = (page) => page.evaluate(() => document.documentElement.scrollWidth <= innerWidth);
 
 suite('a comparison', (test) => {
-  test('expands by keyboard, on a phone and without a script', async ({ page, url }) => {
+  test('each comparison expands by keyboard and fits a phone, without JavaScript', async ({ page, url }) => {
     await page.goto(url + COMPARISONS);
     assert.equal(await page.locator('table:visible').count(), 0);
     for (const comparison of await page.locator('.comparison').all()) {
@@ -25,7 +25,7 @@ suite('a comparison', (test) => {
     assert.ok(await fits(page));
   }, { ...PHONE, javaScriptEnabled: false });
 
-  test('opens from a link, and leads to its runs side by side', async ({ page, open }) => {
+  test('a link to a comparison expands it, and the comparison links to its runs side by side', async ({ page, open }) => {
     await open(`${COMPARISONS}#two-phases-or-three`);
     await page.getByRole('rowheader', { name: 'The network splits' }).waitFor();
     await assertAccessible(page);
@@ -33,7 +33,7 @@ suite('a comparison', (test) => {
     await page.waitForURL(/compare\.html#\/compare\/2pc-coordinator-crash/);
   }, LAPTOP);
 
-  test('of 2PC and a saga has the figures that its run of one whole order shows', async ({ page, open }) => {
+  test('the comparison of 2PC and a saga quotes the same lock durations and message counts as its linked runs', async ({ page, open }) => {
     await open(`${COMPARISONS}#two-phase-commit-or-a-saga`);
     const row = (name) => page.locator('.comparison[open]').getByRole('row', { name });
     const [ticks] = await row(/^The longest lock.*Equally long/).locator('.number').allTextContents();
@@ -47,7 +47,7 @@ suite('a comparison', (test) => {
     assert.deepEqual(await shown('Messages'), messages);
   }, LAPTOP);
 
-  test('folds the table of all variants, whose cells open the fault matrix', async ({ page, open }) => {
+  test('a link expands the safety table of all variants, whose cells open the fault matrix', async ({ page, open }) => {
     await open(`${COMPARISONS}#is-it-safe`);
     const cells = page.getByRole('row', { name: /^3PC, elected/ }).getByRole('link');
     await cells.first().waitFor();
@@ -78,7 +78,7 @@ const hangingIndents = (lines) => lines.flatMap((line) => {
 });
 
 suite('a common mistake', (test) => {
-  test('opens from its title with the cause and both versions of the code on one screen', async ({ page, open }) => {
+  test('the page of a mistake shows the root cause and the wrong and right code on the first screen', async ({ page, open }) => {
     await open('learn/reference/common-mistakes.html');
     await link(page, 'A customer is charged twice').click();
     await page.getByRole('heading', { name: 'Root cause' }).waitFor();
@@ -88,7 +88,7 @@ suite('a common mistake', (test) => {
     await assertAccessible(page);
   }, LAPTOP);
 
-  test('wraps its code on a phone with a hanging indent, and copies it unchanged', async ({ page, context, open }) => {
+  test('the code of a mistake wraps with a hanging indent on a phone, and is copied unchanged', async ({ page, context, open }) => {
     await context.grantPermissions(['clipboard-read', 'clipboard-write']);
     for (const name of ['m18-unknown-not-undone', 'checkout-no-lock']) {
       await open(`learn/mistakes/${name}.html`);
@@ -112,7 +112,7 @@ suite('a common mistake', (test) => {
     }
   }, PHONE);
 
-  test('shows the harm in the picture, and the sequence diagram on request', async ({ page, open }) => {
+  test('the page of a mistake shows the double charge in the network view, and the sequence diagram on request', async ({ page, open }) => {
     await open('learn/mistakes/m14-refunded-twice.html#run-1');
     const figure = page.locator('#run-1');
     await figure.locator('.node', { hasText: 'Charged twice' }).waitFor();
@@ -126,7 +126,7 @@ suite('a common mistake', (test) => {
 suite('an interview question', (test) => {
   const question = (page) => page.locator('.question', { hasText: 'How does an outbox prevent that?' });
 
-  test('reveals its short answer in place, by keyboard and without a script', async ({ page, url }) => {
+  test('an interview question expands to its short answer by keyboard, without JavaScript', async ({ page, url }) => {
     await page.goto(`${url}learn/interview/index.html`);
     const answer = question(page).getByText(/^Usually the service crashed/);
     assert.ok(await answer.isHidden());
@@ -138,7 +138,7 @@ suite('an interview question', (test) => {
     await page.getByRole('group', { name: 'Sequence diagram' }).first().waitFor();
   }, { ...PHONE, javaScriptEnabled: false });
 
-  test('among the first nine also reveals its answer in one click, and repeats no id', async ({ page, url }) => {
+  test('the nine questions of the 30-minute path expand to the same answers as in the full list, without duplicate ids', async ({ page, url }) => {
     await page.goto(`${url}learn/interview/index.html`);
     const folds = await page.getByRole('region', { name: 'Prepare in 30 minutes' }).locator('details').all();
     assert.equal(folds.length, 9);
@@ -155,7 +155,7 @@ suite('an interview question', (test) => {
     await page.locator('#answer').waitFor();
   }, { ...PHONE, javaScriptEnabled: false });
 
-  test('opens from a link, and its page switches between two runs', async ({ page, open }) => {
+  test('a link expands an interview question, and the page of its full answer switches between two runs', async ({ page, open }) => {
     await open('learn/interview/index.html#lost-event');
     await link(question(page), 'Full answer').click();
     const figure = page.locator('#run-1');
@@ -167,7 +167,7 @@ suite('an interview question', (test) => {
     await assertAccessible(page);
   }, PHONE);
 
-  test('returns in the drill three cards after a miss', async ({ page, open }) => {
+  test('the interview drill repeats a missed question after three other cards', async ({ page, open }) => {
     await open('learn/interview/index.html');
     const drill = page.getByRole('region', { name: 'Drill' });
     await button(drill, 'Ask me a question').click();

@@ -59,7 +59,7 @@ async function assertFits(exercise) {
 }
 
 suite('a Break it exercise', (test) => {
-  test('has a solution in this file', () => {
+  test('this file has a solution for every Break it exercise of the lessons', () => {
     const written = readdirSync(LESSONS).filter((file) => file.endsWith('.md')).flatMap((file) => {
       const blocks = readFileSync(new URL(file, LESSONS), 'utf8').match(/^```break/gm) ?? [];
       return blocks.map((_, index) => `${file.replace('.md', '')}#break-${index + 1}`);
@@ -69,7 +69,7 @@ suite('a Break it exercise', (test) => {
 
   for (const [size, options] of Object.entries({ phone: PHONE, laptop: LAPTOP })) {
     for (const [name, moves] of Object.entries(SOLUTIONS)) {
-      test(`fails with a hint, and is then solved, on one ${size} screen in ${name}`, async ({ page, open }) => {
+      test(`the exercise ${name} offers a hint after a failed attempt, can be solved, and fits a ${size} screen`, async ({ page, open }) => {
         const [lesson, id] = name.split('#');
         await open(`learn/tasks/${lesson}.html#${id}`);
         const exercise = block(page, id);
@@ -88,7 +88,7 @@ suite('a Break it exercise', (test) => {
     }
   }
 
-  test('has a heading before it is live, and names its goals in words', async ({ page, open }) => {
+  test('an exercise has its heading before it becomes interactive, and states its goals in words instead of formulas', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html#break-1');
     const distant = block(page, 'prove-1');
     await distant.getByRole('heading', { level: 3, name: /^Exercise \d+: Prove it$/ }).waitFor();
@@ -102,7 +102,7 @@ suite('a Break it exercise', (test) => {
     assert.doesNotMatch(goals, /blocked\(|met/);
   }, LAPTOP);
 
-  test('does not explain a miss in a hunt', async ({ page, open }) => {
+  test('a failed attempt in a bug hunt does not reveal the name of the mistake', async ({ page, open }) => {
     await open('learn/challenges/hunt-two-phase-commit.html#hunt-1');
     const exercise = block(page, 'hunt-1');
     await skip(exercise);
@@ -111,7 +111,7 @@ suite('a Break it exercise', (test) => {
     assert.ok(await exercise.locator('.now-words').isVisible());
   }, PHONE);
 
-  test('keeps the advice of a hint, but not its description of an earlier run', async ({ page, open }) => {
+  test('"Start again" keeps the general hints, and removes the hint about the previous attempt', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html#break-1');
     const exercise = block(page, 'break-1');
     const hints = exercise.locator('.hints-live li');
@@ -124,7 +124,7 @@ suite('a Break it exercise', (test) => {
     assert.deepEqual(await hints.allTextContents(), advice);
   }, LAPTOP);
 
-  test('charges twice in the ungraded player of idempotency', async ({ page, open }) => {
+  test('dropping a reply in the ungraded player of the idempotency lesson charges the customer twice', async ({ page, open }) => {
     await open('learn/tasks/idempotency.html');
     const figure = block(page, 'run-1');
 

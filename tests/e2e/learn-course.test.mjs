@@ -21,7 +21,7 @@ async function guess(page, number) {
 }
 
 suite('the course', (test) => {
-  test('leads from the introduction and the home page to the first task', async ({ page, url }) => {
+  test('the introduction and the course page link to the first task, without JavaScript', async ({ page, url }) => {
     await page.goto(`${url}learn/reference/start-here.html`);
     await page.getByRole('link', { name: /^Next/ }).click();
     await onTask(page, 1);
@@ -30,7 +30,7 @@ suite('the course', (test) => {
     await onTask(page, 1);
   }, { javaScriptEnabled: false });
 
-  test('leads from task 5 through the isolation levels, whose figures show values without JavaScript', async ({ page, url }) => {
+  test('Next leads from task 5 to the isolation lesson and task 6, and the figures show values without JavaScript', async ({ page, url }) => {
     const next = page.getByRole('region', { name: 'Next step' }).getByRole('link', { name: /^Next/ });
     await page.goto(`${url}learn/tasks/transactional-store.html`);
     await next.click();
@@ -40,7 +40,7 @@ suite('the course', (test) => {
     await onTask(page, 6);
   }, { javaScriptEnabled: false });
 
-  test('marks a wrong answer for a retry, and merges the answers of two tabs', async ({ page, open, context }) => {
+  test('the progress bar counts a wrong answer as "to retry", and merges the answers of two tabs', async ({ page, open, context }) => {
     await open(TASK);
     const other = await context.newPage();
     await other.goto(page.url());
@@ -63,7 +63,7 @@ suite('the course', (test) => {
     await rail(other).getByText(/^2 of \d+ done$/).waitFor();
   }, { ...PHONE, ...STILL });
 
-  test('restores an answer without a warning, and without answering the next question', async ({ page, open }) => {
+  test('a reload restores a solved prediction without a warning, and without revealing the next answer', async ({ page, open }) => {
     await open(TASK);
     await guess(page, '12');
     await rail(page).getByText(/^1 of \d+ done$/).waitFor();
@@ -79,7 +79,7 @@ suite('the course', (test) => {
     await page.locator('.cost-table').waitFor();
   }, STILL);
 
-  test('counts progress that was saved without answers', async ({ page, open }) => {
+  test('progress that was saved without the answers still counts towards the course', async ({ page, open }) => {
     await open(TASK);
     const solved = (await exercises(page)).map((id) => `tasks/two-phase-commit#${id}`);
     await page.evaluate((text) => localStorage.setItem('coordinator-learn', text), JSON.stringify({ version: 1, solved }));
@@ -89,7 +89,7 @@ suite('the course', (test) => {
     await page.getByText('1 of 15 tasks done').waitFor();
   }, STILL);
 
-  test('restores an unfinished run, which can be started again', async ({ page, open }) => {
+  test('a reload restores the unfinished run of an exercise, and "Start again" clears its faults', async ({ page, open }) => {
     await open(`${TASK}#break-1`);
     const exercise = block(page, 'break-1');
     const faults = exercise.getByRole('group', { name: 'Inject a fault' });
@@ -105,7 +105,7 @@ suite('the course', (test) => {
     await crashed.waitFor({ state: 'detached' });
   }, STILL);
 
-  test('opens with a live figure, which pauses when another player starts', async ({ page, open }) => {
+  test('the first figure of a lesson plays automatically, and pauses when another player starts', async ({ page, open }) => {
     await open('learn/tasks/three-phase-commit.html');
     const [first, second] = [block(page, 'run-1'), block(page, 'break-1')];
     assert.ok((await first.locator('.player').boundingBox()).y < 500);
@@ -121,7 +121,7 @@ suite('the course', (test) => {
     await button(second, 'Pause').waitFor();
   }, { ...PHONE, ...MOTION });
 
-  test('opens the starter of a programming task in the Lab, and marks the task once it has passed', async ({ page, url }) => {
+  test('a lesson opens its starter code in the Lab, and marks the task as done once the code has passed', async ({ page, url }) => {
     await page.goto(url + TASK);
     await live(page);
     await rail(page).getByRole('link', { name: 'Implement it, not done' }).click();
@@ -145,7 +145,7 @@ suite('the course', (test) => {
 });
 
 suite('the task builder', (test) => {
-  test('names the run, removes its faults, and keeps a draft for each tab', async ({ page, open, context }) => {
+  test('the task builder names the starting run, can remove its faults, and keeps a separate draft in each tab', async ({ page, open, context }) => {
     await open('learn/task-builder.html#1_wvuhQEKAgABBAA');
     assert.equal(await page.getByLabel('Starting run').inputValue(), '2pc-coordinator-crash');
     await page.getByLabel('Title').fill('Block <p1>');

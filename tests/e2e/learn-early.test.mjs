@@ -1,4 +1,4 @@
-// What a learner does in an exercise before the application has loaded.
+// Input to an exercise before the application has loaded.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { PHONE } from './harness/layout.mjs';
@@ -29,7 +29,7 @@ async function openEarly(page, url, id) {
 }
 
 suite('an exercise that is not ready', (test) => {
-  test('grades a choice that was made with the mouse', async ({ page, url }) => {
+  test('a choice that is submitted with the mouse before the application loads is graded after it loads', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-4');
     await exercise.getByText(/^Payment waits/).click();
     await button(exercise, CHECK).click();
@@ -41,7 +41,7 @@ suite('an exercise that is not ready', (test) => {
     await exercise.getByText('Not quite.').waitFor();
   });
 
-  test('searches for a prediction that was tapped', async ({ page, url }) => {
+  test('a proof answer that is tapped before the application loads is checked after it loads', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'prove-1');
     await exercise.getByRole('radio', { name: /^Yes/ }).tap();
     await button(exercise, CHECK).tap();
@@ -50,7 +50,7 @@ suite('an exercise that is not ready', (test) => {
     await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
   }, { hasTouch: true, viewport: PHONE.viewport });
 
-  test('grades a number that was entered, although the learner has scrolled on', async ({ page, url }) => {
+  test('a number that is submitted before the application loads is graded even if the learner has scrolled away', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');
     await exercise.getByRole('textbox').pressSequentially('12');
     await page.keyboard.press('Enter');
@@ -60,7 +60,7 @@ suite('an exercise that is not ready', (test) => {
     await eventually(async () => assert.deepEqual((await record(page))?.solved, ['tasks/two-phase-commit#predict-1']));
   });
 
-  test('keeps half a number and the focus, and grades nothing yet', async ({ page, url }) => {
+  test('a partly typed number and the focus are kept when the application loads, and nothing is graded', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');
     await exercise.getByRole('textbox').pressSequentially('1');
 
@@ -71,7 +71,7 @@ suite('an exercise that is not ready', (test) => {
     await exercise.getByText('Correct: 12.').waitFor();
   });
 
-  test('does not count an empty answer as a second miss', async ({ page, url }) => {
+  test('an empty answer that is submitted before the application loads does not count as a second wrong answer', async ({ page, url }) => {
     const first = await openEarly(page, url, 'predict-1');
     await first.exercise.getByRole('textbox').fill('2');
     await page.keyboard.press('Enter');
@@ -87,7 +87,7 @@ suite('an exercise that is not ready', (test) => {
   });
 
   for (const device of ['mouse', 'keyboard']) {
-    test(`completes a press of the ${device} during which the application loads`, async ({ page, url }) => {
+    test(`a ${device} press submits the answer even if the application loads between the press and the release`, async ({ page, url }) => {
       const { exercise, load } = await openEarly(page, url, 'fix-1');
       await exercise.getByRole('radio').first().check();
       await button(exercise, CHECK).hover();
@@ -101,7 +101,7 @@ suite('an exercise that is not ready', (test) => {
     });
   }
 
-  test('keeps an answer open that the learner is reading', async ({ page, url }) => {
+  test('an answer that was revealed before the application loads stays open', async ({ page, url }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');
     await exercise.getByText('Show the answer', { exact: true }).click();
 

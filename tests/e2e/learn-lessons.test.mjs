@@ -13,7 +13,7 @@ const TASK_1 = 'learn/tasks/two-phase-commit.html';
 const TASK_2 = 'learn/tasks/coordinator-failure.html';
 
 suite('a lesson', (test) => {
-  test('shows the harm, highlighted code and a crash map without JavaScript', async ({ page, url }) => {
+  test('a lesson shows the failed order, highlighted code and a crash map without JavaScript', async ({ page, url }) => {
     await page.goto(url + TASK_1);
     assert.deepEqual(await page.locator('.order li b:visible').allTextContents(), ['Stock reserved', '$30 charged', 'Never shipped']);
     const harm = await page.getByText('Never shipped', { exact: true }).first().boundingBox();
@@ -22,7 +22,7 @@ suite('a lesson', (test) => {
     assert.deepEqual(await page.locator('.crash-maps .map-bar a').allTextContents(), ['Aborts', 'Blocks', 'Commits']);
   }, { javaScriptEnabled: false });
 
-  test('plays three plain COMMITs in the page, and stops at the scene that the reader selects', async ({ page, open }) => {
+  test('the animation of three uncoordinated COMMITs can be replayed, and stops at the scene that the reader selects', async ({ page, open }) => {
     await open(TASK_1);
     const states = () => page.locator('.order li b:visible').allTextContents();
     const statesAt = async (time) => {
@@ -46,7 +46,7 @@ suite('a lesson', (test) => {
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   }, { ...MOTION, viewport: PHONE.viewport });
 
-  test('has legible code and maps in the dark theme, and a segment opens its run', async ({ page, open }) => {
+  test('a lesson passes the accessibility check in the dark theme, and a segment of a crash map opens its run', async ({ page, open }) => {
     await open(TASK_2);
     await assertAccessible(page);
     await link(page, 'Goes wrong').first().click();
@@ -55,7 +55,7 @@ suite('a lesson', (test) => {
 });
 
 suite('a lesson on a phone', (test) => {
-  test('opens with the harm of a split outcome, and wraps its code', async ({ page, url }) => {
+  test('on a phone, a lesson opens with an order that is half committed, and wraps its code', async ({ page, url }) => {
     await page.goto(url + TASK_2);
     assert.deepEqual(await page.locator('.order li span').allTextContents(), ['Inventory committed', 'Payment aborted']);
     await page.goto(`${url}learn/tasks/paxos-commit.html`);
@@ -66,7 +66,7 @@ suite('a lesson on a phone', (test) => {
 });
 
 suite('an exercise', (test) => {
-  test('grades a proof only after the search, and reports with the names of the lesson', async ({ page, open }) => {
+  test('a proof exercise is graded only after the search, and its report uses display names instead of short names', async ({ page, open }) => {
     await open(`${TASK_1}#prove-1`);
     const exercise = block(page, 'prove-1');
     await exercise.getByRole('radio', { name: /^No/ }).check();
@@ -82,7 +82,7 @@ suite('an exercise', (test) => {
     assert.doesNotMatch(report, /\b(C|p\d)\b/);
   }, STILL);
 
-  test('does not rewind, offers Restart, and offers its solution after two tries', async ({ page, open }) => {
+  test('an exercise disables faults at the end of its run, offers Restart after a crash, and offers a solution after two tries', async ({ page, open }) => {
     await open(`${TASK_2}#break-1`);
     const exercise = block(page, 'break-1');
     await button(exercise, 'Skip to end').click();
@@ -99,7 +99,7 @@ suite('an exercise', (test) => {
     await exercise.getByText('You reached the goal.').waitFor();
   }, STILL);
 
-  test('says why a choice fails, and shows a broken run before its fixes', async ({ page, open }) => {
+  test('an exercise explains a wrong choice, and a fix exercise shows the broken run above its choices', async ({ page, open }) => {
     await open(`${TASK_1}#predict-4`);
     const exercise = block(page, 'predict-4');
     await exercise.getByRole('radio', { name: /^Payment waits/ }).check();
@@ -115,7 +115,7 @@ suite('an exercise', (test) => {
     assert.equal(await fix.locator('.conclusion').count(), 0, 'the conclusion would name the fix');
   }, STILL);
 
-  test('opens from its link although its section is folded', async ({ page, open }) => {
+  test('a link to an exercise expands the collapsed section that contains it', async ({ page, open }) => {
     await open('learn/tasks/paxos-commit.html#break-2');
     await button(block(page, 'break-2'), 'Crash').waitFor();
     assert.ok(await block(page, 'prove-1').isHidden());
@@ -123,7 +123,7 @@ suite('an exercise', (test) => {
     await button(block(page, 'prove-1'), 'Try it by hand').waitFor();
   }, STILL);
 
-  test('hides its answer until a second try, and folds without moving the text', async ({ page, open }) => {
+  test('a prediction hides its answer until the second wrong try, and collapses when solved without moving the text', async ({ page, open }) => {
     await open(`${TASK_1}#predict-1`);
     const exercise = block(page, 'predict-1');
     const guess = async (number) => {
@@ -154,10 +154,10 @@ suite('an exercise', (test) => {
   }, STILL);
 });
 
-suite('a fair exercise', (test) => {
+suite('an exercise that must not reveal its answer', (test) => {
   const EVENTS = 'learn/tasks/choreography.html';
 
-  test('hides the fix, grades only on request, and replays in its one player', async ({ page, open }) => {
+  test('a fix exercise hides the correct fix, grades only on request, and replays the chosen fix in the same player', async ({ page, open }) => {
     await open(`${EVENTS}#fix-1`);
     const exercise = block(page, 'fix-1');
     await exercise.locator('.now-words').waitFor();
@@ -187,7 +187,7 @@ suite('a fair exercise', (test) => {
     await exercise.getByText('This run misses the goal.').waitFor();
   }, STILL);
 
-  test('saves a choice by its place in the block, not in the list', async ({ page, open }) => {
+  test('a choice is saved by its index in the lesson source, not by its displayed position', async ({ page, open }) => {
     await open(`${TASK_2}#fix-1`);
     const exercise = block(page, 'fix-1');
     await exercise.getByRole('radio').first().check();
@@ -196,7 +196,7 @@ suite('a fair exercise', (test) => {
     assert.equal((await record(page)).answers['tasks/coordinator-failure#fix-1'].value, '3');
   }, STILL);
 
-  test('links to nothing that answers it without JavaScript', async ({ page, url }) => {
+  test('without JavaScript, an exercise contains no link that would reveal its answer', async ({ page, url }) => {
     for (const [name, id] of [[EVENTS, 'fix-1'], [EVENTS, 'prove-1'], ['learn/challenges/hunt-sagas.html', 'hunt-1']]) {
       await page.goto(url + name);
       await block(page, id).getByText('Show the answer').waitFor();
@@ -204,7 +204,7 @@ suite('a fair exercise', (test) => {
     }
   }, { javaScriptEnabled: false });
 
-  test('folds the figure below a prediction, except in print', async ({ page, url }) => {
+  test('a figure that reveals the answer to a prediction is collapsed, except in print', async ({ page, url }) => {
     await page.goto(`${url}learn/tasks/saga.html`);
     const fold = page.locator('.spoiler').first();
     const caption = fold.getByText('Checkout runs the three steps in order.');
@@ -216,7 +216,7 @@ suite('a fair exercise', (test) => {
     await caption.waitFor();
   }, { javaScriptEnabled: false });
 
-  test('states a claim that its page has given away', async ({ page, open }) => {
+  test('a proof exercise whose answer the page has revealed offers a search instead of a choice', async ({ page, open }) => {
     await open('learn/mistakes/m21-no-outbox.html#prove-1');
     const exercise = block(page, 'prove-1');
     await button(exercise, 'Search every schedule').click();
@@ -225,7 +225,7 @@ suite('a fair exercise', (test) => {
     assert.deepEqual((await record(page)).solved, ['mistakes/m21-no-outbox#prove-1']);
   }, STILL);
 
-  test('numbers a delayed read after the write that it sees', async ({ page, open }) => {
+  test('the store view numbers a delayed read after the write whose value it returns', async ({ page, open }) => {
     await open('learn/tasks/transactional-store.html#fix-1');
     const number = async (words) =>
       Number(await block(page, 'fix-1').locator('.store-entry', { hasText: words }).locator('.store-prefix').textContent());

@@ -1,4 +1,4 @@
-// The course page, the Lab's opening choice, and code that counts towards the course.
+// The course page, the Lab's start page, and code that counts towards the course.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { assertAccessible } from './harness/axe.mjs';
@@ -12,7 +12,7 @@ import { suite } from './harness/suite.mjs';
 const stops = (page, state = '') => page.locator(`.course a${state} .path-number`).allTextContents();
 
 suite('the path through the course', (test) => {
-  test('shows fifteen tasks, and links to every other page only once', async ({ page, open }) => {
+  test('the course page lists fifteen tasks, and has no duplicate or broken links', async ({ page, open }) => {
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();
     assert.equal((await stops(page)).join(' '), '1 2 3 4 5 + 6 7 8 9 10 11 12 13 14 15');
@@ -26,7 +26,7 @@ suite('the path through the course', (test) => {
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   }, PHONE);
 
-  test('has its five sections and both paths on the first screen of a laptop', async ({ page, open }) => {
+  test('the course page shows its five sections and both learning paths on the first screen of a laptop', async ({ page, open }) => {
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();
     const sections = page.locator('.course-sections').getByRole('heading', { level: 2 });
@@ -45,7 +45,7 @@ suite('the path through the course', (test) => {
     await page.getByRole('heading', { level: 1, name: 'Explain two-phase commit' }).waitFor();
   }, { viewport: { width: 1280, height: 720 } });
 
-  test('passed code is acknowledged, leads to the recap, and counts', async ({ page, open }) => {
+  test('a passing solution completes its task, links to the recap, and counts on the course page', async ({ page, open }) => {
     await open('lab.html');
     await link(page, 'Task 1 in JavaScript').click();
     await page.getByText(/^Write the coordinator of two-phase commit/).waitFor();
@@ -66,7 +66,7 @@ suite('the path through the course', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('earlier passes count, also in another browser that opens the progress link', async ({ page, open, context, browserContext }) => {
+  test('tasks that were passed earlier count as done, also in another browser that opens the progress link', async ({ page, open, context, browserContext }) => {
     await context.grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.addInitScript(() => {
       localStorage.setItem('coordinator-learn', '{"version":1,"solved":["stages/collect-votes#write-1"]}');
@@ -82,7 +82,7 @@ suite('the path through the course', (test) => {
     await other.getByText('2 of 15 tasks done').waitFor();
   });
 
-  test('a pass in a terminal can be marked and unmarked, and earlier progress stays', async ({ page, open }) => {
+  test('a task can be marked and unmarked as passed by hand, without losing earlier progress', async ({ page, open }) => {
     const earlier = '{"version":1,"solved":["tasks/saga#break-2"]}';
     const lesson = 'learn/tasks/two-phase-commit.html#implement-it';
     await open(lesson);
@@ -98,7 +98,7 @@ suite('the path through the course', (test) => {
     assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-learn')), earlier);
   }, STILL);
 
-  test('the Lab language is a third language of a task', async ({ page, open }) => {
+  test('a task can be solved in the Lab language, and its language can be switched', async ({ page, open }) => {
     await open('learn/tasks/two-phase-commit.html#implement-it');
     await link(page, 'Write it in the Lab language').click();
     await page.getByRole('heading', { name: 'Task 1: Collect votes' }).waitFor();
@@ -113,7 +113,7 @@ suite('the path through the course', (test) => {
     await page.getByText('1 of 15 tasks done').waitFor();
   }, STILL);
 
-  test('the Lab opens with a choice, and saved work is one click away', async ({ page, open }) => {
+  test('the Lab first asks what to write, and later reopens the latest work and links to other saved work', async ({ page, open }) => {
     await open('lab.html');
     await page.getByRole('heading', { name: 'What do you want to write?' }).waitFor();
     await assertAccessible(page);

@@ -10,7 +10,7 @@ import { suite } from './harness/suite.mjs';
 const PAGE = 'learn/reference/production.html';
 
 suite('the lesson on production systems', (test) => {
-  test('shows the message delays of each template', async ({ page, url }) => {
+  test('the lesson on production systems shows the message delays of each protocol template', async ({ page, url }) => {
     await page.goto(`${url}${PAGE}`);
     const delays = (name) => page.getByRole('row', { name }).getByRole('link').allTextContents();
     assert.deepEqual(await delays(/until Checkout knows the outcome/), ['2', '4', '2']);
@@ -18,7 +18,7 @@ suite('the lesson on production systems', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('opens a planted bug that the checker finds, and replays its run after a fix', async ({ page, url }) => {
+  test('the checker finds the bug that is planted in Percolator, and the run reports a timer that an edit removes', async ({ page, url }) => {
     await page.goto(`${url}${PAGE}`);
     await page.getByRole('link', { name: 'Percolator, with a bug' }).click();
     await button(page, 'Edit a copy').click();

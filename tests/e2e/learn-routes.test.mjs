@@ -22,7 +22,7 @@ const pass = (page, tasks) =>
   }, tasks);
 
 suite('a path', (test) => {
-  test('leads through the interview questions, and survives Back, a reload and sharing', async ({ page, url, browserContext }) => {
+  test('the interview path leads through its nine questions, and keeps its position after Back, a reload and sharing', async ({ page, url, browserContext }) => {
     await page.goto(`${url}learn/interview/index.html`);
     const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
     const questions = await overview.locator('summary').allTextContents();
@@ -51,7 +51,7 @@ suite('a path', (test) => {
     await title(page, 'Interview prep');
   }, NO_SCRIPT);
 
-  test('leads along the fast track to its end, and can be left', async ({ page, url }) => {
+  test('Next leads through the six parts of the fast track, and "Leave the path" returns to the full course', async ({ page, url }) => {
     await page.goto(`${url}learn/fast-track/two-phase-commit.html`);
     for (const [index, number] of [1, 2, 4, 10, 11, 14].entries()) {
       if (index > 0) await follow(page, /^Next/);
@@ -66,7 +66,7 @@ suite('a path', (test) => {
     await title(page, /^12\. /);
   }, NO_SCRIPT);
 
-  test('shares the progress of its tasks, and is the one that Continue follows once it is chosen', async ({ page, open }) => {
+  test('the fast track shares its progress with the full course, and Continue follows the fast track until it is left', async ({ page, open }) => {
     await open('learn/fast-track/two-phase-commit.html#predict-1');
     await block(page, 'predict-1').getByRole('textbox').fill('12');
     await page.keyboard.press('Enter');
@@ -88,7 +88,7 @@ suite('a path', (test) => {
     await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
   });
 
-  test('is kept by Continue, before the first answer and on the way to an optional task', async ({ page, open }) => {
+  test('Continue keeps the fast track chosen before the first answer, and when it resumes a task outside the track', async ({ page, open }) => {
     const resume = (number) => page.getByRole('link', { name: new RegExp(`^Continue: ${number}\\.`) }).click();
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();
@@ -104,7 +104,7 @@ suite('a path', (test) => {
     assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-learn-path')), 'fast-track');
   });
 
-  test('is the whole course, unless the progress has skipped along the fast track', async ({ page, open }) => {
+  test('Continue follows the full course, unless the passed tasks skip ahead as the fast track does', async ({ page, open }) => {
     await open('learn/index.html');
     await pass(page, [1, 2]);
     await page.reload();
@@ -117,11 +117,11 @@ suite('a path', (test) => {
   });
 });
 
-suite('a review', (test) => {
+suite('a review exercise', (test) => {
   const TASK = 'tasks/two-or-three-phases';
   const ids = (names) => names.map((name) => `${TASK}#${name}`);
 
-  test('is folded, opens from its anchor, and saves an answer that progress does not count', async ({ page, open }) => {
+  test('a review exercise is collapsed, opens from its anchor, and saves its answer without counting towards the task', async ({ page, open }) => {
     await open(`learn/${TASK}.html#predict-1`);
     await block(page, 'predict-1').getByRole('textbox').fill('12');
     await page.keyboard.press('Enter');
@@ -135,7 +135,7 @@ suite('a review', (test) => {
     await assertAccessible(page);
   });
 
-  test('neither replaces a required exercise nor keeps a task open', async ({ page, open }) => {
+  test('review exercises neither replace required exercises nor are needed to complete a task', async ({ page, open }) => {
     await open('learn/index.html');
     await save(page, ids(['break-1', 'predict-1', 'predict-2', 'predict-3', 'predict-4']));
     for (const list of ['learn/tasks/index.html', 'learn/index.html']) {
@@ -152,7 +152,7 @@ suite('a review', (test) => {
 });
 
 suite('the lesson on isolation levels', (test) => {
-  test('follows task 5 on the map, with progress of its own', async ({ page, open }) => {
+  test('the isolation lesson follows task 5 on the course page, and has progress that is separate from the tasks', async ({ page, open }) => {
     await open('learn/index.html');
     await pass(page, [1, 2, 3, 4, 5]);
     await save(page, ['reference/isolation-levels#predict-1']);
@@ -173,7 +173,7 @@ suite('the lesson on isolation levels', (test) => {
 });
 
 suite('the catalogue', (test) => {
-  test('lets a learner fix a double charge by choosing, and then shows the code', async ({ page, open }) => {
+  test('the catalogue of mistakes links to an exercise that fixes a double charge, and then to the corrected code', async ({ page, open }) => {
     await open('learn/reference/common-mistakes.html');
     await link(page.locator('.symptom', { hasText: 'A customer is charged twice' }), 'Fix it').click();
     const exercise = page.locator('#fix-1');
@@ -188,7 +188,7 @@ suite('the catalogue', (test) => {
     await page.locator('.code-fix ins', { hasText: 'ON CONFLICT DO NOTHING' }).waitFor();
   });
 
-  test('leads from a symptom to its run, its exercise and its explanation', async ({ page, open }) => {
+  test('a symptom in the catalogue of mistakes links to its run, its exercise and its explanation', async ({ page, open }) => {
     await open('learn/reference/service-patterns.html#the-last-seat-is-sold-twice');
     await title(page, 'Common mistakes');
     await page.getByText('A buyer pays for a seat that is no longer held.').waitFor();

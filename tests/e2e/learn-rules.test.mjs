@@ -1,4 +1,4 @@
-// The rule sheets in Learn: in a lesson, in the search, on the page of a mistake, and in a hunt.
+// The rule sheets in Learn: in a lesson, in the search, on the page of a mistake, and in a bug hunt.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { PHONE } from './harness/layout.mjs';
@@ -15,7 +15,7 @@ const suspect = (hunt, letter) => hunt.getByRole('radio', { name: `Implementatio
 const sheet = (hunt) => hunt.locator('.sheet-text:visible');
 
 suite('Learn: rule sheets', (test) => {
-  test('a lesson folds the rare lines, and fits a phone', async ({ page, open }) => {
+  test('the rule sheet of a lesson collapses its rarely used rules, and fits a phone', async ({ page, open }) => {
     await open(LESSON);
     const rules = page.locator('.lesson-rules');
     const rare = rules.getByText('A READ vote');
@@ -27,7 +27,7 @@ suite('Learn: rule sheets', (test) => {
     assert.ok(await rules.evaluate((figure) => figure.scrollWidth <= figure.clientWidth));
   }, PHONE);
 
-  test('the search leads to a sheet, and the sheet to the Rules tab', async ({ page, open }) => {
+  test('the search finds a rule sheet, which links to the Rules tab in Play', async ({ page, open }) => {
     await open('learn/search.html');
     await page.getByRole('searchbox', { name: 'Ask a question' }).fill('2PC algorithm');
     const first = page.locator('.found a').first();
@@ -39,7 +39,7 @@ suite('Learn: rule sheets', (test) => {
     await page.getByRole('tab', { name: 'Rules', selected: true }).waitFor();
   }, LAPTOP);
 
-  test('the page of a mistake has one wrong and one right rule, even beside a conclusion', async ({ page, open }) => {
+  test('the page of a mistake shows the wrong and the right rule once, and its conclusion does not repeat them', async ({ page, open }) => {
     await open('learn/mistakes/m2-commit-before-force.html#run-1');
     const figure = block(page, 'run-1');
     await button(figure, 'Skip to end').click();
@@ -50,7 +50,7 @@ suite('Learn: rule sheets', (test) => {
     assert.deepEqual(await page.locator('.rule-fix dd').allTextContents(), ['Send COMMIT, then log “commit” and its recipients →\u00a0Committed', 'Log “commit” and its recipients, then send COMMIT →\u00a0Committed']);
   }, LAPTOP);
 
-  test('a hunt shows the sheet of the chosen suspect, without marks or menus', async ({ page, open }) => {
+  test('a bug hunt shows the rule sheet of the chosen implementation, without controls or marks that reveal the bug', async ({ page, open }) => {
     await open(HUNT);
     const hunt = block(page, 'hunt-1');
     for (const letter of 'ABCDE') {
@@ -63,7 +63,7 @@ suite('Learn: rule sheets', (test) => {
     await assertAccessible(page);
   }, LAPTOP);
 
-  test('a hunt names no violation before it is played', async ({ page, open }) => {
+  test('a bug hunt hides the later beats and events of a run until the run is played', async ({ page, open }) => {
     await open('learn/challenges/hunt-sagas.html#hunt-1');
     const hunt = block(page, 'hunt-1');
     await suspect(hunt, 'D').check();

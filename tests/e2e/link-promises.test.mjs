@@ -1,4 +1,4 @@
-// A link does what its words say.
+// A link labelled "Watch" plays its run automatically, and the link to Play returns to the user's run.
 import assert from 'node:assert/strict';
 import { MOTION } from './harness/clock.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -8,7 +8,7 @@ import { suite } from './harness/suite.mjs';
 const MISTAKES = 'learn/reference/common-mistakes.html';
 
 suite('a link that says Watch', (test) => {
-  test('plays its run, under the title of its symptom', async ({ page, open }) => {
+  test('a Watch link in Learn plays its run automatically, with the symptom as the title', async ({ page, open }) => {
     for (const [path, least] of [['learn/tasks/two-phase-commit.html', 1], [MISTAKES, 50]]) {
       await open(path);
       const addresses = await page.locator('a[href*="#/play/"]', { hasText: /^Watch/ }).evaluateAll((links) => links.map(({ href }) => href));
@@ -21,20 +21,20 @@ suite('a link that says Watch', (test) => {
     await page.getByRole('heading', { name: 'A customer is charged twice' }).waitFor();
   }, MOTION);
 
-  test('plays its run if it is pasted into a tab that has Play open', async ({ page, open }) => {
+  test('an autoplay link also plays in a tab that already has Play open', async ({ page, open }) => {
     await open('#/play/2pc-abort@3');
     await button(page, 'Crash map').waitFor();
     await open('#/play/m4-aborts-alone?autoplay');
     await button(page, 'Pause').waitFor();
   }, MOTION);
 
-  test('plays one of many runs in Compare', async ({ page, open }) => {
+  test('the link to a failed run of a batch simulation in Compare has the autoplay parameter', async ({ page, open }) => {
     await open('compare.html#/compare/3pc-split-brain,2pc?at=0');
     await button(page, 'Simulate 1,000 runs of each').click();
     assert.match(await link(page, 'Watch one go wrong').first().getAttribute('href'), /#\/play\/.*\?autoplay$/);
   });
 
-  test('plays a broken rule of a task', async ({ page, open }) => {
+  test('"Watch it happen" plays the counterexample of a programming task', async ({ page, open }) => {
     await open('lab.html#/program/task/1/javascript');
     await button(page, 'Check my solution').click();
     await eventually(async () => {
@@ -45,7 +45,7 @@ suite('a link that says Watch', (test) => {
     await button(page, 'Pause').waitFor();
   }, MOTION);
 
-  test('only opens its run under reduced motion', async ({ page, open }) => {
+  test('with reduced motion, a Watch link opens its run without playing it', async ({ page, open }) => {
     await open(MISTAKES);
     await link(page, 'Watch it').first().click();
     await button(page, 'Play').waitFor();
@@ -54,7 +54,7 @@ suite('a link that says Watch', (test) => {
 });
 
 suite('the link to Play', (test) => {
-  test('returns from every page of Compare to the run of the user', async ({ page, open }) => {
+  test('the link to Play returns from every view of Compare to the user’s last run', async ({ page, open }) => {
     await open('#/play/3pc-split-brain@62');
     await button(page, 'Crash map').waitFor();
     const own = await fragment(page);

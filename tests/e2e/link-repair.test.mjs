@@ -13,7 +13,7 @@ const { links } = JSON.parse(readFileSync(new URL('../compatibility/d49b9469/sit
 const quoted = (/** @type {string} */ link) => `<https://example.org/${link}>.`.replace(/.{1,72}/g, '> $&\r\n');
 
 suite('a link from chat or mail', (test) => {
-  test('opens from the address bar, unless it was cut short', async ({ page, open }) => {
+  test('a link with escapes and added characters opens from the address bar, and a truncated link is reported', async ({ page, open }) => {
     await open('#%2Fplay%2F2pc-abort@6\u200b?utm_source=chat).');
     await page.getByRole('button', { name: /One participant votes NO/ }).waitFor();
     await eventually(async () => assert.equal(await step(page), 6));
@@ -22,7 +22,7 @@ suite('a link from chat or mail', (test) => {
     await problem(page).getByText(/was cut short/).waitFor();
   });
 
-  test('keeps the last setting of a check, and reports one that is incomplete', async ({ page, open }) => {
+  test('a Check link keeps its last setting despite trailing punctuation, and a truncated setting is reported', async ({ page, open }) => {
     await open('#/check/2pc-commit?async&amp;crashes=2.');
     await page.waitForURL(/\?crashes=2&async$/);
 
@@ -30,7 +30,7 @@ suite('a link from chat or mail', (test) => {
     await page.getByText('The setting “cras” in this link is not valid').first().waitFor();
   });
 
-  test('opens a pasted saga with its attachment', async ({ page, open }) => {
+  test('a saga link that is pasted as quoted mail opens with its attached cautions', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     // The listener arrives with a later chunk, so an early paste is lost.
     await eventually(async () => {
@@ -41,7 +41,7 @@ suite('a link from chat or mail', (test) => {
     assert.ok(page.url().endsWith(links.cautions));
   });
 
-  test('opens the answer to a task', async ({ page, url }) => {
+  test('the link to a task answer opens despite trailing punctuation', async ({ page, url }) => {
     await page.goto(`${url}${links.answer}_.`);
     await page.getByText('This link includes a submitted answer').waitFor();
   });

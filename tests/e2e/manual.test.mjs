@@ -1,4 +1,4 @@
-// The manual: the ways to it, its navigation, and its layout.
+// The manual: the links to it, its navigation, and its layout.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ const navigation = (page, name) => page.getByRole('navigation', { name, exact: t
 const showsTitle = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
 
 suite('the manual', (test) => {
-  test('is reached from the footer, and its search finds a section', async ({ page, open }) => {
+  test('the footer links to the manual, whose search finds a section', async ({ page, open }) => {
     const lacksFooter = (name) => !readFileSync(join(DIST, 'learn', name), 'utf8').includes('<footer class="site-footer">');
     const pages = readdirSync(join(DIST, 'learn'), { recursive: true }).filter((name) => name.endsWith('.html'));
     assert.deepEqual(pages.filter(lacksFooter), []);
@@ -38,7 +38,7 @@ suite('the manual', (test) => {
     await live(page);
   }, { ...DEVICES.desktop, colorScheme: 'dark' });
 
-  test('can be browsed on a phone without JavaScript, and wide content does not overflow', async ({ page, url }) => {
+  test('the manual can be browsed on a phone without JavaScript, and wide content does not overflow', async ({ page, url }) => {
     await page.goto(`${url}learn/manual/install.html`);
     const pages = navigation(page, 'Manual');
     await pages.getByRole('button').click();
@@ -59,7 +59,7 @@ suite('the manual', (test) => {
     }
   }, { ...DEVICES.phone, javaScriptEnabled: false });
 
-  test('has a guide to the site whose pictures fit a phone, and whose first link shows what it quotes', async ({ page, open }) => {
+  test('the pictures of the playground guide fit a phone, and its first link shows the caption that the guide quotes', async ({ page, open }) => {
     await open('learn/manual/playground.html');
     await live(page);
     const pictures = await page.locator('main img').all();

@@ -32,7 +32,7 @@ function fireTimersBeforeHashChange(delay) {
 }
 
 suite('a navigation that the page has not handled yet', (test) => {
-  test('is not overwritten by the timer of Compare', async ({ page, open }) => {
+  test('the delayed URL update of Compare does not overwrite a pending navigation', async ({ page, open }) => {
     await page.addInitScript(fireTimersBeforeHashChange, WRITE_DELAY_MS);
     await open('compare.html#/compare/2pc-commit,3pc');
     await page.waitForFunction(() => window.heldTimers.size > 0);
@@ -43,7 +43,7 @@ suite('a navigation that the page has not handled yet', (test) => {
     await page.getByRole('region', { name: /presumed abort/i }).first().waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('is not overwritten when a presentation starts', async ({ page, open }) => {
+  test('starting a presentation does not overwrite a pending navigation', async ({ page, open }) => {
     await open('compare.html#/compare/2pc-commit,3pc');
     const kept = await clickDuringNavigation(button(page, 'Present'), '#/compare/2pc-abort,2pc-pa');
     assert.equal(kept, '#/compare/2pc-abort,2pc-pa');
@@ -53,7 +53,7 @@ suite('a navigation that the page has not handled yet', (test) => {
     await eventually(async () => assert.match(await fragment(page), /2pc-abort,2pc-pa\?at=1$/));
   }, { reducedMotion: 'reduce' });
 
-  test('is not cleared when the Lab copies a shared program', async ({ page, open }) => {
+  test('copying a shared program in the Lab does not clear a pending navigation', async ({ page, open }) => {
     await open('lab.html#/lab/3pc');
     assert.equal(await clickDuringNavigation(button(page, 'Edit a copy'), '#/lab/2pc'), '#/lab/2pc');
     await eventually(async () => assert.match(await source(page), /"Two-phase commit/));

@@ -20,7 +20,7 @@ async function finish(/** @type {Page} */ page) {
 const requests = (/** @type {Page} */ page) => page.evaluate(() => Number(sessionStorage.requests ?? 0));
 
 suite('persistent storage', (test) => {
-  test('is requested once, after the first task, even if the browser refuses', async ({ page, open }) => {
+  test('persistent storage is requested once, after the first completed task, even if the browser refuses', async ({ page, open }) => {
     await page.addInitScript(() => {
       navigator.storage.persist = () => {
         sessionStorage.requests = Number(sessionStorage.requests ?? 0) + 1;
@@ -41,7 +41,7 @@ suite('persistent storage', (test) => {
     assert.equal(await requests(page), 1);
   });
 
-  test('is not needed to finish a task', async ({ page, open }) => {
+  test('a task can be completed in a browser without the Storage API', async ({ page, open }) => {
     await page.addInitScript(() => { delete Navigator.prototype.storage; });
     await open(TASK);
     await finish(page);

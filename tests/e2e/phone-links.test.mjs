@@ -35,7 +35,7 @@ async function hiddenParts(page, devices, parts) {
 
 suite('a shared run on a phone', (test) => {
   for (const run of SHARED) {
-    test(`${run} shows its picture, its outcome, its first cause and Play`, async ({ page, open }) => {
+    test(`${run} shows its picture, outcome, first cause and Play button without scrolling on a phone`, async ({ page, open }) => {
       await open(`#/play/${run}`);
       await outcome(page).waitFor();
       assert.deepEqual(await hiddenParts(page, [PHONE, SMALL_PHONE], IN_PORTRAIT), []);
@@ -60,7 +60,7 @@ suite('a shared run on a phone', (test) => {
   // Several tests, so that the sweep prints its progress.
   for (let first = 0; first < LIBRARY_RUNS.length; first += RUNS_PER_TEST) {
     const runs = LIBRARY_RUNS.slice(first, first + RUNS_PER_TEST);
-    test(`has Play in view at the end of each library run, from ${runs[0]}`, async ({ page, open }) => {
+    test(`the Play button is in view on a phone at the end of each library run, in the batch that starts with ${runs[0]}`, async ({ page, open }) => {
       for (const id of runs) {
         await open(`#/play/${id}@4294967295`);
         await outcome(page).waitFor();
@@ -73,7 +73,7 @@ suite('a shared run on a phone', (test) => {
 suite('a shared comparison on a phone', (test) => {
   const position = (page) => page.getByRole('slider', { name: 'Position in all runs' });
 
-  test('opens from the README at its end, with the outcomes and the whole picture', async ({ page, open }) => {
+  test('the comparison that the README links to opens at its end, with the outcomes and the whole picture in view', async ({ page, open }) => {
     await open(COMPARISON);
     await position(page).waitFor();
     assert.equal(await position(page).inputValue(), await position(page).getAttribute('max'));
@@ -86,13 +86,13 @@ suite('a shared comparison on a phone', (test) => {
     await assertAccessible(page);
   }, PHONE);
 
-  test('keeps the picture beside the outcomes in landscape, also on a large phone', async ({ page, open }) => {
+  test('a comparison keeps its picture and outcomes in view in landscape, also on a large phone', async ({ page, open }) => {
     await open(COMPARISON);
     const large = { ...LANDSCAPE, viewport: { width: 863, height: 360 } };
     assert.deepEqual(await hiddenParts(page, [LANDSCAPE, large], ['.front', '.in-front .stage-slot', '.play-button']), []);
   }, LANDSCAPE);
 
-  test('starts at the beginning without a step, and keeps every tool within reach', async ({ page, open }) => {
+  test('a comparison link without a step opens at the start, and every control can be tapped on a phone', async ({ page, open }) => {
     await open(COMPARISON.replace(/\?.*/, ''));
     assert.equal(await position(page).inputValue(), '0');
 

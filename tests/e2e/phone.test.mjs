@@ -80,7 +80,7 @@ suite('on a phone', (test) => {
     }, PHONE);
   }
 
-  test('the next actions move neither the picture nor the controls', async ({ page, open }) => {
+  test('the suggested actions after a run move neither the picture nor the playback controls', async ({ page, open }) => {
     await firstRunPlayed(page, open);
     const places = async () => [await boxOf(page, '.stage-slot'), await boxOf(page, '.play-button')];
     const before = await places();
@@ -107,7 +107,7 @@ suite('on a phone', (test) => {
     assert.deepEqual(await boxOf(page, '.stage-slot'), picture);
   }, PHONE);
 
-  test('a cause is one touch target, and an action returns to the first screen', async ({ page, open }) => {
+  test('a tap anywhere on a cause seeks to its step, and a suggested action scrolls back to the picture', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@4294967295');
     await endsAs(page, 'Blocked');
     await settled(page);
@@ -125,7 +125,7 @@ suite('on a phone', (test) => {
     await assertOnFirstScreen(page, ['.stage-slot', '.play-button']);
   }, PHONE);
 
-  test('the causes come before the actions and the challenge, except on the first page', async ({ page, open }) => {
+  test('the conclusion lists the causes above the actions and challenges, but a first visit has the main action first', async ({ page, open }) => {
     async function assertOrder(selectors) {
       const tops = [];
       for (const selector of selectors) tops.push((await boxOf(page, selector)).y);
@@ -141,14 +141,14 @@ suite('on a phone', (test) => {
     await assertOrder(['.conclusion-outcome', '.conclusion ol', '.conclusion .primary', '.challenges']);
   }, PHONE);
 
-  test('the clients of a store can take another turn after the user has seen the end', async ({ page, open }) => {
+  test('the "Run next" buttons of a store are in view after rewinding from the end of the run', async ({ page, open }) => {
     await open('#/play/kv-lost-update@45');
     await outcome(page).waitFor();
     await seek(page, 0);
     await assertOnFirstScreen(page, ['.stage-slot', '.now-words', '.run-next button']);
   }, PHONE);
 
-  test('a solved challenge is announced in view', async ({ page, open }) => {
+  test('the notice of a solved challenge appears on the first screen', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
     await goToEnd(page);
@@ -176,7 +176,7 @@ suite('on a phone', (test) => {
 
 suite('the playback bar of a narrow window', (test) => {
   for (const [name, device] of Object.entries({ portrait: PHONE, landscape: LANDSCAPE })) {
-    test(`steps through the run under each tab in ${name}, and leaves the end of the page in view`, async ({ page, open }) => {
+    test(`the playback bar works under each tab in ${name}, and does not cover the end of the page`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@50');
       for (const panel of ['Rules', 'Diagram', 'Story']) {
         await showPanel(page, panel);
@@ -193,7 +193,7 @@ suite('the playback bar of a narrow window', (test) => {
     }, device);
   }
 
-  test('stays above the safe area', async ({ page, context, open }) => {
+  test('the playback bar stays above the bottom safe-area inset', async ({ page, context, open }) => {
     const inset = 34;
     await open('#/play/2pc-coordinator-crash@50');
     const session = await context.newCDPSession(page);
@@ -206,7 +206,7 @@ suite('the playback bar of a narrow window', (test) => {
   }, PHONE);
 
   for (const viewport of LOW_WINDOWS) {
-    test(`covers no focused control at ${viewport.width}×${viewport.height}, and neither does a notice`, async ({ page, open }) => {
+    test(`neither the playback bar nor a notice covers a focused control at ${viewport.width}×${viewport.height}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@50/10');
       await page.locator('.rule').first().waitFor();
       await settled(page);
@@ -222,7 +222,7 @@ suite('the playback bar of a narrow window', (test) => {
   }
 
   for (const address of ['embed.html#/embed/2pc-commit', 'learn/tasks/two-phase-commit.html#break-1']) {
-    test(`is not fixed to the window in ${address}`, async ({ page, open }) => {
+    test(`the playback bar is not fixed to the window in ${address}`, async ({ page, open }) => {
       await open(address);
       await slider(page).first().waitFor();
       const isFixed = (element) => element !== null && (getComputedStyle(element).position === 'fixed' || isFixed(element.parentElement));

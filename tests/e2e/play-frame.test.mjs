@@ -60,11 +60,11 @@ const CHECKS = {
 };
 
 suite('a library run at its end', (test) => {
-  test('is one of the library', async () => {
+  test('every run of the sample exists in the library', async () => {
     assert.deepEqual(SAMPLE.filter((id) => !LIBRARY_RUNS.includes(id)), []);
   });
 
-  test('keeps the labels of the acceptors clear of the votes and their arrows at N = 32', async ({ page, open }) => {
+  test('the labels of the acceptors do not overflow their cards with 32 participants', async ({ page, open }) => {
     await open('#/play/paxos-commit-happy@4294967295');
     await page.getByLabel('Participants').fill('32');
     await page.keyboard.press('Enter');
@@ -78,7 +78,7 @@ suite('a library run at its end', (test) => {
     }
   });
 
-  test('has at most three buttons in its conclusion, and labels its crash map by the run without the crash', async ({ page, open }) => {
+  test('a conclusion has at most three buttons, and the crash map shows the phases of the run without the crash', async ({ page, open }) => {
     await open('#/play/1RJegTAMQBQMAAQAEAAEDWUVTAAsyDrHdmJcK');
     await button(page, 'Change the waiting rule').waitFor();
     await button(page, "Why can't they just decide?").waitFor();
@@ -88,7 +88,7 @@ suite('a library run at its end', (test) => {
     await eventually(async () => assert.match(await page.locator('.crash-titles').textContent(), /^PrepareVote.*Commit/));
   });
 
-  test('shows the whole label of each chip', async ({ page, open }) => {
+  test('the label of a fault chip is not clipped, even in a wide font', async ({ page, open }) => {
     await open('#/play/165hoqwYCBQwDAQEQBQMAAQAEAAEDWUVTAAsbDQoOo5Hj3wU');
     await choose(page, faultButton(page, 'Vote NO'), /Inventory/);
     await button(page, 'Inventory votes NO').waitFor();
@@ -99,7 +99,7 @@ suite('a library run at its end', (test) => {
   // Several tests, so that a sweep prints its progress.
   for (let first = 0; first < RUNS.length; first += SAMPLE.length) {
     const runs = RUNS.slice(first, first + SAMPLE.length);
-    test(`fits every size of window, from ${runs[0]}`, async ({ page, open }) => {
+    test(`the end of each library run fits every window size, in the batch that starts with ${runs[0]}`, async ({ page, open }) => {
       const found = [];
       for (const id of runs) {
         await open(`#/play/${id}@4294967295`);

@@ -1,4 +1,4 @@
-// The row that chooses the system, the chips of the faults, the counters and the side column.
+// Play's protocol selector, fault chips, counters and side column.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { MOTION } from './harness/clock.mjs';
@@ -34,7 +34,7 @@ async function perform({ hasTouch }, ...controls) {
 
 suite('from the home page, in at most four actions', (test) => {
   for (const [name, device] of Object.entries(DEVICES)) {
-    test(`Paxos Commit runs with five databases on a ${name}`, async ({ page, open }) => {
+    test(`Paxos Commit with five databases is at most four actions from the home page on a ${name}`, async ({ page, open }) => {
       await open();
       const add = button(page, 'Add a database');
       await perform(device, protocol(page, 'Paxos Commit'), add, add);
@@ -45,7 +45,7 @@ suite('from the home page, in at most four actions', (test) => {
       await isChosen(page, 'Paxos Commit');
     }, { ...device, ...MOTION });
 
-    test(`a crash of the coordinator is repeated in 3PC on a ${name}`, async ({ page, open }) => {
+    test(`a crash of the coordinator is kept when the user switches to 3PC on a ${name}`, async ({ page, open }) => {
       await open();
       await playToEnd(page);
       await perform(device, fault(page, 'Crash'), page.getByRole('menuitem', { name: 'Crash Checkout' }), protocol(page, '3PC'));
@@ -56,7 +56,7 @@ suite('from the home page, in at most four actions', (test) => {
       await cardsShow(page, 'Aborted');
     }, { ...device, ...MOTION });
 
-    test(`the transactions of a store are edited on a ${name}`, async ({ page, open }) => {
+    test(`"Edit transactions" opens the script editor in view and focuses it on a ${name}`, async ({ page, open }) => {
       await open();
       await perform(device, protocol(page, 'Isolation'), button(page, 'Edit transactions'));
 
@@ -70,8 +70,8 @@ suite('from the home page, in at most four actions', (test) => {
   }
 });
 
-suite('the row that chooses the system', (test) => {
-  test('names the faults that a change drops, and the change can be undone', async ({ page, open }) => {
+suite('the protocol selector', (test) => {
+  test('reducing the number of participants names the faults that it removes, and can be undone', async ({ page, open }) => {
     await open('#/play/2pc-participant-crash');
     await page.getByLabel('Participants').fill('1');
     await page.keyboard.press('Enter');
@@ -83,7 +83,7 @@ suite('the row that chooses the system', (test) => {
     assert.equal(await faultChips(page).count(), 2);
   });
 
-  test('refuses an impossible N, and keeps the run', async ({ page, open }) => {
+  test('a number of participants above the limit is rejected, and the run is unchanged', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await page.getByLabel('Participants').fill('65');
     await page.keyboard.press('Enter');
@@ -91,7 +91,7 @@ suite('the row that chooses the system', (test) => {
     assert.equal(await page.getByLabel('Participants').inputValue(), '3');
   });
 
-  test('shows the N of the run again if its variant refuses another', async ({ page, open }) => {
+  test('the participants field is reset if the variant does not support the entered number', async ({ page, open }) => {
     await open('#/play/checkout');
     await page.getByLabel('Participants').fill('9');
     await page.keyboard.press('Enter');
@@ -99,7 +99,7 @@ suite('the row that chooses the system', (test) => {
     await eventually(async () => assert.equal(await page.getByLabel('Participants').inputValue(), '3'));
   });
 
-  test('plays another family from its start, with the same crash', async ({ page, open }) => {
+  test('choosing another protocol family plays it from the start with the same crash', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@4294967295');
     await family(page, 'Saga').click();
 
@@ -108,7 +108,7 @@ suite('the row that chooses the system', (test) => {
     assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
   }, MOTION);
 
-  test('waits at the start of another family under reduced motion, and Back returns to each earlier one', async ({ page, open }) => {
+  test('with reduced motion, another protocol family opens paused at its start, and Back returns to each earlier family', async ({ page, open }) => {
     await open('#/play/2pc-lost-vote@12');
     for (const name of ['3PC', 'Isolation']) {
       const before = await fragment(page);
@@ -125,7 +125,7 @@ suite('the row that chooses the system', (test) => {
     assert.equal(await fragment(page), '#/play/2pc-lost-vote@12');
   });
 
-  test('offers a saga in both styles', async ({ page, open }) => {
+  test('the Saga family has an orchestrated and a choreographed variant', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await family(page, 'Saga').click();
     await eventually(async () => assert.equal(await chosenVariant(page), 'Orchestrated'));
@@ -136,8 +136,8 @@ suite('the row that chooses the system', (test) => {
   });
 });
 
-suite('the stage', (test) => {
-  test('has a chip that jumps to its fault, and one click removes the fault with its repair', async ({ page, open }) => {
+suite('the network view', (test) => {
+  test('a fault chip seeks to its crash, and removing the chip also removes the restart', async ({ page, open }) => {
     await open('#/play/2pc-participant-crash@0');
     await button(page, 'Payment crashes').click();
     await cardsShow(page, 'Crashed', ['p2']);
@@ -147,7 +147,7 @@ suite('the stage', (test) => {
     await button(page, 'Crash').and(page.locator(':focus')).waitFor();
   });
 
-  test('counts up, and keeps the fault-free values and their formulas', async ({ page, open }) => {
+  test('the counters show the costs so far beside the fault-free values and their formulas', async ({ page, open }) => {
     const expected = ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 after the decision'];
     await open('#/play/2pc-commit@7');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['3', '1', '0'], expected]);
@@ -160,7 +160,7 @@ suite('the stage', (test) => {
   });
 
   for (const [way, press] of Object.entries({ keyboard: (label) => label.press('Enter'), touch: (label) => label.tap() })) {
-    test(`defines a counter by ${way}`, async ({ page, open }) => {
+    test(`the definitions of the counters open by ${way}`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
       await press(button(page, 'About costs'));
       const definition = page.locator('.definition:popover-open');
@@ -173,7 +173,7 @@ suite('the stage', (test) => {
     }, way === 'touch' ? DEVICES.phone : {});
   }
 
-  test('shows the crash map on request, and while a crash is moved', async ({ page, open }) => {
+  test('the crash map appears on request, stays after a crash is chosen on it, and is hidden for the next run', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await showCrashMap(page);
     await crashMap(page).click();
@@ -189,7 +189,7 @@ suite('the stage', (test) => {
 });
 
 suite('the side column', (test) => {
-  test('lists the beats so far under the title, and then the conclusion', async ({ page, open }) => {
+  test('the side column lists the beats so far, and replaces them with the conclusion at the end', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@0');
     const beats = page.getByRole('list', { name: 'The story so far' }).getByRole('button');
     await button(page, 'Next beat').click();
@@ -207,7 +207,7 @@ suite('the side column', (test) => {
     await page.getByRole('heading', { name: /^The coordinator crashes before it decides/ }).waitFor();
   });
 
-  test('keeps the conclusion for its own links, and lists the beats again during a replay', async ({ page, open }) => {
+  test('the conclusion stays when one of its links seeks to a step, and stepping brings back the list of beats', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@4294967295');
     await outcome(page).getByRole('button', { name: /^Show step/ }).first().click();
     await eventually(async () => assert.ok((await step(page)) < (await lastStep(page))));
@@ -218,7 +218,7 @@ suite('the side column', (test) => {
     assert.equal(await outcome(page).count(), 0);
   });
 
-  test('continues a simulation that stopped early', async ({ page, open }) => {
+  test('Continue extends a simulation that stopped early', async ({ page, open }) => {
     await open(STOPPED_EARLY);
     const end = await lastStep(page);
     await seek(page, end);
@@ -229,7 +229,7 @@ suite('the side column', (test) => {
     await cardsShow(page, 'Committed');
   });
 
-  test('opens the content that each released number names', async ({ page, open }) => {
+  test('each released panel number in a URL opens the corresponding tab or content', async ({ page, open }) => {
     const diagram = page.getByRole('region', { name: 'Sequence diagram' });
     const contents = [
       [9, 'Diagram', page.locator('.event-list')],

@@ -1,4 +1,4 @@
-// The preset questions of Check, and the folded form beside them.
+// The preset questions of Check, and the collapsed form for a custom search.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -14,7 +14,7 @@ const ask = (page, name) => page.getByRole('button', { name }).click();
 const field = (page, name) => page.getByLabel(name, { exact: true });
 
 suite('a preset question', (test) => {
-  test('gets a yes with its bound, whatever the form says, and its table is folded', async ({ page, open }) => {
+  test('a preset question ignores the form, answers yes with its bounds, and collapses its verdict table', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
     await ask(page, BLOCK);
     await headline(page, 'Yes. A crash can block 2PC.').waitFor();
@@ -33,7 +33,7 @@ suite('a preset question', (test) => {
     assert.equal(await yes.getAttribute('class'), 'answer limit');
   });
 
-  test('gets a no that names the fault, and its run opens in Play', async ({ page, open }) => {
+  test('a preset question that is answered no names the fault, and its counterexample opens in Play', async ({ page, open }) => {
     await open('#/check/3pc');
     await ask(page, SAFE);
     await headline(page, 'No. A partition can split 3PC.').waitFor();
@@ -46,7 +46,7 @@ suite('a preset question', (test) => {
     await headline(page, 'No. A partition can split 3PC.').waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('finds a mistake that needs a rarer fault, in the current run or by a search', async ({ page, open }) => {
+  test('"Is it safe?" finds a mistake that needs an unusual fault, in the current run or by a search', async ({ page, open }) => {
     await open('#/check/m7');
     await ask(page, SAFE);
     await result(page).getByText(/^The current run shows it/).waitFor();
@@ -59,7 +59,7 @@ suite('a preset question', (test) => {
     await headline(page, /^No\. .*a rival transaction.* can break this variant of 2PC/i).waitFor();
   });
 
-  test('can be stopped, and says so if it answers for a smaller case', async ({ page, open }) => {
+  test('a preset question can be stopped, and its answer says if it covers only a smaller case', async ({ page, open }) => {
     await open('#/check/paxos-commit');
     await ask(page, SAFE);
     await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
@@ -70,7 +70,7 @@ suite('a preset question', (test) => {
     await result(page).getByText(/ballots per leader reduced from 3 to 1\.$/).waitFor();
   });
 
-  test('has no Start button beside it until Advanced is open', async ({ page, open }) => {
+  test('the Start button appears only while Advanced is open or a custom search has a result', async ({ page, open }) => {
     const advanced = page.getByText('Advanced', { exact: true });
     await open('#/check/2pc');
     await advanced.waitFor();
@@ -86,7 +86,7 @@ suite('a preset question', (test) => {
     await button(page, 'Start').waitFor({ state: 'detached' });
   });
 
-  test('has a folded form beside it, unless the URL has settings', async ({ page, open }) => {
+  test('the Advanced form is collapsed unless the URL has search settings', async ({ page, open }) => {
     await open('#/check/2pc');
     await field(page, 'Protocol').waitFor();
     assert.ok(!(await field(page, 'Crashes').isVisible()));

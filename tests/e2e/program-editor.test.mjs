@@ -45,7 +45,7 @@ const showsLine = (page, text) =>
 const hidden = (text, sources) => outline(text, sources).folds.flatMap(({ first, last }) => text.split('\n').slice(first - 1, last));
 
 suite('the editor of a task', (test) => {
-  test('no starter hides an instruction, and no edit is folded', async () => {
+  test('the folds of a task hide neither the instructions in the starter nor an edited line', async () => {
     for (let number = 1; number <= 15; number += 1) {
       for (const language of ['javascript', 'python']) {
         const starter = taskSource(number, 'starter', language);
@@ -67,7 +67,7 @@ suite('the editor of a task', (test) => {
     }
   });
 
-  test('it opens at the part to write, also after an edit, a reset and a change of language', async ({ page, open }) => {
+  test('the editor opens at the code to write, also after a reload, a reset and a change of language', async ({ page, open }) => {
     const starter = taskSource(7, 'starter');
     await open(task(7));
     await showsLine(page, TO_REPLACE);
@@ -96,7 +96,7 @@ suite('the editor of a task', (test) => {
     await showsLine(page, TO_REPLACE);
   }, STILL);
 
-  test('the keyboard opens a fold, and neither deletes nor omits its text', async ({ page, open }) => {
+  test('editing keys expand a fold instead of deleting it, and copying includes the folded text', async ({ page, open }) => {
     const starter = taskSource(7, 'starter');
     const first = starter.indexOf('  preCommit() {');
     const end = starter.indexOf('\n}\n\nserve(');
@@ -126,7 +126,7 @@ suite('the editor of a task', (test) => {
     await showsLine(page, 'x  preCommit() {');
   }, STILL);
 
-  test('a failure gives the rule, the line and the run, and the editor shows that line on request', async ({ page, open }) => {
+  test('a failed check names the rule, the line and the run, and a button scrolls the editor to that line', async ({ page, open }) => {
     const wrong = taskSource(2, 'answer').replace("    this.force(outcome.toLowerCase());\n    this.beginRound", '    this.beginRound');
     await open(task(2));
     await setSource(page, wrong);
@@ -142,7 +142,7 @@ suite('the editor of a task', (test) => {
     assert.doesNotMatch(await page.getByRole('list', { name: 'Checks' }).textContent(), /Not checked yet/);
   }, STILL);
 
-  test('a line that runs inside a fold opens it', async ({ page, open }) => {
+  test('a fold expands when the run executes a line inside it', async ({ page, open }) => {
     await open(task(7));
     await fold(page, 'Coordinator').waitFor();
     await tab(page, 'Run').click();
@@ -150,7 +150,7 @@ suite('the editor of a task', (test) => {
     await fold(page, 'Coordinator').waitFor({ state: 'detached' });
   }, STILL);
 
-  test('a counter that keeps growing is named, and does not solve the task', async ({ page, open }) => {
+  test('a solution with an unbounded counter does not pass, and the message names the variable', async ({ page, open }) => {
     const counting = taskSource(2, 'answer').replace('  repeatDecision() {\n', '  retries = 0;\n\n  repeatDecision() {\n    this.retries += 1;\n');
     await open(task(2));
     await setSource(page, counting);
@@ -159,7 +159,7 @@ suite('the editor of a task', (test) => {
     assert.equal(await page.getByText(/Solved|^Pass\b/).count(), 0);
   }, STILL);
 
-  test('on a phone, the page stays in place and a failure leads to its line', async ({ page, open }) => {
+  test('on a phone, opening a task does not scroll the page, and a failure has a button that selects its line', async ({ page, open }) => {
     await open(task(6));
     await showsLine(page, 'Decide. The outcome depends');
     await settled(page);

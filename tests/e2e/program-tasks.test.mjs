@@ -20,7 +20,7 @@ async function openProgress(page, url) {
 }
 
 suite('programming tasks', (test) => {
-  test('the starter fails with hints, and a solution passes and carries over', async ({ page, open }) => {
+  test('the starter fails and offers hints, and a solution passes and can be the start of the next task', async ({ page, open }) => {
     await open(task(1));
     await showsSource(page, taskSource(1, 'starter'));
     assert.match(await link(page, 'Lesson').getAttribute('href'), /two-phase-commit\.html#implement-it$/);
@@ -55,7 +55,7 @@ suite('programming tasks', (test) => {
   }, STILL);
 
   for (const viewport of [{ width: 1280, height: 720 }, PHONE.viewport]) {
-    test(`a grade shows its progress and Stop at a width of ${viewport.width}`, async ({ page, open }) => {
+    test(`the progress of grading and its Stop button are in view at a width of ${viewport.width}`, async ({ page, open }) => {
       await open(task(10));
       await setSource(page, `for (;;);\n${taskSource(10, 'answer')}`);
       await page.setViewportSize(viewport);
@@ -83,7 +83,7 @@ suite('programming tasks', (test) => {
     assert.deepEqual(counts, counts.toSorted((first, second) => first - second));
   }, STILL);
 
-  test('a broken rule quotes its sentence and opens at its handler', async ({ page, open }) => {
+  test('the report of a broken rule quotes the rule, and links to the line in its handler', async ({ page, open }) => {
     const [from, to] = ["type === 'NO' && this.state === 'WAIT'", "type === 'NO' && this.state !== 'ABORT'"];
     await open(task(1));
     await setSource(page, taskSource(1, 'answer').replace(from, to));
@@ -99,7 +99,7 @@ suite('programming tasks', (test) => {
     await stage(page).waitFor();
   }, STILL);
 
-  test('a slip is reported once, at its line', async ({ page, open }) => {
+  test('a misspelt outcome in a solution is reported once, with its line', async ({ page, open }) => {
     await open(task(1));
     await setSource(page, taskSource(1, 'answer').replace("this.decide('COMMIT')", "this.decide('COMIT')"));
     await button(page, 'Check my solution').click();
@@ -116,7 +116,7 @@ suite('programming tasks', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('a failure is told once, with the names of the picture and one marked line', async ({ page, open }) => {
+  test('a failure is reported once, uses display names, and marks a single source line', async ({ page, open }) => {
     await open(task(1));
     await setSource(page, taskSource(1, 'answer').replace("if (this.missing.size === 0) this.decide('COMMIT')", "this.decide('COMMIT')"));
     await button(page, 'Check my solution').click();
@@ -130,7 +130,7 @@ suite('programming tasks', (test) => {
     assert.equal(new Set(marked.flat()).size, 1);
   }, STILL);
 
-  test('a counterexample opens at its cause, and the program has a crash map', async ({ page, open }) => {
+  test('a counterexample marks the line at which the process crashed, and the user’s program has a crash map', async ({ page, open }) => {
     const [force, send] = ['    this.force(outcome.toLowerCase());\n', '    this.beginRound(outcome, outcome);\n'];
     const wrong = taskSource(2, 'answer').replace(force + send, send + force);
     await open(task(2));
@@ -158,7 +158,7 @@ suite('programming tasks', (test) => {
     assert.ok(await crashMap(page).evaluate((it) => it === document.activeElement));
   }, STILL);
 
-  test('empty variables are shown', async ({ page, open }) => {
+  test('the Variables panel also lists a variable whose value is empty', async ({ page, open }) => {
     await open(task(2));
     await setSource(page, taskSource(2, 'answer'));
     await tab(page, 'Run').click();
@@ -166,7 +166,7 @@ suite('programming tasks', (test) => {
     await variables(page).getByText('missing', { exact: true }).waitFor();
   }, STILL);
 
-  test('the model answer and a reset lose no code, and the model answer solves nothing', async ({ page, open }) => {
+  test('showing the model answer or resetting keeps the user’s code, and checking the model answer does not pass the task', async ({ page, open }) => {
     await open(task(1));
     await setSource(page, '// my attempt');
     await chooseFromFiles(page, 'Show the model answer');
@@ -185,7 +185,7 @@ suite('programming tasks', (test) => {
     await showsSource(page, '// my attempt');
   }, STILL);
 
-  test('the baseline is the saved solution if there is one, and both runs open in Compare', async ({ page, open }) => {
+  test('task 7 uses the saved solution of task 2 as its optional baseline, and both runs open in Compare', async ({ page, open }) => {
     await open(task(2));
     await setSource(page, own(2).replace(/name: '.*'/, "name: 'My 2PC'"));
     await open(task(7));
@@ -234,7 +234,7 @@ suite('programming tasks', (test) => {
     await showsSource(other, '// older');
   }, STILL);
 
-  test('unreadable and oversized code never overwrites what is saved', async ({ page, open, url }) => {
+  test('unreadable saved data is not overwritten, and oversized code does not replace the saved code', async ({ page, open, url }) => {
     await openProgress(page, url);
     await page.evaluate((key) => localStorage.setItem(key, '{"source":'), key(1));
     const solutions = { 'task/1/javascript': { source: '// imported', passed: false, edited: 1 } };

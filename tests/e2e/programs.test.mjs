@@ -63,7 +63,7 @@ suite('programs in the Lab', (test) => {
     await check(page).getByText(/^A property can be violated/).waitFor();
   }, STILL);
 
-  test('a counterexample plays with its source line, and goes stale after an edit', async ({ page, open }) => {
+  test('a counterexample highlights the executing source line, and is marked as outdated after an edit', async ({ page, open }) => {
     await open(JAVASCRIPT);
     await setSource(page, FORGETFUL);
     await button(page, 'Check').click();
@@ -85,7 +85,7 @@ suite('programs in the Lab', (test) => {
     await page.getByText('The source has changed since this run.').waitFor({ state: 'detached' });
   });
 
-  test('a fault that the run has not met goes through the runner, and can be undone', async ({ page, open }) => {
+  test('injecting a new fault runs the program again, and can be undone', async ({ page, open }) => {
     await open(JAVASCRIPT);
     await run(page);
     const steps = await lastStep(page);
@@ -99,7 +99,7 @@ suite('programs in the Lab', (test) => {
     await eventually(async () => assert.equal(await lastStep(page), steps));
   }, STILL);
 
-  test('output is shown as text, and an exception at its line', async ({ page, open }) => {
+  test('the output of a program is shown as plain text, and an exception links to its line', async ({ page, open }) => {
     await open(JAVASCRIPT);
     const { source, line } = insert(EXAMPLE, ON_START, "console.info('<b>hello</b>'); this.missing.add(1);");
     await setSource(page, source);
@@ -111,7 +111,7 @@ suite('programs in the Lab', (test) => {
     await eventually(async () => assert.match(await selection(page), /this\.missing\.add/));
   }, STILL);
 
-  test('an endless loop is stopped, by the user or by the runner, and the source survives', async ({ page, open }) => {
+  test('Stop or the time limit ends an endless loop, and the source survives a reload', async ({ page, open }) => {
     await page.clock.install();
     await open(JAVASCRIPT);
     const { source } = insert(EXAMPLE, ON_START, LOOP);
@@ -147,7 +147,7 @@ suite('programs in the Lab', (test) => {
     await showsSource(page, FORGETFUL);
   }, STILL);
 
-  test('two tabs do not overwrite each other', async ({ page, open, context, url }) => {
+  test('two tabs share their edits of a program, and a conflicting edit is saved as a backup', async ({ page, open, context, url }) => {
     await open(JAVASCRIPT);
     await showsSource(page, EXAMPLE);
     const other = await context.newPage();
@@ -183,7 +183,7 @@ suite('programs in the Lab', (test) => {
 });
 
 suite('recordings', (test) => {
-  test('a recording runs no code until it is copied, and the copy backs up saved work', async ({ page, open, browserContext, url }) => {
+  test('a shared recording runs no code until "Edit a copy", which backs up the user’s own program', async ({ page, open, browserContext, url }) => {
     const shared = await recording(page, open);
     const reader = await (await browserContext()).newPage();
     await reader.goto(url + JAVASCRIPT);
@@ -214,7 +214,7 @@ suite('recordings', (test) => {
     await showsSource(reader, '// my own work');
   }, STILL);
 
-  test('a copied Python program shares no worker with the work that it replaced', async ({ page, open }) => {
+  test('a copied or pasted Python program does not share a worker with the user’s own program', async ({ page, open }) => {
     const visitor = (name) => `${EXAMPLES.python}\nimport js\njs.seen = getattr(js, "seen", "seen:") + " ${name}"\nprint(js.seen)\n`;
     const printed = async (pattern) => {
       await run(page);
@@ -268,7 +268,7 @@ suite('recordings', (test) => {
     await page.getByText(/its recording does not cover its votes and faults/).waitFor();
   }, STILL);
 
-  test('Compare shows a recording, and refuses what it does not cover', async ({ page, open }) => {
+  test('Compare shows a recording, and rejects faults that the recording does not cover', async ({ page, open }) => {
     await recording(page, open);
     const url = await link(page, 'Compare this run').getAttribute('href');
     await open(url);

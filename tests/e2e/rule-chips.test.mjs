@@ -1,4 +1,4 @@
-// A changed rule outside its report: its chip, the way to its menu, and its place in the sheet.
+// A changed protocol rule outside the Rules tab: its chip, the buttons that lead to its menu, and keyboard access.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { SIZES } from './harness/layout.mjs';
@@ -28,7 +28,7 @@ function isInView(part) {
 
 suite('a changed rule', (test) => {
   for (const [name, size] of Object.entries({ laptop: SIZES.laptop, phone: SIZES.phone })) {
-    test(`is invited by a blocked run, and removed by its chip, on a ${name}`, async ({ page, open }) => {
+    test(`a blocked run offers to change the waiting rule, and the chip of the changed rule removes the change, on a ${name}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@50');
       await button(page, 'Change the waiting rule').click();
       assert.doesNotMatch(await menu(page).innerText(), /mistake/i);
@@ -53,19 +53,19 @@ suite('a changed rule', (test) => {
     }, size);
   }
 
-  test('is on the first screen of a shared link', async ({ page, open }) => {
+  test('the chip of a changed rule is on the first screen of a shared link on a phone', async ({ page, open }) => {
     await open('#/play/14fRQfQUCBQQKAgABBAALHQ0KDoWv4_IJ');
     await isInView(ruleChips(page).filter({ hasText: 'Mistake: Abort alone' }));
   }, SIZES.phone);
 
-  test('has a chip in a comparison', async ({ page, open }) => {
+  test('a changed rule has a removable chip in a comparison', async ({ page, open }) => {
     await open('#/play/m4-aborts-alone/10');
     await page.getByRole('link', { name: 'Side by side' }).click();
     await page.getByRole('button', { name: /^Remove “Mistake in run \d: Abort alone”/ }).click();
     await ruleChips(page).waitFor({ state: 'detached' });
   });
 
-  test('leaves its READ vote in a link as a chip', async ({ page, open }) => {
+  test('a READ vote in a link is shown as a removable chip', async ({ page, open }) => {
     await open('#/play/1T_DATgQDAgILIQ0KDqPvxL0D');
     await faultChips(page).waitFor();
     assert.equal(await page.locator('.fault-hint').isVisible(), false);
@@ -73,7 +73,7 @@ suite('a changed rule', (test) => {
     await page.locator('.fault-hint').waitFor();
   });
 
-  test('is chosen with a skip link and the arrow keys', async ({ page, open }) => {
+  test('a rule can be changed with the skip link and the arrow keys', async ({ page, open }) => {
     await open('#/play/2pc-commit@4/10');
     const openers = page.locator('.rule-button');
     await openers.first().waitFor();

@@ -32,9 +32,9 @@ const overflowIn = (element, font) => {
   return element.scrollHeight - element.clientHeight;
 };
 
-suite('the rules', (test) => {
+suite('the Rules tab', (test) => {
   for (const size of ['laptop', 'phone']) {
-    test(`show that a mistake only looks like a cure, on a ${size}`, async ({ page, open }) => {
+    test(`a mistaken rule unblocks the current run, and "Watch it break" shows a run that it breaks, on a ${size}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@50/10');
       await line(page, 'All vote YES').getByText('Checkout crashed before logging “commit”').waitFor();
       await line(page, 'The decision is overdue').getByText('All three databases wait here').waitFor();
@@ -59,7 +59,7 @@ suite('the rules', (test) => {
   }
 
   for (const [size, runs] of Object.entries(FITTING)) {
-    test(`fit a ${size} without scrolling, and keep their rows during playback`, async ({ page, open }) => {
+    test(`the rule sheet fits a ${size} without scrolling, and keeps the same rows during playback`, async ({ page, open }) => {
       for (const run of runs) {
         await open(`#/play/${run}@0/10`);
         await sheet(page).locator('.rule').first().waitFor();
@@ -77,7 +77,7 @@ suite('the rules', (test) => {
   }
 
   for (const size of ['desktop', 'phone']) {
-    test(`stay in their places while the lit line changes, on a ${size}`, async ({ page, open }) => {
+    test(`the rules keep their heights while the highlight moves between them, on a ${size}`, async ({ page, open }) => {
       const heights = () => sheet(page).locator('.rule').evaluateAll((rules) => rules.map((rule) => rule.offsetHeight));
       await open('#/play/2pc-commit@0/10');
       await sheet(page).locator('.rule').first().waitFor();
@@ -94,7 +94,7 @@ suite('the rules', (test) => {
     }, SIZES[size]);
   }
 
-  test('draw the databases in their state, and fit 32 of them on a phone', async ({ page, open }) => {
+  test('the state diagram shows the current state of the databases, and fits a phone with 32 databases', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@50/10');
     await sheet(page).getByRole('img', { name: /All three databases are in Prepared\. Last move: Working to Prepared/ }).waitFor();
 
@@ -107,7 +107,7 @@ suite('the rules', (test) => {
     assert.ok(await diagram.evaluate((svg) => svg.getBoundingClientRect().right <= innerWidth));
   }, SIZES.phone);
 
-  test('state their assumption, and warn of a choice that gives up a property', async ({ page, open }) => {
+  test('the rule sheet states its assumptions, and warns about a rule that gives up a property', async ({ page, open }) => {
     await open('#/play/2pc-commit/10');
     await sheet(page).getByText('Assumptions').click();
     await sheet(page).getByText('These rules assume').waitFor();
@@ -116,13 +116,13 @@ suite('the rules', (test) => {
     await line(page, 'The decision is overdue').locator('dd > .rule-warning').getByText('can wait forever').waitFor();
   });
 
-  test('offer no other run if this one already shows the harm', async ({ page, open }) => {
+  test('"Watch it break" is not offered if the current run already shows the harm of the mistake', async ({ page, open }) => {
     await open('#/play/m16-key-after-effect@999/10');
     await sheet(page).getByText('” is a mistake.').waitFor();
     assert.equal(await button(page, 'Watch it break').count(), 0);
   });
 
-  test('show the quoted runs side by side, and restore the first one afterwards', async ({ page, open }) => {
+  test('the runs before and after a rule change open side by side, and the rule can be changed back afterwards', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@50/10');
     await chooseRule(page, 'All vote YES', /^Send COMMIT, then log/);
     await sheet(page).getByText('Your run blocked. Now it commits.').waitFor();
@@ -139,7 +139,7 @@ suite('the rules', (test) => {
     await sheet(page).getByText('Your run committed. Now it blocks.').waitFor();
   }, SIZES.laptop);
 
-  test('name the settings that a demonstration changes', async ({ page, open }) => {
+  test('"Watch it break" says if its run uses other settings than the user’s run', async ({ page, open }) => {
     await open('#/play/saga-refused/10');
     await button(page, /^Show all/).click();
     await chooseRule(page, 'The step’s “done” is overdue, and no retry is left', /^Never undo an unanswered step/);
@@ -147,7 +147,7 @@ suite('the rules', (test) => {
     await sheet(page).getByText('other settings than yours').waitFor();
   });
 
-  test('give the reason for a decision in the first run, which leads to its line', async ({ page, open }) => {
+  test('the caption of the first run gives the reason for the decision, and links to the rule', async ({ page, open }) => {
     await open();
     await button(page, 'Crash map').waitFor();
     for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
@@ -157,7 +157,7 @@ suite('the rules', (test) => {
     await line(page, 'All vote YES').getByText('Now: Checkout').waitFor();
   });
 
-  test('can be changed by keyboard, which keeps its place', async ({ page, open }) => {
+  test('a rule can be changed by keyboard, and keeps the focus afterwards', async ({ page, open }) => {
     await open('#/play/2pc-commit/10');
     await button(page, /^Show all/).press('Enter');
     const opener = line(page, 'INQUIRY').filter({ hasText: 'Answer ABORT' }).getByRole('button').first();
@@ -168,7 +168,7 @@ suite('the rules', (test) => {
     await line(page, 'An order arrives').getByText('Changed').waitFor();
   });
 
-  test('hide the lines that a run never uses, and keep the lit line in view', async ({ page, open }) => {
+  test('the rule sheet hides the rules that a run never uses, and keeps the highlighted rule in view', async ({ page, open }) => {
     await open('#/play/paxos-commit-two-leaders/10');
     await line(page, 'A leader’s new proposal, in the promised ballot or a higher one').waitFor();
     const unused = line(page, 'It restarts with an empty log');
@@ -186,7 +186,7 @@ suite('the rules', (test) => {
     await button(page, /^Show all/).waitFor();
   }, SIZES.laptop);
 
-  test('replace the setting for mistakes, except in a store, which has no sheet', async ({ page, open }) => {
+  test('the Rules tab replaces the Mistake setting, except for a store, which has no rule sheet', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await showPanel(page, 'Setup');
     assert.equal(await settings(page).getByLabel('Mistake').count(), 0);

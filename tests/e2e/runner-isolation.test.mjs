@@ -35,7 +35,7 @@ describe('the isolation of programs', () => {
     });
   }
 
-  test('the policy stops requests from the real APIs', async (context) => {
+  test('the content security policy blocks requests from the browser’s own network APIs', async (context) => {
     await assertPolicyHolds(context, driver(await newPage(context)));
   });
 
@@ -91,12 +91,12 @@ describe('the isolation of programs', () => {
     assert.deepEqual(printed, ['[]']);
   });
 
-  test('a browser may refuse IndexedDB as soon as it is named', async (context) => {
+  test('a program still runs in a browser where reading `indexedDB` throws', async (context) => {
     const setup = "Object.defineProperty(self, 'indexedDB', { get() { throw new DOMException('', 'SecurityError'); }, configurable: true })";
     assert.deepEqual((await runAfter(context, setup)).printed, ['loaded']);
   });
 
-  test('no code runs if a global cannot be removed', async (context) => {
+  test('the sandbox runs no code if it cannot remove a global that is not on the allow-list', async (context) => {
     const { error, printed } = await runAfter(context, "Object.defineProperty(self, 'novelStore', { value: {} })");
     assert.match(error.message, /novelStore cannot be removed/);
     assert.deepEqual(printed, []);
@@ -110,13 +110,13 @@ describe('the isolation of programs', () => {
     });
   }
 
-  test('no code runs if the worker lacks the frame’s policy', async (context) => {
+  test('the sandbox runs no code if its worker lacks the content security policy of the frame', async (context) => {
     const { error, printed } = await runWithFrame(context, (html) => ({ body: withoutPolicy(html) }));
     assert.match(error.message, /^This browser cannot isolate a program/);
     assert.deepEqual(printed, []);
   });
 
-  test('a host that forbids the frame is reported', async (context) => {
+  test('the runner reports an error if the host forbids its page in a frame', async (context) => {
     const { error } = await runWithFrame(context, () => ({ headers: { 'content-type': 'text/html', 'x-frame-options': 'deny' } }));
     assert.match(error.message, /allow that page in a frame/);
   });

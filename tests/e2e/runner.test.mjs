@@ -70,14 +70,14 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
     const inHandler = (text) => insert(example, syntax.handler, text);
     const assertRuns = async (source = example) => assert.equal((await run(source)).error, undefined);
 
-    test('is run and checked', async () => {
+    test('the runner runs the example program, and its check finds no violation', async () => {
       assert.equal(typeof (await run(example)).outcome.run.link, 'string');
       const { outcome, phases } = await run(example, CHECK);
       assert.deepEqual(phases, ['starting', 'searching', 'verifying']);
       assert.equal(outcome.check.result, 'none');
     });
 
-    test('fails at the line of an error while it loads', async () => {
+    test('an error while the program loads is reported with its line', async () => {
       const messages = { invalid: 'SyntaxError', raise: 'Error: planted', foreign: 'In the browser, import only' };
       for (const [kind, message] of Object.entries(messages)) {
         const { source, line } = atTop(syntax[kind]);
@@ -89,14 +89,14 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       assert.match((await run(' '.repeat(70_000))).error.message, /larger than 64 KiB/);
     });
 
-    test('violates RUNS if a handler throws', async () => {
+    test('an exception in a handler violates the property RUNS, and is reported with its line', async () => {
       const { source, line } = inHandler(syntax.raise);
       const { outcome } = await run(source, CHECK);
       assert.match(JSON.stringify(outcome), /RUNS/);
       assert.match(JSON.stringify(outcome), new RegExp(`(${syntax.file}:|line )${line}\\b`));
     });
 
-    test('is stopped in an endless loop, and the next run works', async (context) => {
+    test('the time limit stops an endless loop, and the next run works', async (context) => {
       const short = { reply: 0.25, load: 0.5 };
       // Python stops itself only after thousands of iterations, and the page still waits for the long `grace`.
       if (language === 'python') await page.evaluate(setTimeLimits, short);
@@ -110,26 +110,26 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       await assertRuns();
     });
 
-    test('gets no outcome if it keeps state in a global', async () => {
+    test('a program that keeps state in a global variable gets an error instead of a result', async () => {
       const [declaration, use] = syntax.global;
       const { outcome, error } = await run(atTop(declaration, inHandler(use).source).source, CHECK);
       assert.equal(outcome, undefined);
       assert.match(error.message, /global/);
     });
 
-    test('prints once per request, up to a limit', async () => {
+    test('printed output appears once per request, and is cut off after 1,000 lines', async () => {
       const { printed } = await run(inHandler(syntax.print).source);
       assert.deepEqual(printed.filter((line) => line.includes('p1')), [syntax.printed]);
       const flood = (await run(atTop(syntax.flood).source)).printed;
       assert.deepEqual(flood.slice(999), ['999', 'The program printed too much. Further output is not shown.']);
     });
 
-    test('does not inherit anything from the previous program', async () => {
+    test('a program inherits no state from the previous program', async () => {
       await run(`${syntax.leave}\n`);
       await assertRuns(`${example}\n${syntax.expectClean}`);
     });
 
-    test('can be cancelled', async () => {
+    test('a check can be cancelled, and the next run works', async () => {
       const { error, phases } = await run(example, CHECK, 'searching');
       assert.equal(error.name, 'AbortError');
       assert.deepEqual(phases, ['starting', 'searching']);
@@ -137,7 +137,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
     });
 
     if (language === 'javascript') {
-      test('cannot pass off a malformed message as an outcome', async () => {
+      test('the runner rejects a malformed result that the program forges', async () => {
         const forge = `const post = MessagePort.prototype.postMessage;
           MessagePort.prototype.postMessage = function (message) {
             post.call(this, typeof message.value === 'string' ? { ...message, value: '{"task":1}' } : message);
@@ -145,7 +145,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
         assert.match((await run(atTop(forge).source)).error.message, /interfered with the runner/);
       });
 
-      test('is told to declare the `fetch` of a saga, although the sandbox withholds the real one', async () => {
+      test('a saga that calls `fetch` gets the error about real I/O, although the sandbox has no real `fetch`', async () => {
         const saga = readFileSync(new URL('../../program/kits/javascript/saga.mjs', import.meta.url), 'utf8');
         const { source } = insert(saga, 'await ship(order)', "await fetch('data:,');");
         const [output] = await page.evaluate(async (source) => {
@@ -155,7 +155,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
         assert.match(output, /the function starts real I\/O/);
       });
     } else {
-      test('starts without compiling any standard module', async () => {
+      test('Python starts from precompiled bytecode, without compiling any standard module', async () => {
         // An engine of another owner is new, so it has imported only what every start does. A frozen module has a
         // file name but is not read from that file, so only the origin counts.
         const { source } = atTop(`import sys
@@ -166,12 +166,12 @@ print(*(file for file in files if ".zip/" in file), sep="\\n")`);
         assert.deepEqual(printed.filter((file) => !file.endsWith('.pyc')), []);
       });
 
-      test('quotes the source of a standard module in a traceback', async () => {
+      test('a Python traceback quotes the source of a standard module', async () => {
         const { printed } = await run(atTop('import json, traceback\ntry: json.loads("")\nexcept ValueError: traceback.print_exc()').source);
         assert.match(printed.join('\n'), /File "\/lib\/python\d+\.zip\/json\/decoder\.py", line \d+, in raw_decode\n +raise JSONDecodeError/);
       });
 
-      test('does not inherit files, or the modules imported from them', async () => {
+      test('a Python program inherits neither the files of the previous program nor the modules imported from them', async () => {
         const { source } = atTop(`import os, sys
 assert "helper" not in sys.modules
 for name in ("helper.py", "/tmp/log.txt"): open(name, "x").close()
@@ -182,18 +182,18 @@ os.chdir("logs")`);
         await assertRuns(source);
       });
 
-      test('does not inherit the configuration of `logging`', async () => {
+      test('a Python program does not inherit the `logging` configuration of the previous program', async () => {
         const { source } = atTop('import logging\nassert not logging.root.handlers\nlogging.basicConfig(level=logging.INFO)');
         await assertRuns(source);
         await assertRuns(source);
       });
 
-      test('gets no outcome if it depends on the order of a set', async () => {
+      test('a Python program that depends on the order of a set is rejected as not deterministic', async () => {
         const { error } = await run(inHandler('self.order = list(set(self.participants))').source);
         assert.match(error.message, /not deterministic.*the variable `order`/);
       });
 
-      test('shares its engines only with programs of the same owner', async () => {
+      test('a Python interpreter is reused only for programs of the same owner', async () => {
         await assertRuns(atTop('import js\njs.resident = True').source);
         const { source } = atTop('import js\nassert not hasattr(js, "resident"), "shared"');
         assert.match((await run(source)).error.message, /shared/);
@@ -202,14 +202,14 @@ os.chdir("logs")`);
       });
     }
 
-    test('causes no problems in the page', () => assert.deepEqual(problems, []));
+    test('running the programs of this suite causes no errors in the page', () => assert.deepEqual(problems, []));
   });
 }
 
 suite('the download of Python', (test) => {
   const status = (page) => page.evaluate(async () => (await import(new URL('runner/client.js', location.href))).pythonStatus());
 
-  test('happens only on request, reports its progress and replaces older versions', async ({ page, url }) => {
+  test('Python is downloaded only on request, with progress reports, and replaces older cached versions', async ({ page, url }) => {
     const requests = [];
     page.on('request', (request) => request.url().includes('/pyodide-') && requests.push(request));
     await page.goto(`${url}lab.html`);
@@ -231,7 +231,7 @@ suite('the download of Python', (test) => {
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
   });
 
-  test('asks the server for the current version, and keeps other versions if it fails', async ({ page, url, expectProblem }) => {
+  test('the Python download bypasses the HTTP cache for its manifest, and keeps other cached versions if it fails', async ({ page, url, expectProblem }) => {
     expectProblem(/python_stdlib\.zip/);
     await page.route('**/python_stdlib.zip', (route) => route.abort());
     await page.addInitScript(() => {
@@ -250,7 +250,7 @@ suite('the download of Python', (test) => {
     assert.equal(await page.evaluate(() => globalThis.manifestCache), 'no-cache');
   });
 
-  test('rejects a damaged file, and succeeds on the next attempt', async ({ page, url }) => {
+  test('the Python download rejects a file with a wrong checksum, and succeeds on the next attempt', async ({ page, url }) => {
     await page.route('**/python_stdlib.zip', (route) => route.fulfill({ body: 'damaged' }), { times: 1 });
     await page.goto(`${url}lab.html`);
     await assert.rejects(page.evaluate(downloadInPage), /python_stdlib.zip does not match its checksum/);

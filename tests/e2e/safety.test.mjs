@@ -26,7 +26,7 @@ const isInView = (element) => eventually(async () => {
 
 suite('the tab "Is it safe?"', (test) => {
   for (const [name, device] of Object.entries(DEVICES)) {
-    test(`plays the split brain of 3PC within three choices of the home page, on a ${name}`, async ({ page, open }) => {
+    test(`the split brain of 3PC plays within three choices of the home page, on a ${name}`, async ({ page, open }) => {
       await open();
       await chooseFamily(page, '3PC');
       await tab(page, SAFE).click();
@@ -44,7 +44,7 @@ suite('the tab "Is it safe?"', (test) => {
     }, { ...device, ...MOTION });
   }
 
-  test('says if its counterexample does not need a changed rule, and plays the run that does', async ({ page, open }) => {
+  test('"Is it safe?" says if its counterexample also fails without the changed rule, and offers a run that needs the rule', async ({ page, open }) => {
     // 3PC, with the mistake "Join elections after a restart".
     await open('#/play/1-TWbjAQAAzNwYwIGBAs2Dv-t-cMH');
     await tab(page, SAFE).click();
@@ -59,7 +59,7 @@ suite('the tab "Is it safe?"', (test) => {
     await page.getByText(/Payment restart/).first().waitFor();
   }, MOTION);
 
-  test('keeps its answers during an example and a visit to another tab, and leads back', async ({ page, open }) => {
+  test('"Is it safe?" keeps its answers while an example plays or another tab is open, and can return to the user’s run', async ({ page, open }) => {
     await open('#/play/2pc-commit@12/2');
     await answers(page, BLOCK, 'Yes');
     await button(question(page, BLOCK), 'Watch it happen').click();
@@ -76,7 +76,7 @@ suite('the tab "Is it safe?"', (test) => {
     await eventually(async () => assert.equal(await fragment(page), '#/play/2pc-commit@12/2'));
   });
 
-  test('says that a saga can stall, and plays such a run', async ({ page, open }) => {
+  test('"Is it safe?" says that a saga can stall half done, and plays such a run', async ({ page, open }) => {
     await open();
     await family(page, 'Saga').click();
     await tab(page, SAFE).click();
@@ -87,7 +87,7 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, BLOCK, 'Can stall half done');
   });
 
-  test('drops its answers with the protocol, and can be stopped and continued', async ({ page, open }) => {
+  test('changing the protocol clears the answers of "Is it safe?", and the new search can be stopped and continued', async ({ page, open }) => {
     await open('#/play/2pc-commit@0/2');
     await answers(page, BLOCK, 'Yes');
 
@@ -108,7 +108,7 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, SAFE, 'No');
   });
 
-  test('is not reopened by the next visit, which loads no worker', async ({ page, open }) => {
+  test('the next visit does not reopen the tab "Is it safe?", and loads no worker', async ({ page, open }) => {
     await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '2'));
     await open();
     await button(page, 'Crash map').waitFor();

@@ -35,7 +35,7 @@ async function accept(page, reason) {
 }
 
 suite('accepted defects', (test) => {
-  test('the keyboard accepts a defect, which needs a reason and is saved', async ({ page, open }) => {
+  test('a defect can be accepted by keyboard, the acceptance needs a reason, and it survives a reload', async ({ page, open }) => {
     await open(`${SAGA}/step-functions`);
     await button(page, 'Apply fix').waitFor();
     await tabTo(page, button(page, 'Accept this risk…'));
@@ -52,7 +52,7 @@ suite('accepted defects', (test) => {
     assert.match((await download(page, button(page, 'Save the assumptions'))).text, /accepted:.*nightly/s);
   }, STILL);
 
-  test('a link has the acceptance, and does not depend on its reason', async ({ page, open }) => {
+  test('a shared link includes the acceptance of a defect, but not its reason', async ({ page, open }) => {
     const links = [];
     await open(`${SAGA}/step-functions`);
     for (const reason of [REASON, 'Another reason']) {
@@ -69,7 +69,7 @@ suite('accepted defects', (test) => {
     assert.doesNotMatch(await accepted(page).innerText(), /Reason|Withdraw/);
   }, STILL);
 
-  test('an acceptance that matches nothing is reported, and can be withdrawn', async ({ page, open }) => {
+  test('an acceptance that no longer matches a defect gets a warning, and can be withdrawn', async ({ page, open }) => {
     await open(SAGA);
     await pick(page, file('trip.json', template('step-functions.asl.json')));
     await accept(page, REASON);
@@ -80,7 +80,7 @@ suite('accepted defects', (test) => {
     await warnings(page).waitFor({ state: 'detached' });
   }, STILL);
 
-  test('a caveat about data stays in a link without its field, and can be accepted', async ({ page, open }) => {
+  test('a caveat about a data field can be accepted, and a shared link keeps the caveat without the name of the field', async ({ page, open }) => {
     const caveats = page.getByRole('list', { name: 'Caveats' });
     await open(SAGA);
     await pick(page, file('seat.json', MISSPELT));
@@ -104,7 +104,7 @@ suite('accepted defects', (test) => {
     assert.doesNotMatch(await caveats.innerText(), /ticketID|Accept/);
   }, STILL);
 
-  test('a phone accepts a defect, and plays its run', async ({ page, open }) => {
+  test('on a phone, a defect can be accepted and its run can be played', async ({ page, open }) => {
     await open(`${SAGA}/step-functions`);
     await button(page, 'Accept this risk…').tap();
     await field(page).fill('x'.repeat(200));

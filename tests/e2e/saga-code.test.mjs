@@ -27,7 +27,7 @@ async function openExercise(page, url, language) {
 }
 
 suite('a saga that is written as code', (test) => {
-  test('in JavaScript has a defect, passes once fixed, and shares its findings without its code', async ({ page, url, browserContext }) => {
+  test('a JavaScript saga shows its defect, passes once fixed, and shares its findings without its code', async ({ page, url, browserContext }) => {
     const text = await openExercise(page, url, 'JavaScript');
     await verdict(page, DEFECTS);
     await chargeStays(page);
@@ -54,7 +54,7 @@ suite('a saga that is written as code', (test) => {
     assert.equal(await other.locator('iframe').count(), 0, 'a link starts no runner');
   }, STILL);
 
-  test('in Python waits for the download, has a defect, and passes once fixed', async ({ page, url }) => {
+  test('a Python saga is checked after Python is downloaded, shows its defect, and passes once fixed', async ({ page, url }) => {
     const text = await openExercise(page, url, 'Python');
     await verdict(page, 'Download Python to check this function');
     await button(page, /^Download Python/).click();
@@ -72,7 +72,7 @@ suite('a saga that is written as code', (test) => {
     await verdict(page, DEFECTS);
   }, STILL);
 
-  test('gets instructions or an error instead of an earlier verdict', async ({ page, open }) => {
+  test('code that cannot be checked replaces the previous verdict with an error or instructions', async ({ page, open }) => {
     await open(`${SAGA}/javascript`);
     await verdict(page, DEFECTS);
     await open(`${SAGA}/lost-money-javascript`);

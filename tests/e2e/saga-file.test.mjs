@@ -24,7 +24,7 @@ const drop = (target, name, text) =>
   }, [name, text]);
 
 suite('saga definitions in the Lab', (test) => {
-  test('a dropped file shows its first defect, loses it once edited, and is never sent anywhere', async ({ page, open }) => {
+  test('a dropped saga file shows its first defect, is checked again after an edit, and is never sent to a server', async ({ page, open }) => {
     const requests = [];
     page.context().on('request', (it) => requests.push(`${it.method()} ${it.url()}`));
     await open('lab.html#/lab/');
@@ -77,7 +77,7 @@ suite('saga definitions in the Lab', (test) => {
     await verdict(page, 'The assumptions file cannot be read');
   }, STILL);
 
-  test('a bad file gets an error with its line, and replaces nothing for good', async ({ page, open }) => {
+  test('an invalid saga file gets an error with its line, and the previous source can be restored', async ({ page, open }) => {
     await open(`${SAGA}/order`);
     await verdict(page, PASSED);
     await eventually(async () => assert.equal(await fragment(page), '#/saga'));
@@ -109,7 +109,7 @@ suite('saga definitions in the Lab', (test) => {
     await verdict(page, 'This does not look like a saga');
   }, STILL);
 
-  test('a link has the model, the advice and the assumptions but no ARN, and a step name stays plain text', async ({ page, open, browserContext }) => {
+  test('a shared link has the model, fixes and assumptions but no ARN, and markup in a step name stays plain text', async ({ page, open, browserContext }) => {
     await open(SAGA);
     await pick(page, file('secret-name.json', TRIP.replaceAll('"BookHotel"', JSON.stringify(`BookHotel ${MARKUP}`))));
     await cards(page).getByText(MARKUP).first().waitFor();
@@ -142,7 +142,7 @@ suite('saga definitions in the Lab', (test) => {
     for (const one of [page, other]) assert.equal(await one.locator('img[src=x]').count(), 0);
   }, STILL);
 
-  test('a defect that needs other settings survives a reload, a visit to Play and a link', async ({ page, open, browserContext }) => {
+  test('a defect that appears only with changed settings is kept after a visit to Play and in a shared link', async ({ page, open, browserContext }) => {
     const source = 'version: 1\ndefaults: { timeout: 30s, retries: 1 }\nsteps:\n  Reserve: { compensation: Release }\n  Pay: { compensation: Refund }\n';
     await open('lab.html#/lab/');
     await drop(editor(page), 'fragile.yaml', source);

@@ -9,7 +9,7 @@ async function follow(page, scope = page) {
 }
 
 suite('the saga checker', (test) => {
-  test('is linked from the Lab, and from the end of a saga but not of 2PC', async ({ page, open }) => {
+  test('the Lab and the end of a saga run link to the saga checker, but the end of a 2PC run does not', async ({ page, open }) => {
     await firstRunPlayed(page, open);
     await page.getByRole('button', { name: 'Now crash Checkout' }).waitFor();
     assert.equal(await link(page, /saga/).count(), 0);
@@ -23,13 +23,13 @@ suite('the saga checker', (test) => {
     await follow(page);
   });
 
-  test('is linked from the examples', async ({ page, open }) => {
+  test('the library of examples links to the saga checker', async ({ page, open }) => {
     await open('');
     await library(page).click();
     await follow(page, page.locator('.library-foot'));
   });
 
-  test('is linked from task 15', async ({ page, url }) => {
+  test('the lesson of task 15 links to the saga checker', async ({ page, url }) => {
     await page.goto(`${url}learn/tasks/checkout.html`);
     await follow(page);
   });

@@ -28,7 +28,7 @@ const OPEN = JSON.stringify({
 const clipboard = (page) => page.evaluate(() => navigator.clipboard.readText());
 
 suite('the page Check my saga', (test) => {
-  test('opens on a paste box, marks an example, and does not keep its name', async ({ page, open }) => {
+  test('Check my saga opens with a paste box, and an example loses its name and label when its text is replaced', async ({ page, open }) => {
     await open(SAGA);
     await verdict(page, 'Can your saga end half done?');
     await assertAccessible(page);
@@ -47,7 +47,7 @@ suite('the page Check my saga', (test) => {
     await verdict(page, DEFECTS);
   }, STILL);
 
-  test('previews a fix, applies it with the keyboard, and undoes it', async ({ page, open }) => {
+  test('a fix is previewed in the editor, can be applied by keyboard, and can be undone', async ({ page, open }) => {
     await open(`${SAGA}/step-functions`);
     await button(page, 'Apply fix').waitFor();
     await eventually(async () => assert.notDeepEqual(await markedLines(page, 'adds'), []));
@@ -66,7 +66,7 @@ suite('the page Check my saga', (test) => {
     await uncaught.waitFor();
   }, STILL);
 
-  test('plays the run of a defect', async ({ page, open }) => {
+  test('"Watch this run" plays the run of a defect', async ({ page, open }) => {
     await open(`${SAGA}/step-functions`);
     // The check starts on a timer.
     await eventually(async () => {
@@ -81,7 +81,7 @@ suite('the page Check my saga', (test) => {
     await eventually(async () => assert.ok((await step(page)) > first));
   }, MOTION);
 
-  test('shows the repaired run before the next finding', async ({ page, open }) => {
+  test('after a fix is applied, the page shows the repaired run before the next finding', async ({ page, open }) => {
     const repaired = page.getByRole('group', { name: 'Repaired run' });
     await open(`${SAGA}/step-functions`);
     await button(page, 'Apply fix').click();
@@ -99,7 +99,7 @@ suite('the page Check my saga', (test) => {
     await repaired.waitFor({ state: 'detached' });
   }, STILL);
 
-  test('saves the answer to a question, and a link keeps it open', async ({ page, open }) => {
+  test('the answer to a question about a step is saved, and a link that was shared earlier keeps the question unanswered', async ({ page, open }) => {
     await open(SAGA);
     await pick(page, file('open.json', OPEN));
     await verdict(page, 'The verdict depends on 1 question');
@@ -123,7 +123,7 @@ suite('the page Check my saga', (test) => {
     await findings(page).getByText('Does Frob change something').waitFor();
   }, STILL);
 
-  test('copies the report, and saves a graph that stands alone', async ({ page, open }) => {
+  test('the report is copied as Markdown, and the graph is saved as a self-contained SVG or as PNG', async ({ page, open }) => {
     await open(SAGA);
     await pick(page, file('trip.json', TRIP.replaceAll('"Booked"', '"<Booked & paid>"')));
     await button(page, 'Apply fix').waitFor();
@@ -138,7 +138,7 @@ suite('the page Check my saga', (test) => {
   }, STILL);
 
   for (const [device, options] of Object.entries(SIZES)) {
-    test(`fits a ${device}, with the run behind a button`, async ({ page, open }) => {
+    test(`Check my saga fits a ${device}, and shows a run only after "Watch this run"`, async ({ page, open }) => {
       const press = (name) => (options.hasTouch ? button(page, name).tap() : button(page, name).click());
       const fits = async () => {
         await (device === 'desktop' ? settled : assertAccessible)(page);

@@ -1,4 +1,4 @@
-// Check my saga with functions that have no declaration. If `COORDINATOR` names the CLI, it checks the copied tests.
+// Check my saga with pasted functions that do not declare their steps. If `COORDINATOR` names the CLI, the CLI checks the copied tests.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -118,7 +118,7 @@ async function checkCopiedTest(page, status) {
 }
 
 suite('a pasted function', (test) => {
-  test('keeps its verdict beside a note about the definition that it contains', async ({ page, open }) => {
+  test('a function that contains a Step Functions definition keeps its verdict, and gets a note about the definition', async ({ page, open }) => {
     const note = findings(page).getByText('A Step Functions definition starts here');
     await start(page, open, SOUND);
     await unsettled(page);
@@ -131,7 +131,7 @@ suite('a pasted function', (test) => {
     await button(findings(page).locator('.saga-card', { hasText: 'starts here' }), /line 2$/i).waitFor();
   });
 
-  test('has findings in each language, without an edit', async ({ page, open }) => {
+  test('pasted JavaScript, TypeScript and Python functions get findings without any edit', async ({ page, open }) => {
     await start(page, open, PASTED['booking.py']);
     await button(page, /^Download Python/).click();
     await verdict(page, DEFECTS);
@@ -155,7 +155,7 @@ suite('a pasted function', (test) => {
     await stage(page).waitFor();
   }, STILL);
 
-  test('is experimental, and asks about the guesses that its harmful rows rest on', async ({ page, open }) => {
+  test('a pasted function is marked experimental, and the page asks to confirm the guessed roles behind its defects', async ({ page, open }) => {
     await start(page, open, DOUBTFUL);
     await verdict(page, GUESSED);
     await page.locator('h1.limit').waitFor();
@@ -172,7 +172,7 @@ suite('a pasted function', (test) => {
     await verdict(page, DEFECTS);
   }, STILL);
 
-  test('finishes only with confirmed roles, which belong to its own text', async ({ page, open, browserContext }) => {
+  test('a pasted function is fully checked only after its roles are confirmed, and each function needs its own confirmation', async ({ page, open, browserContext }) => {
     await start(page, open, SOUND);
     await verdict(page, 'Confirm the roles to finish the check');
     const other = await (await browserContext()).newPage();
@@ -204,7 +204,7 @@ suite('a pasted function', (test) => {
     }
   }, STILL);
 
-  test('keeps typed text, and an accepted risk but not the confirmation, when every call is edited', async ({ page, open }) => {
+  test('typed text survives a reload, and editing every call keeps an accepted risk but resets the confirmation of the roles', async ({ page, open }) => {
     const text = 'async function pay(order) {\n  await stock.reserve(order.id);\n  await payments.charge(order.id);\n}\n';
     await open(SAGA);
     await page.getByLabel(/^Paste a Step Functions/).fill(text);
@@ -223,7 +223,7 @@ suite('a pasted function', (test) => {
     await findings(page).getByText(/^Calls taken as harmless: stock\.reserve/).waitFor();
   }, STILL);
 
-  test('can be chosen again after another one could not be checked', async ({ page, open }) => {
+  test('another function of the file can be chosen after the first choice could not be checked', async ({ page, open }) => {
     const sums = Array.from({ length: 251 }, (_, index) => `    format${index}(id);\n`).join('');
     await start(page, open, `${METHODS}\n  async large(id: string) {\n${sums}  }\n`);
     await button(page, /large, line 10$/).click();
@@ -234,7 +234,7 @@ suite('a pasted function', (test) => {
     await verdict(page, DEFECTS);
   }, STILL);
 
-  test('is chosen among several, and keeps its roles and accepted risks, on a phone', async ({ page, open }) => {
+  test('on a phone, a function is chosen among several, its accepted risk survives a reload, and its roles can be edited', async ({ page, open }) => {
     await start(page, open, METHODS);
     await verdict(page, 'Which function is the saga?');
     await button(page, /book, line 5$/).tap();
@@ -251,7 +251,7 @@ suite('a pasted function', (test) => {
     await findings(page).getByText(/no call has an effect/i).first().waitFor();
   }, { ...STILL, ...DEVICES.phone });
 
-  test('names a compensation that only logs, because its stand-in is taken to work', async ({ page, open }) => {
+  test('the findings name a compensation that only logs, because the check replaces it with a stub that succeeds', async ({ page, open }) => {
     await start(page, open, `async function refund(order) { console.warn('cannot refund'); }
 async function checkout(order) {
   try {

@@ -44,7 +44,7 @@ suite('the script editor', (test) => {
     await eventually(async () => assert.equal(await field.inputValue(), SCRIPT));
   });
 
-  test('only Run applies the text, and it returns to the story', async ({ page, open }) => {
+  test('an edited script takes effect only on Run, which returns to the story view', async ({ page, open }) => {
     await open('#/play/kv-lost-update@0');
     await button(page, 'Edit transactions').click();
     const field = page.locator('#script');
@@ -59,7 +59,7 @@ suite('the script editor', (test) => {
     assert.equal(await field.count(), 0);
   }, { reducedMotion: 'reduce' });
 
-  test('an editor that was left open does not hide the story of the next visit', async ({ page, open, url }) => {
+  test('a script editor that was left open does not hide the story view on the next visit', async ({ page, open, url }) => {
     await open('#/play/kv-lost-update@0');
     await button(page, 'Edit transactions').click();
     await page.locator('#script').waitFor();
@@ -72,7 +72,7 @@ suite('the script editor', (test) => {
 
 suite('the retry of a refused client', (test) => {
   for (const [name, viewport] of Object.entries({ laptop: { width: 1280, height: 720 }, phone: PHONE.viewport })) {
-    test(`reaches the right balance on a ${name}, also from its link`, async ({ page, open }) => {
+    test(`the retry of a refused client ends with the correct balance on a ${name}, also after a reload`, async ({ page, open }) => {
       await open('#/play/kv-first-updater-wins@0');
       await page.keyboard.press('End');
       await button(page, 'Play Client 2’s retry').click();
@@ -89,7 +89,7 @@ suite('the retry of a refused client', (test) => {
 });
 
 suite('the verdict of a script', (test) => {
-  test('a missing label and a misspelt key have warnings, also after a reload', async ({ page, open }) => {
+  test('a missing transaction label and a misspelt key get warnings, also after a reload', async ({ page, open }) => {
     await open('#/play/kv-lost-update@0');
     await showPanel(page, 'Setup');
     const before = await fragment(page);
@@ -104,7 +104,7 @@ suite('the verdict of a script', (test) => {
     await editor.getByText('Did you mean “seats”?').waitFor();
   });
 
-  test('a pass has its caveat in the headline, with a run to play', async ({ page, open }) => {
+  test('a script that passes with a caveat shows the caveat in the headline, and offers its run', async ({ page, open }) => {
     await open(`#/check/${ORPHAN}?crashes=0&goal=violated(SER)`);
     await startSearch(page);
     const headline = result(page).getByRole('heading', { name: /^Pass, with caveats\. Passes as written, but .* T2's write of child matches no row/ });
@@ -117,7 +117,7 @@ suite('the verdict of a script', (test) => {
     await outcome(page).getByText('Write skew', { exact: true }).first().waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('an anomaly that needs several shards offers one database', async ({ page, open }) => {
+  test('an anomaly that needs several shards offers to open the script on a single database', async ({ page, open }) => {
     await open(`#/check/${LOCKED_PARENT}?crashes=0&goal=violated(LOST-UPDATE)`);
     await startSearch(page);
     await result(page).getByRole('heading', { name: /but it needs several shards/ }).waitFor();
@@ -128,7 +128,7 @@ suite('the verdict of a script', (test) => {
     await eventually(async () => assert.equal(await page.getByLabel('Participants').inputValue(), '1'));
   }, { reducedMotion: 'reduce' });
 
-  test('a deadlock is a note on Check, whose run opens at the cycle', async ({ page, open }) => {
+  test('Check reports a deadlock in a note, whose link opens the run at the deadlock', async ({ page, open }) => {
     await open(`#/check/${OPPOSITE_ORDERS}?crashes=0`);
     await startSearch(page);
     const note = result(page).getByRole('note').filter({ hasText: 'can deadlock without a fault' });
@@ -138,7 +138,7 @@ suite('the verdict of a script', (test) => {
     await page.getByText(/lock on a: a deadlock/).filter({ visible: true }).first().waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('"Is it safe?" notes a deadlock once, and opens its run at the cycle', async ({ page, open }) => {
+  test('the tab "Is it safe?" reports a deadlock in a single note, whose link opens the run at the deadlock', async ({ page, open }) => {
     await open(`#/play/${OPPOSITE_ORDERS}`);
     await tab(page, 'Is it safe?').click();
     await page.getByRole('heading', { name: 'Can it block? Yes', exact: true }).waitFor();
@@ -151,7 +151,7 @@ suite('the verdict of a script', (test) => {
     await page.getByText(/lock on a: a deadlock/).filter({ visible: true }).first().waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('a version check that fails leads to the design of optimistic locking', async ({ page, open }) => {
+  test('a script whose version check loses an update links to the design of optimistic locking', async ({ page, open }) => {
     await open(`#/check/${VERSION_CHECK}?crashes=0&goal=violated(LOST-UPDATE)`);
     await startSearch(page);
     const note = result(page).getByRole('note').filter({ hasText: "the client's copy of ver" });

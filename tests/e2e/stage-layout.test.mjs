@@ -2,7 +2,7 @@
 import { testRandomFaults } from './harness/random-faults.mjs';
 import { suite } from './harness/suite.mjs';
 
-suite('after random faults, nothing is covered and no card has moved in', (test) => {
+suite('the layout under random faults', (test) => {
   testRandomFaults(test, '2PC', 8, 'laptop');
   testRandomFaults(test, '3PC', 2, 'phone');
   testRandomFaults(test, 'Paxos Commit', 3, 'laptop');

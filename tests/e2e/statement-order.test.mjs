@@ -12,7 +12,7 @@ const isAt = (page, name) => eventually(async () => assert.equal(await levels(pa
 const runNext = (page, name) => button(page.getByRole('group', { name: 'Run next' }), name);
 
 suite('a run of the store', (test) => {
-  test('switches its level by keyboard, with undo and a link', async ({ page, open }) => {
+  test('the isolation level can be changed by keyboard, and the change can be undone and survives a reload', async ({ page, open }) => {
     await open('#/play/kv-lost-update');
     await isAt(page, 'Read committed');
     await levels(page).press('ArrowDown');
@@ -31,7 +31,7 @@ suite('a run of the store', (test) => {
     await page.waitForURL(/kv-lost-update/);
   }, { reducedMotion: 'reduce' });
 
-  test('plays the statement of the chosen client, and then pauses', async ({ page, open }) => {
+  test('"Run next" plays the next statement of the chosen client, and then pauses', async ({ page, open }) => {
     await open('#/play/kv-for-update@1');
     await runNext(page, 'Client 2').click();
     await button(page, 'Pause').waitFor();
@@ -45,7 +45,7 @@ suite('a run of the store', (test) => {
     assert.ok(await runNext(page, 'Client 2').isEnabled());
   }, MOTION);
 
-  test('fits five levels and their descriptions on a phone', async ({ page, open }) => {
+  test('the five isolation levels and their descriptions fit a phone', async ({ page, open }) => {
     await open('#/play/kv-write-skew-across-shards');
     const opener = page.getByRole('button', { name: /^Protocol: / });
     await opener.tap();

@@ -1,4 +1,4 @@
-// Play starts with few controls, and nothing that appears around a picture moves it.
+// Play starts with few controls, and the network view does not move when elements appear around it.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { SIZES } from './harness/layout.mjs';
@@ -45,7 +45,7 @@ async function assertStillThroughRun(page, before) {
 
 suite('the first screen', (test) => {
   for (const [size, most] of Object.entries(MAX_CONTROLS)) {
-    test(`has at most ${most} controls on a ${size}`, async ({ page, open }) => {
+    test(`the first screen has at most ${most} controls on a ${size}`, async ({ page, open }) => {
       await open();
       await page.getByRole('region', { name: 'Challenges' }).getByRole('button').first().waitFor();
       await settled(page);
@@ -54,7 +54,7 @@ suite('the first screen', (test) => {
       assert.ok(found.length <= most, `${found.length} controls: ${found.join(', ')}`);
     }, SIZES[size]);
 
-    test(`has the site's other controls in its menu on a ${size}`, async ({ page, open }) => {
+    test(`the menu contains Search, Manual, Install, Present, Theme and Help on a ${size}`, async ({ page, open }) => {
       await open();
       await button(page, 'Menu').click();
       for (const name of ['Search', 'Manual', 'Install']) await link(page, name).waitFor();
@@ -67,7 +67,7 @@ suite('the first screen', (test) => {
     }, SIZES[size]);
   }
 
-  test("names a process's short name in its menu", async ({ page, open }) => {
+  test('the menu of a process shows its short name beside its display name', async ({ page, open }) => {
     await open();
     await process(page, 'p1').click();
     await page.getByRole('menu').getByText('Inventory (p1)').waitFor();
@@ -75,8 +75,8 @@ suite('the first screen', (test) => {
 });
 
 for (const [size, options] of Object.entries(SIZES)) {
-  suite(`on a ${size}, the picture stays in its place`, (test) => {
-    test('when the crash map, chips, a notice and a long note appear', async ({ page, open }) => {
+  suite(`the layout on a ${size}`, (test) => {
+    test('the picture does not move when the crash map, chips, a notice and a long note appear', async ({ page, open }) => {
       await open('#/play/2pc-commit@39');
       await outcome(page).waitFor();
       const before = await place(page);
@@ -105,7 +105,7 @@ for (const [size, options] of Object.entries(SIZES)) {
       assert.deepEqual(await place(page), before);
     }, options);
 
-    test('when the summary of Paxos Commit changes or is explained', async ({ page, open }) => {
+    test('the picture does not move when the quorum summary of Paxos Commit changes or shows its explanation', async ({ page, open }) => {
       await open('#/play/paxos-commit-happy');
       await page.locator('.quorum').waitFor({ state: 'attached' });
       const before = await place(page);
@@ -121,7 +121,7 @@ for (const [size, options] of Object.entries(SIZES)) {
       await assertStillThroughRun(page, before);
     }, options);
 
-    test('side by side, when chips, captions and a caveat appear', async ({ page, open }) => {
+    test('the picture of a side-by-side pane does not move when chips, captions and a caveat appear', async ({ page, open }) => {
       await open('compare.html#/compare/paxos-commit-happy,2pc,saga-orchestrated');
       const first = page.locator('.pane').first();
       const picture = async () => {
@@ -141,7 +141,7 @@ for (const [size, options] of Object.entries(SIZES)) {
       assert.deepEqual(await picture(), before);
     }, options);
 
-    test('when the tags of a large run change', async ({ page, open }) => {
+    test('the picture does not move when the status tags of a run with 16 participants change', async ({ page, open }) => {
       await open('#/play/3pc-split-brain');
       await page.getByLabel('Participants', { exact: true }).fill('16');
       await page.keyboard.press('Enter');

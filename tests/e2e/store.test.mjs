@@ -1,4 +1,4 @@
-// The picture of a store: statements, rows, waits and harm.
+// The network view of a key-value store: statements, rows, waits and anomalies.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { DEVICES, cardFlaws, overlapping } from './harness/layout.mjs';
@@ -10,7 +10,7 @@ const boxes = (page) => page.locator('.node').evaluateAll((all) => all.map((it) 
 
 suite('the picture of a store', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`on a ${device} plays a lost update in cards that keep their size, and can crash one`, async ({ page, open }) => {
+    test(`the cards of a store keep their size while a lost update plays, and a shard can be crashed, on a ${device}`, async ({ page, open }) => {
       await open('#/play/kv-lost-update@0');
       await process(page, 'T2').getByText('Write balance + $10').waitFor();
       const [first, end] = [await boxes(page), await lastStep(page)];
@@ -28,7 +28,7 @@ suite('the picture of a store', (test) => {
   }
 
   for (const viewport of [DEVICES.phone.viewport, { width: 375, height: 667 }]) {
-    test(`on a phone ${viewport.height}px high keeps its height when the clients' buttons arrive`, async ({ page, open }) => {
+    test(`the picture of a store keeps its height when the "Run next" buttons appear, on a phone ${viewport.height}px high`, async ({ page, open }) => {
       await page.addInitScript(() => {
         globalThis.heights = new Set();
         const record = () => {

@@ -39,7 +39,7 @@ async function centre(element) {
 }
 
 suite('beats', (test) => {
-  test('play one at a time, and each caption stays long enough to be read', async ({ page, open }) => {
+  test('playback advances one beat at a time, and each caption stays long enough to be read', async ({ page, open }) => {
     const TICK_MS = 250;
     await open();
     const frames = new Map();
@@ -59,7 +59,7 @@ suite('beats', (test) => {
     }
   }, MOTION);
 
-  test('a press on the bar goes to the stop of a beat, and a drag moves by step', async ({ page, open }) => {
+  test('a click on the timeline seeks to the end of a beat, and a drag seeks by single steps', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     const beats = page.locator('.beats .beat');
     for (const nth of [2, 0, 1]) {
@@ -82,7 +82,7 @@ suite('beats', (test) => {
 });
 
 suite('the outcome', (test) => {
-  test('appears at the end, leads to its cause, and offers a restart', async ({ page, open }) => {
+  test('the conclusion appears at the end of a run, links to the step of its cause, and offers to restart the crashed process', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@22');
     await button(page, 'Crash map').waitFor();
     assert.equal(await outcome(page).count(), 0);
@@ -97,7 +97,7 @@ suite('the outcome', (test) => {
     await cardsShow(page, 'Aborted');
   }, MOTION);
 
-  test('draws the order log of a choreography below its services, where it can be crashed', async ({ page, open }) => {
+  test('the order log of a choreographed saga is drawn below the services, and can be crashed', async ({ page, open }) => {
     await open('#/play/m21-no-outbox@3');
     const [bus, payment] = [process(page, 'bus'), process(page, 's2')];
     await bus.getByText('Records the ending').waitFor();
@@ -112,7 +112,7 @@ suite('the outcome', (test) => {
     await bus.getByText('Crashed').waitFor();
   }, STILL);
 
-  test('offers to heal a partition', async ({ page, open }) => {
+  test('the conclusion of a run that a partition blocks offers to heal the network', async ({ page, open }) => {
     await open('#/play/2pc-commit@22');
     await choose(page, button(page, 'Partition'), 'Isolate Checkout');
     await page.keyboard.press('End');
@@ -124,7 +124,7 @@ suite('the outcome', (test) => {
     assert.equal(await stage(page).getByRole('button', { name: /, cut$/ }).count(), 0);
   }, STILL);
 
-  test('offers the same crash in a protocol that survives it, which can be undone', async ({ page, open }) => {
+  test('the conclusion offers the same crash in Paxos Commit, and the switch can be undone', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@999');
     await button(outcome(page), 'Same crash in Paxos Commit').click();
     await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
@@ -137,7 +137,7 @@ suite('the outcome', (test) => {
     await cardsShow(page, 'Blocked');
   }, STILL);
 
-  test('shows the fix, which becomes the safeguard of the fixed run, and leads back', async ({ page, open }) => {
+  test('the conclusion of a mistake links to the fixed run, which names the fix as its safeguard and links back', async ({ page, open }) => {
     // A search would not find this safeguard, because the mistake needs no fault.
     await open('#/play/m19-forward-order');
     await seek(page, await lastStep(page));
@@ -150,7 +150,7 @@ suite('the outcome', (test) => {
     await eventually(async () => assert.match(await fragment(page), /m19-forward-order/));
   }, STILL);
 
-  test('searches for the fix after rendering, and hides the conclusion until then', async ({ page, open }) => {
+  test('the search for a fix starts after the first render, and the conclusion is hidden until the search ends', async ({ page, open }) => {
     await open('#/play/m19-forward-order@0');
     await button(page, 'Crash map').waitFor();
     await page.evaluate(() => {
@@ -166,7 +166,7 @@ suite('the outcome', (test) => {
     assert.deepEqual(await page.evaluate(() => globalThis.first), { visibility: 'hidden', hasFix: false });
   }, STILL);
 
-  test('names the safeguard of a run, and explains its term', async ({ page, open }) => {
+  test('the conclusion names the safeguard of a run, and defines the term in a tooltip', async ({ page, open }) => {
     await open('#/play/saga-events-outbox@999');
     await button(outcome(page), 'What if there were no outbox?').waitFor();
     assert.match(await outcome(page).getByRole('link', { name: 'outbox' }).getAttribute('title'), /same transaction/);
@@ -180,7 +180,7 @@ suite('the outcome', (test) => {
 suite('the crash map', (test) => {
   const STAYS_DOWN = ['Would abort', 'Would block', 'Would commit'];
 
-  test('previews and plays a moment by mouse, and stays the map of the original run', async ({ page, open }) => {
+  test('the crash map previews a crash on hover, plays it on click, and keeps showing the original run', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await showCrashMap(page);
     await mapShows(page, STAYS_DOWN);
@@ -198,7 +198,7 @@ suite('the crash map', (test) => {
     }
   }, STILL);
 
-  test('is operated by keyboard without moving the run', async ({ page, open }) => {
+  test('the keyboard moves along the crash map without seeking, and Enter applies the crash', async ({ page, open }) => {
     await open('#/play/2pc-commit@7');
     await showCrashMap(page);
     await crashMap(page).focus();
@@ -215,7 +215,7 @@ suite('the crash map', (test) => {
     assert.ok(await crashMap(page).evaluate((it) => it === document.activeElement), 'the focus stays on the map');
   }, STILL);
 
-  test('plays a moment by touch, and leaves no preview over the caption', async ({ page, open }) => {
+  test('a tap on the crash map applies the crash, and leaves no preview over the caption', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await showCrashMap(page);
     await page.getByText('Tap to choose when').waitFor();
@@ -227,7 +227,7 @@ suite('the crash map', (test) => {
     await endsAs(page, 'Blocked');
   }, { ...STILL, ...DEVICES.phone });
 
-  test('moves the only crash of a run, with its restart', async ({ page, open }) => {
+  test('the crash map moves the only crash of a run, together with its restart', async ({ page, open }) => {
     const words = ['Would complete', 'Runs twice', 'Would complete'];
     await open('#/play/m16-key-after-effect');
     await showCrashMap(page);
@@ -244,7 +244,7 @@ suite('the crash map', (test) => {
     }
   }, STILL);
 
-  test('moves the crash again after an added one is undone', async ({ page, open }) => {
+  test('the crash map can still move the original crash after an added crash is undone', async ({ page, open }) => {
     await open('#/play/m16-key-after-effect');
     await showCrashMap(page);
     const choice = page.getByLabel('Process of the crash map');
@@ -258,7 +258,7 @@ suite('the crash map', (test) => {
     await mapShows(page, ['Would complete', 'Runs twice', 'Would complete']);
   }, STILL);
 
-  test('removes a fault that the new crash prevents, and says so', async ({ page, open }) => {
+  test('a crash from the crash map removes the faults that can no longer happen, and announces the removal', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash');
     await showCrashMap(page);
     await page.getByLabel('Process of the crash map').selectOption('What if Checkout crashes?');
@@ -267,7 +267,7 @@ suite('the crash map', (test) => {
     assert.match(await library(page).getAttribute('title'), /, 1 fault$/);
   }, STILL);
 
-  test('shows that nothing blocks if the coordinator restarts', async ({ page, open }) => {
+  test('the crash map has no blocking segment if the coordinator restarts', async ({ page, open }) => {
     await open('#/play/2pc-commit');
     await showCrashMap(page);
     await page.getByLabel('Process of the crash map').selectOption('What if Checkout restarts?');
@@ -281,7 +281,7 @@ suite('the crash map', (test) => {
 });
 
 suite('the details', (test) => {
-  test('are closed at first, and stay as the user leaves them', async ({ page, open }) => {
+  test('the detail tabs are closed at first, and the next visit restores the selected tab', async ({ page, open }) => {
     const visit = async () => {
       await page.goto('about:blank');
       await open('#/play/2pc-abort');
@@ -310,7 +310,7 @@ suite('the details', (test) => {
     assert.equal(await details.count(), 0);
   }, STILL);
 
-  test('are opened by released links, whatever was saved', async ({ page, open }) => {
+  test('a released link opens the tab that it names, regardless of the saved tab', async ({ page, open }) => {
     await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '4'));
     await open('#/play/2pc-commit@12/2');
     await isSelected(page, 'Is it safe?');
@@ -324,7 +324,7 @@ suite('the details', (test) => {
 });
 
 suite('the picture', (test) => {
-  test('has a wall between the sides of a partition', async ({ page, open }) => {
+  test('the network view draws a wall between the sides of a partition', async ({ page, open }) => {
     await open('#/play/3pc-split-brain');
     const wall = stage(page).locator('.wall');
     assert.equal(await wall.count(), 0);
@@ -343,7 +343,7 @@ suite('the picture', (test) => {
   }, STILL);
 
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`on a ${device} shows the acceptors' votes, and a vote opens the menu of its acceptor`, async ({ page, open }) => {
+    test(`the network view shows the acceptors' votes, and pressing a vote opens the menu of its acceptor, on a ${device}`, async ({ page, open }) => {
       await open('#/play/paxos-commit-two-leaders@999');
       await process(page, 'a2').filter({ hasText: 'Abort' }).waitFor();
       assert.deepEqual(await cardFlaws(page), []);
@@ -360,7 +360,7 @@ suite('the picture', (test) => {
     }, { ...STILL, ...options });
   }
 
-  test('says whether the acceptors have a quorum', async ({ page, open }) => {
+  test('the network view says when the acceptors have no quorum', async ({ page, open }) => {
     await open('#/play/paxos-commit-majority-down');
     await page.locator('.quorum').waitFor({ state: 'attached' });
     assert.ok(await page.locator('.quorum').isHidden(), 'every acceptor is up');
@@ -371,7 +371,7 @@ suite('the picture', (test) => {
   }, STILL);
 
   for (const [device, options] of Object.entries(SIZES)) {
-    test(`on a ${device} has legible cards for 1, 3, 5 and 32 participants`, async ({ page, open }) => {
+    test(`the process cards are legible with 1, 3, 5 and 32 participants on a ${device}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash');
       const flaws = new Set();
       for (const participants of [1, 3, 5, 32]) {
@@ -392,7 +392,7 @@ suite('the picture', (test) => {
 
   const RUNS = { desktop: ['3pc-split-brain@999', '2pc-commit@22'], phone: ['2pc-coordinator-crash@999', 'paxos-commit-majority-down@30'] };
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`on a ${device} has no violation that axe sees, with an outcome or a preview`, async ({ page, open }) => {
+    test(`axe finds no accessibility violation while a conclusion or a crash preview is shown on a ${device}`, async ({ page, open }) => {
       for (const run of RUNS[device]) {
         await page.goto('about:blank');
         await open(`#/play/${run}`);

@@ -61,7 +61,7 @@ async function assertWholeRun(page, parts) {
 }
 
 suite('the checklist of a task', (test) => {
-  test('marks have words, fade after an edit, and all hold after a pass', async ({ page, open }) => {
+  test('the status marks of the checklist have text labels, fade after an edit, and all say that the rules hold after a pass', async ({ page, open }) => {
     await open(task(1));
     await check(page).getByText('5 rules', { exact: true }).waitFor();
     assert.deepEqual(await marks(page), Array(6).fill('Not checked yet'));
@@ -89,7 +89,7 @@ suite('the checklist of a task', (test) => {
     await check(page).getByText(/^Pass:/).waitFor({ state: 'detached' });
   }, LAPTOP);
 
-  test('the verdict appears before the marks, and a rule opens only with them', async ({ page, open }) => {
+  test('a failed rule is shown before the other marks, and expands only when those marks appear', async ({ page, open }) => {
     await open(task(2));
     const states = await check(page).evaluateHandle((pane) => {
       const seen = new Set();
@@ -102,7 +102,7 @@ suite('the checklist of a task', (test) => {
     assert.deepEqual(await states.evaluate((seen) => [...seen].filter(Boolean)), [1, 3]);
   }, LAPTOP);
 
-  test('a check keeps the open rule while it is broken, and does not scroll the editor', async ({ page, open }) => {
+  test('a new check keeps the expanded rule open while that rule is broken, and does not scroll the editor', async ({ page, open }) => {
     const opened = (name) => page.getByRole('button', { name, expanded: true }).waitFor();
     const scrolled = () => page.locator('.cm-scroller').evaluate((scroller) => scroller.scrollTop);
     const padding = '// A comment.\n'.repeat(80);
@@ -128,7 +128,7 @@ suite('the checklist of a task', (test) => {
     await page.locator('.run-rule').getByText(/^Broken rule “(All have voted )?YES/).waitFor();
   }, LAPTOP);
 
-  test('a wrapped line continues to the right of its start', async ({ page, open }) => {
+  test('the editor wraps a long line with a hanging indent', async ({ page, open }) => {
     await open(task(1));
     await setSource(page, `      const words = '${'word '.repeat(40)}';`);
     const starts = await page.locator('.cm-line').evaluate((line) => {
@@ -141,7 +141,7 @@ suite('the checklist of a task', (test) => {
     assert.ok(starts.length > 1 && starts.slice(1).every((left) => left > starts[0]), String(starts));
   }, LAPTOP);
 
-  test('an inherited rule is folded until it breaks', async ({ page, open }) => {
+  test('a rule from an earlier task is collapsed until the solution breaks it', async ({ page, open }) => {
     await open(task(2));
     const fold = check(page).getByText(/^5 rules from task 1/);
     await fold.waitFor();
@@ -181,7 +181,7 @@ suite('the checklist of a task', (test) => {
     }, options);
   }
 
-  test('the keyboard reaches the tabs and the run, which takes faults', async ({ page, open }) => {
+  test('the tabs of a task can be operated by keyboard, and faults can be injected in the Run tab', async ({ page, open }) => {
     await open(task(2));
     await showsSource(page, taskSource(2, 'starter'));
     await tab(page, 'Rules').press('ArrowRight');
@@ -211,11 +211,11 @@ suite('the checklist of a task', (test) => {
   }, LAPTOP);
 });
 
-suite('the reactions of a checklist', (test) => {
+suite('the required reactions in a checklist', (test) => {
   const ownLines = (page) => page.locator('.checklist > div .task-line');
   const folded = (page) => ownLines(page).getByText('Show the reaction');
 
-  test('are folded until a key opens one, or its rule is the first that is broken', async ({ page, open }) => {
+  test('the required reaction of a rule is collapsed until Enter expands it or the rule is the first broken rule', async ({ page, open }) => {
     await open(task(4));
     const line = page.getByRole('button', { name: /It starts\s*: / });
     await line.waitFor();
@@ -233,7 +233,7 @@ suite('the reactions of a checklist', (test) => {
     await assertAccessible(page);
   }, STILL);
 
-  test('all open after a pass', async ({ page, open }) => {
+  test('all reactions in the checklist expand after the solution passes', async ({ page, open }) => {
     await open(task(4));
     await setSource(page, taskSource(4, 'answer'));
     await checkSolution(page);
@@ -241,7 +241,7 @@ suite('the reactions of a checklist', (test) => {
     assert.equal(await folded(page).count(), 0);
   }, STILL);
 
-  test('stay open in every task after Show all, and are never folded in task 1', async ({ page, open }) => {
+  test('"Show all" keeps the reactions expanded in every task, and task 1 never collapses them', async ({ page, open }) => {
     await open(task(1));
     await ownLines(page).first().waitFor();
     assert.deepEqual([await folded(page).count(), await button(page, 'Show all').count()], [0, 0]);

@@ -28,7 +28,7 @@ async function playsTheNote(page, before, after) {
 }
 
 suite('notes on timing', (test) => {
-  test('a pass on Check links to a run with an early timeout, and a setting with two values gets a warning', async ({ page, open }) => {
+  test('a pass on Check links to a run that fails with an early timeout, and a repeated URL setting gets a warning', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=2&crashes=0&goal=safety');
     await page.getByText(/sets “crashes” twice/).first().waitFor();
     await startSearch(page);
@@ -40,13 +40,13 @@ suite('notes on timing', (test) => {
     await endsAs(page, 'Went wrong');
   }, STILL);
 
-  test('a Lab source gets the note', async ({ page, open }) => {
+  test('a protocol in the Lab language that fails with an early timeout gets a timing note', async ({ page, open }) => {
     await open('lab.html#/lab/2pc');
     await button(page, 'Edit a copy').click();
     await playsTheNote(page, 'in READY { inquire() }', 'in READY { abort() }');
   }, STILL);
 
-  test('a JavaScript program gets the note', async ({ page, open }) => {
+  test('a JavaScript program that fails with an early timeout gets a timing note', async ({ page, open }) => {
     await open('lab.html#/program/javascript');
     await showsSource(page, EXAMPLES.javascript);
     await playsTheNote(page, 'this.inquire(again)', 'this.abort()');

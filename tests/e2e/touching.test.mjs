@@ -23,7 +23,7 @@ async function onWire(page) {
 }
 
 suite('the picture', (test) => {
-  test('stops with COMMIT in flight, so that an isolated database never gets it', async ({ page, open }) => {
+  test('stepping stops with COMMIT in flight, where isolating a database leaves that database blocked', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     for (const stop of [4, 19, 26]) {
       await page.keyboard.press('ArrowRight');
@@ -41,7 +41,7 @@ suite('the picture', (test) => {
     await assertAccessible(page);
   }, MOTION);
 
-  test('has a power button, which rewinds a run that is over', async ({ page, open }) => {
+  test('the power button of a process rewinds a finished run to before the decision, and then crashes the process', async ({ page, open }) => {
     await open('#/play/2pc-commit@39');
     await button(stage(page), 'Crash Checkout').tap();
     await stage(page).getByText('Back to before Checkout decided.').waitFor();
@@ -53,7 +53,7 @@ suite('the picture', (test) => {
     await chipsAre(page, ['Checkout crashes', 'Checkout restarts']);
   }, { ...PHONE, ...MOTION });
 
-  test('has controls that the keyboard reaches from their card', async ({ page, open }) => {
+  test('the vote switch of a process can be reached from its card and toggled by keyboard', async ({ page, open }) => {
     await open('#/play/2pc-commit@39');
     await process(page, 'p2').focus();
     await settled(page);
@@ -66,7 +66,7 @@ suite('the picture', (test) => {
     await endsAs(page, 'Aborted');
   });
 
-  test('has a short menu for a process, and keeps its crash after an earlier NO vote', async ({ page, open }) => {
+  test('the menu of a process is short, and its crash is kept when a NO vote is added earlier in the run', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     await process(page, 'p3').click();
     await menu(page).getByRole('menuitem', { name: 'More…' }).waitFor();
@@ -77,7 +77,7 @@ suite('the picture', (test) => {
     await chipsAre(page, ['Payment votes NO', 'Shipping crashes']);
   });
 
-  test('gives a tap on a wire to its message, and keeps both of two drops', async ({ page, open }) => {
+  test('a click on a network link opens the menu of the message on it, and two dropped messages both stay dropped', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     const { x, y } = await onWire(page);
     await page.mouse.click(x, y);
@@ -93,14 +93,14 @@ suite('the picture', (test) => {
     await eventually(async () => assert.ok((await step(page)) > 28, 'the arrow keys still move through the run'));
   });
 
-  test('asks which message a shared label means', async ({ page, open }) => {
+  test('a click on a label that several messages share asks which message is meant', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@50');
     await message(page, 'INQUIRY', 'p1', 'C').click();
     await page.getByRole('menu', { name: 'Which message?' }).getByRole('menuitem', { name: /from Inventory/ }).last().click();
     await page.getByRole('menu', { name: 'Message INQUIRY from Inventory to Checkout' }).waitFor();
   });
 
-  test('counts a crowd, which the keyboard opens and the Drop menu highlights', async ({ page, open }) => {
+  test('many messages share a label with their count, which the Drop menu highlights and the keyboard opens', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     const participants = page.getByRole('spinbutton', { name: 'Participants' });
     await participants.fill('8');
@@ -120,7 +120,7 @@ suite('the picture', (test) => {
     await assertAccessible(page);
   });
 
-  test('shows short names only while the settings use them', async ({ page, open }) => {
+  test('the cards show short names only while the settings are open', async ({ page, open }) => {
     await open('#/play/2pc-commit@0');
     const badge = process(page, 'p1').getByText('p1');
     await badge.waitFor({ state: 'attached' });
@@ -130,7 +130,7 @@ suite('the picture', (test) => {
     await badge.waitFor();
   });
 
-  test('is partitioned by a drag, and healed by a tap on the wall', async ({ page, open }) => {
+  test('a drag across a network link creates a partition, and a click on the wall heals it', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     const { x, y } = await onWire(page);
     await page.mouse.move(x + 50, y);
@@ -144,7 +144,7 @@ suite('the picture', (test) => {
     await chipsAre(page, ['Payment cut off from Checkout, Inventory and Shipping', 'Network heals']);
   });
 
-  test('is partitioned by a drag that starts above the cards of Paxos Commit', async ({ page, open }) => {
+  test('a drag that starts above the cards of Paxos Commit creates a partition', async ({ page, open }) => {
     await open('#/play/paxos-commit-replicated-happy@0');
     const summary = await page.locator('.scene-summary').boundingBox();
     const leader = await page.locator('.stage .machine').first().boundingBox();
@@ -158,7 +158,7 @@ suite('the picture', (test) => {
     await page.locator('.fault-chips').getByText(/Checkout.* cut off from/).waitFor();
   });
 
-  test('is not partitioned by a pen, whose stroke may scroll the page', async ({ page, context, open }) => {
+  test('a pen stroke creates no partition, because the stroke may scroll the page', async ({ page, context, open }) => {
     await open('#/play/2pc-commit@26');
     const { x, y } = await onWire(page);
     // Playwright has no pen.
@@ -173,7 +173,7 @@ suite('the picture', (test) => {
     await chipsAre(page, []);
   });
 
-  test('freezes at the previous stop while messages land, and plays on after the fault', async ({ page, open }) => {
+  test('opening a fault menu while messages animate pauses at the previous stop, and playback resumes after the fault', async ({ page, open }) => {
     await open('#/play/2pc-commit@26');
     await button(page, 'Play').click();
     await button(page, 'Pause').waitFor();
@@ -191,7 +191,7 @@ suite('the picture', (test) => {
     await cardsShow(page, 'Blocked', ['p3']);
   }, MOTION);
 
-  test('offers only what an exercise allows, and nothing in an embed', async ({ page, open }) => {
+  test('the picture has only the fault controls that an exercise allows, and none in an embed', async ({ page, open }) => {
     await open('learn/tasks/coordinator-failure.html#break-1');
     await button(block(page, 'break-1'), 'Crash Checkout').waitFor();
     assert.equal(await block(page, 'break-1').getByRole('switch').count(), 0);

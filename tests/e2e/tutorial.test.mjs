@@ -15,7 +15,7 @@ const TEXT = readFileSync(new URL('../../docs/tutorial-break-a-protocol.md', imp
 const matches = (pattern) => [...TEXT.matchAll(pattern)].map(([, text]) => text);
 
 suite('the first tutorial', (test) => {
-  test('breaks 2PC, changes a rule, carries the crash to Paxos Commit and a saga, and shares the run', async ({ page, context, open }) => {
+  test('the steps and quotations of the tutorial on breaking a protocol match the page', async ({ page, context, open }) => {
     const quotations = matches(/^> (.+)/gm);
     const quotedSteps = [
       showVotes,
@@ -57,7 +57,7 @@ suite('the first tutorial', (test) => {
 });
 
 suite('the tutorial on solving a task', (test) => {
-  test('breaks a rule, watches it happen, and passes after the fix', async ({ page, open }) => {
+  test('the first attempt of the task tutorial fails and its fix passes, with the messages that the tutorial quotes', async ({ page, open }) => {
     const [failure, pass] = [...TASK_TUTORIAL.matchAll(/^> (.+)/gm)].map(([, text]) => text);
     await open('lab.html');
     await linkNamed(page, 'Task 1 in JavaScript').click();

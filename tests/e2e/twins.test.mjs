@@ -1,4 +1,4 @@
-// "Why can't they just decide?", and the room that a conclusion has.
+// Twins, the indistinguishable runs behind "Why can't they just decide?", and the layout of a long conclusion.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
 import { SIZES } from './harness/layout.mjs';
@@ -14,7 +14,7 @@ const databases = (page) => Promise.all(['p1', 'p2', 'p3'].map((name) => process
 
 suite('twins', (test) => {
   for (const size of ['laptop', 'phone']) {
-    test(`change only the hidden cards, and lead back to the run, on a ${size}`, async ({ page, open }) => {
+    test(`twin runs differ only in the processes that the databases cannot observe, and link back to the run, on a ${size}`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@999');
       await endsAs(page, 'Blocked');
       await settled(page);
@@ -39,7 +39,7 @@ suite('twins', (test) => {
     }, SIZES[size]);
   }
 
-  test('survive a reload, and the browser’s Back button leads through them', async ({ page, open }) => {
+  test('a twin run survives a reload, and the browser’s Back and Forward buttons move between the twins and the run', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@999');
     await button(page, WHY).click();
     await page.getByText('Abort anyway?').click();
@@ -58,13 +58,13 @@ suite('twins', (test) => {
     await eventually(async () => assert.doesNotMatch(await fragment(page), /twin/));
   });
 
-  test('leave a run without a pair on the stage', async ({ page, open }) => {
+  test('a link to a twin of a run that has no twins shows the run itself', async ({ page, open }) => {
     await open('#/play/2pc-commit@999?twin=1');
     await endsAs(page, 'Committed');
     await eventually(async () => assert.doesNotMatch(await fragment(page), /twin/));
   });
 
-  test('ask whether a call happened, until the user edits the run', async ({ page, open }) => {
+  test('"Did it happen?" shows twin runs with and without the effect of a saga call, and an edit leaves the twin view', async ({ page, open }) => {
     await open('#/play/saga-unknown-outcome@999');
     await button(page, 'Did it happen?').click();
     await stage(page).getByText('in this one Charge has not taken effect').waitFor();
@@ -77,7 +77,7 @@ suite('twins', (test) => {
 });
 
 suite('the longest cause of the library', (test) => {
-  test('leaves the outcome and the main button in view', async ({ page, open }) => {
+  test('the conclusion with the longest cause in the library keeps its outcome and main button in view', async ({ page, open }) => {
     await open('#/play/m10-ignores-mbal@999');
     await endsAs(page, 'Went wrong');
     await settled(page);

@@ -50,7 +50,7 @@ async function checkInLab(page, expected) {
 }
 
 suite('a verdict on Check', (test) => {
-  test('covers all votes once a protocol is chosen, and finds a mistake that needs a refusal', async ({ page, open }) => {
+  test('choosing a protocol makes Check cover all votes, so that it finds a mistake that needs a refusal', async ({ page, open }) => {
     await open('#/check/2pc-commit');
     await page.getByText('Advanced', { exact: true }).click();
     await assertChosen(page, 'Votes', 'this run’s votes');
@@ -71,27 +71,27 @@ suite('a verdict on Check', (test) => {
     assert.equal(await page.getByText(/^The form has changed/).count(), 0);
   }, { ...PHONE, ...STILL });
 
-  test('names the votes of a named run', async ({ page, open }) => {
+  test('the verdict for a library run states the votes that it assumes', async ({ page, open }) => {
     await open('#/check/2pc-abort?goal=violated');
     await startSearch(page);
     await headline(page, /^No property can be violated.*votes.*NO/).waitFor();
     await page.getByRole('row', { name: /^[A-Z][a-z].* AC1 holds$/ }).waitFor();
   });
 
-  test('is not shown as a pass after skipping every counterexample', async ({ page, open }) => {
+  test('a search that has skipped every counterexample is not shown as a pass', async ({ page, open }) => {
     await open('#/check/2pc-unilateral?goal=violated&step&skip=99');
     await startSearch(page);
     assert.match(await headline(page, /^No other run/).getAttribute('class'), /limit/);
   });
 
-  test('is not shown as a pass for blocking if the current run went wrong', async ({ page, open }) => {
+  test('a search that finds no blocking is not shown as a pass if the current run violates a property', async ({ page, open }) => {
     await open('#/check/3pc-split-brain?crashes=0');
     await startSearch(page);
     await page.getByText(/^The current run violates .*, which this check does not look for/).waitFor();
     assert.match(await headline(page, /^No process can be blocked/).getAttribute('class'), /limit/);
   });
 
-  test('does not vouch for another run of the same protocol', async ({ page, open }) => {
+  test('a verdict is marked as outdated when another run of the same protocol is opened', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&goal=violated');
     await startSearch(page);
     await headline(page, HAS_CAVEATS).waitFor();
@@ -99,7 +99,7 @@ suite('a verdict on Check', (test) => {
     await page.getByText(/^The form has changed/).waitFor();
   });
 
-  test('covers all votes of a protocol that the URL names', async ({ page, open }) => {
+  test('Check covers all votes if the URL names a protocol instead of a run', async ({ page, open }) => {
     await open('#/check/2pc');
     await assertChosen(page, 'Votes', 'every combination');
     await open('#/check/paxos-commit');
@@ -111,13 +111,13 @@ suite('a verdict on Check', (test) => {
     await assertChosen(page, 'Protocol', 'Two-phase commit');
   });
 
-  test('covers all votes when Check is opened from Play', async ({ page, open }) => {
+  test('Check covers all votes when it is opened from Play', async ({ page, open }) => {
     await open('#/play/2pc-abort');
     await openCheck(page);
     await assertChosen(page, 'Votes', 'every combination');
   });
 
-  test('leaves termination unchecked for the goal safety, and lists the extra faults', async ({ page, open }) => {
+  test('a safety search reports termination as not checked, and lists the additional faults in its bounds', async ({ page, open }) => {
     await open('#/check/2pc-commit?crashes=0&cuts=1&goal=safety');
     await page.getByText('More faults').click();
     await page.getByRole('spinbutton', { name: 'Work failures' }).fill('1');
@@ -128,7 +128,7 @@ suite('a verdict on Check', (test) => {
     await bounds(page).getByText(/1 work failure/).waitFor();
   });
 
-  test('reports only the properties that a proof covers as holding when it is inconclusive', async ({ page, open }) => {
+  test('an inconclusive search marks only the properties that a separate proof covers as holding', async ({ page, open }) => {
     await open('#/check/2pc?crashes=4&recoveries=4&losses=6&async&goal=violated&memory=16');
     await startSearch(page);
     await headline(page, /^Inconclusive/).waitFor();
@@ -140,7 +140,7 @@ suite('a verdict on Check', (test) => {
 });
 
 suite('a verdict in the Lab', (test) => {
-  test('plays a counterexample that depends on `attempt`, and links to the same run', async ({ page, open, browserContext }) => {
+  test('the Lab plays a counterexample that depends on `attempt`, and its link opens the same run', async ({ page, open, browserContext }) => {
     await openTemplate(page, open, 'saga-orchestrated');
     await edit(page, ['tries < 2', 'attempt < 2'], ['tries += 1', ''], ['compensate(step + 1)', 'compensate(0)']);
     // The Lab reads the source after a pause in typing.
@@ -168,7 +168,7 @@ suite('a verdict in the Lab', (test) => {
     assert.deepEqual(await story(other), await story(page));
   }, MOTION);
 
-  test('explains a pass above a run that violates a property', async ({ page, open }) => {
+  test('the Lab explains a passing verdict when the current run violates a property outside its bounds', async ({ page, open }) => {
     await openTemplate(page, open, 'saga-orchestrated');
     await panel(page).getByText('More faults').click();
     await assertChosen(page, 'Work failures', '1');
@@ -193,7 +193,7 @@ suite('a verdict in the Lab', (test) => {
     await bounds(page).getByText(/partitions may affect only some links/).waitFor();
   }, STILL);
 
-  test('rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
+  test('the Lab rejects a solution of stage 1 that commits on two votes out of three', async ({ page, open }) => {
     await open('lab.html#/stage/collect-votes');
     await panel(page).getByText(/^Each check.*with two and three participants/).waitFor();
     await edit(page, ['ignore YES, NO // count them here', `on YES from who in WAIT {

@@ -1,4 +1,4 @@
-// The picture shows what a process waits for.
+// The network view shows the messages and timers that a process waits for.
 import assert from 'node:assert/strict';
 import { MOTION } from './harness/clock.mjs';
 import { SIZES, cardFlaws } from './harness/layout.mjs';
@@ -26,7 +26,7 @@ async function timedOut(page) {
 }
 
 suite('waiting', (test) => {
-  test('a lost vote leaves an empty slot until the timer runs out', async ({ page, open }) => {
+  test('the card of the coordinator shows a lost vote as missing until its timer expires', async ({ page, open }) => {
     await open(`#/play/2pc-lost-vote@${WAITING}`);
     const checkout = process(page, 'C');
     const lost = stage(page).locator('.flight.is-lost');
@@ -50,7 +50,7 @@ suite('waiting', (test) => {
   }, { ...SIZES.laptop, ...MOTION });
 
   for (const [name, link] of Object.entries(TIMEOUTS)) {
-    test(`a process that times out has no time left in ${name}`, async ({ page, open }) => {
+    test(`the card of a process that has timed out shows no remaining ticks in ${name}`, async ({ page, open }) => {
       await open(`#/play/${link}`);
       await cardsShow(page, '.*');
       await seek(page, 0);
@@ -67,7 +67,7 @@ suite('waiting', (test) => {
   }
 
   for (const [size, options] of Object.entries(SIZES)) {
-    test(`on a ${size}, Checkout's log tells a crash before its decision from one after it`, async ({ page, open }) => {
+    test(`on a ${size}, the log on Checkout's card shows whether Checkout crashed before or after its decision`, async ({ page, open }) => {
       for (const [link, log] of [[CRASHES.before, /^Log empty\s*$/], [CRASHES.after, /^Log commit\s*$/]]) {
         await open(`#/play/${link}`);
         await process(page, 'C').locator('.node-log').filter({ hasText: log }).waitFor();

@@ -1,4 +1,4 @@
-// The protocol's name, the chips and a saga's keys are not cut, in a narrow font or in a wide one.
+// The protocol's name, the chips and a saga's keys are not clipped, in a narrow or a wide font.
 import assert from 'node:assert/strict';
 import { FONTS, PHONE, clipped, useFont } from './harness/layout.mjs';
 import { lastStep, slider } from './harness/play.mjs';
@@ -28,9 +28,9 @@ async function assertWhole(page, selector, widths = [390, 360], { viewport } = P
   }
 }
 
-suite('nothing is cut', (test) => {
+suite('long labels', (test) => {
   for (const [run, variant] of Object.entries(LONG_VARIANTS)) {
-    test(`from the name of ${variant} on a phone`, async ({ page, open }) => {
+    test(`the variant name ${variant} is not clipped on a phone`, async ({ page, open }) => {
       await open(`#/play/${run}`);
       await page.locator('.protocol-button').click();
       await page.locator('#variant').selectOption({ label: variant });
@@ -40,20 +40,20 @@ suite('nothing is cut', (test) => {
   }
 
   for (const run of ['paxos-commit-partition', 'm4-aborts-alone']) {
-    test(`from the chips of ${run} on a phone`, async ({ page, open }) => {
+    test(`the fault chips of ${run} are not clipped on a phone`, async ({ page, open }) => {
       await open(`#/play/${run}`);
       await page.locator('.fault-chips li').nth(1).waitFor();
       await assertWhole(page, `${NAME}, ${CHIPS}`);
     }, PHONE);
   }
 
-  test('from the chips of a comparison', async ({ page, open }) => {
+  test('the fault chips of a comparison are not clipped', async ({ page, open }) => {
     await open('compare.html#/compare/m4-aborts-alone,2pc');
     await page.locator('.fault-chips li').nth(1).waitFor();
     await assertWhole(page, CHIPS, [1280, 390, 360]);
   });
 
-  test('from the keys of a saga on a phone', async ({ page, open }) => {
+  test('the idempotency keys of a saga are not clipped on a phone', async ({ page, open }) => {
     await open('#/play/m14-refunded-twice');
     await slider(page).fill(String(await lastStep(page)));
     await page.getByText('none for Release').waitFor();

@@ -1,4 +1,4 @@
-//! The drawings and the menu over a store, and hands that use them.
+//! Mounts the views and the menu, and simulates mouse and keyboard input.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -21,14 +21,14 @@ use web_sys::{
 };
 use yew::prelude::*;
 
-/// The store with the drawings and the menu, and nothing else of the page.
+/// The properties of `Workbench`, which mounts only the store, the two views and the menu.
 #[derive(Clone, PartialEq, Properties)]
 struct WorkbenchProps {
     first: State,
     seen: Seen,
 }
 
-/// What the store holds now.
+/// Gives a test the store's handle from the latest render.
 #[derive(Clone, Default)]
 struct Seen(Rc<RefCell<Option<UseReducerHandle<State>>>>);
 
@@ -62,7 +62,7 @@ fn Workbench(props: &WorkbenchProps) -> Html {
     }
 }
 
-/// How somebody opens a menu and chooses from it.
+/// The input method that opens a menu and chooses an item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hand {
     Mouse,
@@ -104,7 +104,7 @@ impl Bench {
         self.seen.0.borrow().clone().expect("it has been rendered")
     }
 
-    /// Returns the latest intervention, with the event that it keeps after an edit.
+    /// Returns the latest intervention, with its trigger anchored to an event instead of a step.
     pub(super) fn last(&self) -> Intervention {
         let state = self.state();
         let last = anchored(state.run.scenario()).interventions.last().cloned();
@@ -141,7 +141,7 @@ impl Bench {
             }
             let active = active();
             assert_eq!(active.get_attribute("data-act").as_deref(), Some(act));
-            // The browser makes a click of Enter on a button.
+            // A real Enter key clicks the focused button, but a synthetic key event does not.
             active.unchecked_into::<HtmlElement>().click();
         } else {
             fire(&self.find(&format!(".menu [data-act={act}]")), mouse("click"));

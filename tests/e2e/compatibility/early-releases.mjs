@@ -15,7 +15,7 @@ const progress = fixture('coordinator-progress.json');
 const versions = JSON.parse(local['coordinator-lab-versions']);
 
 suite('data saved by 0.1.2', (test) => {
-  test('play, check, embed and compare links open', async ({ page, url }) => {
+  test('Play, Check, embed and Compare links of 0.1.2 open with their settings', async ({ page, url }) => {
     await page.goto(url + links.play);
     await shows(page, lecture.notes[0].text);
     await becomes(() => slider(page).inputValue(), '9');
@@ -53,7 +53,7 @@ suite('data saved by 0.1.2', (test) => {
     await becomes(() => query(page.url()), { ...query(links.batch), at: '2' });
   }, STILL);
 
-  test('task, Lab and progress links open', async ({ page, url }) => {
+  test('task, Lab and progress links of 0.1.2 open with their content', async ({ page, url }) => {
     await page.goto(url + links.task);
     await shows(page, 'Stop p1 & explain “why”.');
 
@@ -65,7 +65,7 @@ suite('data saved by 0.1.2', (test) => {
     await becomes(async () => JSON.parse(await stored(page, 'coordinator-learn')), progress);
   }, STILL);
 
-  test('storage opens whole', async ({ page, url }) => {
+  test('the theme, undo history, saved runs, progress and Lab sources stored by 0.1.2 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
 
     await page.goto(url + links.visit);
@@ -102,7 +102,7 @@ suite('data saved by 0.1.3', (test) => {
   const TASK = 'lab.html#/program/task/1/javascript';
   const PROGRAM = 'lab.html#/program/javascript';
 
-  test('saga, recording, answer and check links open', async ({ page, url }) => {
+  test('saga, recording, task answer and Check links of 0.1.3 open with their content', async ({ page, url }) => {
     await page.goto(`${url}lab.html#/saga/parallel`);
     await verdict(page, DEFECTS);
     await page.goto(url + links.saga);
@@ -123,7 +123,7 @@ suite('data saved by 0.1.3', (test) => {
     await page.getByRole('checkbox', { name: /^Any number of faults/, checked: true }).waitFor();
   }, STILL);
 
-  test('the saga, programs and stage solutions open whole', async ({ page, url }) => {
+  test('the saga, programs and Lab stage solutions stored by 0.1.3 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     await page.goto(`${url}lab.html#/lab/new`);
     await page.getByRole('link', { name: 'My saga', exact: true }).click();
@@ -147,7 +147,7 @@ suite('data saved by 0.1.3', (test) => {
     await showsSource(page, '// An earlier program\n');
   }, STILL);
 
-  test('answers, the task draft and the attempt open whole', async ({ page, url }) => {
+  test('exercise answers, the draft of a custom task and an unfinished attempt stored by 0.1.3 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     await page.goto(`${url}learn/index.html`);
     // Task 4 was also started, but task 1 has the latest answer, and its code has passed.
@@ -163,7 +163,7 @@ suite('data saved by 0.1.3', (test) => {
     await card(page, 'p1', 'Crashed').waitFor();
   }, STILL);
 
-  test('exported progress brings its programs', async ({ page, url }) => {
+  test('importing a progress file of 0.1.3 restores its programs', async ({ page, url }) => {
     await page.goto(`${url}learn/index.html`);
     await page.getByText('Export, import or reset your progress').click();
     await page.getByLabel('Import a file').setInputFiles(file('progress.json', text('coordinator-progress.json')));
@@ -183,7 +183,7 @@ suite('data saved by 0.1.4', (test) => {
     await becomes(() => Promise.all([/^Strict/, /^Outage/].map((name) => page.getByLabel(name).isChecked())), [true, false]);
   }
 
-  test('links open with their advice, questions and settings', async ({ page, url }) => {
+  test('saga links of 0.1.4 open with their suggested fixes, questions and settings', async ({ page, url }) => {
     await page.goto(url + links.code);
     await verdict(page, DEFECTS);
     await findings(page).getByText(/^Fix: /).first().waitFor();
@@ -195,7 +195,7 @@ suite('data saved by 0.1.4', (test) => {
     await showsSettings(page);
   }, STILL);
 
-  test('storage opens whole', async ({ page, url }) => {
+  test('the sagas, settings, sources and open panels stored by 0.1.4 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     await page.goto(url + SAGA);
     await verdict(page, DEFECTS);

@@ -56,8 +56,8 @@ for (const { name, start, isOldest } of ENGINES) {
     const gaps = isOldest ? ['eventSource', 'font'] : [];
     // WebKit requests no font from this worker even without the policy.
     const inert = name === 'WebKit' ? ['font'] : [];
-    check('the policy stops requests from the real APIs', (context) => assertPolicyHolds(context, browser, { gaps, inert }));
-    check('a worker without the policy refuses to start', (context) => assertNeedsPolicy(context, browser));
+    check('the content security policy blocks requests from the browser’s own network APIs', (context) => assertPolicyHolds(context, browser, { gaps, inert }));
+    check('a worker without the content security policy refuses to start', (context) => assertNeedsPolicy(context, browser));
 
     check('errors name their line, and an endless loop is stopped', async (context) => {
       const server = await serve(DIST, '/');

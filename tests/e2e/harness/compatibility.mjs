@@ -1,4 +1,4 @@
-// What the tests of released links and storage share.
+// Helpers for the tests of released links and storage.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eventually } from './patience.mjs';

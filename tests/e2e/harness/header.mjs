@@ -1,4 +1,4 @@
-// The header: its entries, its menu and the Share dialog. Also the way from Play to Check.
+// Helpers for the header's entries, its menu and the Share dialog, and for opening Check from Play.
 import { readFile } from 'node:fs/promises';
 import { button, link, showPanel } from './play.mjs';
 

@@ -1,4 +1,4 @@
-// The runs of the library.
+// The ids of the library's runs.
 import { readFileSync } from 'node:fs';
 
 const LIBRARY = readFileSync(new URL('../../../core/src/scenario/library.txt', import.meta.url), 'utf8');

@@ -1,4 +1,4 @@
-// Functions without declarations, as users paste them.
+// Saga functions that do not declare their steps, as users paste them.
 
 export const PASTED = {
   'checkout.js': `async function checkout(order) {

@@ -169,7 +169,7 @@ function strokeAcross(link) {
  */
 export function testRandomFaults(test, system, size, device) {
   const name = `${system} with N = ${size} on a ${device}`;
-  test(name, async ({ page, open }) => {
+  test(`random faults cause no overlap and move no card in ${name}`, async ({ page, open }) => {
     await open(`#/play/${SYSTEMS[system]}@0`);
     const participants = page.getByRole('spinbutton', { name: 'Participants' });
     await participants.fill(String(size));

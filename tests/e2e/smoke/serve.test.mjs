@@ -37,15 +37,15 @@ describe('cargo xtask serve', () => {
   after(() => server?.stop());
 
   // The hyphen excludes crate names in Cargo's progress lines, such as proc-macro-warning.
-  test('prints no warning', () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
-  test('prints no progress bar of Cargo', () => assert.doesNotMatch(site.output, /\] +\d+\/\d+|\d crates/));
+  test('the development server prints no warning', () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
+  test('the development server does not print the progress bar of Cargo', () => assert.doesNotMatch(site.output, /\] +\d+\/\d+|\d crates/));
 
-  test('a page that was opened during the build loads by itself', async () => {
+  test('a page that was opened during the build loads automatically when the build finishes', async () => {
     assert.equal(earlyStatus, 503);
     await early.getByRole('heading', { level: 1, name: 'This saga can end half done' }).waitFor();
   });
 
-  test('Play keeps its run, and searches with the optimised worker once that is built', async () => {
+  test('Play is not reloaded when the build finishes, and then searches with the optimised worker', async () => {
     await endsAs(play, 'Blocked');
 
     const worker = play.context().waitForEvent('request', (request) => request.url().endsWith('/optimised_worker_bg.wasm'));
@@ -56,7 +56,7 @@ describe('cargo xtask serve', () => {
     assert.ok(await play.evaluate(() => globalThis.isFirstLoad), 'the page was reloaded');
   });
 
-  test('serves a file of every part of the build', async () => {
+  test('the development server serves a file from every part of the build', async () => {
     const pages = ['', 'compare.html', 'lab.html', 'embed.html', 'learn/tasks/three-phase-commit.html', 'learn/manual/install.html'];
     const archive = existsSync(new URL('.git', ROOT)) ? ['coordinator-source.tar.gz'] : [];
     for (const path of [...pages, 'worker_bg.wasm', 'embed_bg.wasm', 'runner/client.js', ...archive]) {

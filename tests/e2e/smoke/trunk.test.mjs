@@ -9,7 +9,7 @@ import { ROOT, startServer } from './server.mjs';
 
 const browser = sharedBrowser();
 
-test('trunk serve shows a run', async (t) => {
+test('trunk serve starts a site that shows a run', async (t) => {
   const server = startServer('trunk', ['serve', '--port', '18371']);
   t.after(server.stop);
   await server.printed(/server listening at/);

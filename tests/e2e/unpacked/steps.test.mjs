@@ -58,7 +58,7 @@ describe('on a computer with spaces in its paths', { skip: process.platform === 
     assert.equal(status, 0, `the step ${step} failed:\n${stdout}${stderr}`);
   }
 
-  test('the site builds from an archive without Git, and passes the journeys', () => {
+  test('the site builds from a source archive without Git, and passes the tests of journeys.test.mjs', () => {
     const checkout = join(home, 'my sources');
     const target = join(checkout, 'target');
     copySources(checkout);
@@ -81,7 +81,7 @@ describe('on a computer with spaces in its paths', { skip: process.platform === 
     assert.ok(existsSync(`${CHROME}.started`), 'the driver started another browser');
   });
 
-  test('a browser without a sandbox is reported with the variable that allows it', () => {
+  test('if Chrome cannot use its sandbox, the error names CHROME_NO_SANDBOX, which lets Chrome start', () => {
     const CHROME = join(home, 'without sandbox');
     writeScript(CHROME, 'case "$*" in *--no-sandbox*) echo Started >&2;; *) echo "No usable sandbox!" >&2;; esac; exit 1');
 
