@@ -29,7 +29,7 @@ States:
 ";
 
 #[test]
-fn a_diagnosis_blames_the_stale_write_and_its_remedy_leads_to_a_pass() {
+fn design_check_names_the_line_with_a_stale_read_and_passes_once_its_advice_is_applied() {
     let mut source = TWO_DECIDERS.to_owned();
     for (line, value) in [(5, "expired"), (4, "taken")] {
         let text = say_with(&["design", "check", "-"], &source).exits(1).out;
@@ -43,7 +43,7 @@ fn a_diagnosis_blames_the_stale_write_and_its_remedy_leads_to_a_pass() {
 }
 
 #[test]
-fn a_question_names_only_a_harm_that_the_other_answer_removes() {
+fn a_saga_check_question_mentions_only_harm_that_depends_on_its_answer() {
     let text = say_with(&["saga", "check", "-"], UNCLEAR_ROLLBACK).exits(1).out;
     let questions: Vec<_> =
         text.split("\n\n").filter(|part| part.contains(": question ")).collect();
@@ -73,7 +73,7 @@ fn advice(line: usize, size: u8) -> String {
 }
 
 #[test]
-fn a_pass_names_the_size_at_which_a_shortcut_fails() {
+fn a_lab_pass_suggests_the_participant_count_at_which_an_untested_branch_fails() {
     let (source, line) = two_phase_with("if count(participants) > 1 { force commit }");
     let check = |flags: &str| {
         let command = format!("lab check - --crashes 1 --recoveries 1 --strict {flags}");
@@ -88,7 +88,7 @@ fn a_pass_names_the_size_at_which_a_shortcut_fails() {
 }
 
 #[test]
-fn only_a_condition_that_another_size_reverses_is_named() {
+fn a_lab_pass_mentions_a_condition_only_if_another_participant_count_reverses_it() {
     for (test, size) in [
         ("if count(participants) < 6", Some(6)),
         ("if no == {} and not (first(participants) == last(participants))", Some(1)),
@@ -106,7 +106,7 @@ fn only_a_condition_that_another_size_reverses_is_named() {
 }
 
 #[test]
-fn a_guard_is_named_unless_the_processes_take_both_sides() {
+fn a_lab_pass_mentions_a_guard_on_the_participant_count_unless_both_branches_ran() {
     for (guard, is_named) in
         [("participants - me == {}", true), ("me == last(participants)", false)]
     {

@@ -1,4 +1,4 @@
-//! The parts that the answers of all checks share: the verdict, `check_status`, the links and the escaping.
+//! The output that all checks share: the verdict, `check_status`, the links and the escaping.
 
 use std::{fs, path::Path};
 
@@ -30,7 +30,7 @@ fn assert_verdict(line: &str, input: &str, status: i32, verdict: Option<&str>) {
 }
 
 #[test]
-fn every_check_states_its_verdict_alike() {
+fn every_check_command_gives_the_same_verdict_in_text_json_and_exit_status() {
     let program = command("lab new 2pc").out;
     assert_verdict("check 2pc --participants 1", "", 0, Some("pass"));
     assert_verdict(BROKEN, "", 1, Some("fail"));
@@ -44,7 +44,7 @@ fn every_check_states_its_verdict_alike() {
 }
 
 #[test]
-fn a_violation_is_never_a_pass() {
+fn a_check_that_finds_a_violation_never_reports_a_pass_whatever_its_flags() {
     assert_verdict(&format!("{BROKEN} --expect found"), "", 0, Some("fail"));
     assert_verdict(&format!("{BROKEN} --skip 50"), "", 0, None);
     assert_verdict(&format!("{BROKEN} --goal (violated)and(down(C))"), "", 0, None);
@@ -52,7 +52,7 @@ fn a_violation_is_never_a_pass() {
 }
 
 #[test]
-fn a_finished_search_for_another_goal_has_no_verdict() {
+fn a_finished_search_for_a_reachability_goal_reports_neither_pass_nor_fail() {
     assert_verdict("check 2pc --participants 2 --crashes 1 --goal blocked", "", 0, None);
     assert_verdict("check 2pc --participants 1 --goal blocked --expect found", "", 1, None);
     assert_verdict("check 2pc --crashes 1 --goal commit --states 5", "", 3, Some("inconclusive"));
@@ -71,7 +71,7 @@ fn invalid_input_is_an_error_in_the_json_of_a_check() {
 }
 
 #[test]
-fn the_cause_and_the_fix_come_before_the_bounds_and_the_links() {
+fn a_failed_check_prints_the_cause_and_the_fix_before_the_bounds_and_the_links() {
     let out = command(BROKEN).out;
     let parts =
         ["Fail. ", "\nWhy, by step:", "\nThe fix:", "\nBounds:", "\nRun: #/", "\nTo open a link"];
@@ -87,7 +87,7 @@ fn the_cause_of_a_blocked_run_is_told_once_and_in_order() {
 }
 
 #[test]
-fn only_a_link_without_a_site_needs_advice() {
+fn advice_on_opening_links_is_printed_only_for_links_without_a_base_url() {
     let advice = |flags: &str| command(&format!("{BROKEN} {flags}")).out.matches("To open").count();
     assert_eq!(["", "--links", "--links always"].map(advice), [1; 3]);
     assert_eq!(["--json", "--base-url http://localhost/", "--links never"].map(advice), [0; 3]);
@@ -95,7 +95,7 @@ fn only_a_link_without_a_site_needs_advice() {
 }
 
 #[test]
-fn the_piped_output_of_other_commands_still_ends_with_its_link() {
+fn run_explain_and_shrink_print_no_advice_on_opening_links() {
     let out = command("run 2pc-commit").out;
     assert!(out.ends_with("Link: #/play/2pc-commit@39\n"), "{out}");
     for line in ["explain 2pc-commit", "shrink m1-yes-before-force"] {
@@ -104,7 +104,7 @@ fn the_piped_output_of_other_commands_still_ends_with_its_link() {
 }
 
 #[test]
-fn one_invalid_design_does_not_hide_the_others() {
+fn design_check_reports_every_file_even_if_one_is_invalid() {
     let file = |name: &str, source: &str| {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("several-{name}.design"));
         fs::write(&path, source).unwrap();
@@ -127,13 +127,13 @@ fn one_invalid_design_does_not_hide_the_others() {
 }
 
 #[test]
-fn a_comparison_fails_only_for_a_violation() {
+fn compare_exits_with_1_only_if_a_run_violates_a_property() {
     command("compare kv-lost-update kv-for-update").exits(0);
     command("compare m1-yes-before-force 2pc-commit").exits(1);
 }
 
 #[test]
-fn direction_overrides_are_escaped_except_in_files() {
+fn unicode_direction_overrides_are_escaped_in_reports_but_not_in_formatted_source() {
     let source = design("outbox").replace("Every order", "Every\u{202e} order");
     assert!(with_input("design check -", &source).out.contains(r"Every\u202e order"));
 

@@ -1,4 +1,4 @@
-//! Bad input: each a sentence that says what and where, and nothing runs in its stead.
+//! Invalid input is refused with one sentence that names the error and its place, and nothing is run.
 
 use std::fs;
 
@@ -21,7 +21,7 @@ pub(crate) fn file(name: &str, bytes: &[u8]) -> String {
 }
 
 #[test]
-fn protocols_and_votes() {
+fn cost_refuses_an_unknown_protocol_and_invalid_counts() {
     say(&["cost", "9pc"]).is_refused_with(&["unknown protocol `9pc`", "`2pc`", "`2pc-pa`"]);
     for count in ["0", "65", "4294967295"] {
         say(&["cost", "2pc", "--participants", count])
@@ -45,7 +45,7 @@ fn protocols_and_votes() {
 }
 
 #[test]
-fn usage() {
+fn a_usage_error_prints_one_line_and_exits_with_2() {
     for args in [
         &["cost", "2pc", "--participants", "-1"][..],
         &["cost", "2pc", "--participants", "many"],
@@ -67,7 +67,7 @@ fn usage() {
 }
 
 #[test]
-fn links() {
+fn an_unknown_run_name_or_a_malformed_link_is_refused_with_the_reason() {
     say(&["run", "2pc-comit"])
         .is_refused_with(&["no run in the library is called `2pc-comit`", "`2pc-commit`"]);
     say(&["run", "#/play/2abC0defG"]).is_refused_with(&["version `2`", "only version `1`"]);
@@ -93,7 +93,7 @@ fn links() {
 }
 
 #[test]
-fn damaged_links() {
+fn a_truncated_or_altered_link_is_refused() {
     let cost = say(&["cost", "2pc", "--participants", "7", "--json"]).json();
     let link = cost["link"].as_str().expect("a link").to_string();
     assert_eq!(say(&["run", &link]).status, 0);
@@ -105,7 +105,7 @@ fn damaged_links() {
 }
 
 #[test]
-fn a_link_from_chat_or_mail_is_repaired() {
+fn a_link_mangled_by_chat_or_mail_still_opens_its_run() {
     let code = Link::new(entry("m12").expect("it is in the library").scenario()).code();
     let (start, end) = code.split_at(9);
     let expected = say(&["run", &code]);
@@ -125,7 +125,7 @@ fn a_link_from_chat_or_mail_is_repaired() {
 }
 
 #[test]
-fn a_run_that_plays_differently_here() {
+fn a_link_whose_checksum_differs_from_the_simulated_run_is_refused() {
     let entry = entry("x1").expect("it is in the library");
     let elsewhere = Link { check: Some(0xc0ff_ee00), ..Link::new(entry.scenario()) }.code();
     let words = ["simulates the run differently", "expected c0ffee00"];
@@ -136,7 +136,7 @@ fn a_run_that_plays_differently_here() {
 }
 
 #[test]
-fn steps_beyond_the_end() {
+fn a_step_number_beyond_the_end_of_the_run_is_refused() {
     say(&["run", "2pc-commit", "--until", "40"])
         .is_refused("--until is 40, but this run has only 39 steps.");
     say(&["run", "2pc-commit@40"])
@@ -149,7 +149,7 @@ fn steps_beyond_the_end() {
 }
 
 #[test]
-fn files() {
+fn a_missing_unreadable_or_malformed_scenario_file_is_refused() {
     say(&["run", "no-such-run.json"]).is_refused("cannot find the file `no-such-run.json`.");
     say(&["run", "no/such/run"]).is_refused("cannot find the file `no/such/run`.");
     say(&["run", env!("CARGO_TARGET_TMPDIR")]).is_refused_with(&["is a folder, not a file"]);
@@ -165,7 +165,7 @@ fn files() {
 }
 
 #[test]
-fn edited_files() {
+fn an_invalid_field_in_a_json_scenario_is_refused_with_the_reason() {
     edited("speed", json!(2)).is_refused_with(&["standard input: ", "unknown field `speed`"]);
     edited("coordinator", json!(2)).is_refused_with(&["this file uses format version 2"]);
     edited("protocol", json!("9pc")).is_refused_with(&["`protocol`", "no protocol `9pc`"]);
@@ -218,7 +218,7 @@ fn drops_too_early() -> String {
 }
 
 #[test]
-fn a_message_that_is_not_there() {
+fn dropping_a_message_that_has_not_been_sent_is_reported_as_an_error() {
     let run = drops_too_early();
     let words = [
         "Intervention 1 (after step 3: drop the 9th message from p1 to C)",
@@ -238,7 +238,7 @@ fn a_message_that_is_not_there() {
 }
 
 #[test]
-fn a_moment_that_never_comes() {
+fn an_intervention_whose_trigger_never_occurs_is_refused() {
     let message = json!({ "from": "p1", "to": "C", "nth": 9 });
     let never = json!([{ "when": { "sent": message }, "what": "heal" }]);
     edited("interventions", never).is_refused_with(&["Intervention 1", "never occurs in this run"]);

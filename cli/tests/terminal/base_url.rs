@@ -5,7 +5,7 @@ use crate::heard::{command, program, say, say_with};
 const SITE: &str = "https://example.org/play/";
 
 #[test]
-fn every_command_completes_every_link() {
+fn every_command_prefixes_all_its_links_with_the_base_url() {
     let source = command("lab new 2pc").out;
     for line in [
         "run 2pc",
@@ -33,7 +33,7 @@ fn every_command_completes_every_link() {
 }
 
 #[test]
-fn urls_are_normalised_and_accepted_as_input() {
+fn a_base_url_is_normalised_and_the_resulting_links_are_accepted_as_input() {
     let plain = command("run 2pc --participants 4 --json");
     for (given, site) in [
         ("", ""),
@@ -50,7 +50,7 @@ fn urls_are_normalised_and_accepted_as_input() {
 }
 
 #[test]
-fn invalid_urls_are_refused() {
+fn an_invalid_base_url_is_refused() {
     for (url, why) in [
         ("example.org", "not a valid URL"),
         ("https://example.org/a b", "not a valid URL"),
@@ -64,7 +64,7 @@ fn invalid_urls_are_refused() {
 }
 
 #[test]
-fn the_flag_overrides_the_environment() {
+fn the_base_url_flag_overrides_the_environment_variable() {
     let printed = |variable: &str, flags: &[&str]| {
         let mut program = program();
         program.env("COORDINATOR_BASE_URL", variable).args(["run", "2pc"]).args(flags);
@@ -78,7 +78,7 @@ fn the_flag_overrides_the_environment() {
 }
 
 #[test]
-fn an_svg_escapes_the_url_and_keeps_its_title() {
+fn an_exported_svg_escapes_the_base_url_and_does_not_insert_it_into_the_title() {
     let args = ["export", "-", "--format=svg", "--base-url=https://example.org/?a&b"];
     let svg = say_with(&args, "protocol: 2pc\ntitle: Like #/play/x5").out;
     assert!(svg.contains("<title>Like #/play/x5") && svg.contains("/?a&amp;b#/play/1"), "{svg}");

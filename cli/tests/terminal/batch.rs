@@ -3,13 +3,13 @@
 use crate::heard::{command, say};
 
 #[test]
-fn a_variant_is_played_with_its_own_options() {
+fn a_batch_of_a_protocol_variant_runs_that_variant() {
     let report = say(&["batch", "2pc-pa", "--seeds", "0..1", "--json"]).json();
     assert_eq!(report["runs"][0]["protocol"], "2pc-pa");
 }
 
 #[test]
-fn random_crashes_block_some_runs_and_each_has_a_link() {
+fn random_crashes_block_some_2pc_runs_but_no_3pc_run_and_the_batch_links_to_an_example() {
     let heard = say(&["batch", "2pc", "3pc", "--crash", "50", "--seeds", "0..300", "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     let report = heard.json();
@@ -27,7 +27,7 @@ fn random_crashes_block_some_runs_and_each_has_a_link() {
 /// A lost message and a timeout that comes too early: few runs in ten thousand have both at the right place.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_finds_what_random_runs_do_not() {
+fn batch_with_search_finds_a_violation_that_its_random_runs_miss() {
     let args = ["batch", "3pc", "--latency", "exponential 10", "--loss", "5", "--seeds", "0..100"];
     let alone = say(&args);
     assert_eq!((alone.status, alone.err.as_str()), (0, ""));
@@ -40,14 +40,14 @@ fn the_search_finds_what_random_runs_do_not() {
 }
 
 #[test]
-fn a_batch_in_which_nothing_is_random_says_so() {
+fn a_batch_without_randomness_warns_that_every_seed_gives_the_same_run() {
     let heard = say(&["batch", "2pc-commit", "--seeds", "0..2"]);
     assert_eq!(heard.status, 0);
     assert!(heard.err.starts_with("coordinator: every seed gives the same run"), "{}", heard.err);
 }
 
 #[test]
-fn a_table_of_values_adds_up() {
+fn the_run_counts_in_the_csv_of_a_batch_add_up_to_the_number_of_seeds() {
     let heard = say(&["batch", "2pc", "--loss", "20", "--seeds", "5..55", "--csv"]);
     let runs = heard.out.lines().filter_map(|line| line.strip_prefix("2pc,messages,"));
     let runs = runs.map(|line| line.split_once(',').expect("value and runs").1);
@@ -55,7 +55,7 @@ fn a_table_of_values_adds_up() {
 }
 
 #[test]
-fn impossible_batches_are_refused() {
+fn batch_refuses_invalid_arguments() {
     for (args, why) in [
         (
             &["2pc", "--seeds", "5..5"][..],
@@ -78,7 +78,7 @@ fn impossible_batches_are_refused() {
 
 /// The links, which include a checksum of the run, come from a build without `--partition`.
 #[test]
-fn a_released_command_keeps_its_draws() {
+fn batch_draws_the_same_random_faults_as_an_earlier_release() {
     let flags = ["--crash=200", "--loss=20", "--latency=exponential 10", "--seeds=0..60", "--json"];
     for (variant, link) in [
         ("2pc", "1QPzzTgUEAgoJEwoBGAQAEAUDAAEAAQMAAQABB0lOUVVJUlkBB0lOUVVJUlkOnpqoyQU"),
@@ -93,13 +93,13 @@ fn a_released_command_keeps_its_draws() {
 }
 
 #[test]
-fn partitions_break_three_phase_commit() {
+fn a_batch_with_partitions_reports_violations_for_3pc_but_not_for_2pc() {
     let text = command("batch 2pc 3pc --partition 1000 --seeds 0..40").exits(1).out;
     assert!(text.starts_with("Only 3PC went wrong. 2PC waited most often."), "{text}");
 }
 
 #[test]
-fn the_table_splits_the_totals_of_the_json() {
+fn the_batch_table_lists_final_acks_separately_while_the_json_has_the_total() {
     let text = command("batch 2pc --seeds 0..1").out;
     for cell in ["9 / 9 (9 to 9)", "+ 3 final ACKs", "3 / 3 (3 to 3)", "4 / 4 (4 to 4)"] {
         assert!(text.contains(cell), "{cell}: {text}");
@@ -109,7 +109,7 @@ fn the_table_splits_the_totals_of_the_json() {
 }
 
 #[test]
-fn a_blocked_run_has_no_latency() {
+fn batch_leaves_blocked_runs_out_of_the_latency_statistics() {
     // Three of these five runs block, one of them after a process has decided.
     let csv = command("batch paxos-commit --seeds 35..40 --crash 300 --csv").out;
     let delays: Vec<_> = csv.lines().filter(|line| line.contains(",delays,")).collect();
@@ -117,7 +117,7 @@ fn a_blocked_run_has_no_latency() {
 }
 
 #[test]
-fn runs_with_different_faults_are_not_ranked() {
+fn batch_does_not_rank_scenarios_that_have_different_faults() {
     let text = say(&["batch", "2pc-coordinator-crash", "3pc", "--seeds", "0..2"]).out;
     assert!(text.contains("not comparable") && !text.contains("most often"), "{text}");
 }
@@ -141,19 +141,19 @@ fn assert_fate(batch: &[&str], fate: &str) -> serde_json::Value {
 }
 
 #[test]
-fn both_kinds_of_saga_outlast_counted_failures() {
+fn both_saga_protocols_finish_compensating_after_five_failed_attempts_in_a_batch() {
     for protocol in ["saga-orchestrated", "saga-choreographed"] {
         assert_fate(&[&failing_compensation(protocol, 5)], "abort");
     }
 }
 
 #[test]
-fn a_run_that_cannot_be_continued_is_at_a_limit() {
+fn batch_counts_a_run_with_too_many_retries_to_finish_as_limited() {
     assert_fate(&[&failing_compensation("saga-choreographed", u16::MAX)], "limited");
 }
 
 #[test]
-fn a_run_that_exhausts_its_interventions_is_at_a_limit() {
+fn batch_counts_a_run_that_reaches_the_maximum_number_of_faults_as_limited() {
     for protocol in ["saga-orchestrated", "saga-choreographed"] {
         let summary = assert_fate(&[protocol, "--loss", "1000"], "limited");
         assert_eq!(summary["endings"], serde_json::json!([]));

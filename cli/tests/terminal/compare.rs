@@ -13,7 +13,7 @@ fn texts(comparison: &Value, id: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_same_crash_blocks_one_protocol_and_not_the_others() {
+fn compare_shows_that_a_coordinator_crash_blocks_2pc_but_not_3pc_or_paxos_commit() {
     let heard = say(&["compare", "2pc-coordinator-crash", "3pc", "paxos-commit", "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     let comparison = heard.json();
@@ -36,7 +36,7 @@ fn the_same_crash_blocks_one_protocol_and_not_the_others() {
 }
 
 #[test]
-fn a_fault_that_does_not_happen_says_why() {
+fn compare_explains_why_a_fault_does_not_apply_to_a_protocol() {
     let of = ["--faults-of", "2pc-coordinator-crash", "--json"];
     let heard = say(&[&["compare", "2pc", "saga-choreographed"], &of[..]].concat()).json();
     let fault = |run: usize| heard["runs"][run]["faults"][0].clone();
@@ -47,7 +47,7 @@ fn a_fault_that_does_not_happen_says_why() {
 }
 
 #[test]
-fn a_run_that_lacks_a_fault_is_not_the_same_test() {
+fn compare_marks_a_run_that_lacks_the_shared_fault_as_not_comparable() {
     let runs = ["compare", "2pc-coordinator-crash", "saga-orchestrated", "saga-choreographed"];
     let why = "Saga (choreographed) has no coordinator";
 
@@ -62,7 +62,7 @@ fn a_run_that_lacks_a_fault_is_not_the_same_test() {
 }
 
 #[test]
-fn runs_keep_their_own_faults_unless_all_get_those_of_one() {
+fn compared_runs_keep_their_own_faults_unless_the_faults_of_flag_is_given() {
     let own = say(&["compare", "2pc-coordinator-crash", "3pc-commit", "--json"]).json();
     assert_eq!(texts(&own, "outcome"), ["undecided", "committed"]);
     let of = ["--faults-of", "2pc-coordinator-crash"];
@@ -71,7 +71,7 @@ fn runs_keep_their_own_faults_unless_all_get_those_of_one() {
 }
 
 #[test]
-fn a_reader_sees_differences_apart_from_what_is_the_same() {
+fn compare_prints_the_differing_measures_before_the_equal_measures() {
     let heard = say(&["compare", "2pc-commit", "2pc-pc"]);
     assert_eq!(heard.status, 0);
     let (differ, same) = heard.out.split_once("The same in every run:").expect("some is the same");
@@ -81,12 +81,12 @@ fn a_reader_sees_differences_apart_from_what_is_the_same() {
 }
 
 #[test]
-fn the_status_says_whether_a_property_is_violated() {
+fn compare_exits_with_1_if_a_run_violates_a_property() {
     assert_eq!(say(&["compare", "2pc-commit", "m1"]).status, 1);
 }
 
 #[test]
-fn what_cannot_be_compared_is_refused() {
+fn compare_refuses_invalid_arguments() {
     say(&["compare", "2pc-commit"]).is_refused("expected 2 to 4 runs to compare, found 1.");
     let five = ["compare", "2pc", "2pc", "2pc", "2pc", "2pc"];
     say(&five).is_refused("expected 2 to 4 runs to compare, found 5.");
@@ -95,7 +95,7 @@ fn what_cannot_be_compared_is_refused() {
 }
 
 #[test]
-fn only_the_unequal_run_is_marked_and_every_link_opens() {
+fn compare_marks_only_runs_whose_faults_differ_and_gives_a_valid_link_for_every_run() {
     let absent = "protocol: 2pc\nonce the 1st PRE-COMMIT from C to p3 is in flight: crash C";
     let reordered = "protocol: 2pc\nafter step 22: cut the network between p3 and C, p1, p2\n\
         after step 30: crash C";
@@ -121,7 +121,7 @@ fn only_the_unequal_run_is_marked_and_every_link_opens() {
 }
 
 #[test]
-fn a_resized_library_run_is_translated_but_a_file_is_not() {
+fn changing_the_participant_count_adapts_the_faults_of_a_library_run_but_not_of_a_file() {
     say(&["run", "m2", "--participants", "3"]).exits(1);
     say(&["run", "m1", "--participants", "1"]).is_refused_with(&["has no process p2"]);
 
@@ -130,14 +130,14 @@ fn a_resized_library_run_is_translated_but_a_file_is_not() {
 }
 
 #[test]
-fn costs_are_split_and_name_a_participant_that_starts() {
+fn compare_lists_acks_separately_and_says_when_a_participant_starts_the_run() {
     let usual = say(&["compare", "2pc", "paxos-commit-replicated"]).out;
     assert!(usual.contains("9 + 3 ACKs = 12") && !usual.contains("starts run"), "{usual}");
     assert!(say(&["compare", "paxos-commit", "2pc"]).out.contains("A participant starts run 2"));
 }
 
 #[test]
-fn a_run_of_another_size_is_marked() {
+fn compare_marks_a_run_with_a_different_number_of_participants() {
     let printed = say(&["compare", "2pc-commit", "3pc-commit", "3pc"]).out;
     assert!(printed.contains("Run 2 has N = 2, not 3") && !printed.contains("Run 3"), "{printed}");
 }

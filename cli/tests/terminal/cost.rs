@@ -13,7 +13,7 @@ fn cost(line: &str) -> Value {
 }
 
 #[test]
-fn measured_is_what_was_published() {
+fn measured_messages_and_forced_writes_match_the_published_formulas() {
     // Arguments, then messages and forced writes; PROTOCOLS of R*, GL06 and BHG.
     let table = [
         ("2pc --participants 5", 20, Some(11)),
@@ -53,7 +53,7 @@ fn measured_is_what_was_published() {
 }
 
 #[test]
-fn delays_depend_on_who_shares_a_machine() {
+fn colocating_the_coordinator_with_a_participant_saves_one_message_delay() {
     let apart = cost("2pc --participants 5 --convention gl06");
     let together = cost("2pc --participants 5 --convention gl06 --colocated");
     for (cost, delays) in [(apart, 4), (together, 3)] {
@@ -63,7 +63,7 @@ fn delays_depend_on_who_shares_a_machine() {
 }
 
 #[test]
-fn scripts_get_every_field() {
+fn the_json_of_cost_has_the_convention_the_measurements_and_the_formulas() {
     let cost = cost("2pc --participants 5");
     assert_eq!(cost["protocol"], "2pc");
     assert_eq!(cost["convention"]["id"], "rstar");
@@ -81,7 +81,7 @@ fn scripts_get_every_field() {
 }
 
 #[test]
-fn the_link_opens_the_run_that_was_measured() {
+fn the_link_from_cost_opens_the_run_that_was_measured() {
     for line in ["2pc-pa --participants 5 --no-votes 2", "2pc --convention gl06 --colocated"] {
         let cost = cost(line);
         let run = say(&["run", cost["link"].as_str().expect("a link"), "--json"]).json();
@@ -94,7 +94,7 @@ fn the_link_opens_the_run_that_was_measured() {
 }
 
 #[test]
-fn a_run_that_nobody_counts_has_no_formula() {
+fn cost_gives_no_formula_for_a_configuration_that_its_convention_does_not_cover() {
     let cost = cost("2pc --participants 5 --colocated");
     assert_eq!(cost["measured"]["messages"], 16);
     for quantity in ["messages", "delays", "forced_writes", "write_delays"] {
@@ -105,7 +105,7 @@ fn a_run_that_nobody_counts_has_no_formula() {
 }
 
 #[test]
-fn a_reader_sees_the_convention_beside_the_numbers() {
+fn the_text_of_cost_names_the_counting_convention_beside_the_numbers() {
     let text = say(&["cost", "2pc-pa", "--participants", "5", "--no-votes", "2"]).out;
     for words in [
         "2PC, presumed abort (2pc-pa), failure-free: N = 5, 2 voting NO, 0 read-only",
@@ -119,7 +119,7 @@ fn a_reader_sees_the_convention_beside_the_numbers() {
 }
 
 #[test]
-fn the_text_says_what_the_model_of_paxos_commit_leaves_out() {
+fn the_text_of_cost_lists_the_acks_and_writes_that_the_paxos_commit_model_omits() {
     let note = "leaves out the final ACKs and the participants' forced records of the outcome";
     for (variant, has_note) in
         [("paxos-commit", true), ("faster-paxos-commit", true), ("2pc", false), ("3pc", false)]
@@ -131,7 +131,7 @@ fn the_text_says_what_the_model_of_paxos_commit_leaves_out() {
 }
 
 #[test]
-fn formulas_that_we_derived_are_labelled_as_ours() {
+fn cost_labels_formulas_that_are_derived_rather_than_published() {
     for (line, is_ours) in [
         ("cost 2pc --convention gl06", false),
         ("cost paxos-commit --convention gl06", false),
@@ -148,7 +148,7 @@ fn formulas_that_we_derived_are_labelled_as_ours() {
 }
 
 #[test]
-fn paxos_commit_says_why_it_has_no_formula() {
+fn cost_explains_why_a_paxos_commit_configuration_has_no_formula() {
     for (line, reason) in [
         ("cost paxos-commit-replicated --no-votes 1", "only if every participant votes YES"),
         ("cost paxos-commit --convention rstar", "only if its machines are replicated"),

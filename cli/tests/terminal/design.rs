@@ -24,7 +24,7 @@ fn link(source: &str) -> String {
 }
 
 #[test]
-fn new_lists_prints_and_suggests_patterns() {
+fn design_new_lists_and_prints_patterns_and_suggests_the_nearest_name() {
     let list = command("design new").exits(0).out;
     assert!(PATTERNS.iter().flat_map(|it| it.bugs).all(|bug| list.contains(bug.id)));
     assert_eq!(command("design new Outbox-Dual-Write").exits(0).out, bug());
@@ -35,7 +35,7 @@ fn new_lists_prints_and_suggests_patterns() {
 }
 
 #[test]
-fn a_failure_gives_the_answer_then_the_story_then_the_link() {
+fn a_failed_design_check_prints_the_verdict_then_the_steps_then_the_link() {
     let out =
         say_with(&["design", "check", "-", "--base-url=https://example.org"], bug()).exits(1).out;
     assert!(out.starts_with("Fail. 1 of 2 rules is broken.\n"), "{out}");
@@ -49,14 +49,14 @@ fn a_failure_gives_the_answer_then_the_story_then_the_link() {
 }
 
 #[test]
-fn a_pass_has_its_scope_and_a_run() {
+fn a_passing_design_check_states_its_scope_and_links_to_a_run() {
     let source = pattern_source("outbox").unwrap();
     assert!(check(source).exits(0).out.contains(report(source)["scope"].as_str().unwrap()));
     say(&["run", &link(source)]).exits(0);
 }
 
 #[test]
-fn idle_code_is_inconclusive_and_errors_name_their_line() {
+fn a_design_whose_code_never_runs_is_inconclusive_and_design_errors_name_their_line() {
     let design = |job| {
         format!("design 1 \"\"\nrole A {{ saved n = 0, s = {{}}\n{job} }}\nalways \"r\": A.n < 9")
     };
@@ -67,14 +67,14 @@ fn idle_code_is_inconclusive_and_errors_name_their_line() {
 }
 
 #[test]
-fn line_endings_and_a_byte_order_mark_change_nothing() {
+fn line_endings_and_a_byte_order_mark_do_not_change_a_design_report() {
     for ending in ["\r\n", "\r"] {
         assert_eq!(report(&format!("\u{feff}{}", bug().replace('\n', ending))), report(bug()));
     }
 }
 
 #[test]
-fn control_characters_do_not_reach_the_terminal() {
+fn control_characters_in_a_design_do_not_reach_the_terminal() {
     let source = ["\"Every", "\"A", "\"place", "\"Commit"]
         .iter()
         .fold(bug().to_owned(), |source, it| source.replace(it, &format!("{it}\u{1b}\u{9b}")));
@@ -91,7 +91,7 @@ fn control_characters_do_not_reach_the_terminal() {
 }
 
 #[test]
-fn other_commands_point_to_design_check() {
+fn other_commands_refuse_a_design_and_name_the_command_that_checks_it() {
     for words in ["run", "explain", "lab check", "lab fmt", "saga check", "saga run"] {
         let args: Vec<_> = words.split(' ').chain(["-"]).collect();
         say_with(&args, &format!("// Mine\n# Draft\n{}", bug()))
@@ -109,7 +109,7 @@ fn other_commands_point_to_design_check() {
 }
 
 #[test]
-fn a_run_is_described_as_a_design() {
+fn the_run_of_a_design_is_reported_with_its_rules_and_without_protocol_terms() {
     let out = say(&["run", &link(bug()), "--links=never"]).exits(1).out;
     assert!(
         out.contains("BROKEN   Every order ships") && out.contains("Orders.placed = {A}"),
@@ -121,7 +121,7 @@ fn a_run_is_described_as_a_design() {
 }
 
 #[test]
-fn a_run_that_is_too_long_for_a_link_is_a_file() {
+fn a_counterexample_too_long_for_a_link_is_given_as_a_scenario_file() {
     let mut seed = 1_u32;
     let mut word = || -> String {
         let letter = |_| {
@@ -163,7 +163,7 @@ fn check_with(flags: &[&str], source: &str) -> Heard {
 }
 
 #[test]
-fn a_caveat_is_in_the_headline_and_fails_only_a_strict_check() {
+fn a_design_caveat_appears_in_the_headline_and_fails_only_a_strict_check() {
     let out = check_with(&["--base-url=https://example.org"], OVERSELL).exits(0).out;
     let headline = "Pass, with caveats. Passes as written, but “Never oversold” breaks if two runs of “buy” overlap.\n";
     assert!(out.starts_with(headline) && out.contains("`assume one worker`"), "{out}");
@@ -180,7 +180,7 @@ fn a_caveat_is_in_the_headline_and_fails_only_a_strict_check() {
 }
 
 #[test]
-fn each_kind_of_caveat_names_its_line() {
+fn mixed_step_and_lost_job_caveats_name_their_line_in_the_design() {
     let stale_cache = r#"role Api { saved price = 1 memory cache = 0
         once "update" { price = 2; cache = 0 } may once "peek" { let same = price == cache }
         may once "read" { if cache == 0 { cache = price } } }
@@ -207,7 +207,7 @@ fn each_kind_of_caveat_names_its_line() {
 }
 
 #[test]
-fn a_weakened_design_that_cannot_be_searched_is_an_undecided_caveat() {
+fn a_design_passes_with_an_undecided_caveat_if_its_weakened_version_cannot_be_searched() {
     let padded = format!("{OVERSELL}//{}", "x".repeat(16 * 1024 - OVERSELL.len() - 2));
     let empty_set = r#"design 1 "T" role A { saved s = {1}, bad = false
         may "take" { if s != {} { s -= min(s) } } once "test" { if s == {} and 1 in s { bad = true } } }
@@ -226,7 +226,7 @@ fn a_weakened_design_that_cannot_be_searched_is_an_undecided_caveat() {
 }
 
 #[test]
-fn a_limit_names_the_flag_that_raises_it() {
+fn a_design_check_that_reaches_the_state_limit_names_the_flag_that_raises_it() {
     let source = pattern_source("lease").unwrap();
     assert!(check_with(&["--states=5"], source).exits(3).out.contains("raise --states"));
 
@@ -249,7 +249,7 @@ const MEMORY_KEY: &str = r#"design 1 "T" role Api { assume no crashes saved char
     always "Charged once": Api.charges <= 1"#;
 
 #[test]
-fn a_job_with_one_mixed_step_is_its_own_rival() {
+fn a_job_that_writes_memory_and_saved_state_in_one_transaction_gets_an_overlap_caveat() {
     let out = check_with(&["--strict"], MEMORY_KEY).exits(1).out;
     assert!(out.contains("two runs of “pay” overlap and the transaction at line 2"), "{out}");
     for (old, new) in [("memory", "saved"), ("no crashes", "no crashes, one worker")] {
@@ -262,7 +262,7 @@ fn a_job_with_one_mixed_step_is_its_own_rival() {
 }
 
 #[test]
-fn a_caveat_explains_the_names_that_it_adds() {
+fn a_design_caveat_explains_the_values_and_jobs_that_the_checker_added() {
     let source = MEMORY_KEY.replace("may \"pay\"", "may once \"pay\" for user in {1, 2}");
     let out = check(&source).out;
     assert!(out.contains("\n“Charged once” is broken: Api.charges is 2.\n"), "{out}");
@@ -275,7 +275,7 @@ fn a_caveat_explains_the_names_that_it_adds() {
 }
 
 #[test]
-fn the_advice_on_an_overlap_can_be_followed_literally() {
+fn the_guard_suggested_for_overlapping_jobs_removes_the_caveat_when_copied_literally() {
     for (guard, advice, guarded) in [
         ("", "`when not running(\"buy\")` to it", "when"),
         ("when stock > 0", "`and not running(\"buy\")` to its `when`", "when stock > 0 and"),
@@ -298,7 +298,7 @@ fn the_advice_on_an_overlap_can_be_followed_literally() {
 }
 
 #[test]
-fn a_test_that_cannot_matter_is_a_caveat_that_is_stated_once() {
+fn a_constant_comparison_or_an_unbreakable_rule_is_reported_once_as_a_caveat() {
     for (rule, kind, claim) in [
         ("always \"R\": not (A.n == 7 and A.done)", "constant-comparison", "can never be true"),
         ("always \"R\": A.n <= 1", "unbreakable-rule", "can break “R”"),
@@ -317,7 +317,7 @@ fn a_test_that_cannot_matter_is_a_caveat_that_is_stated_once() {
 }
 
 #[test]
-fn a_failure_has_its_diagnosis_and_its_idle_assumptions() {
+fn a_failed_design_check_prints_its_diagnosis_and_the_assumptions_without_effect() {
     let source = OVERSELL
         .replace("saved", "assume in order saved")
         .replace("may \"buy\"", "may once \"buy\" for user in {1, 2}");
@@ -330,14 +330,14 @@ fn a_failure_has_its_diagnosis_and_its_idle_assumptions() {
 }
 
 #[test]
-fn a_growing_counter_reaches_the_limit_on_memory() {
+fn a_design_with_an_unbounded_counter_reaches_the_memory_limit() {
     let source =
         r#"design 1 "T" role A { saved n = 0 every "tick" { n += 1 } } always "R": A.n >= 0"#;
     assert!(check_with(&["--memory", "1"], source).exits(3).out.contains("raise --memory"));
 }
 
 #[test]
-fn a_loop_that_only_counts_its_attempts_is_stuck() {
+fn a_retry_loop_that_only_counts_its_attempts_breaks_an_eventually_rule() {
     let source = r#"design 1 "T" role A { saved sent = false, attempts = 0
         every "send" when not sent { attempts += 1 } } eventually "Sent": A.sent"#;
     let report = report(source);

@@ -34,7 +34,7 @@ fn design_link() -> String {
 }
 
 #[test]
-fn check_answers_as_the_checker_of_the_input() {
+fn check_prints_the_same_output_as_design_check_or_saga_check_for_their_inputs() {
     for (group, text) in [("design", &*design()), ("saga", SAGA)] {
         for flags in ["", "--json --strict", "--memory=64 --base-url https://example.org/"] {
             let expected = piped(&format!("{group} check - {flags}"), text);
@@ -58,7 +58,7 @@ fn a_link_or_a_scenario_with_a_design_is_checked_as_a_design() {
 }
 
 #[test]
-fn check_takes_the_flags_of_the_checker() {
+fn check_accepts_the_flags_of_the_checker_that_matches_its_input() {
     for (group, text, flags) in [
         ("saga", SAGA, "--step-failures 2 --compensation-failures 0 --no-outage"),
         ("saga", SAGA, "--sarif --strict"),
@@ -76,7 +76,7 @@ fn check_takes_the_flags_of_the_checker() {
 }
 
 #[test]
-fn a_flag_is_validated_by_the_checker_that_reads_it() {
+fn the_valid_values_of_a_check_flag_depend_on_the_kind_of_input() {
     command("check 2pc --states 0").exits(3);
     piped("check - --states 0", &design()).is_refused_with(&["--states", "from 1"]);
     piped("check - --memory 0", &design()).is_refused_with(&["--memory", "from 1"]);
@@ -84,7 +84,7 @@ fn a_flag_is_validated_by_the_checker_that_reads_it() {
 }
 
 #[test]
-fn a_flag_that_does_not_apply_names_its_replacement() {
+fn a_check_flag_that_does_not_apply_to_the_input_is_refused_with_an_alternative() {
     for (flags, for_design, for_saga) in [
         ("--crashes 0", "`assume no crashes`", "--step-failures"),
         ("--total-failure", "`assume no crashes`", "--step-failures"),
@@ -104,14 +104,14 @@ fn a_flag_that_does_not_apply_names_its_replacement() {
 }
 
 #[test]
-fn code_is_left_to_saga_check() {
+fn check_with_exec_is_refused_and_suggests_saga_check() {
     command("check --exec --step-failures 2 --links never -- python3 main.py").is_refused_with(&[
         "`coordinator saga check --exec --step-failures 2 --links=never -- python3 main.py`",
     ]);
 }
 
 #[test]
-fn a_misspelt_or_misplaced_word_gets_a_tip() {
+fn a_misspelt_or_misplaced_command_flag_or_value_gets_a_suggestion() {
     command("chekc 2pc").is_refused_with(&["did you mean `check`?"]);
     command("check 2pc --crash 1").is_refused_with(&["did you mean `--crashes`?"]);
     command("check 2pc --timing asynk").is_refused_with(&["did you mean `async`?"]);
@@ -120,7 +120,7 @@ fn a_misspelt_or_misplaced_word_gets_a_tip() {
 }
 
 #[test]
-fn a_file_that_is_too_large_gets_the_limit_of_its_kind() {
+fn an_oversized_file_is_refused_with_the_size_limit_of_its_format() {
     let padding = "# padding\n".repeat(300_000);
     for (text, limit) in [(&*design(), "16384 bytes"), (SAGA, "2 MiB")] {
         piped("check -", &format!("{text}{padding}")).is_refused_with(&[limit]);
@@ -128,7 +128,7 @@ fn a_file_that_is_too_large_gets_the_limit_of_its_kind() {
 }
 
 #[test]
-fn a_script_gets_the_command_that_checks_it() {
+fn a_transaction_script_given_as_input_is_refused_with_the_command_that_checks_it() {
     let path =
         file("my script.txt", b"n = 0\r\nT1: r(n) w(n = n + 1)\r\nT2: r(n) w(n = n + 1)\r\n");
     for words in ["check", "run", "saga check"] {
@@ -143,7 +143,7 @@ fn a_script_gets_the_command_that_checks_it() {
 }
 
 #[test]
-fn every_command_names_the_place_of_source_code() {
+fn source_code_given_to_the_wrong_command_is_refused_with_advice_on_checking_it() {
     for (name, code, advice) in [
         ("a protocol.py", "from coordinator import serve\n", "program check -- python3 '"),
         ("declared.mjs", "import { Saga } from './coordinator-saga.mjs';\n", "--exec -- node "),
@@ -163,7 +163,7 @@ fn every_command_names_the_place_of_source_code() {
 }
 
 #[test]
-fn every_command_names_the_place_of_another_file() {
+fn a_file_given_to_the_wrong_command_is_refused_with_the_right_command() {
     let lab = command("lab new 2pc").out;
     for (commands, text, advice) in [
         (
@@ -182,7 +182,7 @@ fn every_command_names_the_place_of_another_file() {
 }
 
 #[test]
-fn a_check_does_not_ignore_the_settings_of_a_link() {
+fn check_refuses_a_link_with_search_settings_instead_of_ignoring_them() {
     for link in [
         "#/play/2pc-commit?crashes=2",
         "lab.html#/lab/2pc-commit?votes=all",
@@ -197,7 +197,7 @@ fn a_check_does_not_ignore_the_settings_of_a_link() {
 }
 
 #[test]
-fn the_link_of_any_page_gets_an_answer() {
+fn a_link_to_any_page_either_runs_or_is_refused_with_advice() {
     for link in ["embed.html#/embed/2pc-commit?from=3", "#/present/2pc-commit"] {
         assert_alike(&say(&["run", link]), &command("run 2pc-commit"));
     }
@@ -218,7 +218,7 @@ fn the_link_of_any_page_gets_an_answer() {
 }
 
 #[test]
-fn a_definition_inside_code_is_named_by_its_line() {
+fn the_error_for_a_step_functions_definition_embedded_in_code_names_its_line() {
     let code = "import json\n\ndef create():\n    return json.dumps({\n        'StartAt': 'A', 'States': {'A': {'Type': 'Succeed'}}})\n";
     let path = file("definition-in-code.py", code.as_bytes());
     for verb in [&["check"][..], &["saga", "check"]] {
@@ -228,7 +228,7 @@ fn a_definition_inside_code_is_named_by_its_line() {
 }
 
 #[test]
-fn a_name_that_ends_like_a_key_is_no_definition() {
+fn an_identifier_that_ends_in_start_at_is_not_taken_for_a_step_functions_definition() {
     let code = "const jobStartAt = Date.now();\nconst validStates = ['a'];\nconst jobType = 1;\n";
     let error = say(&["check", &file("no-definition.js", code.as_bytes())]).exits(2).err;
     assert!(!error.contains("Step Functions definition starts"), "{error}");

@@ -1,4 +1,4 @@
-//! Runs whose retries never end.
+//! Runs whose retries never end, or that stop before their retries end.
 
 use crate::heard::say;
 
@@ -6,7 +6,7 @@ use crate::heard::say;
 const RELEASED: &str = "#/play/1VtdzpgYAEXNhZ2Etb3JjaGVzdHJhdGVkAQIDAQEKBQEAAQALAQALwJoMDtCBhosC";
 
 #[test]
-fn a_released_link_opens_with_a_notice() {
+fn an_old_link_to_an_endless_run_opens_with_a_notice_that_it_repeats_forever() {
     for command in ["run", "explain", "rules"] {
         let heard = say(&[command, RELEASED]);
         assert_eq!(heard.status, 0, "{}", heard.err);
@@ -15,7 +15,7 @@ fn a_released_link_opens_with_a_notice() {
 }
 
 #[test]
-fn its_new_link_needs_no_notice() {
+fn the_regenerated_link_of_an_endless_run_opens_without_a_notice() {
     let report = say(&["run", RELEASED, "--json"]).json();
     let heard = say(&["run", report["link"].as_str().expect("a link")]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -34,7 +34,7 @@ fn assert_stopped_early(run: &[&str]) -> Option<String> {
 }
 
 #[test]
-fn counted_failures_are_not_retried_forever() {
+fn a_compensation_that_fails_n_times_is_explained_as_stopped_early_not_as_endless() {
     for (times, can_continue) in [(4, true), (5, true), (100, true), (65_535, false)] {
         let failure = format!("C2 fails {times} times");
         let run = ["saga-choreographed", "--with", "step 3 fails", "--with", &failure];
@@ -48,6 +48,6 @@ fn counted_failures_are_not_retried_forever() {
 }
 
 #[test]
-fn a_released_link_with_counted_failures_says_that_it_stopped_early() {
+fn an_old_link_with_a_finite_number_of_failures_is_explained_as_stopped_early() {
     assert!(assert_stopped_early(&[COUNTED]).is_some());
 }

@@ -1,4 +1,4 @@
-//! A pass covers every order of events, and says what it has missed.
+//! A passing check covers every order of events, or has a caveat about the runs that it left out.
 #![cfg(test)]
 
 use coordinator_core::{
@@ -42,7 +42,7 @@ fn is_reachable(input: &str, goal: &str) -> bool {
 }
 
 #[test]
-fn start_handlers_interleave() {
+fn check_finds_a_race_between_the_start_handlers_of_different_processes() {
     check(START_RACE, "--participants 2 --work-failures 0").finds("RELEASE");
 
     // The slow service now applies its step after the saga has been cancelled.
@@ -54,14 +54,14 @@ fn start_handlers_interleave() {
 }
 
 #[test]
-fn a_reply_can_overtake_a_write_on_a_shared_machine() {
+fn check_finds_a_vote_that_overtakes_its_log_write_on_a_shared_machine() {
     let run =
         "protocol: 2pc\nmistake: m1\ncolocated: yes\ninitiator: participant\nvotes: yes, read";
     check(run, "--crashes 1 --recoveries 1").finds("AC1");
 }
 
 #[test]
-fn a_participant_can_commit_before_the_coordinator_has_logged() {
+fn a_participant_can_commit_before_the_coordinator_only_if_commit_is_sent_before_logging() {
     let run = "protocol: 2pc-pc\nparticipants: 2\nmistake: m2";
     let correct = "protocol: 2pc-pc\nparticipants: 2";
     for goal in [
@@ -73,7 +73,7 @@ fn a_participant_can_commit_before_the_coordinator_has_logged() {
 }
 
 #[test]
-fn a_record_from_before_the_work_does_not_save_it() {
+fn a_prepare_record_written_before_the_local_work_does_not_make_that_work_durable() {
     for grain in ["effect", "step"] {
         let flags =
             format!("--participants 1 --crashes 1 --recoveries 1 --goal safety --grain {grain}");
@@ -87,7 +87,7 @@ fn a_record_from_before_the_work_does_not_save_it() {
 }
 
 #[test]
-fn a_failure_elsewhere_does_not_spoil_a_success_that_is_being_logged() {
+fn one_service_may_log_a_step_as_done_while_another_service_refuses_the_same_step() {
     let source = r#"lab 1
 protocol "Two try one step"
 judge saga
@@ -108,14 +108,14 @@ role service {
 }
 
 #[test]
-fn a_tie_is_a_violation_but_a_lack_of_elections_is_not() {
+fn quorum_3pc_violates_termination_on_a_tie_but_not_when_it_runs_out_of_elections() {
     let run = |text| say_with(&["run", "-", "--json"], text);
     assert_eq!(run(TIE).exits(1).property("AC5")["ruling"], "violated");
     assert_eq!(run(OUT_OF_ELECTIONS).exits(0).property("AC5")["ruling"], "pending");
 }
 
 #[test]
-fn a_missed_mistake_is_a_caveat_with_its_flags() {
+fn an_enabled_mistake_that_the_check_misses_is_a_caveat_with_the_flags_that_expose_it() {
     let with = |flags: &str| {
         let words = ["check", "2pc", "--participants", "2", "--with", "mistake: m7"];
         let flags =
@@ -134,7 +134,7 @@ fn a_missed_mistake_is_a_caveat_with_its_flags() {
 }
 
 #[test]
-fn trusted_timers_make_a_note_of_a_mistake_that_needs_an_early_timeout() {
+fn synchronous_timing_turns_the_caveat_for_a_mistake_needing_an_early_timeout_into_a_note() {
     for mistake in ["m14", "m17"] {
         let run = format!("protocol: saga-orchestrated\nparticipants: 2\nmistake: {mistake}");
         let report = check(&run, "--strict --timing sync").exits(0).json();
@@ -170,7 +170,7 @@ fn the_suggested_command_exposes_each_mistake() {
 }
 
 #[test]
-fn a_goal_with_the_state_of_another_role_does_not_pass_strictly() {
+fn a_goal_that_names_a_state_of_another_role_is_inconclusive_in_a_strict_check() {
     for (input, slip, own) in [
         ("protocol: 3pc\nparticipants: 1", "state(p1) = END", "down(p1) and state(C) = END"),
         (EARLY_FLUSH, "state(p1) = WAIT", "down(p1) and state(C) = WAIT"),
@@ -202,7 +202,7 @@ fn a_synchronous_search_says_that_it_can_miss_simultaneous_timeouts() {
 }
 
 #[test]
-fn every_order_is_claimed_only_if_the_bounds_allow_it() {
+fn a_report_claims_every_order_of_events_only_if_the_search_covered_every_order() {
     let claims = |input, flags| {
         let report = check(input, &format!("--participants 1 --goal down {flags}")).json();
         report["covered"].as_str().unwrap().contains("in every order of events")
@@ -212,7 +212,7 @@ fn every_order_is_claimed_only_if_the_bounds_allow_it() {
 }
 
 #[test]
-fn a_goal_that_the_given_run_reaches_within_the_budget_is_inconclusive() {
+fn a_search_is_inconclusive_if_it_misses_a_goal_that_the_input_run_reaches_within_bounds() {
     let run = "protocol: saga-orchestrated\nvotes: fail\nsagas: 2\nretries: 0";
     let goal = "state(O1) = COMPENSATING and state(O2) = COMPENSATING";
 
@@ -229,7 +229,7 @@ fn a_goal_that_the_given_run_reaches_within_the_budget_is_inconclusive() {
 }
 
 #[test]
-fn a_goal_that_the_given_run_reaches_with_other_faults_has_a_caveat() {
+fn an_unreached_goal_has_a_caveat_if_the_input_run_reaches_it_with_more_faults() {
     for (run, goal) in [
         ("2pc-coordinator-crash", "blocked"),
         ("2pc-coordinator-crash", "locks-orphaned"),
@@ -252,7 +252,7 @@ fn a_goal_that_the_given_run_reaches_with_other_faults_has_a_caveat() {
 }
 
 #[test]
-fn only_a_given_run_that_cannot_finish_is_undecided_or_blocked() {
+fn the_input_run_counts_as_reaching_undecided_or_blocked_only_if_it_cannot_finish() {
     assert_eq!(check(TIE, "--goal undecided").json()["caveats"][0]["kind"], "given-run");
     check(OUT_OF_ELECTIONS, "--goal undecided --expect none --strict").exits(0);
 

@@ -3,7 +3,7 @@
 use crate::heard::say;
 
 #[test]
-fn an_explanation_has_beats_an_outcome_and_a_cause() {
+fn explain_reports_the_phases_the_outcome_and_the_cause_of_a_run() {
     let heard = say(&["explain", "m2-commit-before-force", "--json"]);
     let json = heard.json();
     assert_eq!((heard.status, json["result"].as_str()), (1, Some("violated")));
@@ -23,7 +23,7 @@ fn an_explanation_has_beats_an_outcome_and_a_cause() {
 }
 
 #[test]
-fn a_run_that_does_not_need_its_mistake_links_to_a_run_that_does() {
+fn explain_says_when_the_enabled_mistake_is_not_the_cause_and_links_to_a_run_where_it_is() {
     // A partition splits 3PC, whose mistake M13 concerns only restarts.
     let split = say(&[
         "explain",
@@ -38,7 +38,7 @@ fn a_run_that_does_not_need_its_mistake_links_to_a_run_that_does() {
 }
 
 #[test]
-fn a_crash_map_lists_the_result_after_each_step() {
+fn a_crash_map_lists_the_result_of_a_crash_after_each_step() {
     let result = |more: &[&str]| {
         let json =
             say(&[&["crash-map", "2pc-commit", "--process", "C", "--json"], more].concat()).json();
@@ -69,7 +69,7 @@ fn a_crash_that_a_recording_does_not_cover_has_an_unknown_result() {
 }
 
 #[test]
-fn a_counterexample_is_explained_before_its_evidence() {
+fn check_prints_the_cause_of_a_counterexample_before_the_details_of_the_violation() {
     let check = ["check", "m2-commit-before-force", "--crashes", "1", "--recoveries", "1"];
     let (text, json) = (say(&check).out, say(&[&check[..], &["--json"]].concat()).json());
     let explained = say(&["explain", json["link"].as_str().unwrap(), "--json"]).json();
@@ -80,7 +80,7 @@ fn a_counterexample_is_explained_before_its_evidence() {
 }
 
 #[test]
-fn an_explanation_links_to_its_fix_or_its_safeguard() {
+fn explain_links_a_faulty_run_to_its_fix_and_a_correct_run_to_the_mistake_it_avoids() {
     let explain = |run| say(&["explain", run, "--json", "--base-url", "http://localhost/"]).json();
     let (wrong, right) = (explain("m21-no-outbox"), explain("saga-events-outbox"));
     assert_eq!(wrong["fix"]["wrong"], "Publish without an outbox");
@@ -95,7 +95,7 @@ fn an_explanation_links_to_its_fix_or_its_safeguard() {
 }
 
 #[test]
-fn the_crash_map_of_a_lab_file_has_the_size_that_was_asked_for() {
+fn the_crash_map_of_a_lab_file_uses_the_requested_number_of_participants() {
     let map = |more: &[&str]| {
         let file = "tests/terminal/sources/retried-prepare.lab";
         say(&[&["crash-map", file, "--process", "p3"], more].concat())

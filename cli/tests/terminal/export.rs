@@ -7,7 +7,7 @@ use coordinator_core::export::Format;
 use crate::heard::{say, say_with};
 
 #[test]
-fn a_file_plays_the_same_run() {
+fn an_exported_json_file_plays_the_same_run() {
     let exported = say(&["export", "x12", "--format", "json"]);
     assert_eq!((exported.status, exported.err.as_str()), (0, ""));
     assert_eq!(exported.json()["protocol"], "2pc");
@@ -18,7 +18,7 @@ fn a_file_plays_the_same_run() {
 }
 
 #[test]
-fn every_format_goes_to_standard_output_or_to_a_file() {
+fn every_export_format_is_the_same_on_standard_output_and_in_a_file() {
     for info in Format::ALL.iter().map(|format| format.info()) {
         let heard = say(&["export", "2pc-commit", "--format", info.id]);
         assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -31,7 +31,7 @@ fn every_format_goes_to_standard_output_or_to_a_file() {
 }
 
 #[test]
-fn what_cannot_be_written_is_said() {
+fn export_refuses_an_unwritable_path_and_an_unknown_format() {
     say(&["export", "x1", "--format", "svg", "--output", "no/such/folder/x1.svg"])
         .is_refused_with(&["cannot write `no/such/folder/x1.svg`"]);
     let heard = say(&["export", "x1", "--format", "pdf"]);
@@ -40,7 +40,7 @@ fn what_cannot_be_written_is_said() {
 }
 
 #[test]
-fn a_module_and_its_configuration_go_to_two_files_or_to_one_text() {
+fn a_tla_export_writes_the_module_and_its_configuration_to_two_files_or_prints_both() {
     let heard = say(&["export", "2pc-abort", "--format", "tla"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     let path = format!("{}/my_run.tla", env!("CARGO_TARGET_TMPDIR"));
@@ -65,21 +65,21 @@ fn a_module_and_its_configuration_go_to_two_files_or_to_one_text() {
 }
 
 #[test]
-fn acceptors_follow_from_the_faults_that_are_survived() {
+fn the_tla_export_of_paxos_commit_has_three_acceptors_to_tolerate_one_fault() {
     let out = say(&["export", "paxos-commit-happy", "--format", "tla"]).out;
     assert!(out.contains(" MODULE PaxosCommit "), "{out}");
     assert!(out.contains("\n    Acceptor = {a1, a2, a3}\n    Ballot = {0, 1}\n"), "{out}");
 }
 
 #[test]
-fn a_store_is_exported_as_sql_if_postgresql_has_its_level() {
+fn a_store_run_exports_as_sql_only_if_postgresql_has_its_isolation_level() {
     let out = say(&["export", "kv-lost-update", "--format", "SQL"]).out;
     assert!(out.ends_with("-- It returns balance | 110.\n"), "{out}");
     say(&["export", "kv-no-locks", "--format", "sql"]).is_refused_with(&["uncommitted data"]);
 }
 
 #[test]
-fn what_has_no_module_is_refused() {
+fn a_tla_export_refuses_unsupported_runs_and_invalid_file_names() {
     let saga = ["export", "saga-completed", "--format", "tla"];
     say(&saga).is_refused_with(&["there is no TLA+ module for"]);
     say(&["export", "m4", "--format", "tla"]).is_refused_with(&["set `mistake` to `none`"]);
@@ -90,7 +90,7 @@ fn what_has_no_module_is_refused() {
 }
 
 #[test]
-fn sequence_diagrams_keep_the_title_and_notes_as_plain_text() {
+fn exported_sequence_diagrams_escape_markup_in_the_title_and_notes() {
     let run = "protocol: 2pc\ntitle: A; B\njust after C's 1st log write: note <b>--now";
     for (format, title, note) in [
         ("mermaid", "title A#59; B\n", "Note over C,p3: #60;b#62;-#45;now\n"),

@@ -42,7 +42,7 @@ fn means(name: &str, rows: &[(&str, &str)]) {
 }
 
 #[test]
-fn a_participant_crashes_around_its_vote() {
+fn sentences_can_crash_a_participant_before_or_after_its_vote() {
     let after = "once the 1st YES from p1 to C is in flight: crash p1";
     let before = "just after p1's 1st log write: crash p1";
     let committed = "just after p1's 2nd log write: crash p1";
@@ -73,7 +73,7 @@ fn a_participant_crashes_around_its_vote() {
 }
 
 #[test]
-fn a_coordinator_crashes_around_its_decision() {
+fn sentences_can_crash_the_coordinator_before_or_after_its_decision() {
     let logged = "just after C's 1st log write: crash C";
     let unlogged = "just before C's 1st log write: crash C";
     let voted = "just after C receives its 3rd vote: crash C";
@@ -124,7 +124,7 @@ fn a_coordinator_crashes_around_its_decision() {
 }
 
 #[test]
-fn a_restart_follows_its_crash() {
+fn a_restart_sentence_is_timed_relative_to_the_crash_of_its_process() {
     let crash = "just after C's 1st log write: crash C";
     let at_once = &format!("{crash} & just after C's 1st crash: recover C");
     let later = &format!("{crash} & at tick 130: recover C");
@@ -152,7 +152,7 @@ fn a_restart_follows_its_crash() {
 }
 
 #[test]
-fn the_labels_of_the_site_name_faults() {
+fn the_fault_labels_of_the_web_page_are_accepted_as_fault_sentences() {
     let on = |message: &str, verb: &str| format!("once {message} is in flight: {verb} {message}");
     let (vote, commit) = ("the 1st YES from p2 to C", "the 1st COMMIT from C to p1");
     means(
@@ -175,7 +175,7 @@ fn the_labels_of_the_site_name_faults() {
 }
 
 #[test]
-fn a_vote_is_sent_whole_before_the_crash_in_every_protocol() {
+fn a_crash_after_voting_follows_all_vote_messages_of_the_process_in_every_protocol() {
     let mut tried = 0;
     for protocol in ProtocolId::all().filter(|it| !it.takes_program()) {
         for variant in protocol.info().variants {
@@ -209,7 +209,7 @@ fn votes_sent(scenario: &Scenario, id: ProcessId) -> usize {
 }
 
 #[test]
-fn a_moment_refers_to_the_run_with_the_faults_that_happen_earlier() {
+fn a_trigger_is_resolved_in_the_run_that_includes_the_earlier_faults() {
     let (early, late) = ("crash p1 before it votes", "crash C after it logs abort");
     for lines in [[early, late], [late, early]] {
         let trace = simulate(&with_faults(&run("2pc"), &lines).unwrap());
@@ -224,7 +224,7 @@ fn a_moment_refers_to_the_run_with_the_faults_that_happen_earlier() {
 }
 
 #[test]
-fn a_moment_that_is_absent_or_ambiguous_is_refused_with_the_choices() {
+fn a_missing_or_ambiguous_trigger_is_refused_with_the_valid_choices() {
     for (name, line, words) in [
         ("2pc", "crash p1 after it votes no", ["p1 has no event `votes no`", "`sends YES to C`"]),
         ("2pc", "crash C after it votes", ["C has no event `votes`", "`logs commit`"]),
@@ -255,13 +255,13 @@ fn a_moment_that_is_absent_or_ambiguous_is_refused_with_the_choices() {
 }
 
 #[test]
-fn a_scenario_file_blames_the_trigger_and_not_the_process() {
+fn a_free_form_sentence_in_a_scenario_file_is_reported_as_an_unknown_trigger() {
     say_with(&["run", "-"], "protocol: 2pc\ncrash p1 after it votes")
         .is_refused_with(&["unknown trigger `after it votes`", "`after step {number}`"]);
 }
 
 #[test]
-fn any_order_of_the_words_is_read_or_refused() {
+fn a_random_sequence_of_words_either_adds_a_fault_or_is_refused() {
     let words = "crash restart drop p1 C it its after before but and then , : to from all 0 1st votes \
         logs sends receives COMMIT YES later ticks no. copy of the 's é participants only machine";
     let words: Vec<&str> = words.split_whitespace().collect();
@@ -282,7 +282,7 @@ fn any_order_of_the_words_is_read_or_refused() {
 }
 
 #[test]
-fn every_command_with_the_flag_reads_a_sentence() {
+fn run_explain_crash_map_and_lab_run_accept_a_fault_sentence() {
     let typed = "crash C after it receives all votes";
     let meant = "just after C receives its 3rd vote: crash C";
     let source = file("sentences.lab", say(&["lab", "new", "2pc"]).out.as_bytes());
@@ -301,7 +301,7 @@ fn every_command_with_the_flag_reads_a_sentence() {
 }
 
 #[test]
-fn a_key_is_logged_or_saved() {
+fn logged_and_saved_both_name_the_write_of_an_idempotency_key() {
     let meant = "just after s1's 2nd log write: crash s1";
     means(
         "m16-key-after-effect",
@@ -313,7 +313,7 @@ fn a_key_is_logged_or_saved() {
 }
 
 #[test]
-fn a_lost_log_follows_the_crash_of_its_process() {
+fn a_sentence_that_loses_a_log_takes_effect_after_the_crash_of_its_process() {
     let crash = "crash C after it sends COMMIT to p1";
     let lines = [crash, "C loses its log after it crashes", "restart C"];
     let meant = with_faults(&run("2pc-pa"), &lines).unwrap();

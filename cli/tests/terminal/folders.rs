@@ -1,4 +1,4 @@
-//! The result of checking a folder covers the files that were skipped too.
+//! Checking a folder: which files are skipped, and when a skipped file is a caveat.
 
 use crate::{
     dispatch::{SAGA, design, piped},
@@ -31,7 +31,7 @@ fn skipped(heard: &Heard) -> Vec<String> {
 }
 
 #[test]
-fn a_skipped_saga_is_a_caveat_in_every_format() {
+fn a_skipped_file_that_looks_like_a_saga_is_a_caveat_in_text_json_and_sarif() {
     let files = [
         ("config.yaml", "data:\n  saga: |\n    steps:\n      A: { compensation: B }\n"),
         ("fragment.yaml", &format!("Locker:\n  DefinitionString: |\n    {MACHINE}\n")),
@@ -68,13 +68,13 @@ fn a_skipped_saga_is_a_caveat_in_every_format() {
 }
 
 #[test]
-fn a_salary_is_not_a_damaged_saga() {
+fn a_yaml_file_with_an_unrelated_compensation_key_is_not_taken_for_a_saga() {
     let project = beside_a_saga(&[("pay.yaml", "version: 1\nengineer: { compensation: 90000 }\n")]);
     project.run("check . --strict").exits(0);
 }
 
 #[test]
-fn a_name_a_heading_or_a_late_definition_is_enough_for_a_caveat() {
+fn a_file_is_listed_as_skipped_if_its_name_or_any_part_of_its_text_suggests_an_input() {
     let misspelt = "steps:\n  Reserve:\n    compensate: Release\n";
     let large = format!(r#"{{ "Padding": "{}", "Machine": {MACHINE} }}"#, "x".repeat(3 << 20));
     for file in [
@@ -90,7 +90,7 @@ fn a_name_a_heading_or_a_late_definition_is_enough_for_a_caveat() {
 }
 
 #[test]
-fn a_declared_saga_with_any_suffix_is_a_caveat_unless_it_is_a_backup_or_code() {
+fn a_saga_file_name_with_an_extra_suffix_is_a_caveat_unless_it_is_a_backup_or_code() {
     let templates = ["order.saga.yaml.dist", "trip.asl.json.gotmpl"];
     let others = ["a.asl.json.bak", "a.asl.json~", "a.asl.json.d.ts", "a.saga.yaml.gotmpl~"];
     let files: Vec<_> = templates.into_iter().chain(others).map(|name| (name, MACHINE)).collect();
@@ -98,7 +98,7 @@ fn a_declared_saga_with_any_suffix_is_a_caveat_unless_it_is_a_backup_or_code() {
 }
 
 #[test]
-fn check_reports_the_look_alikes_of_every_kind_and_saga_check_only_those_of_sagas() {
+fn check_lists_skipped_files_of_every_kind_but_saga_check_lists_only_skipped_sagas() {
     let project = beside_a_saga(&[
         ("capital.txt", "Design 1\nrole A {}\n"),
         ("mine.design.j2", &design()),
@@ -120,7 +120,7 @@ fn check_reports_the_look_alikes_of_every_kind_and_saga_check_only_those_of_saga
 }
 
 #[test]
-fn documents_code_and_ordinary_notes_are_neither_errors_nor_caveats() {
+fn documents_code_and_notes_in_a_checked_folder_are_neither_errors_nor_caveats() {
     let outdated = SOUND.replace("steps:", "compensate: completed\nsteps:");
     let project = beside_a_saga(&[
         ("README.MD", &format!("```\n{SAGA}```\n")),
@@ -154,7 +154,7 @@ fn documents_code_and_ordinary_notes_are_neither_errors_nor_caveats() {
 }
 
 #[test]
-fn a_damaged_input_with_its_header_is_still_an_error() {
+fn a_malformed_file_with_a_recognised_header_makes_a_folder_check_an_error() {
     for file in [
         ("a.txt", "design 1 \"A\"\nrole {"),
         ("a.txt", "// Mine\r\nlab 1\r\nrole {"),
@@ -169,7 +169,7 @@ fn a_damaged_input_with_its_header_is_still_an_error() {
 }
 
 #[test]
-fn a_file_that_is_named_or_referred_to_is_not_skipped() {
+fn a_folder_check_does_not_skip_a_file_named_by_an_argument_or_a_template() {
     let template = "Resources: { M: { Type: 'AWS::Serverless::StateMachine', \
         Properties: { DefinitionUri: ./b.j2 } } }";
     let project = beside_a_saga(&[("a.saga", SOUND), ("b.j2", MACHINE), ("t.yaml", template)]);
@@ -202,7 +202,7 @@ fn exclude_leaves_out_files_and_folders() {
 }
 
 #[test]
-fn the_error_for_a_folder_without_inputs_names_its_look_alikes() {
+fn the_error_for_a_folder_without_inputs_names_the_files_that_resemble_inputs() {
     let project = Project::new(&[("a.saga", SAGA)]);
     for check in COMMANDS {
         let report = project.run(&format!("{check} . --json")).exits(2).json();

@@ -1,4 +1,4 @@
-//! Starts the command line and listens.
+//! Runs the `coordinator` executable, and captures its exit status and output.
 
 use std::{
     io::Write,

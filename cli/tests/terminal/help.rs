@@ -1,4 +1,4 @@
-//! The help as it is printed: its width, its page of the manual and its JSON fields.
+//! The output of `--help`: its width, its link to the manual and its list of JSON fields.
 
 mod fields;
 
@@ -25,7 +25,7 @@ fn manual(help: &str) -> String {
 }
 
 #[test]
-fn every_command_names_a_published_page() {
+fn the_help_of_every_command_names_a_published_page_of_the_manual() {
     let helps = helps("");
     assert!(helps.len() > 30);
     for (words, help) in helps {
@@ -46,7 +46,7 @@ fn every_command_names_a_published_page() {
 }
 
 #[test]
-fn a_subcommand_has_its_own_page_or_that_of_its_parent() {
+fn the_help_of_a_subcommand_names_its_own_manual_page_or_that_of_its_parent() {
     assert!(manual(&command("saga fix -h").out).contains("docs/sagas.md#fixes "));
     assert!(manual(&command("help program check").out).contains("docs/programs.md "));
 }
@@ -61,7 +61,7 @@ fn help_has_at_most_100_columns_in_a_pipe_or_a_wide_terminal() {
 }
 
 #[test]
-fn the_page_is_a_url_if_the_site_is_known() {
+fn help_gives_the_manual_page_as_a_url_if_the_base_url_is_set() {
     for (variable, site) in [
         ("http://127.0.0.1:8080", "http://127.0.0.1:8080/"),
         ("https://example.org/play/lab.html?from=a/b#/saga", "https://example.org/play/"),

@@ -205,28 +205,28 @@ fn check_example(language: &'static str, anchor: &str, bug: &str) {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn python_example_matches_the_template() {
+fn the_python_example_checks_like_the_lab_2pc_template_and_reports_a_planted_bug() {
     let bug = r#"print("printed text"); raise ValueError("planted")"#;
     check_example("python", r#"self.append("end")"#, bug);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn javascript_example_matches_the_template() {
+fn the_javascript_example_checks_like_the_lab_2pc_template_and_reports_a_planted_bug() {
     let bug = "console.info('printed text'); throw new Error('planted')";
     check_example("javascript", "this.append('end')", bug);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn rust_example_matches_the_template() {
+fn the_rust_example_checks_like_the_lab_2pc_template_and_reports_a_planted_bug() {
     let bug = r#"println!("printed text"); assert!(cx.me.is_empty(), "planted")"#;
     check_example("rust", r#"cx.append("end")"#, bug);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn schema_accepts_saga_and_store_traces() {
+fn the_wire_schema_accepts_saga_and_store_traces() {
     for number in [11, 12, 5] {
         let task = Task::numbered(number).unwrap();
         let project = Project::new("javascript", &task.answer);
@@ -239,7 +239,7 @@ fn schema_accepts_saga_and_store_traces() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn schema_rejects_wrong_lines() {
+fn the_wire_schema_rejects_malformed_messages() {
     let greeting = r#"< {"wire":1,"name":"N","judge":"commit","roles":{"participant":{"A":"in doubt, locks"}},"messages":{"M":"voting"},"records":{"r":"end"},"timers":{"t":1}}"#;
     let request = r#"> {"id":1,"node":"C","role":"coordinator","nodes":{"coordinator":["C"]},"state":null,"input":{"start":true}}"#;
     let reply = r#"< {"id":1,"is":"A","state":{"n":2,"s":{"$set":[]}},"awaits":{"t":["C"]},"do":[{"dest":"C","body":{"type":"M"}}]}"#;

@@ -1,4 +1,4 @@
-//! `coordinator lab`: protocols of one's own, checked, played, formatted and begun.
+//! `coordinator lab`: checking, running, formatting and creating a user's protocol.
 
 use std::{fs, path::PathBuf};
 
@@ -35,7 +35,7 @@ fn hasty() -> String {
 }
 
 #[test]
-fn a_right_protocol_passes_and_a_mistake_is_found_with_its_lines() {
+fn lab_check_passes_a_correct_protocol_and_reports_a_bug_with_its_source_lines() {
     let budget = ["check", "-", "--participants", "2", "--crashes", "1", "--recoveries", "1"];
     let heard = lab(&budget, &template("2pc"));
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -65,7 +65,7 @@ fn a_right_protocol_passes_and_a_mistake_is_found_with_its_lines() {
 }
 
 #[test]
-fn every_mistake_in_a_text_is_told_with_its_place() {
+fn every_compile_error_in_a_lab_source_is_reported_with_its_location() {
     let text = template("2pc").replacen("send VOTE-REQ", "send VOTE-RQE", 1);
     let heard = lab(&["check", "-"], &text.replacen("goto WAIT", "goto WIAT", 1));
     assert_eq!((heard.status, heard.out.as_str()), (2, ""));
@@ -78,7 +78,7 @@ fn every_mistake_in_a_text_is_told_with_its_place() {
 }
 
 #[test]
-fn a_run_is_played_with_faults_and_told_with_its_lines() {
+fn lab_run_injects_faults_and_reports_the_source_lines_of_its_steps() {
     let crash = "just before C's 1st log write: crash C";
     let heard = lab(&["run", "-", "--with", crash, "--json"], &template("2pc"));
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -93,7 +93,7 @@ fn a_run_is_played_with_faults_and_told_with_its_lines() {
 }
 
 #[test]
-fn a_protocol_in_a_file_is_a_scenario_as_any_other() {
+fn run_and_export_accept_a_lab_file_as_a_scenario() {
     let path = path("scenario.lab");
     fs::write(&path, template("2pc-pa")).expect("it can be written");
     let name = path.to_str().expect("it is UTF-8");
@@ -108,7 +108,7 @@ fn a_protocol_in_a_file_is_a_scenario_as_any_other() {
 }
 
 #[test]
-fn one_style_is_kept() {
+fn lab_fmt_reformats_a_file_and_its_check_flag_detects_an_unformatted_file() {
     let path = path("style.lab");
     let name = path.to_str().expect("it is UTF-8");
     let neat = template("2pc");
@@ -124,7 +124,7 @@ fn one_style_is_kept() {
 }
 
 #[test]
-fn templates_are_listed_and_never_written_over_a_file() {
+fn lab_new_lists_the_templates_and_never_overwrites_a_file() {
     let list = say(&["lab", "new"]).out;
     assert!(list.lines().any(|line| line.starts_with("2pc-pa ")), "{list}");
     say(&["lab", "new", "9pc"]).is_refused_with(&["unknown template `9pc`", "2pc-pa"]);
@@ -137,7 +137,7 @@ fn templates_are_listed_and_never_written_over_a_file() {
 }
 
 #[test]
-fn writes_that_no_property_misses_are_found() {
+fn lab_writes_reports_which_forced_writes_are_needed_and_which_are_not() {
     let budget = ["writes", "-", "--participants", "1"];
     let heard = lab(&budget, &template("2pc"));
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -164,7 +164,7 @@ fn writes_that_no_property_misses_are_found() {
 }
 
 #[test]
-fn each_result_for_a_write_states_its_bound() {
+fn lab_writes_states_the_fault_bounds_of_each_result() {
     let args = ["writes", "-", "--votes", "yes", "--crashes", "2", "--recoveries", "1", "--json"];
     let report = lab(&args, &template("3pc")).json();
     for write in report["writes"].as_array().expect("they are listed") {
@@ -175,7 +175,7 @@ fn each_result_for_a_write_states_its_bound() {
 }
 
 #[test]
-fn what_no_schedule_runs_is_listed() {
+fn coverage_lists_the_handlers_that_no_schedule_executes() {
     let check = |faults: &[&str]| {
         let args = ["check", "-", "--participants", "1", "--coverage", "--json"];
         lab(&[&args, faults].concat(), &template("2pc")).json()["unreached"].clone()

@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::heard::say;
 
 #[test]
-fn names_every_run_and_every_protocol() {
+fn list_prints_library_runs_and_protocols() {
     let heard = say(&["list"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     for word in ["2pc-commit", "x1", "m7-locks-lost", "2pc-pa", "presumed commit"] {
@@ -14,7 +14,7 @@ fn names_every_run_and_every_protocol() {
 }
 
 #[test]
-fn gives_scripts_scenarios_and_protocols() {
+fn the_json_of_list_describes_the_scenarios_and_the_protocols() {
     let list = say(&["list", "--json"]).json();
     let scenarios = list["scenarios"].as_array().expect("an array");
     let of = |id: &str| scenarios.iter().find(|it| it["id"] == id).expect("it is in the library");
@@ -33,7 +33,7 @@ fn gives_scripts_scenarios_and_protocols() {
 }
 
 #[test]
-fn every_listed_run_plays_and_its_link_says_the_same() {
+fn every_listed_run_gives_the_same_output_by_name_and_by_link() {
     let list = say(&["list", "--json"]).json();
     for scenario in list["scenarios"].as_array().expect("an array") {
         let id = scenario["id"].as_str().expect("a name");
@@ -47,7 +47,7 @@ fn every_listed_run_plays_and_its_link_says_the_same() {
 }
 
 #[test]
-fn a_report_finds_the_run_that_shows_its_symptom() {
+fn list_finds_the_library_run_that_matches_a_described_symptom() {
     let ids = |args: &[&str]| {
         let list = say(args).json();
         assert_eq!(list["protocols"], json!([]));

@@ -1,4 +1,4 @@
-//! The command line as its users meet it: started, read, and judged by its exit status.
+//! Runs the `coordinator` executable as a user does, and checks its output and exit status.
 
 mod advice;
 mod answers;

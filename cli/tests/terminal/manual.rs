@@ -49,7 +49,7 @@ fn documented_commands_are_accepted() {
 
 /// Among several programs, `cargo run` chooses one only if exactly one package names a default.
 #[test]
-fn cargo_run_starts_the_command_line() {
+fn the_coordinator_executable_is_the_only_default_target_of_cargo_run() {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]);
     let metadata: Value = serde_json::from_slice(&cargo.output().unwrap().stdout).unwrap();

@@ -1,4 +1,4 @@
-//! A refused number gets its unit and its range.
+//! The error for an invalid number states the unit and the valid range.
 
 use crate::heard::{command, say};
 
@@ -38,7 +38,7 @@ program run --reply-timeout | of seconds from 1 to 65535
 program new --task | number from 1 to";
 
 #[test]
-fn every_numeric_flag_states_its_range() {
+fn the_error_for_an_invalid_numeric_flag_states_the_valid_range() {
     for (flag, range) in FLAGS.lines().filter_map(|row| row.split_once(" | ")) {
         for value in ["25%", "-1", "99999999999"] {
             command(&format!("{flag} {value}")).is_refused_with(&[value, range]);
@@ -47,7 +47,7 @@ fn every_numeric_flag_states_its_range() {
 }
 
 #[test]
-fn a_number_that_is_too_large_gets_the_real_range() {
+fn the_error_for_a_number_that_is_too_large_states_the_applicable_limit() {
     for (line, range) in [
         ("batch 2pc --partition 70000", "from 0 to 1000"),
         ("batch 2pc --latency 1001", "1 to 1000 ticks"),
@@ -63,7 +63,7 @@ fn a_number_that_is_too_large_gets_the_real_range() {
 }
 
 #[test]
-fn a_number_in_a_setting_or_a_fault_gets_its_range() {
+fn the_error_for_an_invalid_number_in_a_setting_or_a_fault_states_the_valid_range() {
     for (line, range) in [
         ("timeout-ticks: 99999", "of ticks from 1 to 10000"),
         ("faults: 5", "must be 0 to 4"),

@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::heard::{command, say_with};
 
 #[test]
-fn a_protocol_is_played_by_name_with_a_size_or_votes() {
+fn run_accepts_a_protocol_name_with_a_participant_count_or_votes() {
     let run = command("run 2pc-pa --participants 1 --json").exits(0).json();
     assert_eq!(run["protocol"], "2pc-pa");
     assert_eq!(run["decisions"], json!({ "C": "commit", "p1": "commit" }));
@@ -16,7 +16,7 @@ fn a_protocol_is_played_by_name_with_a_size_or_votes() {
 }
 
 #[test]
-fn a_resized_run_keeps_its_votes_and_faults() {
+fn a_library_run_keeps_its_votes_and_faults_when_the_participant_count_changes() {
     let run = command("run 2pc-abort --participants 4 --json").exits(0).json();
     assert_eq!(run["decisions"]["p4"], "abort");
     command("run 2pc-coordinator-crash --participants 4 --assert down(C)").exits(0);
@@ -25,7 +25,7 @@ fn a_resized_run_keeps_its_votes_and_faults() {
 }
 
 #[test]
-fn a_protocol_is_searched_with_all_votes_and_a_run_with_its_own() {
+fn check_tries_all_votes_for_a_protocol_name_but_only_the_given_votes_for_a_run() {
     for (scenario, result) in [
         ("2pc", "found"),
         ("2pc --votes yes,yes", "none"),
@@ -40,7 +40,7 @@ fn a_protocol_is_searched_with_all_votes_and_a_run_with_its_own() {
 }
 
 #[test]
-fn a_mistake_that_needs_a_refusal_is_found_with_all_votes() {
+fn a_saga_bug_that_needs_a_refused_step_is_found_only_when_all_votes_are_searched() {
     let file = "protocol: saga-orchestrated\nmistake: m15\n";
     let own = say_with(&["check", "-"], file).exits(0).out;
     assert!(own.lines().next().is_some_and(|it| it.contains(", with ")), "{own}");
@@ -48,7 +48,7 @@ fn a_mistake_that_needs_a_refusal_is_found_with_all_votes() {
 }
 
 #[test]
-fn invalid_sizes_and_votes_are_rejected() {
+fn invalid_participant_counts_and_votes_are_rejected() {
     command("run 2pc --votes all").is_refused_with(&["one set of votes", "`check`"]);
     command("check 2pc --votes yes,maybe").is_refused_with(&["`maybe`", "yes, no"]);
     command("check 2pc --votes yes --participants 2").is_refused_with(&["is 2", "lists 1"]);

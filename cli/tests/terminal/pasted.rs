@@ -51,7 +51,7 @@ fn run_in(folder: &Path, line: &str) -> Heard {
 }
 
 #[test]
-fn every_reader_accepts_pasted_text_and_keeps_its_line_numbers() {
+fn every_input_format_accepts_fences_and_invisible_spaces_and_keeps_its_line_numbers() {
     let lab = command("lab new 2pc").out;
     for (line, text) in [
         ("run -", &*command("export 2pc-commit --format json").out),
@@ -75,7 +75,7 @@ fn every_reader_accepts_pasted_text_and_keeps_its_line_numbers() {
 }
 
 #[test]
-fn a_folder_and_its_assumptions_are_cleaned() {
+fn a_folder_check_accepts_pasted_definitions_and_pasted_assumptions_files() {
     let folder = folder("folder");
     fs::write(folder.join("a.yaml"), pasted(STATE_MACHINE)).unwrap();
     run_in(&folder, "saga check a.yaml --save-assumptions").exits(1);
@@ -87,7 +87,7 @@ fn a_folder_and_its_assumptions_are_cleaned() {
 }
 
 #[test]
-fn a_fix_changes_only_its_edit_and_its_diff_applies() {
+fn saga_fix_keeps_the_rest_of_a_pasted_file_unchanged_and_its_diff_applies() {
     let folder = folder("fix");
     let path = folder.join("a.yaml");
     let original = format!("\u{feff}{}", pasted(STATE_MACHINE).replacen('\n', "\r\n", 3));
@@ -111,7 +111,7 @@ fn a_fix_changes_only_its_edit_and_its_diff_applies() {
 }
 
 #[test]
-fn every_reader_keeps_a_first_line_that_follows_the_backticks() {
+fn every_input_format_reads_content_on_the_line_of_the_opening_code_fence() {
     let lab = command("lab new 2pc").out;
     for (line, text) in [
         ("run - --json", &*command("export 2pc-commit --format json").out),
@@ -129,7 +129,7 @@ fn every_reader_keeps_a_first_line_that_follows_the_backticks() {
 }
 
 #[test]
-fn a_fix_keeps_a_first_line_that_follows_the_backticks() {
+fn saga_fix_keeps_content_on_the_line_of_the_opening_code_fence() {
     let folder = folder("first-line");
     fs::write(folder.join("plain.yaml"), STATE_MACHINE).unwrap();
     fs::write(folder.join("fenced.yaml"), format!("```{STATE_MACHINE}```\n")).unwrap();
@@ -143,7 +143,7 @@ fn a_fix_keeps_a_first_line_that_follows_the_backticks() {
 }
 
 #[test]
-fn every_reader_accepts_a_title_and_backticks_at_the_end_of_the_last_line() {
+fn every_input_format_accepts_a_code_fence_with_a_title_or_closed_on_the_last_line() {
     for (line, text) in [
         ("run - --json", &*command("export 2pc-commit --format json").out),
         ("run - --json", "protocol: 2pc\nvotes: yes, no\n"),
@@ -165,7 +165,7 @@ fn every_reader_accepts_a_title_and_backticks_at_the_end_of_the_last_line() {
 }
 
 #[test]
-fn fixing_and_formatting_keep_a_title_and_a_last_line_that_ends_with_backticks() {
+fn saga_fix_and_lab_fmt_keep_a_code_fence_with_a_title_that_closes_on_the_last_line() {
     let fenced = |text: &str| format!("```text My first try\n{}```\nThanks!\n", text.trim_end());
     let folder = folder("last-line");
     fs::write(folder.join("plain.yaml"), STATE_MACHINE.trim_end()).unwrap();
@@ -184,7 +184,7 @@ fn fixing_and_formatting_keep_a_title_and_a_last_line_that_ends_with_backticks()
 }
 
 #[test]
-fn formatting_keeps_the_fence() {
+fn lab_fmt_keeps_the_markdown_code_fence() {
     let source = command("lab new 2pc").out;
     let formatted = piped("lab fmt -", &pasted(&source)).exits(0).out;
     assert_eq!(formatted, format!("```text\n{source}```\n"));
@@ -192,7 +192,7 @@ fn formatting_keeps_the_fence() {
 }
 
 #[test]
-fn prose_around_one_block_is_ignored_and_two_blocks_are_refused() {
+fn prose_around_one_code_block_is_ignored_and_two_code_blocks_are_refused() {
     let (lab, design) = (command("lab new 2pc").out, design());
     for (line, text) in [
         ("run -", "votes: yes, no\nprotocol: 2pc\n"),
@@ -212,7 +212,7 @@ fn prose_around_one_block_is_ignored_and_two_blocks_are_refused() {
 }
 
 #[test]
-fn every_reader_names_the_ignored_lines_once() {
+fn every_input_format_warns_once_about_ignored_lines_outside_the_code_fence() {
     let lab = command("lab new 2pc").out;
     let run = piped("check - --json", &design()).json()["run"]["link"].clone();
     let saved_design = say(&["export", run.as_str().unwrap(), "--format", "json"]).exits(0).out;
@@ -239,7 +239,7 @@ fn every_reader_names_the_ignored_lines_once() {
 }
 
 #[test]
-fn a_folder_check_names_the_ignored_lines_of_the_files_that_it_reads() {
+fn a_folder_check_warns_about_lines_outside_a_code_fence_only_in_files_that_it_checks() {
     let folder = folder("ignored");
     for (name, text) in [
         ("a.yaml", format!("```\n{SAGA}```\n  UnlockBike:\n")),
@@ -273,7 +273,7 @@ fn two_links_in_one_argument_are_refused() {
 }
 
 #[test]
-fn a_fence_in_an_invalid_file_is_not_checked_instead_of_the_file() {
+fn a_code_block_inside_an_invalid_file_is_not_checked_in_place_of_the_file() {
     let example = format!("```\n{SAGA}\n```").replace('\n', "\n  ");
     piped("check -", &format!("Comment: |\n  {example}\nStartAt: [\n")).exits(2);
     let rule = in_answer(&design()) + "always \"Never\": false\n";
@@ -281,7 +281,7 @@ fn a_fence_in_an_invalid_file_is_not_checked_instead_of_the_file() {
 }
 
 #[test]
-fn fixing_and_formatting_keep_the_prose() {
+fn saga_fix_and_lab_fmt_keep_the_prose_around_a_code_block() {
     let folder = folder("prose");
     for (name, text) in [("a.yaml", STATE_MACHINE), ("b.yaml", &in_answer(STATE_MACHINE))] {
         fs::write(folder.join(name), text).unwrap();
@@ -297,7 +297,7 @@ fn fixing_and_formatting_keep_the_prose() {
 }
 
 #[test]
-fn a_repeated_comment_is_a_warning_and_survives_a_fix() {
+fn a_duplicate_comment_key_in_a_saga_is_a_warning_and_saga_fix_keeps_it() {
     let folder = folder("comments");
     let comments = r#""Comment": "one", "Comment": "two""#;
     for template in ["step-functions", "seata"] {

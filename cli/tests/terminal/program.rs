@@ -114,7 +114,7 @@ const ON_VOTE: &str = "            (self.yes if kind == \"YES\" else self.no).ad
 const IMPORT: &str = "from coordinator import Body, Process, serve\n";
 
 #[test]
-fn new_prints_a_command_that_passes_and_overwrites_nothing() {
+fn program_new_prints_a_check_command_that_passes_and_never_overwrites_a_file() {
     let folder = folder("new").join("my 2pc");
     let new = || say(&["program", "new", "2PC", "--output", folder.to_str().unwrap()]);
     let words = shlex::split(new().exits(0).out.lines().last().unwrap()).unwrap();
@@ -159,7 +159,7 @@ fn a_counterexample_replays_without_the_program() {
 }
 
 #[test]
-fn a_recording_gives_no_verdict_beyond_its_replies() {
+fn a_recorded_run_replays_but_commands_that_need_unrecorded_behaviour_are_refused() {
     let link = Project::example("gap", &[]).run("run --json").exits(0).json()["link"].clone();
     let link = link.as_str().unwrap();
     say(&["run", link]).exits(0);
@@ -173,7 +173,7 @@ fn a_recording_gives_no_verdict_beyond_its_replies() {
 }
 
 #[test]
-fn run_injects_faults_and_can_omit_the_source() {
+fn program_run_injects_faults_and_can_omit_the_source_from_its_link() {
     let project = Project::example("run", &[]);
     let crash = "just before C's 1st log write: crash C";
     let run = project.run_with(&[
@@ -192,7 +192,7 @@ fn run_injects_faults_and_can_omit_the_source() {
 }
 
 #[test]
-fn a_sentence_is_resolved_against_the_running_program() {
+fn a_fault_sentence_is_resolved_against_the_run_of_a_users_program() {
     let project = Project::example("sentences", &[]);
     for command in [&["run"][..], &["explain"], &["crash-map", "--process", "C"]] {
         let output = |line| {
@@ -207,7 +207,7 @@ fn a_sentence_is_resolved_against_the_running_program() {
 }
 
 #[test]
-fn prints_and_the_wire_go_to_standard_error() {
+fn a_programs_printed_text_and_the_wire_trace_go_to_standard_error() {
     let printing = format!("{ON_START}        print(\"starting\", self.me)\n");
     let heard =
         Project::example("print", &[(ON_START, &printing)]).run("run --trace-wire --json").exits(0);
@@ -217,7 +217,7 @@ fn prints_and_the_wire_go_to_standard_error() {
 }
 
 #[test]
-fn an_unbounded_check_proves_the_example_and_refutes_a_lazy_decision() {
+fn an_unbounded_check_passes_the_2pc_example_and_fails_an_unforced_commit_record() {
     let check = "check --participants 2 --unbounded --json";
     assert_eq!(
         Project::example("proof", &[]).run(check).exits(0).property("AC1")["result"],
@@ -227,7 +227,7 @@ fn an_unbounded_check_proves_the_example_and_refutes_a_lazy_decision() {
 }
 
 #[test]
-fn a_counter_that_only_unreachable_inputs_inflate_gets_a_verdict() {
+fn a_counter_that_grows_only_on_unreachable_inputs_does_not_prevent_a_pass() {
     // The transition tables deliver a vote any number of times, but no run within this budget does.
     let counting = format!("{ON_VOTE}            self.count += 1\n");
     let field = "        self.yes: set[str] = set()\n";
@@ -239,7 +239,7 @@ fn a_counter_that_only_unreachable_inputs_inflate_gets_a_verdict() {
 }
 
 #[test]
-fn a_search_flag_conflicts_with_a_task() {
+fn program_check_refuses_search_flags_together_with_a_task() {
     for flag in ["--crashes=1", "--participants=2", "--goal=safety", "--unbounded"] {
         say(&["program", "check", "--task", "2", flag, "--", "python3"])
             .is_refused_with(&["cannot be used with"]);
@@ -249,7 +249,7 @@ fn a_search_flag_conflicts_with_a_task() {
 }
 
 #[test]
-fn a_running_program_has_an_explanation_and_a_complete_crash_map() {
+fn program_explain_and_crash_map_execute_the_program_and_leave_no_result_unknown() {
     let project = Project::example("explained", &[]);
     let crash = "just before C's 1st log write: crash C";
     let json = project.run_with(&["explain", "--with", crash, "--json"]).exits(0).json();

@@ -39,7 +39,7 @@ fn no_reduction_searches_more_states_for_the_same_result() {
 }
 
 #[test]
-fn coverage_uses_the_exact_search() {
+fn the_coverage_flag_turns_off_state_space_reduction() {
     let states = |flag| {
         let heard =
             lab_check(&format!("--votes yes,yes,yes --crashes 1 --goal safety --json {flag}"));
@@ -49,7 +49,7 @@ fn coverage_uses_the_exact_search() {
 }
 
 #[test]
-fn conflicting_flags_are_refused() {
+fn flags_that_conflict_with_unbounded_or_no_reduction_are_refused() {
     for (flags, named) in [
         ("--no-reduction", "--no-reduction"),
         ("--symmetry", "--symmetry"),
@@ -77,7 +77,7 @@ fn conflicting_flags_are_refused() {
 }
 
 #[test]
-fn the_hint_after_an_unbounded_check_is_a_valid_command() {
+fn an_unbounded_check_that_runs_out_of_memory_suggests_a_smaller_check_that_passes() {
     let heard = command("check 2pc --unbounded --memory 0").exits(3);
     let hint = heard.err.split('`').find_map(|it| it.strip_prefix("coordinator "));
     let smaller = command(hint.expect("it names a command")).exits(0).out;
@@ -87,7 +87,7 @@ fn the_hint_after_an_unbounded_check_is_a_valid_command() {
 }
 
 #[test]
-fn an_inconclusive_check_lists_its_smaller_cases() {
+fn an_inconclusive_check_lists_the_results_of_smaller_configurations() {
     let heard = command("check 3pc-commit --participants 5 --crashes 1 --goal blocked --memory 32")
         .exits(3);
     assert!(heard.out.starts_with("Inconclusive. "), "{}", heard.out);
@@ -98,7 +98,7 @@ fn an_inconclusive_check_lists_its_smaller_cases() {
 }
 
 #[test]
-fn the_run_of_a_smaller_case_has_a_complete_link() {
+fn a_run_found_in_a_smaller_configuration_has_a_link_with_the_base_url() {
     let check = "check 2pc --participants 7 --crashes 1 --recoveries 1 --goal blocked --memory 32 \
         --base-url http://site.test/";
     let report = command(&format!("{check} --json")).exits(3).json();

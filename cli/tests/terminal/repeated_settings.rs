@@ -10,7 +10,7 @@ fn warnings(settings: &str) -> String {
 }
 
 #[test]
-fn a_dropped_mistake_gets_no_pass() {
+fn check_refuses_to_pass_a_scenario_whose_mistake_setting_a_later_line_overrides() {
     let check = |text: &str| say_with(&["check", "-", "--losses", "1"], text);
     let heard = check(TWO_MISTAKES).exits(2);
     assert_eq!(heard.out, "");
@@ -22,7 +22,7 @@ fn a_dropped_mistake_gets_no_pass() {
 }
 
 #[test]
-fn a_text_scenario_opens_with_a_warning() {
+fn a_text_scenario_with_conflicting_settings_runs_with_a_warning() {
     assert_eq!(
         warnings("seed: 2\nSeed: 3\n"),
         "coordinator: warning: standard input: line 2: `seed: 2` is ignored, because `Seed: 3` replaces it: remove one.\n"
@@ -46,7 +46,7 @@ fn a_text_scenario_opens_with_a_warning() {
 }
 
 #[test]
-fn flags_may_replace_the_scenario_but_not_each_other() {
+fn a_flag_overrides_the_scenario_silently_but_conflicting_flags_are_reported() {
     assert_eq!(say(&["run", "2pc", "--with", "participants: 2"]).exits(0).err, "");
     let err = say(&["run", "2pc", "--with", "seed: 2", "--with", "seed: 3"]).exits(0).err;
     assert!(err.contains("warning: `seed: 2` is ignored"), "{err}");
@@ -65,7 +65,7 @@ fn json_and_yaml_reject_a_repeated_key() {
 }
 
 #[test]
-fn a_lab_declaration_with_two_values_opens_with_a_warning() {
+fn a_lab_declaration_with_conflicting_attributes_is_accepted_with_a_warning() {
     let source = include_str!("sources/retried-prepare.lab");
     for (old, new, what) in [
         ("YES: vote yes", "YES: vote no, vote yes", "vote"),

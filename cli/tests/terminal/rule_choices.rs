@@ -1,4 +1,4 @@
-//! `rules --choices`, and the `--with` that carries a choice to other commands.
+//! `rules --choices`, which lists alternative rules, and the `--with` flags that select them in other commands.
 
 use coordinator_core::{
     rule_sheet::{RuleChoice, RuleSheet},
@@ -47,13 +47,13 @@ fn assert_flags_make_their_choices(settings: &str) {
 }
 
 #[test]
-fn the_printed_flags_make_each_choice_of_two_phase_commit() {
+fn the_flags_printed_for_each_alternative_2pc_rule_select_that_rule() {
     assert_flags_make_their_choices("2pc");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_printed_flags_make_each_choice_of_the_other_protocols() {
+fn the_flags_printed_for_each_alternative_rule_of_the_other_protocols_select_that_rule() {
     for settings in [
         "3pc",
         "3pc-course-abort",
@@ -68,7 +68,7 @@ fn the_printed_flags_make_each_choice_of_the_other_protocols() {
 }
 
 #[test]
-fn the_listing_has_only_the_differences_and_json_the_whole_rules() {
+fn rule_choices_are_printed_as_differences_in_text_and_as_whole_rules_in_json() {
     let listing = shell("rules 2pc --choices").exits(0).out;
     assert!(listing.contains("  - Abort alone [MISTAKE]\n"), "{listing}");
     assert!(!listing.contains("Send VOTE-REQ to every database"), "{listing}");
@@ -84,7 +84,7 @@ fn the_listing_has_only_the_differences_and_json_the_whole_rules() {
 }
 
 #[test]
-fn check_searches_the_chosen_rule_and_votes() {
+fn check_applies_a_mistake_and_votes_given_in_with_flags() {
     let check = |flags| shell(&format!("check 2pc --participants 2 --json {flags}"));
     check("--with 'mistake: m4' --crashes 1").finds("AC1");
     check("--with 'mistake: m27' --with 'p2 votes read'").finds("FORGET");
@@ -95,7 +95,7 @@ fn check_searches_the_chosen_rule_and_votes() {
 }
 
 #[test]
-fn check_refuses_what_a_search_would_ignore() {
+fn check_refuses_with_flags_that_the_search_would_ignore() {
     let ignored = [
         "crash C",
         "crash p1 after it votes",
@@ -128,7 +128,7 @@ fn check_refuses_what_a_search_would_ignore() {
 }
 
 #[test]
-fn check_says_that_it_replaces_the_mistake_of_its_input() {
+fn check_warns_when_a_with_flag_removes_the_mistake_of_its_input() {
     let heard = shell("check m4 --with 'mistake: none'").exits(0);
     assert!(heard.err.contains("removes the mistake “Abort alone”"), "{}", heard.err);
 }

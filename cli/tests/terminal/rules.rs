@@ -23,7 +23,7 @@ fn line<'a>(sheet: &'a Value, when: &str) -> &'a Value {
 }
 
 #[test]
-fn a_protocol_has_every_rule_under_its_role_and_state() {
+fn rules_prints_the_rules_of_a_protocol_grouped_by_role_and_state() {
     let text = words("rules 2pc");
     let parts = [
         "Checkout has the short name C.",
@@ -41,7 +41,7 @@ fn a_protocol_has_every_rule_under_its_role_and_state() {
 }
 
 #[test]
-fn the_sheet_follows_the_variant_the_votes_and_the_settings() {
+fn the_rule_sheet_reflects_the_variant_the_votes_and_the_settings() {
     assert!(words("rules 2pc-pc").contains("Answer COMMIT (presumed commit)"));
     assert!(words("rules 2pc --votes yes,read").contains("All vote YES or READ"));
 
@@ -57,7 +57,7 @@ fn the_sheet_follows_the_variant_the_votes_and_the_settings() {
 }
 
 #[test]
-fn an_option_that_gives_up_a_property_says_so() {
+fn the_rule_sheet_warns_about_an_option_that_gives_up_a_property() {
     let passive = say(&["rules", "2pc", "--with", "termination: nobody"]).exits(0).out;
     assert!(passive.contains("[Warning: A database can wait forever"), "{passive}");
 
@@ -69,7 +69,7 @@ fn an_option_that_gives_up_a_property_says_so() {
 }
 
 #[test]
-fn an_ack_for_an_unknown_order_is_wrong_only_during_recovery() {
+fn the_rule_sheet_calls_an_ack_for_an_unknown_transaction_wrong_only_during_recovery() {
     assert!(words("rules m25-acks-unknown").contains("Send ACK, even before it has recovered"));
     assert!(say(&["rules", "2pc", "--with", "mistake: m25"]).exits(0).out.contains("harmless"));
 }
@@ -91,12 +91,12 @@ fn rules_explain_and_check_agree_on_the_mistake_of_a_variant() {
 }
 
 #[test]
-fn a_refusal_makes_a_protocol_a_run() {
+fn the_rule_sheet_shows_which_rules_fired_when_a_no_vote_is_given() {
     assert!(words("rules 2pc --votes yes,no").contains("vote NO → Aborted [Fired once in p2]"));
 }
 
 #[test]
-fn a_takeover_and_a_restart_each_count_once() {
+fn the_3pc_takeover_and_restart_rules_each_count_as_fired_once() {
     let fault = "crash C after it sends PRE-COMMIT";
     let sheet = say(&["rules", "3pc", "--with", fault, "--json"]).exits(0).json();
     let takeover = line(
@@ -114,7 +114,7 @@ fn a_takeover_and_a_restart_each_count_once() {
 }
 
 #[test]
-fn every_checkout_is_named_once() {
+fn the_rule_sheet_states_the_short_name_of_each_coordinator_once() {
     for input in ["3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated"] {
         assert_eq!(words(&format!("rules {input}")).matches("short name").count(), 1, "{input}");
     }
@@ -123,7 +123,7 @@ fn every_checkout_is_named_once() {
 }
 
 #[test]
-fn a_mistake_is_marked_and_corrected() {
+fn the_rule_sheet_marks_a_mistaken_rule_and_shows_the_correct_rule() {
     let pair = "✗ All vote YES Send COMMIT, then log “commit” and its recipients → Committed \
                 [MISTAKE. Correct: Log “commit” and its recipients, then send COMMIT → Committed]";
     assert!(words("rules m2-commit-before-force").contains(pair));
@@ -135,7 +135,7 @@ fn a_mistake_is_marked_and_corrected() {
 }
 
 #[test]
-fn a_run_says_who_applied_each_rule_and_which_crash_interrupted_it() {
+fn the_rule_sheet_of_a_run_says_which_process_fired_each_rule_and_which_crash_cut_it_short() {
     let text = words("rules 2pc-coordinator-crash");
     assert!(
         text.contains("Committed [Fired once in C] [Cut short: C crashed at step 23]"),
@@ -154,7 +154,7 @@ fn a_run_says_who_applied_each_rule_and_which_crash_interrupted_it() {
 }
 
 #[test]
-fn a_rule_with_local_work_counts_once_and_by_its_result() {
+fn a_rule_with_local_work_counts_as_fired_once_under_the_result_of_that_work() {
     let text = words("rules 2pc-abort");
     assert!(text.contains("[Fired once in each of p1, p2] VOTE-REQ, and it cannot"), "{text}");
     assert!(text.contains("vote NO → Aborted [Fired once in p3]"), "{text}");
@@ -172,7 +172,7 @@ fn a_rule_with_local_work_counts_once_and_by_its_result() {
 }
 
 #[test]
-fn a_repeat_that_is_done_again_counts_only_as_a_repeat() {
+fn a_duplicate_request_that_is_executed_again_fires_only_the_rule_for_duplicates() {
     let sheet = command("rules m14-refunded-twice --json").exits(0).json();
     let once = |process| json!({ "process": process, "times": 1, "cut_short": [] });
     assert_eq!(
@@ -184,7 +184,7 @@ fn a_repeat_that_is_done_again_counts_only_as_a_repeat() {
 }
 
 #[test]
-fn a_file_and_a_link_give_the_same_sheet_as_the_name() {
+fn a_run_has_the_same_rule_sheet_by_file_by_link_and_by_name() {
     let expected = command("rules 2pc-coordinator-crash").out;
     let file = command("export 2pc-coordinator-crash --format json").out;
     assert_eq!(say_with(&["rules", "-"], &file).exits(0).out, expected);
@@ -192,7 +192,7 @@ fn a_file_and_a_link_give_the_same_sheet_as_the_name() {
 }
 
 #[test]
-fn the_rules_of_every_mistake_fit_a_terminal() {
+fn the_rule_sheet_of_every_mistake_fits_in_100_columns() {
     for entry in LIBRARY {
         let Some(sheet) = RuleSheet::of(&entry.scenario()) else { continue };
         if sheet.lines().any(|line| line.is_mistake) {
@@ -205,7 +205,7 @@ fn the_rules_of_every_mistake_fit_a_terminal() {
 }
 
 #[test]
-fn a_store_and_a_program_are_refused() {
+fn rules_refuses_a_key_value_store_and_a_users_protocol() {
     command("rules kv-lost-update --json")
         .is_refused_with(&["the key-value store has no rule sheet", "`2pc`"]);
     say_with(&["rules", "-"], &command("lab new 2pc").out)

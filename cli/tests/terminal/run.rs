@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::heard::{program, say, say_with};
 
 #[test]
-fn a_commit_is_fine() {
+fn the_json_of_a_fault_free_2pc_run_has_its_decisions_costs_properties_and_steps() {
     let heard = say(&["run", "2pc-commit", "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     let run = heard.json();
@@ -36,7 +36,7 @@ fn a_commit_is_fine() {
 }
 
 #[test]
-fn more_happens_with_a_line_of_a_scenario_file() {
+fn the_with_flag_adds_a_fault_to_a_run_and_to_its_link() {
     let crash = "just after C receives its 2nd vote: crash C";
     let heard = say(&["run", "2pc-commit", "--with", crash, "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
@@ -49,7 +49,7 @@ fn more_happens_with_a_line_of_a_scenario_file() {
 }
 
 #[test]
-fn a_golden_run_is_played_from_its_file() {
+fn a_scenario_file_gives_the_same_output_as_the_library_run_of_that_name() {
     let file =
         concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/scenarios/2pc-partition.txt");
     let (file, named) = (say(&["run", file, "--json"]), say(&["run", "2pc-partition", "--json"]));
@@ -57,14 +57,14 @@ fn a_golden_run_is_played_from_its_file() {
 }
 
 #[test]
-fn decisions_stand_in_the_order_of_the_run() {
+fn the_json_of_a_run_lists_the_decisions_in_process_order() {
     let out = say(&["run", "2pc-initiator", "--json"]).out;
     let place = |name: &str| out.find(&format!("\"{name}\": \"commit\"")).expect("it decided");
     assert!(["C", "p1", "p2", "p3", "p4", "p5"].map(place).is_sorted(), "{out}");
 }
 
 #[test]
-fn being_blocked_violates_nothing() {
+fn a_blocked_run_violates_no_property_and_exits_with_0() {
     let heard = say(&["run", "x1", "--json"]);
     assert_eq!(heard.status, 0);
     let run = heard.json();
@@ -74,7 +74,7 @@ fn being_blocked_violates_nothing() {
 }
 
 #[test]
-fn a_mistake_violates_what_it_breaks() {
+fn the_library_runs_of_the_2pc_mistakes_violate_the_expected_properties() {
     let broken = [
         ("m1", "AC1"),
         ("m2", "AC1"),
@@ -95,7 +95,7 @@ fn a_mistake_violates_what_it_breaks() {
 }
 
 #[test]
-fn a_reader_is_told_everything() {
+fn the_text_of_a_run_has_its_faults_steps_decisions_properties_and_link() {
     let heard = say(&["run", "x1"]);
     assert_eq!(heard.status, 0);
     for words in [
@@ -122,7 +122,7 @@ fn a_reader_is_told_everything() {
 }
 
 #[test]
-fn a_run_is_judged_after_the_step_that_is_asked_for() {
+fn the_until_flag_evaluates_a_run_at_the_given_step() {
     let heard = say(&["run", "m1", "--until", "5", "--json"]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
     let run = heard.json();
@@ -136,7 +136,7 @@ fn a_run_is_judged_after_the_step_that_is_asked_for() {
 }
 
 #[test]
-fn a_link_that_stands_in_the_middle_says_so() {
+fn a_link_to_a_middle_step_is_evaluated_at_that_step_with_a_notice() {
     let heard = say(&["run", "m1@5", "--json"]);
     assert_eq!(heard.json()["steps"], 5);
     assert_eq!(heard.status, 0);
@@ -151,7 +151,7 @@ fn a_link_that_stands_in_the_middle_says_so() {
 }
 
 #[test]
-fn a_link_keeps_the_convention() {
+fn a_link_keeps_the_convention_for_counting_costs() {
     let first = say(&["run", "2pc-commit", "--convention", "bhg", "--json"]).json();
     assert_eq!(first["measures"]["convention"], "bhg");
     assert_eq!(first["measures"]["messages"], 9);
@@ -162,7 +162,7 @@ fn a_link_keeps_the_convention() {
 }
 
 #[test]
-fn a_run_has_many_names() {
+fn a_run_gives_the_same_output_by_name_file_standard_input_url_and_link_code() {
     let named = say(&["run", "2pc-lost-vote", "--json"]).out;
     let file = format!("{}/lost-vote.json", env!("CARGO_TARGET_TMPDIR"));
     let text = say(&["export", "2pc-lost-vote", "--format", "json"]).out;
@@ -179,7 +179,7 @@ fn a_run_has_many_names() {
 }
 
 #[test]
-fn a_reader_may_stop_reading() {
+fn a_closed_output_pipe_is_not_an_error() {
     for args in [&["run", "x1"][..], &["list"], &["--help"]] {
         let mut child = program()
             .args(args)
@@ -196,7 +196,7 @@ fn a_reader_may_stop_reading() {
 }
 
 #[test]
-fn a_convention_that_counts_other_runs_says_so() {
+fn run_notes_a_mismatched_counting_convention_and_that_read_only_runs_need_no_decision() {
     let heard = say(&["run", "2pc-commit", "--convention", "gl06"]);
     assert!(
         heard.out.contains("Gray and Lamport assume that a participant starts"),
@@ -209,7 +209,7 @@ fn a_convention_that_counts_other_runs_says_so() {
 }
 
 #[test]
-fn who_has_said_read_decides_nothing_after_a_restart() {
+fn a_participant_that_voted_read_only_decides_nothing_after_a_restart() {
     let file = r#"{
         "coordinator": 1, "protocol": "2pc-pa", "votes": ["yes", "read", "yes"],
         "interventions": [
@@ -225,7 +225,7 @@ fn who_has_said_read_decides_nothing_after_a_restart() {
 }
 
 #[test]
-fn an_assertion_makes_a_run_a_test() {
+fn the_assert_flag_sets_the_exit_status_and_reports_the_step_at_which_it_fails() {
     let holds = say(&["run", "m1", "--assert", "violated(AC1)", "--assert", "messages >= N"]);
     assert_eq!((holds.status, holds.err.as_str()), (0, ""));
     assert!(
@@ -245,7 +245,7 @@ fn an_assertion_makes_a_run_a_test() {
 }
 
 #[test]
-fn an_assertion_that_is_none_is_refused() {
+fn an_assertion_with_an_unknown_process_is_refused_with_its_column() {
     let heard = say(&["run", "x1", "--assert", "blocked(p9)"]);
     assert_eq!(heard.status, 2);
     let why = "coordinator: --assert `blocked(p9)`: column 9: unknown process `p9`; this run has C, p1, p2 and p3.\n";
@@ -253,7 +253,7 @@ fn an_assertion_that_is_none_is_refused() {
 }
 
 #[test]
-fn a_minus_sign_needs_no_spaces() {
+fn a_minus_sign_in_an_assertion_needs_no_spaces() {
     for (condition, status) in [
         ("messages <= 4N-1", 1),
         ("messages = 5n-3", 0),

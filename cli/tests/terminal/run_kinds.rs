@@ -1,4 +1,4 @@
-//! Every kind of run in every command: it works, or is refused with the reason.
+//! Each command either works for each kind of run, or refuses the run with a reason.
 
 use crate::heard::say;
 

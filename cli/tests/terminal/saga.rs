@@ -131,7 +131,7 @@ fn findings(report: &Value) -> Vec<Value> {
 }
 
 #[test]
-fn every_definition_template_opens_and_only_the_first_passes() {
+fn every_saga_template_runs_and_only_the_first_passes_the_check() {
     let list = say(&["saga", "new"]).exits(0).out;
     assert!(list.lines().count() >= 3);
     for (place, line) in list.lines().filter(|it| !it.contains("--output")).enumerate() {
@@ -142,7 +142,7 @@ fn every_definition_template_opens_and_only_the_first_passes() {
 }
 
 #[test]
-fn a_template_does_not_overwrite_a_file() {
+fn saga_new_does_not_overwrite_a_file() {
     let file = path("new", "mine.yaml");
     say(&["saga", "new", "--output", &file]).exits(0);
     say(&["saga", "new", "pivot", "--output", &file]).is_refused_with(&["cannot write"]);
@@ -151,7 +151,7 @@ fn a_template_does_not_overwrite_a_file() {
 }
 
 #[test]
-fn a_defect_has_its_line_failures_fix_and_run() {
+fn a_saga_defect_is_reported_with_its_line_its_triggering_failures_a_fix_and_a_link() {
     let heard = saga("check", "--verbose --base-url http://127.0.0.1:8080/", ORDER).exits(1);
     let expected = [
         "-:10: defect 1: ChargeCard",
@@ -171,28 +171,28 @@ fn a_defect_has_its_line_failures_fix_and_run() {
 }
 
 #[test]
-fn requirements_do_not_fail_the_check() {
+fn requirements_such_as_idempotency_are_listed_but_do_not_fail_saga_check() {
     let heard = saga("check", "", &fixed()).exits(0);
     assert_has(&heard.out, &["requirement 1: ", "ShipOrder is retried, so it must be idempotent"]);
     assert!(!heard.out.contains(": defect "), "{}", heard.out);
 }
 
 #[test]
-fn a_defect_shows_the_branch_of_its_run_without_claiming_to_depend_on_it() {
+fn a_saga_defect_names_the_choice_branch_taken_without_claiming_to_depend_on_it() {
     let heard = saga("check", "", &with_choice()).exits(1);
     assert_has(&heard.out, &["IsFraud chooses Failed"]);
     assert!(!heard.out.contains("Depends on"), "{}", heard.out);
 }
 
 #[test]
-fn the_bounds_reach_the_search() {
+fn the_step_and_compensation_failure_flags_set_the_bounds_of_saga_check() {
     assert_has(&saga("check", "--step-failures 0", ORDER).exits(0).out, &["No forward task fails"]);
     saga("check", "--compensation-failures 3", &fixed()).exits(0);
     saga("check", "--compensation-failures 4", &fixed()).exits(1);
 }
 
 #[test]
-fn an_unchecked_workflow_does_not_pass() {
+fn saga_check_is_inconclusive_for_a_non_saga_workflow_or_when_out_of_memory() {
     for (flags, source, verdict) in
         [("", REPORT, "not-a-saga"), ("--memory 0", &fixed(), "inconclusive")]
     {
@@ -204,7 +204,7 @@ fn an_unchecked_workflow_does_not_pass() {
 }
 
 #[test]
-fn several_machines_have_the_most_serious_status() {
+fn a_file_with_several_state_machines_exits_with_the_most_serious_status() {
     let (fixed, broken) = (&*fixed(), &*broken());
     saga("check", "", &template(&[fixed, fixed])).exits(0);
     saga("check", "", &template(&[fixed, REPORT])).exits(3);
@@ -225,7 +225,7 @@ fn several_machines_have_the_most_serious_status() {
 }
 
 #[test]
-fn links_replay_their_findings_and_contain_only_the_model() {
+fn saga_links_replay_their_defects_and_contain_no_arns_or_payloads() {
     for source in [ORDER, &with_choice(), &template(&[ORDER])] {
         let report = saga("check", "--json", source).exits(1).json();
         let defects = report["machines"][0]["defects"].as_array().unwrap().len();
@@ -262,7 +262,7 @@ fn sarif_locates_defects_and_errors() {
 }
 
 #[test]
-fn assumptions_are_saved_once_and_then_read() {
+fn save_assumptions_never_overwrites_its_file_and_later_checks_read_that_file() {
     let file = path("assumptions", "order.yaml");
     let beside = format!("{file}.assumptions.yaml");
     let check = |flags: &[&str]| say(&[&["saga", "check", &file], flags].concat());

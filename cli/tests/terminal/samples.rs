@@ -19,12 +19,12 @@ fn an_abort_that_is_never_acknowledged_is_found() {
 }
 
 #[test]
-fn a_mistake_on_the_third_timeout_is_found() {
+fn a_protocol_that_aborts_on_its_third_timeout_violates_agreement() {
     lab_check("aborts-on-third-timeout", "--crashes 1").finds("AC1");
 }
 
 #[test]
-fn voting_no_without_a_reason_is_found_with_any_budget() {
+fn voting_no_without_a_reason_is_a_violation_with_or_without_crashes() {
     lab_check("always-no", "").finds("AC4");
     lab_check("always-no", "--crashes 1").finds("AC4");
 }
@@ -41,7 +41,7 @@ fn a_saga_is_searched_with_one_work_failure_by_default() {
 }
 
 #[test]
-fn a_last_resource_is_correct_until_a_crash() {
+fn the_last_resource_protocol_passes_without_crashes_and_violates_agreement_with_a_crash() {
     lab_check("last-resource", "").exits(0);
     lab_check("last-resource", "--crashes 1").finds("AC1");
 }
@@ -79,7 +79,7 @@ fn a_saga_that_never_completes_fails() {
 }
 
 #[test]
-fn a_read_only_step_needs_no_effect() {
+fn a_saga_whose_read_only_step_logs_no_effect_passes() {
     lab_check("saga-read-only-step", "").exits(0);
 }
 
@@ -94,7 +94,7 @@ fn a_reservation_after_the_cancellation_is_found() {
 }
 
 #[test]
-fn a_state_declaration_does_not_make_the_prepare_record_unnecessary() {
+fn the_prepare_record_is_needed_even_if_the_restart_state_is_declared_not_involved() {
     let text = sample("lab writes", "unknown-not-involved.lab").exits(0).out;
     assert!(
         text.lines().any(|it| it.contains("force prepare") && it.contains("Needed with ")),
@@ -103,18 +103,18 @@ fn a_state_declaration_does_not_make_the_prepare_record_unnecessary() {
 }
 
 #[test]
-fn an_orphaned_branch_is_found() {
+fn an_orphaned_xa_branch_is_found_as_a_violation_of_termination() {
     sample("check --losses 1 --json", "xa-orphan.txt").finds("AC5");
 }
 
 #[test]
-fn a_yes_after_refused_work_is_found() {
+fn a_yes_vote_after_refused_local_work_is_found_as_a_violation() {
     lab_check("yes-despite-no", "").finds("AC3");
     sample("check --json", "yes-despite-no.lab").finds("AC3");
 }
 
 #[test]
-fn the_story_ends_at_the_step_that_violates_the_named_property() {
+fn a_printed_counterexample_ends_at_the_step_that_violates_the_property() {
     let report = lab_check("aborts-on-third-timeout", "--crashes 1").exits(1).json();
     let steps = report["story"].as_array().expect("it has a story").len();
     let link = report["link"].as_str().expect("it has a link");
@@ -127,7 +127,7 @@ fn the_story_ends_at_the_step_that_violates_the_named_property() {
 }
 
 #[test]
-fn the_story_of_an_endless_run_shows_each_retry_once() {
+fn a_printed_endless_counterexample_shows_each_retry_once() {
     let text = sample("lab check", "never-decides.lab").exits(1).out;
     assert_eq!(text.matches("p1 sends INQUIRY to C again.").count(), 1, "{text}");
     assert!(text.contains("The run continues like this and never finishes.\n"), "{text}");

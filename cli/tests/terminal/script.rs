@@ -1,4 +1,4 @@
-//! `--script`, for the built-in stores.
+//! `--script`, which gives the transactions that a built-in key-value store runs.
 
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ const DEPOSITS: &str = "savings = $100\r\nT1: r(savings) w(savings = savings + 1
     T2: r(savings) w(savings = savings + 20)";
 
 #[test]
-fn a_script_with_values_is_played_explained_and_searched() {
+fn run_explain_and_check_accept_a_transaction_script_with_values() {
     let run = say(&["run", "kv", "--participants", "1", "--script", DEPOSITS]).exits(0).out;
     assert!(run.contains("READ savings"), "{run}");
     let explained = say(&["explain", "kv-no-locks", "--script", DEPOSITS]).out;
@@ -46,7 +46,7 @@ fn text(value: &Value) -> &str {
 }
 
 #[test]
-fn a_pass_that_rests_on_a_false_condition_has_a_caveat() {
+fn a_script_that_passes_only_because_a_write_with_a_false_condition_locks_has_a_caveat() {
     let report = check("kv-snapshot", ORPHAN, SER, &["--json"]).exits(0).json();
     let headline = "Passes as written, but the serialisable (SER) property can be violated \
         if T2's write of child matches no row.";
@@ -64,7 +64,7 @@ fn a_pass_that_rests_on_a_false_condition_has_a_caveat() {
 }
 
 #[test]
-fn strict_fails_only_where_the_run_of_the_caveat_would() {
+fn a_strict_check_fails_if_a_skipped_conditional_write_would_contradict_expect() {
     let ordered = format!("{ORPHAN}; order: T1 T1 T1 T1 T2 T2 T2 T2");
     check("kv-snapshot", &ordered, SER, &["--expect", "none"]).exits(0);
     check("kv-snapshot", &ordered, SER, &["--expect", "none", "--strict"]).exits(1);
@@ -72,7 +72,7 @@ fn strict_fails_only_where_the_run_of_the_caveat_would() {
 }
 
 #[test]
-fn a_condition_that_is_always_true_is_no_caveat() {
+fn a_write_whose_condition_is_always_true_causes_no_caveat() {
     let script = ORPHAN.replace("if child = 1", "if child >= 0");
     let report = check("kv-snapshot", &script, SER, &["--json", "--strict"]).exits(0).json();
     assert_eq!(report["caveats"], json!([]));
@@ -80,7 +80,7 @@ fn a_condition_that_is_always_true_is_no_caveat() {
 }
 
 #[test]
-fn guarded_transfers_pass_if_the_account_covers_both() {
+fn conditional_transfers_pass_a_strict_check_only_if_the_balance_covers_both() {
     let transfer = |sum| format!("w(a = a - {sum} if a >= {sum}) w(b = b + {sum})");
     for (balance, first, second, status) in
         [(100, 10, 20, 0), (100, 20, 10, 0), (30, 10, 20, 0), (29, 10, 20, 3)]
@@ -92,7 +92,7 @@ fn guarded_transfers_pass_if_the_account_covers_both() {
 }
 
 #[test]
-fn a_caveat_does_not_depend_on_the_numbers_of_the_transactions() {
+fn a_conditional_write_caveat_does_not_depend_on_how_the_transactions_are_numbered() {
     let order = "w(quota = quota - 1 if quota > 0) r(n) w(n = n + 1)";
     for place in 0..3 {
         let mut transactions = [order; 3];
@@ -105,7 +105,7 @@ fn a_caveat_does_not_depend_on_the_numbers_of_the_transactions() {
 }
 
 #[test]
-fn a_condition_that_is_false_at_a_bound_of_its_values_keeps_its_caveat() {
+fn a_write_whose_condition_is_false_only_at_a_boundary_value_still_causes_a_caveat() {
     for condition in ["0 < child", "1 - child <= 0", "child != 0", "child >= 1", "child > 0"] {
         let script = ORPHAN.replace("if child = 1", &format!("if {condition}"));
         check("kv-snapshot", &script, SER, &["--strict"]).exits(1);
@@ -113,7 +113,7 @@ fn a_condition_that_is_false_at_a_bound_of_its_values_keeps_its_caveat() {
 }
 
 #[test]
-fn locking_before_the_test_has_no_caveat_and_locking_after_it_fails() {
+fn a_script_passes_if_it_locks_before_reading_its_condition_and_fails_if_it_locks_after() {
     let script = |reads: &str| {
         format!(
             "lock = 0; a = 0; b = 0; T1: {reads} w(a = 1 if a + b = 0); T2: {reads} w(b = 1 if a + b = 0)"
@@ -129,14 +129,14 @@ fn locking_before_the_test_has_no_caveat_and_locking_after_it_fails() {
 }
 
 #[test]
-fn an_insert_whose_parent_is_deleted_is_found_without_a_warning() {
+fn an_insert_that_races_with_the_deletion_of_its_parent_is_a_violation_without_warnings() {
     let script = "rule = 1; on = 0; T1: r(rule) r(on) w(on = 1 if rule = 1); T2: w(rule = 0) r(on)";
     let report = check("kv-snapshot", script, SER, &["--json"]).exits(1).json();
     assert!(kinds(&report).is_empty(), "{report}");
 }
 
 #[test]
-fn an_anomaly_with_a_false_condition_has_a_warning() {
+fn an_anomaly_that_involves_a_write_with_a_false_condition_has_a_warning() {
     let script = "n = 0; T1: r(n) w(n = 5); T2: r(n) w(n = n - 1 if n > 0)";
     let report = check("kv-read-committed", script, LOST_UPDATE, &["--json"]).exits(1).json();
     assert_eq!(kinds(&report), ["false-condition"]);
@@ -147,7 +147,7 @@ fn an_anomaly_with_a_false_condition_has_a_warning() {
 }
 
 #[test]
-fn a_missing_label_or_declaration_has_a_warning_that_survives_a_link() {
+fn a_missing_transaction_label_or_a_misspelt_key_gets_a_warning_also_through_a_link() {
     let cases = [
         (
             "n = 0; T1: r(n for update) w(n); T2: r(n); w(n)",
@@ -189,7 +189,7 @@ fn an_anomaly_that_needs_several_shards_says_so() {
 }
 
 #[test]
-fn a_search_without_a_write_that_reaches_a_limit_is_undecided() {
+fn a_caveat_is_undecided_if_the_search_that_skips_a_conditional_write_reaches_a_limit() {
     // The script as written has just fewer states than this.
     let more = ["--states", "1130", "--json", "--strict"];
     let report = check("kv-snapshot", ORPHAN, SER, &more).exits(3).json();
@@ -200,7 +200,7 @@ fn a_search_without_a_write_that_reaches_a_limit_is_undecided() {
 }
 
 #[test]
-fn a_caveat_leaves_out_every_write_whose_condition_is_false() {
+fn a_conditional_write_caveat_names_every_write_whose_condition_is_false() {
     let script = "a = 1; b = 0; c = 0; T1: r(a) r(b) r(c) w(b = 1) w(c = 1 if c = 9); \
         T2: r(b) w(a = 0) w(b = 0 if b = 1)";
     let out = check("kv-snapshot", script, SER, &[]).exits(0).out;
@@ -208,7 +208,7 @@ fn a_caveat_leaves_out_every_write_whose_condition_is_false() {
 }
 
 #[test]
-fn a_pass_that_either_of_two_false_writes_upholds_has_a_caveat() {
+fn a_pass_has_a_caveat_if_it_fails_only_when_two_conditional_writes_are_both_skipped() {
     let script =
         "a = 0; b = 0; T1: w(a = 0 if a > 0) w(b = b + 1); T2: w(b = 0 if b > 0) w(a = a + 1)";
     let out = check("kv-snapshot", script, SER, &["--strict"]).exits(1).out;
@@ -216,20 +216,20 @@ fn a_pass_that_either_of_two_false_writes_upholds_has_a_caveat() {
 }
 
 #[test]
-fn too_many_writes_to_combine_leave_a_pass_unsettled() {
+fn too_many_conditional_writes_make_a_strict_check_inconclusive() {
     let script = format!("T1: r(n){}", " w(n = 1 if n = 1)".repeat(5));
     let report = check("kv-snapshot", &script, SER, &["--json", "--strict"]).exits(3).json();
     assert_eq!(kinds(&report), ["conditional-writes", "unsettled-condition"]);
 }
 
 #[test]
-fn a_skipped_update_does_not_protect_a_later_read_and_write() {
+fn a_strict_check_finds_a_lost_update_behind_a_conditional_write_that_matches_no_row() {
     let script = "n = 0; T1: w(n = 5 if n > 9) r(n) w(n = n + 1); T2: w(n = n + 1)";
     check("kv-read-committed", script, LOST_UPDATE, &["--strict"]).exits(1);
 }
 
 #[test]
-fn a_variation_with_too_many_operations_is_undecided() {
+fn a_strict_check_is_inconclusive_if_the_script_with_a_skipped_write_is_too_long() {
     let reads = " r(n)".repeat(6);
     let script = format!("n = 0; T1: w(n = 5 if n > 9) w(n = n + 1){reads}; T2: w(n = n + 1)");
     let out = check("kv-read-committed", &script, SER, &["--strict"]).exits(3).out;
@@ -237,7 +237,7 @@ fn a_variation_with_too_many_operations_is_undecided() {
 }
 
 #[test]
-fn unsettled_conditions_share_one_warning() {
+fn several_write_conditions_that_the_check_cannot_decide_share_one_warning() {
     let order = "w(n = n - 1 if n > 0) w(sold = sold + 1)";
     let script = format!("n = 1; sold = 0; T1: {order}; T2: {order}");
     let report = check("kv-read-committed", &script, SER, &["--json"]).exits(0).json();
@@ -255,7 +255,7 @@ fn note(report: &Heard, kind: &str) -> Option<Value> {
 }
 
 #[test]
-fn a_deadlock_is_a_note_beside_a_strict_pass() {
+fn a_possible_deadlock_is_a_note_and_does_not_fail_a_strict_check() {
     let out = check("kv-read-committed", OPPOSITE, "safety", &["--strict"]).exits(0).out;
     let lines: Vec<_> = out.lines().collect();
     assert!(lines[0].starts_with("Pass. "), "{out}");
@@ -274,7 +274,7 @@ fn a_deadlock_is_a_note_beside_a_strict_pass() {
 }
 
 #[test]
-fn a_deadlock_is_also_noted_beside_a_failure_and_a_limit() {
+fn a_possible_deadlock_is_also_noted_when_the_check_fails_or_is_inconclusive() {
     let script = "T1: r(x) w(y) w(x); T2: r(x) w(x) w(y)";
     let failed = check("kv-read-committed", script, LOST_UPDATE, &["--json"]).exits(1);
     let limited = check("kv-read-committed", script, "safety", &["--json", "--states", "10"]);
@@ -284,7 +284,7 @@ fn a_deadlock_is_also_noted_beside_a_failure_and_a_limit() {
 }
 
 #[test]
-fn a_deadlock_names_its_waits_and_the_reads_to_lock() {
+fn a_deadlock_note_lists_the_waiting_transactions_and_suggests_locking_changes() {
     for (script, advice, why) in [
         (
             "n = 0; T1: r(n) w(n); T2: r(n) w(n)",
@@ -315,7 +315,7 @@ fn a_deadlock_names_its_waits_and_the_reads_to_lock() {
 }
 
 #[test]
-fn a_deadlock_at_a_write_with_a_false_condition_says_so() {
+fn a_deadlock_note_says_when_it_involves_a_write_with_a_false_condition() {
     let script = "a = 0; b = 0; T1: w(a = 1 if a > 0) w(b); T2: w(b) w(a)";
     let report = check("kv-read-committed", script, "safety", &["--json"]);
     let note = note(&report, "deadlock").expect("the write locks its row");
@@ -323,7 +323,7 @@ fn a_deadlock_at_a_write_with_a_false_condition_says_so() {
 }
 
 #[test]
-fn a_version_check_that_fails_leads_to_a_design_that_passes() {
+fn an_anomaly_in_a_script_with_a_version_check_suggests_the_optimistic_locking_design() {
     for (level, goal, status) in [
         ("kv-read-committed", LOST_UPDATE, 1),
         ("kv-read-committed", "violated", 0),
@@ -347,7 +347,7 @@ fn a_version_check_is_not_offered_as_the_cure_of_write_skew() {
 }
 
 #[test]
-fn the_clients_copy_is_noted_only_if_it_can_be_out_of_date_and_an_anomaly_was_found() {
+fn the_note_on_conditions_using_client_side_values_needs_a_stale_read_and_an_anomaly() {
     let locked = "ver = 0; T1: r(ver for update) w(ver = 1 if ver = 0); T2: r(ver) w(ver = 2)";
     let atomic = "ver = 0; T1: w(ver = 1 if ver = 0); T2: r(ver) w(ver = 2)";
     for (level, script, goal, status) in [
@@ -362,7 +362,7 @@ fn the_clients_copy_is_noted_only_if_it_can_be_out_of_date_and_an_anomaly_was_fo
 }
 
 #[test]
-fn a_report_gives_the_cause_before_its_notes_and_omits_the_schedule() {
+fn a_script_report_prints_the_cause_before_its_notes_and_leaves_the_schedule_to_json() {
     for (level, goal) in [("kv-read-committed", LOST_UPDATE), ("kv-no-locks", "violated")] {
         let out = check(level, VERSION_CHECK, goal, &[]).exits(1).out;
         assert!(out.find("\nWhy, by step:").unwrap() < out.find("client's copy").unwrap(), "{out}");
@@ -374,7 +374,7 @@ fn a_report_gives_the_cause_before_its_notes_and_omits_the_schedule() {
 }
 
 #[test]
-fn an_unknown_level_is_answered_with_all_levels() {
+fn an_unknown_isolation_level_is_refused_with_the_list_of_levels() {
     let levels =
         ["`kv-no-locks`", "`kv-read-committed`", "`kv-shard-snapshot`", "`kv-snapshot`", "`kv`"];
     for name in ["kv-read-uncommitted", "kv-serializable", "KV-Repeatable-Read"] {

@@ -1,4 +1,4 @@
-//! `coordinator check`, `shrink` and `table`: every schedule, searched.
+//! The commands that search all schedules: `coordinator check`, `shrink` and `table`.
 
 use serde_json::Value;
 
@@ -12,7 +12,7 @@ fn found(line: &str, status: i32) -> Value {
 }
 
 #[test]
-fn another_run_is_found_by_skipping_the_first() {
+fn the_skip_flag_finds_another_run_that_reaches_the_goal() {
     let args = ["check", "2pc-commit", "--crashes", "1", "--goal", "blocked", "--json", "--skip"];
     let faults = |skip| say(&[&args[..], &[skip]].concat()).json()["faults"].clone();
     assert_ne!(faults("0"), faults("1"));
@@ -22,7 +22,7 @@ fn another_run_is_found_by_skipping_the_first() {
 }
 
 #[test]
-fn a_named_option_has_a_flag() {
+fn the_states_flag_limits_a_search_and_is_validated() {
     assert_eq!(found("check 2pc-commit --crashes 1 --states 10", 3)["limit"], "states");
     let heard = say(&["check", "2pc-commit", "--states", "many"]);
     assert_eq!(heard.status, 2);
@@ -43,7 +43,7 @@ fn one_crash_blocks_two_phase_commit_and_the_run_that_shows_it_has_a_link() {
 }
 
 #[test]
-fn a_moment_is_found_and_its_run_opens_at_it() {
+fn a_state_goal_links_to_the_step_that_reaches_it_and_invalid_goals_are_refused() {
     let found = found("check 3pc-commit --crashes 1 --goal state:PRECOMMITTED", 0);
     let link = found["link"].as_str().expect("it has a link");
     let run = say(&["run", link, "--json"]).json();
@@ -65,7 +65,7 @@ fn a_moment_is_found_and_its_run_opens_at_it() {
 }
 
 #[test]
-fn a_goal_may_be_an_expression() {
+fn a_search_goal_may_be_a_boolean_expression() {
     let mut args = vec!["check", "2pc-commit", "--crashes", "1", "--json", "--goal"];
     args.push("blocked(p1) and up(p2)");
     let found = say(&args).json();
@@ -92,7 +92,7 @@ fn a_goal_may_be_an_expression() {
 }
 
 #[test]
-fn what_is_safe_is_said_with_what_was_covered() {
+fn a_passing_check_states_the_bounds_that_it_covered() {
     let found = found("check 2pc-commit --crashes 1 --recoveries 1", 0);
     assert_eq!((&found["result"], &found["link"]), (&"none".into(), &Value::Null));
     let heard = say(&["check", "2pc-commit", "--crashes", "1"]);
@@ -100,7 +100,7 @@ fn what_is_safe_is_said_with_what_was_covered() {
 }
 
 #[test]
-fn a_broken_promise_is_status_1() {
+fn a_violated_property_exits_with_1_and_links_to_its_run() {
     let broken = found("check m4 --crashes 1", 1);
     assert_eq!((&broken["result"], &broken["property"]), (&"found".into(), &"AC1".into()));
     let run = say(&["run", broken["link"].as_str().expect("it has a link")]);
@@ -108,7 +108,7 @@ fn a_broken_promise_is_status_1() {
 }
 
 #[test]
-fn a_limit_is_inconclusive_and_says_so() {
+fn a_check_that_runs_out_of_memory_is_inconclusive_and_suggests_a_smaller_search() {
     let limit = found("check 2pc-commit --crashes 2 --recoveries 2 --timing async --memory 1", 3);
     assert_eq!(limit["result"], "limit");
     let heard = say(&["check", "2pc-commit", "--crashes", "2", "--memory", "1"]);
@@ -122,7 +122,7 @@ fn a_limit_is_inconclusive_and_says_so() {
 }
 
 #[test]
-fn what_cannot_be_asked_is_refused() {
+fn check_and_table_refuse_unknown_names_and_unsupported_queries() {
     say(&["check", "2pc-commit", "--goal", "blocked", "--timeouts", "1"])
         .is_refused_with(&["unlimited timeouts"]);
     say(&["check", "nothing-like-it"]).is_refused_with(&["nothing-like-it"]);
@@ -130,7 +130,7 @@ fn what_cannot_be_asked_is_refused() {
 }
 
 #[test]
-fn a_run_shrinks_to_what_it_needs() {
+fn shrink_removes_the_interventions_that_the_outcome_does_not_need() {
     let shrunk = found("shrink x1", 0);
     assert_eq!((&shrunk["before"], &shrunk["after"]), (&1.into(), &1.into()));
     let broken = found("check m4 --crashes 1 --recoveries 1", 1);
@@ -142,7 +142,7 @@ fn a_run_shrinks_to_what_it_needs() {
 }
 
 #[test]
-fn a_row_of_the_table_has_a_cell_for_each_class() {
+fn the_fault_matrix_reports_safety_and_blocking_for_each_fault_class() {
     let table = found("table --protocol 2pc-pa", 0);
     let cells = table.as_array().expect("it is an array");
     let classes: Vec<&str> = cells.iter().filter_map(|cell| cell["class"].as_str()).collect();
@@ -156,7 +156,7 @@ fn a_row_of_the_table_has_a_cell_for_each_class() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_table_states_the_bounds_and_exceptions_of_its_cells() {
+fn the_fault_matrix_states_the_bounds_and_exceptions_of_its_cells() {
     let table = found("table --protocol 2pc-unilateral", 0);
     let (calm, crash) = (&table[0], &table[2]);
     assert_eq!(calm.get("exception"), Some(&Value::Null), "{calm}");
@@ -174,7 +174,7 @@ fn the_table_states_the_bounds_and_exceptions_of_its_cells() {
 }
 
 #[test]
-fn what_a_limit_ended_is_not_called_safe() {
+fn a_fault_matrix_cell_whose_search_ran_out_of_memory_is_not_reported_as_safe() {
     let table = found("table --protocol 3pc-quorum --memory 1", 3);
     let cells = table.as_array().expect("it is an array");
     assert!(cells.iter().any(|cell| cell["limited"] == true), "one MiB is too little");
@@ -185,14 +185,14 @@ fn what_a_limit_ended_is_not_called_safe() {
 
 #[test]
 #[cfg(not(feature = "stateright"))]
-fn an_engine_that_was_left_out_is_refused_with_the_way_to_get_it() {
+fn a_build_without_stateright_refuses_that_engine_and_names_the_cargo_feature() {
     say(&["check", "2pc-commit", "--engine", "stateright"])
         .is_refused_with(&["does not include stateright", "`--features stateright`"]);
 }
 
 #[test]
 #[cfg(feature = "stateright")]
-fn stateright_is_of_the_same_opinion() {
+fn stateright_and_the_built_in_checker_give_the_same_results() {
     for (line, status) in [
         ("check 2pc-commit --participants 2 --crashes 1 --recoveries 1", 0),
         ("check m4 --crashes 1", 1),
@@ -210,7 +210,7 @@ fn stateright_is_of_the_same_opinion() {
 }
 
 #[test]
-fn a_goal_with_the_state_of_another_role_says_so_first() {
+fn a_report_starts_with_a_warning_if_the_goal_names_a_state_of_another_role() {
     let check =
         |goal| say(&["check", "3pc", "--participants", "1", "--crashes", "1", "--goal", goal]);
 

@@ -41,7 +41,7 @@ fn rows(heard: &Heard) -> Vec<String> {
 }
 
 #[test]
-fn inputs_of_one_kind_get_the_report_of_their_checker() {
+fn check_with_only_sagas_or_only_designs_prints_the_report_of_saga_or_design_check() {
     let design = design();
     let project = Project::new(&[
         ("sagas/a.yaml", SAGA),
@@ -65,7 +65,7 @@ fn inputs_of_one_kind_get_the_report_of_their_checker() {
 }
 
 #[test]
-fn a_folder_is_searched_for_every_kind() {
+fn a_folder_check_finds_designs_sagas_lab_files_and_scenarios() {
     let project = Project::new(&[
         ("broken.design", &design()),
         ("config.json", "{ \"protocol\": \"https\" }"),
@@ -116,7 +116,7 @@ fn an_invalid_input_fails_the_check_without_stopping_it() {
 }
 
 #[test]
-fn a_folder_hides_no_file_that_fails_when_it_is_named() {
+fn a_folder_check_reports_or_lists_as_skipped_every_file_that_would_fail_on_its_own() {
     let unclear = format!("For Order(s):\n```\n{}```\n", design());
     let project = Project::new(&[
         ("chat.txt", &unclear),
@@ -133,7 +133,7 @@ fn a_folder_hides_no_file_that_fails_when_it_is_named() {
 }
 
 #[test]
-fn a_flag_must_apply_to_every_input() {
+fn check_refuses_a_flag_that_does_not_apply_to_every_input() {
     let project = Project::new(&[("a.yaml", SAGA), ("b.design", &design())]);
 
     project.run("check . --step-failures 2").is_refused_with(&["`b.design` is a service design"]);
@@ -144,7 +144,7 @@ fn a_flag_must_apply_to_every_input() {
 }
 
 #[test]
-fn an_answer_to_a_question_is_not_a_pass() {
+fn a_reachability_search_of_several_inputs_is_reported_as_answered_and_not_as_passed() {
     let line = "check 2pc 3pc --participants 2 --crashes 1 --goal blocked";
     assert!(command(line).exits(0).out.starts_with("Checked 2 files: 2 answered."));
     assert!(command(&format!("{line} --json")).json()["check_status"].is_null());
@@ -155,7 +155,7 @@ fn an_answer_to_a_question_is_not_a_pass() {
 
 #[cfg(unix)]
 #[test]
-fn each_pipe_is_read_once() {
+fn check_accepts_several_pipes_as_inputs() {
     let script = format!("\"$0\" check <(echo '{SCENARIO}') <(echo '{SAGA}') --json");
     let mut shell = std::process::Command::new("bash");
     let output = shell.args(["-c", &script, env!("CARGO_BIN_EXE_coordinator")]).output();

@@ -1,4 +1,4 @@
-//! `coordinator spec`: the published state counts, and what is refused.
+//! `coordinator spec`: the state counts of the published TLA+ specifications, and invalid arguments.
 
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ fn info(line: &str) -> Value {
 }
 
 #[test]
-fn states_are_as_many_as_tlc_finds() {
+fn spec_finds_the_same_state_counts_and_depths_as_tlc() {
     for (line, distinct, depth) in [
         ("TCommit", 34, 7),
         ("TwoPhase", 288, 11),
@@ -32,7 +32,7 @@ fn states_are_as_many_as_tlc_finds() {
 }
 
 #[test]
-fn scripts_are_told_what_was_checked() {
+fn the_json_of_spec_names_the_specification_and_its_parameters() {
     let two_phase = info("TwoPhase");
     assert_eq!(two_phase["specification"], "TwoPhase");
     assert_eq!(two_phase["resource_managers"], 3);
@@ -45,7 +45,7 @@ fn scripts_are_told_what_was_checked() {
 }
 
 #[test]
-fn a_reader_sees_the_figures() {
+fn the_text_of_spec_has_the_state_count_the_depth_and_the_result() {
     let text = say(&["spec", "TwoPhase", "--resource-managers", "4", "--symmetry"]).out;
     for words in [
         "TwoPhase, 4 resource managers, symmetry reduction\n",
@@ -58,7 +58,7 @@ fn a_reader_sees_the_figures() {
 }
 
 #[test]
-fn what_cannot_be_checked_is_refused() {
+fn spec_refuses_unknown_specifications_and_unsupported_parameters() {
     say(&["spec", "ThreePhase"]).is_refused(
         "unknown specification `ThreePhase`; expected one of `TCommit`, `TwoPhase`, `PaxosCommit`.",
     );
@@ -76,7 +76,7 @@ fn what_cannot_be_checked_is_refused() {
 }
 
 #[test]
-fn a_search_without_enough_memory_proves_nothing() {
+fn spec_is_inconclusive_when_it_runs_out_of_memory() {
     let heard = say(&["spec", "TwoPhase", "--resource-managers", "9", "--memory", "8"]).exits(3);
     assert_eq!(heard.out, "");
     for words in [

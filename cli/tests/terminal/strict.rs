@@ -135,7 +135,7 @@ fn unsettled_script() -> String {
 
 /// The rows of `program check` need Python, and are in `program/timing.rs`.
 #[test]
-fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
+fn a_check_passes_with_caveats_exactly_if_strict_mode_rejects_the_pass() {
     let table = [
         ("check", "2pc --participants 1", SOUND),
         ("check", "3pc --participants 2", CAVEAT),
@@ -185,7 +185,7 @@ fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
 }
 
 #[test]
-fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
+fn a_saga_data_flow_caveat_names_its_line_and_prints_an_entry_that_accepts_it() {
     let folder = inputs();
     let text = run(&folder, "saga check constant.yaml --no-outage --verbose").out;
     assert!(
@@ -202,7 +202,7 @@ fn a_caveat_about_data_has_its_line_and_an_entry_that_accepts_it() {
 }
 
 #[test]
-fn a_strict_fix_fails_while_its_alert_has_no_topic() {
+fn a_strict_saga_fix_fails_while_the_alert_that_it_adds_has_no_sns_topic() {
     let heard = run(&inputs(), "saga fix outage.yaml --write --strict");
     assert!(heard.out.contains("caveat 1: `AlertOperator` publishes to"), "{}", heard.out);
     assert_eq!(heard.status, 1);
@@ -218,7 +218,7 @@ fn strict_gives_no_verdict_to_a_reachability_goal() {
 }
 
 #[test]
-fn the_first_lines_name_a_broken_run_and_its_faults() {
+fn a_pass_starts_with_a_caveat_and_the_needed_flags_if_the_input_run_has_a_violation() {
     let out = command(&format!("check {LINK}")).out;
     let (start, _) = out.split_once("\n\n").unwrap();
     assert!(start.contains("\nCaveat: The given run violates “all steps or none” (S1)"), "{out}");
@@ -226,7 +226,7 @@ fn the_first_lines_name_a_broken_run_and_its_faults() {
 }
 
 #[test]
-fn a_pass_names_the_command_that_finds_the_violation() {
+fn a_pass_of_a_faulty_protocol_suggests_a_command_that_finds_the_violation() {
     let folder = inputs();
     for line in [
         "check m6",
@@ -247,7 +247,7 @@ fn a_pass_names_the_command_that_finds_the_violation() {
 }
 
 #[test]
-fn an_unsettled_script_is_not_headed_as_safe() {
+fn the_headline_does_not_claim_safety_for_a_script_with_undecided_write_conditions() {
     let folder = tempfile::tempdir().unwrap();
     for flag in ["", "--strict"] {
         let out = run(&folder, &format!("check {} {flag}", unsettled_script())).out;
@@ -260,7 +260,7 @@ fn an_unsettled_script_is_not_headed_as_safe() {
 }
 
 #[test]
-fn a_rejected_pass_leads_with_its_caveat() {
+fn a_pass_that_strict_mode_rejects_has_its_caveat_in_the_first_line() {
     let out = command("check 3pc --participants 2 --strict").exits(1).out;
     assert!(out.lines().next().unwrap().contains("no timer fires early"), "{out}");
     assert_eq!(out.matches("no timer fires early").count(), 1, "{out}");
@@ -268,7 +268,7 @@ fn a_rejected_pass_leads_with_its_caveat() {
 }
 
 #[test]
-fn a_pass_names_the_flags_that_find_blocking() {
+fn a_pass_that_did_not_check_blocking_names_the_flags_that_find_it() {
     for faults in ["", "--crashes 1", "--crashes 1 --recoveries 1", "--cuts 1", "--losses 1"] {
         let line = format!("check 2pc --participants 1 --strict {faults}");
         let out = command(&line).exits(0).out;

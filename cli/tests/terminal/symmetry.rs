@@ -76,26 +76,26 @@ fn assert_starts_again(input: &str, flags: &str) {
 }
 
 #[test]
-fn a_witness_that_does_not_replay_starts_the_search_again() {
+fn a_symmetry_search_restarts_without_symmetry_if_its_counterexample_does_not_replay() {
     assert_starts_again("protocol: 2pc-pc\nmistake: m32", "--votes all --losses 1");
     assert_starts_again("protocol: 2pc-pc\nmistake: m2", "--votes all --goal commit");
     assert_starts_again(GENERATED_SAGA, "--work-failures 0 --timing async");
 }
 
 #[test]
-fn a_split_broadcast_reports_only_the_search_without_symmetry() {
+fn a_partly_delivered_broadcast_makes_a_check_fall_back_to_a_search_without_symmetry() {
     assert_starts_again(SPLIT_BROADCAST, "--votes no,no --goal violated(AC1)");
 }
 
 #[test]
-fn a_search_that_keeps_symmetry_says_so() {
+fn a_report_says_when_symmetry_reduction_was_used() {
     let report = check("protocol: 2pc\nparticipants: 2", "--symmetry");
     assert!(report["covered"].as_str().unwrap().contains("symmetry reduction"), "{report}");
     assert!(!mentions_giving_up(&report));
 }
 
 #[test]
-fn no_hint_suggests_flags_that_are_refused() {
+fn hints_never_suggest_flags_that_conflict_with_symmetry() {
     let out = command("check 2pc --participants 1 --symmetry").exits(0).out;
     let (_, suggested) = out.split_once("run `coordinator ").unwrap();
     command(suggested.split_once('`').unwrap().0).exits(0);
@@ -110,7 +110,7 @@ fn no_hint_suggests_flags_that_are_refused() {
 }
 
 #[test]
-fn the_refusal_of_crashes_names_the_grain_only_where_that_helps() {
+fn refusing_crashes_with_symmetry_suggests_the_grain_flag_only_where_it_helps() {
     let check = |protocol| format!("check {protocol} --participants 2 --crashes 1 --symmetry");
     command(&check("2pc")).is_refused_with(&["add `--grain step`"]);
     command(&(check("2pc") + " --grain step")).exits(0);

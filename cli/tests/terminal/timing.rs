@@ -1,4 +1,4 @@
-//! The notes on the timing that a verdict depends on.
+//! The notes that say which assumptions about timing a verdict depends on.
 #![cfg(test)]
 
 use coordinator_core::{
@@ -94,7 +94,7 @@ fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_caveat() {
 }
 
 #[test]
-fn the_text_explains_the_run_of_a_note() {
+fn the_early_timeout_caveat_prints_the_steps_and_the_link_of_its_run() {
     let out = lab_check(&edited("2pc", UNANIMOUS, "if no == {} {"), "").exits(0).out;
     assert!(out.contains("\nCaveat: This result assumes that no timer fires early."), "{out}");
     let (_, steps) = out.split_once("The run with an early timeout:").unwrap();
@@ -107,7 +107,7 @@ fn the_text_explains_the_run_of_a_note() {
 }
 
 #[test]
-fn a_note_may_use_the_faults_of_the_check() {
+fn the_search_for_early_timeout_bugs_also_uses_the_faults_of_the_check() {
     // Releasing the locks after a timeout does harm only if another transaction wants them.
     let source = edited("2pc", WAITS, "on timeout decision in READY { goto UNLOCKED }")
         .replace("    COMMITTED:", "    UNLOCKED: in doubt\n    COMMITTED:");
@@ -118,7 +118,7 @@ fn a_note_may_use_the_faults_of_the_check() {
 }
 
 #[test]
-fn there_is_no_note_unless_timing_is_the_cause() {
+fn a_check_has_no_timing_note_unless_an_early_timeout_causes_a_violation() {
     for line in [
         "check 2pc --participants 2",
         "check saga-orchestrated --participants 2",
@@ -154,7 +154,7 @@ fn a_counterexample_says_that_it_suspects_a_live_process() {
 }
 
 #[test]
-fn the_extra_search_changes_only_the_notes_and_is_skipped_for_a_goal_alone() {
+fn the_early_timeout_search_changes_only_the_notes_and_is_skipped_in_goal_only_jobs() {
     let scenario = Draft::new(ProtocolId::named("3pc").unwrap(), 2).build().unwrap();
     let finished = |builder: JobBuilder, slice| {
         let mut job = builder.start().unwrap();
@@ -180,7 +180,7 @@ fn a_limit_of_the_model_is_not_blamed_on_the_protocol() {
 }
 
 #[test]
-fn a_run_without_a_leader_points_to_the_placement_that_has_one() {
+fn a_paxos_commit_run_that_loses_all_leaders_suggests_replicated_machines() {
     let explain = |machines| {
         let faults = "at tick 30: crash L\nat tick 31: crash L2";
         let run = format!("protocol: paxos-commit\nfaults: 2\nmachines: {machines}\n{faults}\n");

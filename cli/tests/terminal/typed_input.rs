@@ -1,4 +1,4 @@
-//! Input as people type and save it.
+//! Variations in typed and saved input: letter case, punctuation, encodings and file extensions.
 
 use crate::{
     bad_input::file,
@@ -6,7 +6,7 @@ use crate::{
 };
 
 #[test]
-fn ordinary_spellings_play_the_same_run() {
+fn variations_in_case_word_order_and_punctuation_give_the_same_run() {
     let played = |line| say(&["run", "2pc-commit", "--json", "--with", line]).exits(0).out;
     let (tick, write) = ("at tick 20: crash C", "just before C's 1st log write: crash C");
     for (typed, meant) in [
@@ -57,7 +57,7 @@ fn utf16_files_are_read() {
 }
 
 #[test]
-fn an_empty_or_broken_lab_file_gets_the_errors_of_the_language() {
+fn an_empty_or_malformed_lab_file_gets_lab_syntax_errors() {
     for text in ["", "role participant {"] {
         let heard = say(&["check", &file("broken.LAB", text.as_bytes())]).exits(2);
         assert!(heard.err.contains("`lab 1`") && !heard.err.contains(":0:0"), "{}", heard.err);

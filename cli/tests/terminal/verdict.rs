@@ -33,7 +33,7 @@ fn termination_is_checked_unless_the_goal_is_narrower() {
 }
 
 #[test]
-fn expect_sets_the_exit_status() {
+fn the_expect_flag_sets_the_exit_status() {
     for (query, found, none) in [
         ("2pc-commit --goal blocked", 1, 0),
         ("2pc-commit --goal blocked --crashes 1", 0, 1),
@@ -62,7 +62,7 @@ fn running_out_of_memory_is_status_3_and_proves_no_property() {
 }
 
 #[test]
-fn partial_cuts_add_schedules() {
+fn the_partial_cuts_flag_increases_the_number_of_states_searched() {
     let states = |flag| {
         let heard = command(&format!("check 2pc --votes yes,yes --cuts 1 --json {flag}"));
         heard.exits(0).json()["states"].as_u64()
@@ -72,7 +72,7 @@ fn partial_cuts_add_schedules() {
 
 #[test]
 #[cfg(feature = "stateright")]
-fn stateright_claims_only_what_it_searched() {
+fn the_stateright_engine_reports_unsearched_properties_as_not_checked() {
     let check =
         |more| command(&format!("check 2pc --participants 2 --engine stateright --json {more}"));
     let heard = check("").exits(0);
@@ -89,7 +89,7 @@ fn stateright_claims_only_what_it_searched() {
 }
 
 #[test]
-fn a_weak_level_reports_what_it_allows() {
+fn a_weak_isolation_level_is_reported_with_the_anomalies_that_it_allows() {
     let run = command("run kv-lost-update").exits(0).out;
     assert!(
         run.contains("Read committed is not serialisable: it prevents dirty reads, but allows"),
@@ -112,7 +112,7 @@ fn a_weak_level_reports_what_it_allows() {
 }
 
 #[test]
-fn transactions_without_an_anomaly_do_not_make_their_level_look_safe() {
+fn a_pass_at_a_weak_isolation_level_says_that_it_holds_only_for_these_transactions() {
     for goal in ["violated(WRITE-SKEW)", "violated(SER)"] {
         let out = say(&["check", "kv-for-update", "--crashes", "0", "--goal", goal]).exits(0).out;
         let headline = out.lines().next().unwrap();

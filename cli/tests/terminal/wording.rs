@@ -20,7 +20,7 @@ fn a_run_without_failures_mentions_no_repair() {
 }
 
 #[test]
-fn a_goal_that_names_a_state_of_a_program_is_a_sentence() {
+fn a_reached_goal_that_names_a_lab_state_is_reported_as_a_full_sentence() {
     let args = ["lab", "check", "-", "--votes", "yes,yes", "--goal", "state:disorder"];
     let out = say_with(&args, include_str!("sources/outbox-skips-a-row.lab")).exits(0).out;
     assert!(out.contains("Reachable: a process is in state DISORDER."), "{out}");

@@ -1,4 +1,4 @@
-//! A sentence that has several readings is refused, and one that is easy to misjudge gets a note.
+//! An ambiguous fault sentence is refused, and a sentence that is easy to misread gets a note.
 
 use coordinator_core::story::with_faults;
 
@@ -38,7 +38,7 @@ saga-orchestrated | the compensation fails | C1 to C3
 saga-orchestrated | payment fails | `payment refuses its step`";
 
 #[test]
-fn a_sentence_with_several_readings_is_refused() {
+fn an_ambiguous_fault_sentence_is_refused() {
     for row in REFUSED.lines() {
         let cells: Vec<_> = row.split(" | ").collect();
         say(&["run", cells[0], "--with", cells[1]]).is_refused_with(&cells[1..]);
@@ -46,7 +46,7 @@ fn a_sentence_with_several_readings_is_refused() {
 }
 
 #[test]
-fn a_similar_sentence_with_one_reading_is_exact() {
+fn an_unambiguous_fault_sentence_adds_exactly_the_intended_fault() {
     let voted = "once the 1st YES from p1 to C is in flight";
     let lost = |to| {
         format!(
@@ -74,7 +74,7 @@ fn a_similar_sentence_with_one_reading_is_exact() {
 }
 
 #[test]
-fn a_compensation_fails_as_the_sentence_says() {
+fn a_sentence_makes_the_named_compensation_fail_once_or_always() {
     for name in ["saga-orchestrated", "saga-choreographed", "checkout"] {
         for line in ["C2 fails", "the compensation of step 2 fails"] {
             let heard = say(&["run", name, "--with", "T3 fails", "--with", line]);
@@ -89,7 +89,7 @@ fn a_compensation_fails_as_the_sentence_says() {
 }
 
 #[test]
-fn a_note_names_earlier_recipients_and_inherited_faults() {
+fn a_fault_sentence_gets_a_note_about_earlier_recipients_and_faults_already_in_the_run() {
     let note = |name, line| say(&["run", name, "--with", line]).err;
     assert!(
         note("3pc", "crash C after it sends PRE-COMMIT to p1").contains("sent it to p3 and p2;")

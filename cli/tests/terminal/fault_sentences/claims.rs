@@ -1,4 +1,4 @@
-//! The numbers and the consequences that a sentence states are true of its run, or it is refused.
+//! A fault sentence is refused unless the numbers and the consequences that it states are true of its run.
 
 use coordinator_core::{
     simulate::simulate,
@@ -26,7 +26,7 @@ fn told(peer: &str) -> String {
 }
 
 #[test]
-fn an_indefinite_peer_leaves_the_quantity_to_the_message() {
+fn a_trigger_that_says_from_any_participant_still_counts_the_stated_number_of_votes() {
     let second = "just after C receives its 2nd vote: crash C";
     let third = "just after C receives its 3rd vote: crash C";
     means(
@@ -46,7 +46,7 @@ fn an_indefinite_peer_leaves_the_quantity_to_the_message() {
 }
 
 #[test]
-fn quantities_that_conflict_are_refused() {
+fn a_fault_sentence_with_conflicting_quantities_is_refused() {
     refuses(
         "2pc",
         &[
@@ -64,7 +64,7 @@ fn quantities_that_conflict_are_refused() {
 }
 
 #[test]
-fn a_total_is_the_size_of_its_group() {
+fn a_total_in_a_fault_sentence_must_equal_the_real_number_of_participants_or_messages() {
     let sends = |peers| format!("C crashes after it sends COMMIT to {peers}");
     refuses(
         "2pc",
@@ -101,7 +101,7 @@ fn a_total_is_the_size_of_its_group() {
 }
 
 #[test]
-fn only_excludes_the_peers_outside_a_group() {
+fn the_word_only_in_a_trigger_requires_that_no_other_process_was_sent_the_message() {
     let sends = |peers| format!("C crashes after it sends COMMIT to only {peers}");
     refuses(
         "2pc",
@@ -114,7 +114,7 @@ fn only_excludes_the_peers_outside_a_group() {
 }
 
 #[test]
-fn a_consequence_is_that_of_the_fault_itself() {
+fn a_consequence_stated_in_a_fault_sentence_must_be_caused_by_that_fault() {
     let logged = |aside| format!("C crashes after it logs commit{aside}");
     let cut = |aside| format!("A partition separated C from p1 after C decides, {aside}");
     refuses(
@@ -151,7 +151,7 @@ fn a_consequence_is_that_of_the_fault_itself() {
 }
 
 #[test]
-fn the_consequences_that_an_explanation_gives_are_accepted() {
+fn consequences_printed_by_explain_are_accepted_in_fault_sentences() {
     let mut tried = 0;
     for name in ["2pc", "3pc", "paxos-commit-replicated", "saga-orchestrated"] {
         let base = run(name);
@@ -182,7 +182,7 @@ fn the_consequences_that_an_explanation_gives_are_accepted() {
 }
 
 #[test]
-fn a_compensation_fails_as_often_as_one_sentence_says() {
+fn one_sentence_sets_how_often_a_compensation_fails_and_a_repeated_sentence_is_refused() {
     let next = "the next local work of s2 fails after step 2 completes";
     refuses(
         "saga-orchestrated",
@@ -214,7 +214,7 @@ fn a_compensation_fails_as_often_as_one_sentence_says() {
 }
 
 #[test]
-fn the_failure_of_a_step_or_a_compensation_takes_no_moment() {
+fn a_sentence_that_fails_a_step_or_a_compensation_is_refused_if_it_has_a_trigger() {
     refuses(
         "saga-orchestrated",
         &[
@@ -227,7 +227,7 @@ fn the_failure_of_a_step_or_a_compensation_takes_no_moment() {
 }
 
 #[test]
-fn a_restart_with_an_empty_log_is_a_plain_restart_that_finds_no_record() {
+fn a_restart_with_an_empty_log_is_accepted_only_if_the_log_is_already_empty() {
     let restart = "C restarts with an empty log at tick 200";
     let typed = format!("at tick 2: crash C & {restart}");
     means("2pc", &[(&typed, "at tick 2: crash C & at tick 200: recover C")]);
@@ -237,7 +237,7 @@ fn a_restart_with_an_empty_log_is_a_plain_restart_that_finds_no_record() {
 }
 
 #[test]
-fn the_sides_of_a_partition_say_who_is_on_each() {
+fn a_partition_sentence_is_refused_if_a_count_leaves_the_members_of_a_side_unclear() {
     let cut = |other| {
         format!("participants: 8 & A partition separates C and 4 participants from {other}")
     };
@@ -272,7 +272,7 @@ fn a_partition_from_everyone_includes_the_coordinator() {
 }
 
 #[test]
-fn a_crash_that_does_not_happen_is_refused() {
+fn a_negated_crash_sentence_is_refused() {
     let why = "can only add a fault";
     refuses("2pc", &[("C does not crash", why), ("p1 never crashes after it votes", why)]);
 }

@@ -1,4 +1,4 @@
-//! Every word of a sentence is read, or the sentence is refused.
+//! A fault sentence is refused if the parser does not understand every word of it.
 
 use coordinator_core::story::with_faults;
 
@@ -43,7 +43,7 @@ fn a_sentence_with_a_nonsense_word_anywhere_is_refused() {
 }
 
 #[test]
-fn the_error_quotes_the_words_that_were_not_read() {
+fn the_error_for_a_fault_sentence_quotes_the_words_that_were_not_understood() {
     for peers in [
         "to one participant, which also crashes",
         "to a participant other than p1",
@@ -68,7 +68,7 @@ fn the_error_quotes_the_words_that_were_not_read() {
 }
 
 #[test]
-fn a_quantity_counts_the_members_of_its_group() {
+fn quantifiers_such_as_either_any_or_a_majority_select_the_right_message_of_a_trigger() {
     let told = |peer| format!("once the 1st COMMIT from C to {peer} is in flight: crash C");
     let second_vote = "just after C receives its 2nd vote: crash C";
     means(
@@ -93,7 +93,7 @@ fn a_quantity_counts_the_members_of_its_group() {
 }
 
 #[test]
-fn a_wording_with_one_meaning_is_applied() {
+fn synonyms_for_crashes_restarts_and_leaders_give_the_same_faults() {
     let restarted = "at tick 20: crash p1 & just after p1's 1st crash: recover p1";
     means(
         "2pc",

@@ -1,4 +1,4 @@
-//! The phrases of exams: states, logs and the textbooks' names of votes.
+//! Fault sentences in the style of exam questions, which name states, log records and the textbooks' votes.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ fn sent(message: &str, victim: &str) -> String {
 }
 
 #[test]
-fn a_state_begins_after_the_last_send_of_its_rule() {
+fn a_crash_in_a_named_state_happens_after_the_last_send_of_the_transition_into_it() {
     let (waiting, prepared) = (sent("VOTE-REQ from C to p3", "C"), sent("YES from p1 to C", "p1"));
     means(
         "2pc",
@@ -47,7 +47,7 @@ fn a_state_begins_after_the_last_send_of_its_rule() {
 }
 
 #[test]
-fn a_crash_in_a_state_has_the_outcome_of_the_textbook() {
+fn a_2pc_crash_in_a_named_state_has_the_outcome_that_textbooks_give() {
     for (line, outcome) in [
         ("C crashes in state WAIT", "blocked(p1, p2, p3)"),
         ("p1 crashes while in doubt", "decided(commit) by p2 and decided(commit) by p3"),
@@ -77,7 +77,7 @@ fn a_process_crashes_in_the_state_that_is_named_in_every_protocol() {
 }
 
 #[test]
-fn a_record_in_the_log_has_just_been_written() {
+fn a_crash_with_a_named_record_in_the_log_happens_just_after_that_record_is_written() {
     let prepared = "just after p1's 1st log write: crash p1";
     let ended = "just after C's 2nd log write";
     means(
@@ -98,7 +98,7 @@ fn a_record_in_the_log_has_just_been_written() {
 }
 
 #[test]
-fn a_vote_has_the_names_of_the_textbooks() {
+fn fault_sentences_accept_textbook_names_for_votes() {
     let voted = sent("YES from p1 to C", "p1");
     means(
         "2pc",
@@ -118,14 +118,14 @@ fn a_vote_has_the_names_of_the_textbooks() {
 }
 
 #[test]
-fn a_fault_of_every_request_spares_the_votes() {
+fn dropping_ready_to_everyone_drops_the_prepare_requests_and_not_the_votes() {
     let story =
         |name| say(&["explain", "paxos-commit", "--with", &format!("drop {name} to everyone")]);
     assert_eq!(story("ready").exits(0).out, story("PREPARE").exits(0).out);
 }
 
 #[test]
-fn a_later_recipient_of_a_broadcast_leads_to_the_first() {
+fn a_crash_after_a_later_send_of_a_broadcast_suggests_naming_the_first_recipient() {
     let line = |peer| format!("C crashes after it sends PRE-COMMIT {peer}");
     let noted = say(&["explain", "3pc", "--with", &line("to p1")]).exits(0).err;
     assert!(noted.contains(&format!("write `{}`", line("to p3"))), "{noted}");
@@ -140,7 +140,7 @@ fn a_later_recipient_of_a_broadcast_leads_to_the_first() {
 }
 
 #[test]
-fn a_phrase_without_its_meaning_leads_to_one_that_works() {
+fn a_phrase_that_does_not_fit_the_run_is_refused_with_a_valid_alternative() {
     for (line, advice) in [
         ("p1 crashes in state WAIT", "`in state READY`"),
         ("C crashes while in doubt", "`in state WAIT`"),
@@ -160,7 +160,7 @@ fn a_phrase_without_its_meaning_leads_to_one_that_works() {
 }
 
 #[test]
-fn a_fault_budget_has_the_words_of_the_reports() {
+fn the_partitions_and_restarts_flags_are_aliases_of_cuts_and_recoveries() {
     let bounds = |flags| command(&format!("check 2pc --participants 1 --json {flags}")).json();
     let (typed, meant) = (
         bounds("--crashes 1 --partitions 1 --restarts 1"),
@@ -171,7 +171,7 @@ fn a_fault_budget_has_the_words_of_the_reports() {
 }
 
 #[test]
-fn each_compared_run_reads_the_sentence() {
+fn compare_resolves_a_fault_sentence_separately_for_each_protocol() {
     let line = "the coordinator crashes in state Waiting";
     let report = say(&["compare", "2pc", "3pc", "--with", line, "--json"]).exits(0).json();
     for (place, name) in ["2pc", "3pc"].into_iter().enumerate() {
@@ -189,7 +189,7 @@ fn each_compared_run_reads_the_sentence() {
 }
 
 #[test]
-fn an_unknown_name_is_matched_against_the_templates() {
+fn an_unknown_run_name_that_resembles_a_lab_template_suggests_that_template() {
     for line in ["run linear", "explain linear-2pc", "run 2pc-liner", "compare 2pc 2pc-linear"] {
         command(line).is_refused_with(&["`coordinator lab new 2pc-linear`"]);
     }

@@ -1,4 +1,4 @@
-//! The names and phrases that belong to one family of protocols.
+//! Fault sentences with names and phrases that are specific to one family of protocols.
 
 use coordinator_core::story::with_faults;
 
@@ -46,7 +46,7 @@ fn a_sentence_sets_a_vote_or_the_result_of_a_step() {
 }
 
 #[test]
-fn a_moment_names_a_step_or_a_compensation() {
+fn a_trigger_can_name_a_saga_step_or_a_compensation() {
     let undone = "crash O after it receives C2 done";
     agree(
         "saga-orchestrated",
@@ -80,13 +80,13 @@ fn a_moment_names_a_step_or_a_compensation() {
 }
 
 #[test]
-fn an_acceptor_is_one_apart_from_the_leader() {
+fn crashing_an_unnamed_acceptor_picks_an_acceptor_that_is_not_on_the_leaders_machine() {
     let meant = "just after a2's 1st log write: crash a2";
     means("paxos-commit", &[("crash an acceptor after it accepts a vote", meant)]);
 }
 
 #[test]
-fn the_examples_of_an_error_work_in_its_protocol() {
+fn the_example_sentences_in_an_error_are_valid_for_the_protocol_of_the_run() {
     for name in ["2pc", "3pc", "paxos-commit", "saga-orchestrated", "saga-choreographed"] {
         let why = with_faults(&run(name), &["make trouble"]).unwrap_err();
         let (_, examples) = why.split_once("These phrases work").expect(&why);
@@ -105,7 +105,7 @@ fn the_examples_of_an_error_work_in_its_protocol() {
 }
 
 #[test]
-fn a_note_explains_a_crash_that_may_surprise() {
+fn a_crash_sentence_that_is_easy_to_misread_gets_an_explanatory_note() {
     let note = |name, line| say(&["run", name, "--with", line]).err;
     assert!(note("paxos-commit", "crash L at tick 20").contains("L and a1 share a machine"));
     assert!(note("saga-orchestrated", "s3 fails").contains("`s3 refuses its step`"));
@@ -116,7 +116,7 @@ fn a_note_explains_a_crash_that_may_surprise() {
 }
 
 #[test]
-fn an_unknown_name_is_answered_with_protocols() {
+fn an_unknown_protocol_name_is_refused_with_similar_protocols() {
     for (name, words) in [
         ("saga", ["`saga-orchestrated`", "`saga-choreographed`"]),
         ("presumed-abort", ["`2pc-pa`", "presumed abort"]),

@@ -1,4 +1,4 @@
-//! The phrases that the product prints lead back to the run that they describe.
+//! Sentences that the product prints about a run can be parsed as faults, and reproduce that run.
 
 use coordinator_core::{
     analysis::narrate,
@@ -48,7 +48,7 @@ fn acts_until_crash(trace: &Trace, id: ProcessId) -> Vec<&Event> {
 }
 
 #[test]
-fn the_interventions_of_a_run_give_the_same_run() {
+fn the_printed_interventions_of_a_run_parse_back_to_the_same_scenario() {
     for trace in runs() {
         let (scenario, setup) = (&trace.scenario, &trace.setup);
         let bare = Draft { interventions: Vec::new(), ..scenario.draft() }.build().unwrap();
@@ -59,7 +59,7 @@ fn the_interventions_of_a_run_give_the_same_run() {
 }
 
 #[test]
-fn a_step_of_a_run_is_the_moment_after_it() {
+fn the_printed_sentence_of_a_step_works_as_a_trigger_just_after_that_step() {
     let (mut tried, mut wrong) = (0, Vec::new());
     for name in ["2pc", "3pc", "paxos-commit", "kv-lost-update", "saga-orchestrated"] {
         let plain = simulate(&run(name));
@@ -93,7 +93,7 @@ fn a_step_of_a_run_is_the_moment_after_it() {
 
 /// An explanation gives no time, so it fixes a crash only relative to the acts of its process.
 #[test]
-fn the_faults_of_an_explanation_happen_at_the_same_point() {
+fn a_fault_sentence_printed_by_explain_parses_back_to_a_fault_at_the_same_point() {
     let (mut tried, mut wrong) = (0, Vec::new());
     for trace in runs().into_iter().flat_map(|it| [it.clone(), it.with_shop_names()]) {
         let Some((base, fault, step)) = before_last_fault(&trace) else { continue };

@@ -1,4 +1,4 @@
-//! Related faults share their forms, and an error shows a sentence for the same kind of fault.
+//! Related faults accept the same wordings, and an error suggests a sentence for the same kind of fault.
 
 use coordinator_core::story::with_faults;
 
@@ -15,7 +15,7 @@ fn with(command: &str, name: &str, lines: &str) -> Heard {
 }
 
 #[test]
-fn the_outcome_is_that_of_the_fault_as_it_was_meant() {
+fn sentences_about_groups_heals_and_transient_failures_give_the_expected_outcome() {
     for (name, lines, outcome) in [
         ("3pc", "everyone crashes at tick 30", "no outcome"),
         ("2pc", "C, p1, p2 and p3 crash at tick 35 & restart everyone at tick 200", "committed"),
@@ -31,7 +31,7 @@ fn the_outcome_is_that_of_the_fault_as_it_was_meant() {
 }
 
 #[test]
-fn everyone_is_each_process_that_the_fault_can_affect() {
+fn the_word_everyone_means_each_process_that_the_fault_can_affect() {
     let apart = "isolate p1 & isolate p2 & isolate p3";
     let asks = "termination: cooperative & crash C at tick 30";
     for (typed, meant) in [
@@ -75,13 +75,13 @@ fn everyone_is_each_process_that_the_fault_can_affect() {
 }
 
 #[test]
-fn the_others_are_on_other_machines() {
+fn a_partition_from_the_others_keeps_processes_of_the_same_machine_together() {
     let text = |line| with_faults(&run("paxos-commit"), &[line]).unwrap().to_text();
     assert_eq!(text("partition L from the others"), text("isolate L"));
 }
 
 #[test]
-fn a_heal_follows_its_partition() {
+fn a_heal_sentence_is_timed_relative_to_its_partition() {
     let cut = &format!("{VOTED}: {P1_APART}");
     let later = &format!("{cut} & at tick 196: heal the network");
     let at_once = &format!("at tick 20: {P1_APART} & after step 20: heal the network");
@@ -108,7 +108,7 @@ fn a_heal_follows_its_partition() {
 }
 
 #[test]
-fn a_fault_lasts_as_long_as_it_says() {
+fn a_crash_partition_or_delay_lasts_for_the_stated_number_of_ticks() {
     let down = "at tick 30: crash C & at tick 130: recover C";
     means(
         "2pc",
@@ -142,7 +142,7 @@ fn a_fault_lasts_as_long_as_it_says() {
 }
 
 #[test]
-fn a_step_takes_the_counts_of_a_compensation() {
+fn a_sentence_can_make_a_saga_step_fail_a_given_number_of_times() {
     let twice = "at tick 0: the next 2 pieces of local work of s2 fail";
     means(
         "saga-orchestrated",
@@ -165,7 +165,7 @@ fn a_step_takes_the_counts_of_a_compensation() {
 }
 
 #[test]
-fn no_example_reverses_a_negation_or_splits_a_group() {
+fn an_error_suggests_no_sentence_that_would_drop_a_negation_or_split_a_group() {
     for line in [
         "C does not crash",
         "everyone except C crashes at tick 30",
@@ -177,7 +177,7 @@ fn no_example_reverses_a_negation_or_splits_a_group() {
 }
 
 #[test]
-fn no_example_drops_or_replaces_the_moment() {
+fn an_error_suggests_no_sentence_that_would_drop_or_change_the_trigger() {
     let refusal = |line| with_faults(&run("2pc"), &[line]).unwrap_err();
     let in_state = refusal("the coordinator crashes in the WAIT state");
     assert!(in_state.to_lowercase().contains("works is `crash c in state wait`"), "{in_state}");
@@ -213,7 +213,7 @@ saga-orchestrated|shipping refuses & |the refund fails|C1 fails
 saga-orchestrated||duplicate the request to s2|duplicate T2 from O to s2";
 
 #[test]
-fn an_error_shows_a_working_sentence_of_the_same_kind() {
+fn a_refused_sentence_gets_a_valid_example_for_the_same_kind_of_fault() {
     for row in REFUSED.lines() {
         let [name, earlier, typed, shown] = row.split('|').collect::<Vec<_>>()[..] else {
             panic!("{row}")

@@ -97,7 +97,7 @@ fn documented(command: &str, helps: &[(String, String)]) -> String {
 }
 
 #[test]
-fn every_json_field_is_listed() {
+fn help_lists_every_field_of_the_json_output() {
     let helps = helps("");
     for (words, _) in helps.iter().filter(|(_, help)| help.contains("\n      --json\n")) {
         assert!(SAMPLES.iter().any(|(command, _)| command == words), "add a sample of `{words}`");

@@ -27,7 +27,7 @@ const ON_VOTE: &str = "        if kind == \"YES\" and self.state == \"WAIT\":\n"
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn one_set_under_two_names_commits_after_a_no() {
+fn the_python_kit_preserves_aliasing_so_a_bug_from_one_set_with_two_names_is_found() {
     let count = r#"        if kind in ("YES", "NO") and self.state == "WAIT":
             self.voted.add(src)
             if kind == "YES":
@@ -46,7 +46,7 @@ fn one_set_under_two_names_commits_after_a_no() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_set_that_is_shared_with_a_dict_entry_passes() {
+fn a_python_solution_that_shares_a_set_with_a_dict_entry_passes() {
     let edits = [
         (BOOT, &*format!("        self.rounds = {{}}\n{BOOT}")),
         (
@@ -60,7 +60,7 @@ fn a_set_that_is_shared_with_a_dict_entry_passes() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn an_array_with_named_properties_passes() {
+fn a_javascript_solution_that_uses_an_array_with_named_properties_passes() {
     let edits = [
         ("missing = new Set();", "missing = new Set();\n  votes = [];"),
         ("this.missing.delete(src);", "this.votes[src] = type;"),
@@ -71,7 +71,7 @@ fn an_array_with_named_properties_passes() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_huge_integer_is_named() {
+fn an_integer_of_over_64_bits_is_an_error_that_names_its_variable() {
     let boot = format!("        self.v = 10**400\n{BOOT}");
     let heard = check("huge", Language::Python, &[(BOOT, &boot)]).exits(1);
     assert!(heard.out.contains("self.v holds an integer of over 64 bits"), "{}", heard.out);
@@ -79,7 +79,7 @@ fn a_huge_integer_is_named() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn messages_and_records_may_be_omitted() {
+fn a_python_program_may_omit_its_message_and_record_declarations() {
     let project = Project::new("python", "omitted");
     let source = r#"from coordinator import Process, serve
 class Participant(Process):
@@ -94,7 +94,7 @@ serve(Participant, name="No log", judge="commit")
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_global_that_changes_is_named() {
+fn changing_a_global_variable_is_an_error_that_names_the_variable() {
     let vote = "SEEN.add(src); self.missing -= SEEN";
     let edits = [
         ("class Coordinator", "SEEN = set()\nclass Coordinator"),
@@ -106,7 +106,7 @@ fn a_global_that_changes_is_named() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_map_keeps_its_order_if_a_key_depends_on_it() {
+fn the_javascript_kit_keeps_the_insertion_order_of_a_map_whose_first_key_is_read() {
     // A sorted map would always have p1 first, and the program would never throw.
     let vote = "this.votes.set(src, src); if (this.votes.get([...this.votes.keys()][0]) > src) throw new Error();";
     let edits = [
@@ -118,7 +118,7 @@ fn a_map_keeps_its_order_if_a_key_depends_on_it() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn constants_and_statistics_of_a_class_pass() {
+fn a_solution_with_class_level_constants_or_statistics_passes() {
     let edits = [
         ("missing = new Set();", "missing = new Set();\n  static #YES = ['YES'];"),
         ("type === 'YES' &&", "new Set(Coordinator.#YES).has(type) &&"),

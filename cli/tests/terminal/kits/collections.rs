@@ -94,7 +94,7 @@ fn assert_restored(test: &str, definitions: &str, cases: &[(&str, &str, &str)]) 
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_restored_value_behaves_as_the_original() {
+fn python_collections_and_objects_behave_the_same_after_being_saved_and_restored() {
     let cases = [
         (
             "self.x = [deque([2, 1]), deque([1], 2), Counter(b=0, a=0), b'\\xff', bytearray(b'a'), range(1, 9, 2)]",
@@ -133,7 +133,7 @@ fn a_restored_value_behaves_as_the_original() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_list_that_exists_before_any_handler_stays_shared() {
+fn a_python_list_created_at_import_time_stays_shared_after_state_is_restored() {
     let cases = [
         (
             "self.x = Helper.rows; self.x.append(1)",
@@ -148,7 +148,7 @@ fn a_list_that_exists_before_any_handler_stays_shared() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_dict_keeps_an_order_that_decides_a_tie() {
+fn a_restored_python_dict_keeps_its_order_when_the_order_breaks_a_tie() {
     let cases = [
         (
             "self.x = {'b': Noted('', [2]), 'a': Noted('', [1])}",
@@ -179,7 +179,7 @@ fn a_dict_keeps_an_order_that_decides_a_tie() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_value_that_could_not_be_restored_is_an_error() {
+fn saving_a_python_value_that_cannot_be_restored_is_an_error() {
     let cases = [
         ("Stack()", "a value of type Stack"),
         ("defaultdict(lambda: src)", "the factory of a defaultdict"),
@@ -205,7 +205,7 @@ fn a_value_that_could_not_be_restored_is_an_error() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_cache_of_an_enum_is_not_state() {
+fn the_internal_cache_of_a_python_enum_is_not_saved_as_state() {
     let project = Project::new("python", "flags");
     let set = "self.x = Mode.READ | Mode.WRITE";
     let (saved, _) = set_and_see(&project, "Participant.Mode = Mode", set, "0");

@@ -22,7 +22,7 @@ pub(super) fn run_edited(
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn rust_reports_lost_fields_and_misplaced_handlers() {
+fn the_rust_kit_reports_fields_that_are_not_saved_and_handlers_that_are_never_called() {
     let project = || Project::new("rust", "fields");
     let field = "    yes: BTreeSet";
     let unused = "    fn abort(";

@@ -1,4 +1,4 @@
-//! The Go kit. The step `go` runs the modules with this name, so that the other steps do not need Go.
+//! The Go kit. The test step `go` runs every module named `go`, so that the other steps do not need Go.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use super::{Instance, Project, check_example, compiled::run_edited};
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn example_matches_the_template() {
+fn the_go_example_checks_like_the_lab_2pc_template_and_reports_a_planted_bug() {
     let bug = r#"fmt.Println("printed text"); panic("planted")"#;
     check_example("go", r#"c.Append(Body{"type": "end"})"#, bug);
 }
@@ -64,7 +64,7 @@ func main() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn preserves_what_json_loses() {
+fn the_go_kit_preserves_aliasing_types_and_fields_that_plain_json_would_lose() {
     let project = Project::new("go", "preserved");
     fs::write(project.main(), GO).unwrap();
     let mut instance = Instance::start(&project.build());
@@ -77,7 +77,7 @@ fn preserves_what_json_loses() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn reports_handlers_that_would_have_no_effect() {
+fn the_go_kit_reports_handlers_that_would_have_no_effect() {
     for (method, message) in [
         ("(p *Participant) OnMesage(", "Participant.OnMesage is never called"),
         ("(p *Participant) onMessage(", "Participant.onMessage is never called"),
@@ -94,7 +94,7 @@ fn reports_handlers_that_would_have_no_effect() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn reports_fields_that_cannot_be_saved() {
+fn the_go_kit_reports_fields_that_cannot_be_saved() {
     let field = "Yes, No Set";
     let stored = ("c.State = \"WAIT\"", "c.State, c.Last = \"WAIT\", c.Yes");
     for (edits, status, message) in [

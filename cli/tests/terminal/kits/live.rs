@@ -1,4 +1,5 @@
-//! Runs generated handlers both on one live object and through a kit, and compares what they observe.
+//! Runs generated handlers on an object that stays in memory, and through a kit that saves and restores it, and
+//! compares the results.
 //!
 //! `KIT_PROGRAMS=n` sets the number of programs for each language, and `KIT_PROGRAMS_FROM=n` the first seed.
 
@@ -282,12 +283,12 @@ fn message(random: &mut Random) -> Value {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn python_handlers_behave_as_on_a_live_object() {
+fn python_handlers_behave_the_same_with_restored_state_as_with_state_kept_in_memory() {
     PYTHON.compare();
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn javascript_handlers_behave_as_on_a_live_object() {
+fn javascript_handlers_behave_the_same_with_restored_state_as_with_state_kept_in_memory() {
     JAVASCRIPT.compare();
 }

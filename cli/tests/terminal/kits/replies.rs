@@ -61,7 +61,7 @@ fn boot_and_start(project: &Project, boot: &str, start: &str) -> Value {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn values_survive_between_handlers() {
+fn the_kits_preserve_the_values_of_variables_between_handlers() {
     let python = r#"[None, True, -3, "é\n", (1, [2]), {(1, "a")}, {2: {10}, 10: ()}, {frozenset([1]): 0}, {"$set": [1]}]"#;
     let javascript = "[null, true, -3, 'é\\n', new Set([[1]]), new Map([[2, new Set([10])], ['2', {}]]), { $set: [1] }]";
     let cases = [
@@ -85,7 +85,7 @@ fn values_survive_between_handlers() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn sending_sorts_a_set_and_copies_the_body() {
+fn sending_to_a_set_sorts_the_recipients_and_copies_the_message_body() {
     let cases = [
         ("python", "self.x = [1]", "self.send({'p3', 'p1', 'p2'}, 'M', x=self.x); self.x.clear()"),
         (
@@ -148,7 +148,7 @@ fn mistakes_in_a_handler_are_named_with_their_line() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn mistakes_in_a_class_stop_the_program() {
+fn an_invalid_process_class_stops_the_program_with_an_error() {
     let cases = [
         ("python", "timers = {'t': 1}", "Participant has timers but no awaits"),
         ("python", "__slots__ = ('x',)", "Participant has __slots__"),
@@ -225,7 +225,7 @@ class Participant extends Base";
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn harmless_code_adds_no_error_and_no_state() {
+fn valid_code_that_resembles_a_mistake_causes_no_kit_error_and_adds_no_saved_state() {
     let cases = [
         ("python", "def on_vote(self): pass", "0"),
         ("python", "def on_messages(self): pass", "self.on_messages()"),
@@ -249,7 +249,7 @@ fn harmless_code_adds_no_error_and_no_state() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn order_is_saved_only_if_the_program_can_observe_it() {
+fn the_order_of_a_collection_is_saved_only_if_the_program_can_observe_it() {
     let cases = [
         ("python", "self.x = dict.fromkeys('KEYS')", "'a' in self.x and self.x['a']", false),
         ("python", "self.x = dict.fromkeys('KEYS')", "all(v for v in self.x.values())", false),

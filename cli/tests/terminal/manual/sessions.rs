@@ -103,7 +103,7 @@ fn lines_match(expected: &[&str], actual: &[&str]) -> bool {
 }
 
 #[test]
-fn documented_output_is_real() {
+fn the_console_examples_in_the_manual_match_the_real_output() {
     let mut tutorials = 0;
     for entry in fs::read_dir("../docs").unwrap() {
         let path = entry.unwrap().path();
@@ -122,7 +122,7 @@ fn documented_output_is_real() {
 }
 
 #[test]
-fn only_marked_output_may_be_omitted() {
+fn a_console_example_may_omit_output_only_where_it_has_an_ellipsis() {
     for expected in ["one\ntwo\nthree", "[...]\nthree", "one\n[...]\ntwo\nth[...]"] {
         assert!(matches(expected, "one\ntwo\nthree\n"), "{expected}");
     }

@@ -81,7 +81,7 @@ fn results(sarif: &str) -> Vec<Value> {
 }
 
 #[test]
-fn the_workflow_uploads_everything_but_accepted_defects_and_fails_on_an_open_one() {
+fn the_ci_workflow_uploads_all_but_accepted_defects_and_fails_on_an_unaccepted_defect() {
     let repository = tempfile::tempdir().unwrap();
     let sagas = repository.path().join("sagas");
     fs::create_dir(&sagas).unwrap();
@@ -106,7 +106,7 @@ fn the_workflow_uploads_everything_but_accepted_defects_and_fails_on_an_open_one
 }
 
 #[test]
-fn the_workflow_fails_on_an_invalid_file_and_uploads_the_error() {
+fn the_ci_workflow_fails_on_an_invalid_file_and_uploads_the_error() {
     let repository = tempfile::tempdir().unwrap();
     let sagas = repository.path().join("sagas");
     fs::create_dir(&sagas).unwrap();

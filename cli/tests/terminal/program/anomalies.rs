@@ -5,7 +5,7 @@ use coordinator_program::{Language, Task};
 use super::{Project, edited};
 
 #[test]
-fn a_store_without_read_locks_loses_an_update_but_reads_nothing_dirty() {
+fn a_store_without_read_locks_has_lost_updates_but_no_dirty_reads() {
     let edits = [
         ("and \"WRITE\" in (held, kind)", "and held == kind == \"WRITE\""),
         ("for other in (txn, *self.open) if", "for other in (txn,) if"),

@@ -1,4 +1,4 @@
-//! An error in `awaits` counts exactly while its timer is running.
+//! An error in a program's `awaits` method is reported only while the timer in question is running.
 
 use coordinator_program::{Language, Task};
 
@@ -15,7 +15,7 @@ fn saga(name: &str, language: Language, edits: &[(&str, &str)]) -> Project {
 }
 
 #[test]
-fn an_error_for_a_stopped_timer_changes_nothing() {
+fn an_exception_in_awaits_is_ignored_while_its_timer_is_stopped() {
     // The text of the Python exception differs between the two instances of the program.
     let python = format!("assert self.state in COMMANDS, (object(), hash('a')); {AWAITS}");
     let javascript = "[this.services[this.state.endsWith('TING') ? this.step : 9]]";
@@ -32,7 +32,7 @@ fn an_error_for_a_stopped_timer_changes_nothing() {
 }
 
 #[test]
-fn an_error_for_a_timer_that_an_earlier_handler_started_is_reported() {
+fn an_exception_in_awaits_is_reported_if_an_earlier_handler_left_its_timer_running() {
     let edits = [("self.disarm(\"reply\")", "self.step = 9")];
     let project = saga("left-running", Language::Python, &edits);
     let expected = format!("line {}. {WHY}IndexError", project.line(AWAITS));
@@ -48,14 +48,14 @@ fn an_error_for_a_timer_that_an_earlier_handler_started_is_reported() {
 }
 
 #[test]
-fn a_result_that_names_no_process_is_reported() {
+fn an_awaits_result_that_is_not_a_process_name_is_reported() {
     let edits = [("[this.services[this.step]]", "[this.services[9]]")];
     let out = saga("no-process", Language::JavaScript, &edits).run("run").exits(1).out;
     assert!(out.contains(WHY) && out.contains("which is not the name of a process"), "{out}");
 }
 
 #[test]
-fn the_rules_count_an_error_only_for_a_running_timer() {
+fn task_rules_fail_on_an_exception_in_awaits_only_while_its_timer_is_running() {
     let failing = |condition: &str| {
         let body = format!("assert not ({condition}); {AWAITS}");
         super::rules::check_rules(&saga("rules", Language::Python, &[(AWAITS, &body)]), 11)

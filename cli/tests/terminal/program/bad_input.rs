@@ -54,14 +54,14 @@ fn a_missing_interpreter_is_named() {
 }
 
 #[test]
-fn a_child_that_dies_gives_no_verdict() {
+fn a_program_that_exits_during_a_check_is_an_error_without_a_verdict() {
     on_vote("dies", "import os", "os._exit(7)")
         .run(CRASH)
         .is_refused_with(&["exited with status 7", "when C in WAIT received YES from p"]);
 }
 
 #[test]
-fn a_failure_of_the_second_instance_is_shown() {
+fn a_failure_to_start_the_second_instance_of_a_program_is_reported() {
     let once = "import os\nassert os.environ['PYTHONHASHSEED'] == '1', 'the port is taken'";
     let heard = on_vote("second", once, "pass").run("run").exits(2);
     assert!(
@@ -79,7 +79,7 @@ fn an_oversized_reply_gives_no_verdict() {
 }
 
 #[test]
-fn hidden_state_gives_no_verdict() {
+fn a_nondeterministic_program_is_refused_without_a_verdict() {
     for (preamble, statement, words) in [
         (
             "import os\nos.seen = set()",
@@ -126,7 +126,7 @@ mod processes {
 
     // Both descendants inherit standard error, so reading it to its end waits until they are gone.
     #[test]
-    fn a_silent_child_is_stopped_with_its_descendants() {
+    fn a_program_that_does_not_reply_in_time_is_killed_with_its_child_processes() {
         let project = on_vote("silent", "import subprocess, time", HANG);
         let arguments = ["program", "check", "--reply-timeout", "10", "--"];
         let heard = say(&[&arguments[..], &project.command()].concat()).exits(2);
@@ -135,7 +135,7 @@ mod processes {
     }
 
     #[test]
-    fn an_interrupted_check_stops_its_descendants() {
+    fn terminating_a_check_kills_the_program_and_its_child_processes() {
         let project = on_vote("interrupted", "import subprocess, time", HANG);
         let mut check = program();
         check.args(["program", "check", "--reply-timeout", "3000", "--"]).args(project.command());

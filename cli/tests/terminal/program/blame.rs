@@ -1,4 +1,4 @@
-//! A quoted rule is one that the program breaks, and a hint describes only what happened in its run.
+//! The grader quotes only a rule that the solution breaks, and a hint describes only events of the failing run.
 
 use serde_json::Value;
 
@@ -37,7 +37,7 @@ fn deferring(afterwards: &str) -> [(&str, &str); 4] {
 }
 
 #[test]
-fn a_deferred_command_gets_no_warning() {
+fn a_service_that_defers_an_undo_until_its_step_ends_passes_without_a_warning() {
     let project = solution("deferred", 14, &deferring("self.undo(step)"));
     let report = check_rules(&project, 14).exits(0).json();
 
@@ -45,7 +45,7 @@ fn a_deferred_command_gets_no_warning() {
 }
 
 #[test]
-fn a_deferred_command_must_still_be_obeyed_correctly() {
+fn a_service_that_defers_an_undo_and_then_handles_it_wrongly_fails() {
     for afterwards in [
         "self.send(self.orchestrator, \"UNDONE\", step=step)",
         "self.perform(\"compensate\", step)",
@@ -57,7 +57,7 @@ fn a_deferred_command_must_still_be_obeyed_correctly() {
 }
 
 #[test]
-fn a_command_that_never_arrived_is_not_deferred() {
+fn a_service_that_compensates_without_receiving_an_undo_fails() {
     let done = "self.save_and_reply(\"did\", \"DONE\", step)";
     let broken = broken_rule("unasked", 14, &[(done, &format!("{done}; self.undo(step)"))]);
 
@@ -65,7 +65,7 @@ fn a_command_that_never_arrived_is_not_deferred() {
 }
 
 #[test]
-fn a_rule_that_was_obeyed_is_not_quoted() {
+fn the_grader_quotes_the_broken_rule_and_not_a_related_rule_that_was_obeyed() {
     let mistakes = [
         // The decision is logged before it is sent, but nothing calls for it.
         (2, "kind == \"NO\" and self.state == \"WAIT\"", "kind == \"NO\"", "ignore-late-votes"),
@@ -108,7 +108,7 @@ fn a_hint_mentions_a_repeated_message_only_if_the_run_has_one() {
 }
 
 #[test]
-fn an_error_on_an_input_without_a_rule_breaks_the_closing_line() {
+fn an_exception_on_an_input_that_no_rule_covers_breaks_the_catch_all_rule() {
     let strict = (
         "kind = body[\"type\"]\n        if kind == \"YES\"",
         "kind = body[\"type\"]\n        assert (kind, self.state) != (\"ACK\", \"END\")\n        if kind == \"YES\"",
@@ -118,7 +118,7 @@ fn an_error_on_an_input_without_a_rule_breaks_the_closing_line() {
 }
 
 #[test]
-fn a_boot_with_an_empty_log_may_disarm_and_any_other_effect_is_named() {
+fn booting_with_an_empty_log_may_stop_a_timer_but_any_other_effect_is_reported() {
     let boot = "        if not log:\n";
     let booting = |name, call: &str| {
         let edit = format!("{boot}            self.{call}\n");
@@ -136,7 +136,7 @@ fn a_boot_with_an_empty_log_may_disarm_and_any_other_effect_is_named() {
 }
 
 #[test]
-fn the_marked_breach_is_the_one_that_the_explanation_names() {
+fn of_several_rule_violations_the_grader_reports_the_violation_that_caused_the_failure() {
     // Ignoring a late DO comes first in the run, but only ignoring UNDO stalls the saga.
     let busy = "        # A busy service ignores commands.";
     let deaf = format!("        if self.state == \"RELEASED\":\n            return\n{busy}");

@@ -87,18 +87,18 @@ fn assert_within_budgets(is_chosen: impl Fn(u8) -> bool) {
 }
 
 #[test]
-fn the_first_tasks_keep_to_their_budgets() {
+fn grading_the_first_two_tasks_stays_within_the_request_budgets() {
     assert_within_budgets(|task| task <= 2);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_later_tasks_keep_to_their_budgets() {
+fn grading_the_later_tasks_stays_within_the_request_budgets() {
     assert_within_budgets(|task| task > 2 && task != 10);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn paxos_commit_keeps_to_its_budget() {
+fn grading_paxos_commit_keeps_to_its_budget_of_requests() {
     assert_within_budgets(|task| task == 10);
 }

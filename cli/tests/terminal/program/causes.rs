@@ -1,4 +1,4 @@
-//! The cause of a wrong solution's run includes the faulty step, in words that fit the solution's code.
+//! The explanation of a wrong solution's run includes the faulty step, and uses the names in the solution's code.
 
 use coordinator_program::{Language, Task};
 
@@ -20,7 +20,7 @@ fn assert_says(out: &str, phrases: &[&str]) {
 }
 
 #[test]
-fn the_cause_includes_a_step_that_reopens_a_decision() {
+fn an_explanation_includes_the_message_that_made_a_participant_leave_its_decided_state() {
     let edit = ("kind == \"PRE-COMMIT\" and self.state == \"READY\"", "kind == \"PRE-COMMIT\"");
     let delay = "once the 2nd message from C to p1 is in flight: delay the 2nd message from C to p1 by 400 ticks";
     let arguments = |command| [command, "--participants", "2", "--with", delay];
@@ -32,7 +32,7 @@ fn the_cause_includes_a_step_that_reopens_a_decision() {
 }
 
 #[test]
-fn the_cause_includes_a_reply_while_the_step_runs() {
+fn an_explanation_includes_the_undo_that_a_service_handled_while_its_step_was_running() {
     let edit = ("elif self.state == \"IDLE\":", "elif self.state in (\"IDLE\", \"WORKING\"):");
     let mut arguments = vec!["explain", "--participants", "2"];
     for intervention in [
@@ -50,7 +50,7 @@ fn the_cause_includes_a_reply_while_the_step_runs() {
 }
 
 #[test]
-fn the_cause_includes_the_request_that_released_a_lock() {
+fn an_explanation_includes_the_request_that_wrongly_released_a_lock() {
     let refuse = "            self.send(txn, \"NO\")\n";
     let edit = (refuse, &*format!("{refuse}            self.release(txn)\n"));
     let script = "T1: w(y); T2: w(x) r(y); T3: r(x)";
@@ -60,7 +60,7 @@ fn the_cause_includes_the_request_that_released_a_lock() {
 }
 
 #[test]
-fn the_cause_names_the_command_that_a_timeout_abandons() {
+fn an_explanation_names_the_command_that_the_orchestrator_abandoned_on_a_timeout() {
     let edit = (
         "self.resend(self.services[self.step], COMMANDS[self.state], step=self.step)",
         "self.compensate(self.step if self.state == \"EXECUTING\" else self.step - 1)",

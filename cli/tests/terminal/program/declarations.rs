@@ -1,4 +1,4 @@
-//! A kit reports only the last state of a handler, and a store reports its own reads. Neither may hide a fault.
+//! A program reports its own states and reads. Misleading reports must not hide a violation from the checker.
 
 use coordinator_program::Language;
 
@@ -24,7 +24,7 @@ fn assert_caveat(heard: Heard, subject: &str) {
 }
 
 #[test]
-fn a_store_must_read_the_writes_that_precede_a_read_in_the_script() {
+fn a_store_that_misses_a_transactions_own_earlier_write_violates_read_your_writes() {
     for script in ["T1: w(x) r(x)", "T1: r(x) w(x) r(x)"] {
         check_store("", script).exits(0);
         check_store("blind", script).finds("RYW");
@@ -33,7 +33,7 @@ fn a_store_must_read_the_writes_that_precede_a_read_in_the_script() {
 }
 
 #[test]
-fn a_store_cannot_read_a_write_that_follows_the_read_in_the_script() {
+fn a_store_that_reports_reading_a_transactions_own_later_write_fails() {
     let script = "T1: r(x) w(x); T2: r(x) w(x)";
     check_store("", script).finds("SER");
     check_store("own-name", script).finds("RUNS");
@@ -104,7 +104,7 @@ fn an_orchestrator_that_leaves_before_its_saga_begins_is_a_caveat() {
 }
 
 #[test]
-fn a_released_reservation_cannot_be_confirmed() {
+fn a_service_that_confirms_a_reservation_after_releasing_it_fails() {
     let reserved = "        if self.state == \"RESERVED\":\n";
     let confirms = format!("{reserved}            self.save_and_reply(\"did\"");
     let releases = format!(

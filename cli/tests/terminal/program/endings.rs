@@ -1,4 +1,4 @@
-//! The end of a grade: the runs to open, the web page and the next task.
+//! The last part of a grading report: the links to runs, the HTML report and the next task.
 
 use std::fs;
 
@@ -26,7 +26,7 @@ fn links(page: &str) -> Vec<&str> {
 }
 
 #[test]
-fn a_page_shows_the_failing_run_and_escapes_the_text_of_the_program() {
+fn the_html_report_shows_the_failing_run_and_escapes_the_text_of_the_program() {
     let starter = Task::numbered(1).unwrap().starter(Language::Python);
     let edit = ("pass  # Count the vote.", "raise ValueError('<b>&\u{202e}')  # </pre><b>");
     let project = Project::new("ending-escapes", Language::Python, &edited(starter, &[edit]));
@@ -43,7 +43,7 @@ fn a_page_shows_the_failing_run_and_escapes_the_text_of_the_program() {
 }
 
 #[test]
-fn a_page_replaces_only_a_page_and_does_not_change_the_grade() {
+fn the_html_report_overwrites_only_html_files_and_a_write_error_keeps_the_grade() {
     let project = answer("files", 1, &[]);
     let report = |file: &str| project.run_with(&["check", "--task", "1", "--report", file]);
     let main = project.main.to_str().unwrap();
@@ -55,7 +55,7 @@ fn a_page_replaces_only_a_page_and_does_not_change_the_grade() {
 }
 
 #[test]
-fn a_grade_without_a_verdict_replaces_the_page_of_a_pass() {
+fn a_grading_error_replaces_the_html_report_of_an_earlier_pass() {
     let project = answer("stale", 1, &[]);
     let passed = page(&project, &["--task", "1"], 0);
     assert!(passed.contains("<h1>Pass"));
@@ -84,7 +84,7 @@ fn a_grade_without_a_verdict_replaces_the_page_of_a_pass() {
 }
 
 #[test]
-fn the_old_page_is_gone_before_the_program_starts() {
+fn the_previous_html_report_is_replaced_before_the_program_starts() {
     // An interrupted grader leaves the page that this program sees.
     let source = "import os, shutil
 folder = os.path.dirname(__file__)
@@ -115,7 +115,7 @@ fn a_pass_prints_the_command_for_the_next_task_until_its_folder_exists() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_pass_of_tasks_7_to_9_gives_the_runs_to_study() {
+fn a_pass_of_tasks_7_to_9_links_to_example_runs_of_the_solution() {
     let project = answer("study", 7, &[]);
     let ending = |link| say(&["explain", link, "--json"]).json()["result"].clone();
 
@@ -133,7 +133,7 @@ fn a_pass_of_tasks_7_to_9_gives_the_runs_to_study() {
 }
 
 #[test]
-fn an_orchestrator_that_takes_done_for_undone_fails_with_a_run() {
+fn an_orchestrator_that_treats_a_done_reply_as_undone_fails_with_a_linked_run() {
     let edit = ("kind == \"UNDONE\"", "kind in (\"DONE\", \"UNDONE\")");
     let page = page(&answer("any-done", 13, &[edit]), &["--task", "13"], 1);
     assert!(page.contains("<h2>Broken rule") && links(&page).len() == 1);

@@ -30,7 +30,7 @@ fn check<'a>(report: &'a Value, field: &str, value: &str) -> &'a Value {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_growing_counter_is_named_with_a_remedy_that_passes() {
+fn an_unbounded_counter_makes_grading_inconclusive_and_the_suggested_cap_passes() {
     let report = grade_counter("growing", "self.tries += 1", 3);
     let why = check(&report, "result", "inconclusive")["why"].as_str().unwrap();
     assert!(why.contains("The variable `tries` of O") && why.contains(CAPPED), "{why}");
@@ -42,7 +42,7 @@ fn a_growing_counter_is_named_with_a_remedy_that_passes() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn directed_scenarios_follow_a_growing_counter_and_can_fail() {
+fn a_scripted_scenario_still_finds_a_bug_after_an_unbounded_counter_stops_the_search() {
     let field = "        self.yes: set[str] = set()\n";
     let retry = "            self.arm(\"acknowledgements\", again=True)\n";
     let counter = format!("{field}        self.retries = 0\n");

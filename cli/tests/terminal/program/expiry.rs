@@ -1,4 +1,4 @@
-//! A solution that gives up after a while is told about its timeout, not about code that is right.
+//! If a solution wrongly gives up after a timeout, the grader points to the timeout and not to correct code.
 
 use serde_json::Value;
 
@@ -41,7 +41,7 @@ fn impatient(limit: u8) -> Project {
 }
 
 #[test]
-fn an_expired_key_is_blamed_on_its_timeout() {
+fn the_grader_blames_the_timeout_handler_that_forgets_an_idempotency_key() {
     let trigger = r#"self.save_and_reply("tombstone", "UNDONE", step)"#;
     let project = expiring(14, "class Service(Process):", trigger, "self.state = 'IDLE'");
     let broken = &graded(&project, 14, 1)["broken_rule"];
@@ -52,7 +52,7 @@ fn an_expired_key_is_blamed_on_its_timeout() {
 }
 
 #[test]
-fn a_report_names_steps_and_counts_them_as_the_code_does() {
+fn a_grading_report_names_and_numbers_saga_steps_as_the_solutions_code_does() {
     let forgetful = (
         r#"self.save_and_reply("tombstone", "UNDONE", step)"#,
         r#"self.send(self.orchestrator, "UNDONE", step=step)"#,
@@ -64,7 +64,7 @@ fn a_report_names_steps_and_counts_them_as_the_code_does() {
 }
 
 #[test]
-fn an_expired_lock_is_blamed_on_its_timeout() {
+fn the_grader_blames_the_timeout_handler_that_releases_a_lock() {
     let expiry = "for txn in sorted(self.open): self.release(txn)";
     let project = expiring(5, "class Shard(Storage):", r#"self.send(src, "YES")"#, expiry);
     let report = check_rules(&project, 5).exits(1).json();
@@ -74,7 +74,7 @@ fn an_expired_lock_is_blamed_on_its_timeout() {
 }
 
 #[test]
-fn an_expired_reservation_is_blamed_on_its_timeout() {
+fn the_grader_blames_the_timeout_handler_that_releases_a_reservation() {
     let trigger = r#"self.save_and_reply("reserved", "DONE", step)"#;
     let expiry =
         "if self.state == 'RESERVED': self.force('released', step=0); self.state = 'RELEASED'";
@@ -87,7 +87,7 @@ fn an_expired_reservation_is_blamed_on_its_timeout() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_search_that_was_cut_off_does_not_blame_a_restart() {
+fn giving_up_after_many_timeouts_is_blamed_on_the_timeout_and_not_on_a_restart() {
     let broken = &graded(&impatient(30), 2, 1)["broken_rule"];
 
     let what = broken["what"].as_str().unwrap();
@@ -97,7 +97,7 @@ fn a_search_that_was_cut_off_does_not_blame_a_restart() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_counter_with_a_large_maximum_is_told_its_timer_and_the_limit() {
+fn a_retry_counter_too_large_to_search_is_inconclusive_and_names_the_timer_and_limit() {
     let checks = graded(&impatient(100), 2, 3)["checks"].to_string();
     assert!(
         checks.contains("the timer `silence`") && checks.contains("counters up to 32"),

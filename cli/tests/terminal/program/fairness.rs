@@ -1,5 +1,5 @@
-//! Unusual correct solutions pass, natural mistakes get a report that shows them, and a pass says
-//! what it has not checked.
+//! Unusual correct solutions pass, the report of a common mistake shows that mistake, and a pass says what was
+//! not checked.
 
 use std::fs;
 
@@ -84,7 +84,7 @@ fn unwrapped(report: &str) -> String {
 }
 
 #[test]
-fn asking_again_and_a_spare_tombstone_break_no_rule() {
+fn solutions_with_redundant_resends_or_an_extra_tombstone_break_no_rule() {
     for (name, task, edits) in THOROUGH {
         let report = check_rules(&solution(name, task, edits), task).exits(0).json();
         assert_eq!(report["has_caveats"], false, "{name}");
@@ -93,7 +93,7 @@ fn asking_again_and_a_spare_tombstone_break_no_rule() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn asking_again_and_a_spare_tombstone_pass_every_check() {
+fn solutions_with_redundant_resends_or_an_extra_tombstone_pass_every_check() {
     for (name, task, edits) in THOROUGH {
         solution(&format!("whole-{name}"), task, edits)
             .run(&format!("check --task {task}"))
@@ -103,7 +103,7 @@ fn asking_again_and_a_spare_tombstone_pass_every_check() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn harmless_work_still_counts_towards_a_limit_on_cost() {
+fn an_unnecessary_forced_write_still_counts_towards_the_cost_limit_of_a_task() {
     let project = solution("costly", 9, &[("append(\"end\")", "force(\"end\")")]);
     let out = project.run("check --task 9").exits(1).out;
     assert!(
@@ -113,7 +113,7 @@ fn harmless_work_still_counts_towards_a_limit_on_cost() {
 }
 
 #[test]
-fn a_log_is_printed_as_the_program_receives_it() {
+fn a_grading_report_prints_the_log_in_the_form_that_the_program_receives() {
     let answer = Task::numbered(2).unwrap().answer(Language::Python);
     let start = answer.find("        last = log[-1]").unwrap();
     let recovery = &answer[start..answer.find("\n    def on_start").unwrap()];
@@ -136,7 +136,7 @@ fn a_log_is_printed_as_the_program_receives_it() {
 }
 
 #[test]
-fn a_report_ends_with_an_undeclared_record_and_its_line() {
+fn a_grading_report_ends_with_the_line_that_writes_an_undeclared_record_type() {
     let upper =
         ("force(outcome.lower())\n        self.begin", "force(outcome)\n        self.begin");
     let project = solution("upper-record", 2, &[upper]);
@@ -154,7 +154,7 @@ fn a_report_ends_with_an_undeclared_record_and_its_line() {
 }
 
 #[test]
-fn a_report_leads_with_an_error_that_only_the_rules_reach() {
+fn an_exception_that_only_the_rule_check_triggers_is_reported_with_its_line() {
     let strict = (
         "discard(src)\n            if not self.missing:\n                self.disarm",
         "remove(src)\n            if not self.missing:\n                self.disarm",
@@ -188,7 +188,7 @@ fn a_solution_that_reads_a_clock_passes_only_with_a_caveat() {
 }
 
 #[test]
-fn giving_up_within_five_restarts_in_a_row_fails() {
+fn a_solution_that_gives_up_within_five_consecutive_restarts_fails() {
     for copies in [3, 4] {
         let report = check_rules(&crash_loop_guard(copies), 15).exits(1).json();
         let broken = &report["task"]["broken_rule"];
@@ -198,14 +198,14 @@ fn giving_up_within_five_restarts_in_a_row_fails() {
 }
 
 #[test]
-fn a_pass_states_the_number_of_restarts_in_a_row() {
+fn a_passing_grade_states_how_many_consecutive_restarts_were_checked() {
     let report = check_rules(&crash_loop_guard(5), 15).exits(0).json();
     let bounds = report["task"]["bounds"].as_str().unwrap();
     assert!(bounds.contains("up to 5 restarts in a row"), "{bounds}");
 }
 
 #[test]
-fn restarts_in_a_row_get_the_log_that_the_greeting_asks_for() {
+fn consecutive_restarts_get_no_repeated_records_unless_the_program_asks_for_full_logs() {
     let project = crash_loop_guard(2);
     let kit = project.main.with_file_name("coordinator.py");
     let source = fs::read_to_string(&kit).unwrap();

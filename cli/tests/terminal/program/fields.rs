@@ -23,7 +23,7 @@ fn unticked(report: &Value) -> Vec<&Value> {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn an_added_field_neither_costs_a_tick_nor_hides_a_mistake() {
+fn an_added_field_neither_leaves_a_rule_unchecked_nor_hides_a_mistake() {
     let right = grade("field-right", &[WITH_STATE], 0);
     assert!(unticked(&right).is_empty() && right["caveats"].is_null(), "{right}");
 
@@ -33,7 +33,7 @@ fn an_added_field_neither_costs_a_tick_nor_hides_a_mistake() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_breach_that_needs_an_impossible_body_is_only_a_caveat() {
+fn a_rule_violation_that_needs_a_message_that_no_run_sends_is_only_a_caveat() {
     let asserts = (ACK, &*[ACK, ASSERTION].concat());
     let report = grade("field-asserts", &[WITH_STATE, asserts], 0);
     assert_eq!(unticked(&report), ["end-after-acks"]);
@@ -48,7 +48,7 @@ fn a_breach_that_needs_an_impossible_body_is_only_a_caveat() {
 }
 
 #[test]
-fn a_breach_that_needs_a_possible_body_is_shown_in_a_run() {
+fn a_rule_violation_that_depends_on_a_real_message_field_fails_with_a_linked_run() {
     let forced = "self.missing.discard(src)\n            if not self.missing:\n                self.state = \"END\"";
     let hasty = "self.missing.discard(src)\n            if not self.missing or body[\"state\"] == \"ABORTED\":\n                self.state = \"END\"";
     let project = solution("field-possible", 1, &[WITH_STATE, (forced, hasty)]);

@@ -26,7 +26,7 @@ const RANDOM: &str = "crashes=2&recoveries=2&losses=1&goal=violated&random=1000"
 pub(super) const DIRECTED: &str = "goal=violated&with=once the 1st COMMIT from C to p1 is in flight: crash C; at tick 90: recover C";
 
 #[test]
-fn random_runs_and_directed_scenarios_find_a_mistake_and_replay() {
+fn random_runs_and_scripted_scenarios_find_a_bug_and_link_to_a_run_that_replays_it() {
     let project = Project::example("sampled-wrong", &LAZY);
     for (query, label) in [(RANDOM, "(1,000 random runs)"), (DIRECTED, "(directed scenario)")] {
         let json = grade(&project, "--json", &[query]).exits(1).json();
@@ -47,14 +47,14 @@ fn a_pass_states_its_bounds_and_labels_what_was_not_exhaustive() {
 }
 
 #[test]
-fn a_directed_scenario_that_does_not_occur_is_not_counted() {
+fn a_scripted_scenario_whose_faults_never_occur_is_not_counted_as_checked() {
     let never = "goal=violated&with=once the 9th message from p1 to C is in flight: crash C";
     let out = grade(&Project::example("never", &[]), "", &[never, DIRECTED]).exits(0).out;
     assert!(out.contains("do not all occur") && out.ends_with(": 1 directed scenario.\n"), "{out}");
 }
 
 #[test]
-fn a_check_that_cannot_run_is_refused() {
+fn a_task_check_with_an_invalid_query_or_flag_is_refused() {
     let project = Project::example("sampled-invalid", &[]);
     for (flags, query, words) in [
         ("", "random=0", "from 1 to 1000000"),
@@ -70,7 +70,7 @@ fn a_check_that_cannot_run_is_refused() {
 }
 
 #[test]
-fn every_task_has_harder_checks() {
+fn every_task_has_additional_checks_in_thorough_mode() {
     for task in Task::all() {
         let thorough = task.thorough().unwrap();
         assert!(thorough.checks.starts_with(&task.checks));
@@ -84,7 +84,7 @@ fn every_task_has_harder_checks() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_pass_offers_harder_checks() {
+fn a_passing_grade_suggests_the_thorough_flag_which_checks_larger_bounds() {
     let task = Task::numbered(1).unwrap();
     let project = Project::new("thorough", Language::Python, task.answer(Language::Python));
     assert!(project.run("check --task 1").exits(0).out.contains("add --thorough before"));
@@ -93,7 +93,7 @@ fn a_pass_offers_harder_checks() {
 }
 
 #[test]
-fn a_file_of_the_course_gets_its_checklist_and_its_harder_checks() {
+fn a_course_task_given_as_a_file_gets_its_rule_checklist_and_its_thorough_checks() {
     let task = Task::numbered(1).unwrap();
     let project = Project::new("course-file", Language::Python, task.starter(Language::Python));
 
@@ -108,7 +108,7 @@ fn a_file_of_the_course_gets_its_checklist_and_its_harder_checks() {
 }
 
 #[test]
-fn only_the_hints_of_the_course_are_rewritten_for_javascript() {
+fn course_hints_are_translated_to_javascript_but_custom_hints_are_not() {
     let own = "Compare `this.yes_votes` with `MAX_VOTES`, and clamp it with `Math.min(a, b)`.";
     let hints = Task::all().iter().flat_map(|task| &task.hints);
     let copied = hints.filter_map(|hint| hint.act.as_deref()).find(|act| act.contains("`on_"));
@@ -132,7 +132,7 @@ fn only_the_hints_of_the_course_are_rewritten_for_javascript() {
 }
 
 #[test]
-fn a_small_search_requests_no_tables() {
+fn a_small_search_does_not_ask_the_program_for_transition_tables() {
     let project = Project::example("requests", &[]);
     let check = "check --votes yes,yes,yes --crashes 1 --recoveries 1 --json";
     let (automatic, exact) =
@@ -145,7 +145,7 @@ fn a_small_search_requests_no_tables() {
 }
 
 #[test]
-fn a_large_check_requests_its_tables_early() {
+fn a_check_marked_large_sends_extra_requests_to_build_transition_tables_early() {
     let project = Project::example("large", &[]);
     let requests =
         |query: &str| grade(&project, "--trace-wire", &[query]).exits(0).err.lines().count();
@@ -155,7 +155,7 @@ fn a_large_check_requests_its_tables_early() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_large_check_finds_a_deep_mistake_and_replays_it() {
+fn grading_finds_a_paxos_bug_that_needs_two_leaders_and_links_to_its_run() {
     let project = solution("lowest-ballot", 10, &[("max(found", "min(found")]);
     let report = project.run("check --task 10 --json").exits(1).json();
     let checks = report["task"]["checks"].as_array().unwrap();

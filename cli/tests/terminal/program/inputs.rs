@@ -30,31 +30,31 @@ fn assert_verdicts(is_chosen: impl Fn(u8) -> bool) {
 }
 
 #[test]
-fn rare_inputs_of_two_phase_commit_are_judged() {
+fn solutions_of_the_2pc_tasks_that_differ_only_on_rare_inputs_get_the_expected_grade() {
     assert_verdicts(|task| task <= 2);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn rare_inputs_of_the_later_tasks_are_judged() {
+fn solutions_of_later_tasks_that_differ_only_on_rare_inputs_get_the_expected_grade() {
     assert_verdicts(|task| task > 2);
 }
 
 #[test]
-fn a_task_file_repeats_the_records_of_every_log() {
+fn the_rule_check_of_a_task_file_states_that_log_records_are_repeated_up_to_five_times() {
     let report = check_rules(&solution("every-log", 14, &[]), 14).exits(0).json();
     assert!(report["task"]["bounds"].as_str().unwrap().contains("is repeated up to 5 times"));
 }
 
 #[test]
-fn a_pass_states_the_sizes_of_its_rules() {
+fn a_passing_grade_states_the_participant_counts_at_which_the_rules_were_checked() {
     let report = check_rules(&solution("sizes", 1, &[]), 1).exits(0).json();
     let bounds = report["task"]["bounds"].as_str().unwrap();
     assert!(bounds.ends_with("may get with 2 or 3 participants."), "{bounds}");
 }
 
 #[test]
-fn dropping_an_event_that_has_provably_arrived_only_warns() {
+fn a_service_that_stops_resending_an_event_known_to_have_arrived_gets_only_a_warning() {
     let edit = ("  # the sender will retry", "; self.outbox = None; self.disarm('relay')");
     let report = check_rules(&solution("dropped", 12, &[edit]), 12).exits(0).json();
     assert_eq!(report["task"]["warning"]["rule"], "resend-until-receipt");

@@ -1,4 +1,4 @@
-//! The marked list of a task's rules, in the terminal and on the web page.
+//! The checklist of a task's rules with the status of each, in the terminal and in the HTML report.
 
 use coordinator_program::{Language, Task};
 
@@ -9,7 +9,7 @@ fn starter(name: &str, task: u8) -> Project {
 }
 
 #[test]
-fn the_list_precedes_the_failure() {
+fn a_grading_report_prints_the_rule_checklist_before_the_details_of_the_failure() {
     let project = starter("listing-text", 1);
     let out = project.run("check --task 1").exits(1).out;
     let line = project.line("pass  # Abort.");
@@ -28,14 +28,14 @@ fn the_list_precedes_the_failure() {
 }
 
 #[test]
-fn a_pass_ticks_every_line_and_the_whole_runs() {
+fn a_passing_grade_marks_every_rule_and_the_whole_runs_row_as_passed() {
     let out = solution("listing-pass", 1, &[]).run("check --task 1").exits(0).out;
     assert!(out.contains("Rules: 5 of 5 hold") && out.contains("Whole runs\n  passed"), "{out}");
     assert!(!out.contains("so far"), "{out}");
 }
 
 #[test]
-fn a_pass_ends_with_its_exclusions_and_one_sentence_about_its_bounds() {
+fn a_passing_grade_prints_a_summary_of_its_bounds_and_leaves_the_details_to_json() {
     let field =
         ("self.send(self.participants, message)", "self.send(self.participants, message, id=1)");
     let project = solution("listing-bounds", 1, &[field]);
@@ -50,7 +50,7 @@ fn a_pass_ends_with_its_exclusions_and_one_sentence_about_its_bounds() {
 }
 
 #[test]
-fn a_departure_from_the_specification_is_told_apart_from_harm() {
+fn the_grader_distinguishes_a_harmless_deviation_from_the_specification_from_a_real_bug() {
     let departs = |name, edit| {
         let report = solution(name, 2, &[edit]).run("check --task 2 --json").exits(1).json();
         let checks = report["task"]["checks"].as_array().unwrap().iter();
@@ -77,7 +77,7 @@ fn a_departure_from_the_specification_is_told_apart_from_harm() {
 }
 
 #[test]
-fn an_inherited_line_is_folded_unless_it_is_broken() {
+fn the_html_report_collapses_rules_from_earlier_tasks_unless_they_are_broken() {
     let html = page(&starter("listing-folded", 11), &["--task", "11"], 1);
     assert!(html.contains("<details><summary>The orchestrator, as in task 4: "));
 
@@ -90,7 +90,7 @@ fn an_inherited_line_is_folded_unless_it_is_broken() {
 }
 
 #[test]
-fn the_specification_has_every_line_and_its_note() {
+fn the_specification_of_each_task_contains_every_checklist_rule_and_its_note() {
     for task in Task::all() {
         for line in task.checklist().unwrap().lines {
             for text in [line.when, line.then].into_iter().chain(line.note) {
@@ -101,7 +101,7 @@ fn the_specification_has_every_line_and_its_note() {
 }
 
 #[test]
-fn the_count_mentions_a_broken_closing_line() {
+fn the_count_of_rules_that_hold_mentions_a_broken_catch_all_rule() {
     let edit = (
         "self.state = \"END\"",
         "self.state = \"END\"; self.send(src, \"COMMIT\"); self.send(src, \"ABORT\")",

@@ -73,7 +73,7 @@ const SKIPS_AFTER_TWO_RETRIES: [(&str, &str); 4] = [
 ];
 
 #[test]
-fn a_saga_that_counts_its_retries_gets_no_proof() {
+fn a_saga_bug_that_depends_on_the_number_of_retry_records_does_not_pass_unbounded() {
     let check = |name, log| {
         Project::released(name, log, SAGA, &SKIPS_AFTER_TWO_RETRIES)
             .run("check --participants 2 --unbounded --json")
@@ -87,7 +87,7 @@ fn a_saga_that_counts_its_retries_gets_no_proof() {
 }
 
 #[test]
-fn a_saga_may_count_its_steps() {
+fn a_saga_that_counts_its_log_records_passes_with_full_logs_but_not_with_compacted_logs() {
     let counts = [
         ("self.command(\"EXECUTING\", last[\"step\"])", "self.command('EXECUTING', len(log) - 1)"),
         ("self.force(\"executing\", step=step)", "self.force('executing')"),
@@ -99,7 +99,7 @@ fn a_saga_may_count_its_steps() {
 }
 
 #[test]
-fn a_run_and_its_recording_restart_from_the_log_that_the_greeting_asks_for() {
+fn a_run_and_its_replay_restart_with_a_full_or_compacted_log_as_the_program_requests() {
     let faults = [
         "--with",
         "work-ticks: 590",
@@ -120,7 +120,7 @@ fn a_run_and_its_recording_restart_from_the_log_that_the_greeting_asks_for() {
 }
 
 #[test]
-fn a_record_on_every_retry_does_not_make_a_search_endless() {
+fn logging_a_record_on_every_retry_does_not_make_a_search_endless() {
     let project = retrying("endless", FULL, "pass");
     assert_eq!(bound(&project.run(CRASH).exits(0), "Logs"), "");
     let bound = bound(&project.run(RESTART).exits(0), "Logs");
@@ -131,7 +131,7 @@ fn a_record_on_every_retry_does_not_make_a_search_endless() {
 }
 
 #[test]
-fn a_count_within_the_cap_is_found_and_one_beyond_it_is_inconclusive() {
+fn a_bug_within_the_limit_on_repeated_records_is_found_and_beyond_it_is_inconclusive() {
     retrying("four", FULL, "assert len(log) != 1 + 4").run(RESTART).finds("RUNS");
     for (name, condition) in [("seven", "len(log) != 1 + 7"), ("hundred", "len(log) < 100")] {
         let project = retrying(name, FULL, &format!("assert {condition}"));
@@ -143,7 +143,7 @@ fn a_count_within_the_cap_is_found_and_one_beyond_it_is_inconclusive() {
 }
 
 #[test]
-fn a_bounded_number_of_repeats_can_be_proved() {
+fn a_program_that_repeats_a_record_a_bounded_number_of_times_passes_an_unbounded_check() {
     let edits = [
         ("pass", "assert len(log) <= 3"),
         (
@@ -169,14 +169,14 @@ fn a_pass_with_compacted_logs_says_what_was_omitted() {
 }
 
 #[test]
-fn a_true_declaration_allows_a_proof() {
+fn a_program_that_truthfully_declares_ignores_repeats_passes_an_unbounded_check() {
     let heard =
         retrying("declared", IGNORES, "self.last = log[-1]['type']").run(UNBOUNDED).exits(0);
     assert!(bound(&heard, "Logs").contains("tested, but not proved"));
 }
 
 #[test]
-fn a_false_declaration_gets_no_verdict() {
+fn a_program_that_falsely_declares_ignores_repeats_is_refused() {
     for (name, value, longer) in [
         ("parity", "len(log) % 2", "[begin × 2"),
         ("first", "log[0]['type']", "[attempt, begin, attempt]"),
@@ -227,7 +227,7 @@ impl Transport for CountsDuplicates {
 }
 
 #[test]
-fn logs_that_only_the_tables_contain_do_not_affect_the_verdict() {
+fn logs_that_occur_only_in_transition_tables_and_in_no_run_do_not_affect_the_verdict() {
     for log in ["full", "ignores-repeats"] {
         let session = Session::start(Box::new(CountsDuplicates(log)), Source::Omitted).unwrap();
         let scenario = Draft::of_program(session.program(), 2).build().unwrap();

@@ -7,7 +7,7 @@ const DECLARATION: (&str, &str) = ("judge=\"commit\",", "judge=\"commit\", ignor
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn replaying_only_the_end_of_the_log_fails() {
+fn an_acceptor_replaying_only_the_end_of_the_log_fails_grading() {
     for tail in [10, 100] {
         let replay = REPLAY.replace("log:", &format!("log[-{tail}:]:"));
         let report = check_rules(&solution("tail", 10, &[(REPLAY, &replay)]), 10).exits(1).json();
@@ -19,7 +19,7 @@ fn replaying_only_the_end_of_the_log_fails() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn repeats_that_only_reorder_a_dictionary_get_a_remedy_that_works() {
+fn the_error_for_repeated_records_that_reorder_a_dictionary_suggests_a_working_fix() {
     check_rules(&solution("reordered", 10, &[DECLARATION]), 10).is_refused_with(&["sort the keys"]);
 
     let end = "record.get(\"votes\", {}))";

@@ -1,4 +1,4 @@
-//! A failed task points into the learner's own code, and says so last.
+//! The report of a failed task ends with the faulty line of the learner's own code.
 
 use coordinator_program::{Language, Task};
 
@@ -32,7 +32,7 @@ fn the_last_screen_of_a_failure_has_the_rule_the_line_and_the_reason() {
 }
 
 #[test]
-fn the_first_starter_is_marked_at_the_branch_to_fill_in() {
+fn grading_the_starter_code_of_task_1_points_to_the_branch_to_fill_in() {
     let starter = Task::numbered(1).unwrap().starter(Language::Python);
     let project = Project::new("marked-starter", Language::Python, starter);
     let report = project.run("check --task 1 --json").exits(1).json();
@@ -42,7 +42,7 @@ fn the_first_starter_is_marked_at_the_branch_to_fill_in() {
 }
 
 #[test]
-fn a_caller_is_marked_for_the_effect_of_a_helper_that_it_should_not_have_called() {
+fn the_grader_points_to_the_caller_if_a_correct_helper_is_called_wrongly() {
     let answer = Task::numbered(1).unwrap().answer(Language::JavaScript);
     let edit = ("if (this.missing.size === 0) this.decide('COMMIT');", "this.decide('COMMIT');");
     let project = Project::new("marked-caller", Language::JavaScript, &edited(answer, &[edit]));
@@ -50,13 +50,13 @@ fn a_caller_is_marked_for_the_effect_of_a_helper_that_it_should_not_have_called(
 }
 
 #[test]
-fn a_helper_is_marked_for_its_own_mistake() {
+fn the_grader_points_to_a_helper_function_if_the_bug_is_in_the_helper() {
     let project = solution("helper", 4, &[("if step < 0:", "if step <= 0:")]);
     assert_marks(&project, 4, "compensate", "self.state = \"COMPENSATED\"");
 }
 
 #[test]
-fn a_failure_shows_the_reaction_that_breaks_the_rule_and_its_variables() {
+fn a_failed_grade_shows_the_input_that_breaks_the_rule_and_the_variables_before_it() {
     let refill = ("state\n        self.missing = set(self.participants)", "state");
     let out = solution("refill", 1, &[refill]).run("check --task 1").exits(1).out;
     assert!(
@@ -68,7 +68,7 @@ fn a_failure_shows_the_reaction_that_breaks_the_rule_and_its_variables() {
 }
 
 #[test]
-fn a_variable_that_is_misread_is_not_blamed_on_its_writer() {
+fn the_grader_points_to_the_code_that_misuses_a_variable_not_the_code_that_sets_it() {
     let yes = ("self.missing: set[str] =", "self.yes = set(); self.missing =");
     let count = (
         "\"YES\" and self.state == \"WAIT\":",
@@ -94,7 +94,7 @@ fn a_variable_that_is_misread_is_not_blamed_on_its_writer() {
 }
 
 #[test]
-fn of_two_mistakes_the_rule_and_the_hint_are_about_the_same() {
+fn with_two_bugs_the_quoted_rule_and_the_hint_describe_the_same_bug() {
     let edits =
         [("force(\"prepare\")", "append(\"prepare\")"), ("        self.arm(\"replies\")\n", "")];
     let out = solution("roles", 2, &edits).run("check --task 2").exits(1).out;
@@ -104,7 +104,7 @@ fn of_two_mistakes_the_rule_and_the_hint_are_about_the_same() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn an_error_in_supplied_code_is_marked_at_its_call() {
+fn an_exception_inside_a_provided_helper_is_reported_at_the_learners_call() {
     let edit = ("self.finish(\"ABORT\")  # every", "self.finish(None)  # every");
     assert_marks(&solution("error", 7, &[edit]), 7, "end_round", "self.finish(None)");
 }

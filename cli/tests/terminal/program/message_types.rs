@@ -20,7 +20,7 @@ fn assert_runs(project: &Project, intervention: &str, text: &str) {
 }
 
 #[test]
-fn a_type_names_the_messages_of_programs_sources_and_built_in_protocols() {
+fn a_fault_can_name_a_message_by_type_in_programs_lab_sources_and_built_in_protocols() {
     let project = Project::released("type", None, SAGA, &[]);
     assert_runs(&project, DROP, "DO(0) from O to s1 is lost");
     assert_runs(&project, &DROP.replace("DO", "DO(0)"), "DO(0) from O to s1 is lost");
@@ -40,7 +40,7 @@ fn a_type_names_the_messages_of_programs_sources_and_built_in_protocols() {
 }
 
 #[test]
-fn a_recording_with_both_forms_of_a_type_counts_only_the_exact_name() {
+fn an_old_recording_that_sends_a_type_with_and_without_fields_matches_the_exact_label() {
     let edits = [
         (
             "self.send(self.orchestrator, reply, step=step)",

@@ -18,7 +18,7 @@ const SENDS_BEFORE_LOGGING: (&str, &str) = (
 );
 
 #[test]
-fn a_write_at_the_start_before_the_work_or_after_a_send_fails() {
+fn a_solution_that_logs_at_startup_before_its_work_or_after_sending_fails_grading() {
     for (name, task, edits) in [
         ("start", 15, &[(START, RESERVES_AT_START)][..]),
         ("early-record", 2, &LOGS_BEFORE_WORK),

@@ -1,4 +1,4 @@
-//! A failure names a rule together with a run in which that rule matters.
+//! A failed grade pairs the broken rule with a run in which the solution breaks that rule.
 
 use std::fs;
 
@@ -20,7 +20,7 @@ fn runs(task: &Value) -> [Link; 2] {
 }
 
 #[test]
-fn the_rule_is_that_of_the_reaction_which_the_hint_describes() {
+fn the_quoted_rule_and_the_hint_of_a_failed_check_link_to_the_same_run() {
     let report = starter("pairing-hinted").run("check --task 2 --json").exits(1).json();
     let [of_rule, of_check] = runs(&report["task"]);
 
@@ -29,7 +29,7 @@ fn the_rule_is_that_of_the_reaction_which_the_hint_describes() {
 }
 
 #[test]
-fn without_a_hint_one_of_several_rules_gets_its_own_run() {
+fn without_a_hint_the_quoted_rule_links_to_a_different_run_than_the_failed_check() {
     let project = starter("pairing-unhinted");
     let file = project.main.with_file_name("task.toml");
     let task = "number = 1\npage = ''\ntitle = ''\nstarter = ''\nanswer = ''\nspecification = ''\n\

@@ -24,7 +24,7 @@ fn unlogged(name: &str, state: &str) -> Project {
 }
 
 #[test]
-fn a_forgotten_refusal_is_found_only_if_the_step_can_succeed_later() {
+fn a_service_that_forgets_refusing_a_step_fails_only_if_the_step_can_succeed_later() {
     let project = unlogged("refusal-forgotten", "IDLE");
     assert_eq!(bound(&project.run(DUPLICATE).exits(0), "Refusals"), "");
     project.run(&format!("{DUPLICATE} --refusals 1")).finds("S1");
@@ -33,7 +33,7 @@ fn a_forgotten_refusal_is_found_only_if_the_step_can_succeed_later() {
 }
 
 #[test]
-fn a_refusal_must_survive_a_crash() {
+fn a_service_that_does_not_log_its_refusal_of_a_step_fails_a_check_with_a_crash() {
     let check = format!("{RESTART} --refusals 1");
     unlogged("refusal-volatile", "REFUSED").run(&check).finds("S1");
     let heard = Project::released("refusal-logged", Some("full"), SAGA, &[]).run(&check).exits(0);
@@ -41,7 +41,7 @@ fn a_refusal_must_survive_a_crash() {
 }
 
 #[test]
-fn a_scenario_can_limit_the_refusals_of_a_vote() {
+fn the_refusals_setting_makes_a_prepare_succeed_after_that_many_refusals() {
     let retry = [(
         "            self.abort()\n            self.send(self.coordinator, \"NO\")",
         "            self.perform('prepare')",
@@ -64,7 +64,7 @@ fn a_scenario_can_limit_the_refusals_of_a_vote() {
 }
 
 #[test]
-fn the_option_applies_to_lab_sources_but_not_to_built_in_protocols() {
+fn the_refusals_flag_applies_to_lab_sources_but_not_to_built_in_protocols() {
     let template = command("lab new saga-orchestrated").exits(0).out;
     let forgets = template.replace("    force refused(n)\n    goto REFUSED\n", "    goto IDLE\n");
     let check = format!("lab {DUPLICATE} --refusals 1 -");

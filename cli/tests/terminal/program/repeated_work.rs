@@ -25,20 +25,20 @@ fn counting(name: &str, count: &str) -> Project {
 }
 
 #[test]
-fn harmless_copies_of_work_do_not_prevent_a_proof() {
+fn harmless_work_repeated_for_duplicate_messages_passes_an_unbounded_check() {
     let project = Project::released("work-harmless", Some("full"), TWO_PHASE, &[PREPARES_AGAIN]);
     assert_eq!(project.run(UNBOUNDED).exits(0).property("AC1")["result"], "holds");
 }
 
 #[test]
-fn a_mistake_that_needs_uncounted_copies_of_work_gets_no_proof() {
+fn a_bug_that_needs_work_to_be_repeated_seven_times_does_not_pass_an_unbounded_check() {
     let heard = counting("work-seventh", "self.ended += 1; assert self.ended < 7").run(UNBOUNDED);
     assert!(heard.status == 1 || heard.status == 3, "{}{}", heard.out, heard.err);
     assert_ne!(heard.property("RUNS")["result"], "holds");
 }
 
 #[test]
-fn a_real_counter_is_named() {
+fn a_counter_of_repeated_work_makes_an_unbounded_check_inconclusive_and_is_named() {
     let heard = counting("work-counter", "self.ended += 1").run(UNBOUNDED).exits(3);
     assert!(heard.err.contains("The variable `ended` of p1"), "{}", heard.err);
 }

@@ -56,7 +56,7 @@ pub(super) fn assert_wrong_answers_are_caught(test: &str, task: u8, step: usize)
 }
 
 #[test]
-fn every_rule_has_a_wrong_answer() {
+fn every_task_rule_has_an_example_solution_that_breaks_it() {
     // Tasks with different roles use some of the same ids.
     let mut covered = BTreeSet::new();
     for task in Task::all() {
@@ -78,7 +78,7 @@ fn every_rule_has_a_wrong_answer() {
 }
 
 #[test]
-fn a_rule_about_a_restart_has_a_run() {
+fn a_broken_rule_about_restarts_is_reported_with_a_link_to_a_run() {
     let edit = ("\"READY\"\n            self.ask()", "\"READY\"; self.arm(\"silence\")");
     let report = check_rules(&solution("restart", 2, &[edit]), 2).exits(1).json();
     let broken = &report["task"]["broken_rule"];
@@ -93,7 +93,7 @@ fn a_service_that_never_stops_sending_fails() {
 }
 
 #[test]
-fn a_strict_reading_only_warns() {
+fn an_unnecessary_forced_write_is_a_warning_that_fails_only_strict_grading() {
     let project = solution("warning", 2, &[("append(\"end\")", "force(\"end\")")]);
     let report = check_rules(&project, 2).exits(0).json();
     assert_eq!(report["task"]["warning"]["line"], project.line("force(\"end\")"));
@@ -106,7 +106,7 @@ fn a_strict_reading_only_warns() {
 }
 
 #[test]
-fn a_message_with_fields_of_its_own_is_still_judged() {
+fn task_rules_are_still_checked_for_a_message_with_extra_fields() {
     let fields =
         ("\"RECEIPT\")\n        self.state", "\"RECEIPT\", first=True)\n        self.state");
     let report = check_rules(&solution("fields", 12, &[fields]), 12).exits(0).json();
@@ -117,7 +117,7 @@ fn a_message_with_fields_of_its_own_is_still_judged() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_growing_variable_only_narrows_the_bounds() {
+fn a_solution_with_an_unbounded_variable_passes_the_rules_with_narrower_stated_bounds() {
     let edits = [
         ("self.step = 0", "self.replies = []; self.step = 0"),
         (
@@ -131,7 +131,7 @@ fn a_growing_variable_only_narrows_the_bounds() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn other_readings_of_a_specification_pass() {
+fn solutions_that_follow_other_valid_readings_of_the_specification_pass() {
     let readings = [
         (
             2,
@@ -150,7 +150,7 @@ fn other_readings_of_a_specification_pass() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn an_effect_that_a_sentence_excludes_fails() {
+fn a_solution_with_an_effect_that_the_specification_forbids_fails() {
     let mistakes = [
         (
             2,
@@ -171,12 +171,12 @@ fn an_effect_that_a_sentence_excludes_fails() {
 }
 
 #[test]
-fn the_rules_refuse_a_program_with_another_judge() {
+fn the_rule_check_refuses_a_program_that_declares_another_protocol_family() {
     check_rules(&solution("judge", 14, &[]), 5).is_refused_with(&["declares `judge` as `store`"]);
 }
 
 #[test]
-fn the_two_phase_commit_of_the_kit_follows_the_rules() {
+fn the_2pc_example_of_the_python_kit_passes_the_rules_of_tasks_1_and_2() {
     for task in [1, 2] {
         check_rules(&Project::example("rules-example", &[]), task).exits(0);
     }

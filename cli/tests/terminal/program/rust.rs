@@ -123,20 +123,20 @@ const GATE: [u8; 2] = [2, 4];
 mod gate {
     #[test]
     #[ignore = "long: `cargo xtask test --all` runs it"]
-    fn only_the_answer_passes_in_two_tasks() {
+    fn the_rust_starter_fails_and_the_model_answer_passes_in_tasks_2_and_4() {
         super::GATE.into_iter().for_each(super::assert_only_the_answer_passes);
     }
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn only_the_answer_passes_in_the_other_commit_tasks() {
+fn the_rust_starter_fails_and_the_model_answer_passes_in_the_other_commit_tasks() {
     other_tasks(true).for_each(assert_only_the_answer_passes);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn only_the_answer_passes_in_the_remaining_tasks() {
+fn the_rust_starter_fails_and_the_model_answer_passes_in_the_other_saga_and_store_tasks() {
     other_tasks(false).for_each(assert_only_the_answer_passes);
 }
 
@@ -178,7 +178,7 @@ const BUGS: [(u8, (&str, &str), &str, &str); 7] = [
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_planted_bug_is_marked_in_its_function() {
+fn the_grader_points_to_the_function_and_line_of_a_bug_planted_in_a_rust_solution() {
     let (mut marks, mut expected) = (Vec::new(), Vec::new());
     for (index, (task, edit, function, code)) in BUGS.into_iter().enumerate() {
         let project = Crate::answer(&format!("bug{index}"), task).edit(&[edit]);
@@ -194,7 +194,7 @@ fn a_planted_bug_is_marked_in_its_function() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_rule_is_quoted_in_the_words_of_the_rust_starter() {
+fn the_grader_quotes_a_rule_with_rust_api_names_for_a_rust_solution() {
     let edit = ("cx.perform(Work::Step(step))", "cx.perform(Work::Compensate(step))");
     let report = Crate::answer("wording", 14).edit(&[edit]).build_and_check().exits(1).json();
     let sentence = report["task"]["broken_rule"]["sentence"].as_str().unwrap();
@@ -207,7 +207,7 @@ fn a_rule_is_quoted_in_the_words_of_the_rust_starter() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_hash_set_gets_advice_for_rust() {
+fn a_rust_solution_with_a_hash_set_is_told_to_use_a_btree_set() {
     let project = Crate::answer("hash", 1).edit(&[
         ("missing: BTreeSet<Node>", "missing: std::collections::HashSet<Node>"),
         ("self.missing = cx.participants();", "self.missing.extend(cx.participants());"),
@@ -219,7 +219,7 @@ fn a_hash_set_gets_advice_for_rust() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_state_may_carry_data_in_both_interfaces() {
+fn a_rust_state_enum_may_carry_data_in_the_typed_and_the_untyped_api() {
     let typed = Crate::answer("data", 1).edit(&[
         ("Ready => \"in doubt", "Ready { asked: bool } => \"in doubt"),
         ("self.state = State::Ready;", "self.state = State::Ready { asked: false };"),
@@ -239,7 +239,7 @@ fn a_state_may_carry_data_in_both_interfaces() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_role_may_be_a_newtype() {
+fn a_rust_role_may_be_a_newtype_struct() {
     let project = Crate::starter("newtype", 1);
     fs::write(project.folder.join("main.rs"), include_str!("../sources/newtype.rs.txt")).unwrap();
     project.build_and_check().exits(0);
@@ -247,7 +247,7 @@ fn a_role_may_be_a_newtype() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn enums_may_be_public_and_roles_and_timers_can_be_printed() {
+fn a_rust_solution_compiles_with_public_enums_and_debug_printing_of_roles_and_timers() {
     let project = Crate::answer("ordinary", 2);
     let uses = "fn main() -> std::io::Result<()> {
         println!(\"{:?}\", (Coordinator::default(), Participant::default()));
@@ -259,7 +259,7 @@ fn enums_may_be_public_and_roles_and_timers_can_be_printed() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_compensated_step_must_not_repeat_its_stored_reply() {
+fn a_rust_service_that_repeats_its_done_reply_after_compensating_fails() {
     let edit = ("State::Done => cx.resend(", "State::Done | State::Undone => cx.resend(");
     let report = Crate::answer("stored", 14).edit(&[edit]).build_and_check().exits(1).json();
     let sentence = report["task"]["broken_rule"]["sentence"].as_str().unwrap();
@@ -268,7 +268,7 @@ fn a_compensated_step_must_not_repeat_its_stored_reply() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_record_may_have_a_map_with_integer_keys() {
+fn a_rust_log_record_may_have_a_map_with_integer_keys() {
     let project = Crate::answer("keys", 10).edit(&[
         ("Promise { ballot: Ballot }", "Promise { ballot: Ballot, by: BTreeMap<Ballot, Node> }"),
         ("Promise { ballot } =>", "Promise { ballot, .. } =>"),
@@ -279,7 +279,7 @@ fn a_record_may_have_a_map_with_integer_keys() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_record_without_field_names_does_not_compile() {
+fn a_rust_log_record_without_field_names_does_not_compile() {
     let project =
         Crate::answer("tuple", 10).edit(&[("Promise { ballot: Ballot }", "Promise(Ballot)")]);
     let text = printed(&project.cargo("build").output().unwrap());
@@ -288,7 +288,7 @@ fn a_record_without_field_names_does_not_compile() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_timer_without_awaits_is_an_error() {
+fn a_rust_role_with_a_timer_but_no_awaits_function_is_an_error() {
     let project = Crate::answer("awaits", 11);
     let source = project.source();
     let awaits = source.split("\n    fn ").find(|function| function.starts_with("awaits")).unwrap();

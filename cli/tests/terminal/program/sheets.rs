@@ -1,5 +1,5 @@
-//! A solution that follows a rule sheet passes or is told how the task differs, and one that abuses
-//! the sheet's choices fails.
+//! A rule sheet is the list of a built-in protocol's rules that `coordinator rules` prints. A solution that
+//! follows the sheet passes, or is told how the task differs. A faulty variation of that solution fails.
 
 use std::collections::BTreeMap;
 
@@ -70,13 +70,13 @@ fn assert_verdicts(checks: Checks, is_chosen: impl Fn(&Case, u8) -> bool) {
 const QUICK_TASKS: [u8; 2] = [1, 11];
 
 #[test]
-fn the_rules_of_small_tasks_allow_the_sheet_but_no_abuse_of_it() {
+fn tasks_1_and_11_accept_solutions_that_follow_the_rule_sheet_and_reject_faulty_variants() {
     assert_verdicts(Checks::Rules, |_, task| QUICK_TASKS.contains(&task));
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_rules_of_the_other_tasks_catch_each_abuse() {
+fn the_other_tasks_reject_faulty_variants_of_solutions_that_follow_the_rule_sheet() {
     assert_verdicts(Checks::Rules, |case, task| {
         case.breaks.is_some() && case.difference.is_none() && !QUICK_TASKS.contains(&task)
     });
@@ -84,12 +84,12 @@ fn the_rules_of_the_other_tasks_catch_each_abuse() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_sheet_passes_every_check() {
+fn a_solution_that_follows_the_rule_sheet_passes_every_check_of_its_task() {
     assert_verdicts(Checks::All, |case, _| case.breaks.is_none());
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_failure_names_the_difference_from_the_sheet() {
+fn a_failed_grade_explains_where_the_task_differs_from_the_rule_sheet() {
     assert_verdicts(Checks::All, |case, _| case.difference.is_some());
 }

@@ -1,4 +1,5 @@
-//! A slip is reported once, at its own line, under the rule that was being handled.
+//! A coding error, such as a typo, is reported once, at its own line, under the rule whose input was being
+//! handled.
 
 use std::fs;
 
@@ -68,7 +69,7 @@ fn assert_is_reported(project: &Project, (task, _, new, rule, message): Slip) {
 }
 
 #[test]
-fn a_slip_breaks_only_its_rule_at_its_line() {
+fn a_coding_error_is_reported_at_its_line_and_breaks_only_one_rule() {
     for slip in PYTHON {
         assert_is_reported(&project("python", Language::Python, slip), slip);
     }
@@ -78,7 +79,7 @@ fn a_slip_breaks_only_its_rule_at_its_line() {
 }
 
 #[test]
-fn a_released_kit_needs_no_update_for_that() {
+fn a_coding_error_is_reported_at_its_line_with_the_kit_of_an_earlier_release() {
     let kit = "../tests/compatibility/61d0cad4/kits/python/coordinator.py";
     for slip in &PYTHON[..3] {
         let project = project("released", Language::Python, *slip);
@@ -88,7 +89,7 @@ fn a_released_kit_needs_no_update_for_that() {
 }
 
 #[test]
-fn the_terminal_prints_a_slip_once() {
+fn the_text_report_prints_a_coding_error_once() {
     let out = project("once", Language::Python, PYTHON[0]).run("check --task 1").exits(1).out;
     assert_eq!(out.matches("declared:").count(), 1, "{out}");
 }
@@ -125,7 +126,7 @@ fn a_misspelt_name_in_a_comparison_is_marked_and_gets_a_suggestion() {
 }
 
 #[test]
-fn a_near_miss_neither_fails_a_solution_nor_draws_an_unrelated_mark() {
+fn a_harmless_string_that_resembles_a_typo_neither_fails_a_solution_nor_gets_a_suggestion() {
     let answer = Task::numbered(1).unwrap().answer(Language::Python);
     let unused = ("elif kind == \"NO\" and", "elif kind not in (\"ACKS\",) and kind == \"NO\" and");
     let project = Project::new("near-miss", Language::Python, &edited(answer, &[unused]));
@@ -137,7 +138,7 @@ fn a_near_miss_neither_fails_a_solution_nor_draws_an_unrelated_mark() {
 }
 
 #[test]
-fn a_string_that_the_program_assigns_is_no_near_miss() {
+fn a_string_that_the_program_itself_assigns_is_not_reported_as_a_typo() {
     let own_word = "verdict = \"prepared\" if outcome == \"yes\" else \"refused\"\n            \
         assert verdict == \"prepared\"\n            self.append(\"prepare\")";
     let (rule, _) = broken_rule(Language::Python, 2, ("self.force(\"prepare\")", own_word));
@@ -156,7 +157,7 @@ fn an_error_at_the_first_start_says_that_the_log_was_empty() {
 }
 
 #[test]
-fn a_forgotten_field_is_blamed_on_its_sender() {
+fn a_missing_message_field_is_reported_at_the_line_that_sends_the_message() {
     let edit = ("\"CONFIRMED\", step=step)", "\"CONFIRMED\")  # Forgotten");
     let (rule, line) = broken_rule(Language::Python, 15, edit);
     assert_eq!(rule["line"], line, "{rule}");

@@ -20,7 +20,7 @@ macro_rules! task_tests {
 
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
-            fn only_the_answer_passes_in_python() {
+            fn the_python_model_answer_passes_while_the_starter_and_wrong_answers_fail() {
                 let task = Task::numbered($number).unwrap();
                 assert_only_the_answer_passes(task, Language::Python);
                 assert_wrong_answers_fail("py", task, Language::Python, &task.wrong[..2]);
@@ -28,7 +28,7 @@ macro_rules! task_tests {
 
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
-            fn only_the_answer_passes_in_javascript() {
+            fn the_javascript_model_answer_passes_while_the_starter_and_a_wrong_answer_fail() {
                 let task = Task::numbered($number).unwrap();
                 assert_only_the_answer_passes(task, Language::JavaScript);
                 assert_wrong_answers_fail("mjs", task, Language::JavaScript, &task.wrong[..1]);
@@ -36,7 +36,7 @@ macro_rules! task_tests {
 
             #[test]
             #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-            fn large_sweep_of_wrong_answers() {
+            fn large_sweep_fails_every_remaining_wrong_answer() {
                 let task = Task::numbered($number).unwrap();
                 assert_wrong_answers_fail("sweep", task, Language::Python, &task.wrong[2..]);
                 assert_wrong_answers_fail("sweep", task, Language::JavaScript, &task.wrong[1..]);
@@ -46,7 +46,7 @@ macro_rules! task_tests {
 
             #[test]
             #[ignore = "long: `cargo xtask test --all` runs it"]
-            fn a_sample_of_the_rules_catches_its_wrong_answers() {
+            fn every_third_rule_rejects_the_wrong_answer_written_for_it() {
                 rules::assert_wrong_answers_are_caught("sample", $number, 3);
             }
         })*
@@ -82,7 +82,7 @@ fn outcomes(test: &str, task: &Task, language: Language, source: &str) -> Vec<Va
 }
 
 #[test]
-fn every_lesson_has_a_complete_task() {
+fn every_task_has_a_lesson_and_all_its_files() {
     let numbers: Vec<u8> = Task::all().iter().map(|it| it.number).collect();
     assert_eq!(numbers, TESTED, "list every task in `task_tests!`");
     assert!(numbers.iter().zip(1..).all(|(number, expected)| *number == expected), "{numbers:?}");
@@ -191,7 +191,7 @@ const STORE_SHORTCUTS: [(&str, &str); 1] =
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn shortcuts_fail_in_a_task_of_each_family() {
+fn cheating_solutions_such_as_always_aborting_fail_commit_saga_and_store_tasks() {
     for number in [2, 4, 5] {
         assert_shortcuts_fail("shortcut", Task::numbered(number).unwrap());
     }
@@ -228,7 +228,7 @@ fn a_failed_task_shows_the_run_a_hint_and_a_link() {
 }
 
 #[test]
-fn a_solution_that_carries_over_fails_the_next_task_with_a_hint() {
+fn the_answer_to_one_task_fails_the_next_task_with_a_hint() {
     for task in Task::all().iter().filter(|it| [2, 3].contains(&it.number)) {
         let earlier = Task::numbered(task.continues.unwrap()).unwrap().answer(Language::Python);
         let failed = failure("carried", task, Language::Python, earlier).unwrap();
@@ -237,14 +237,14 @@ fn a_solution_that_carries_over_fails_the_next_task_with_a_hint() {
 }
 
 #[test]
-fn a_task_refuses_a_program_with_another_judge() {
+fn a_task_refuses_a_program_that_declares_another_protocol_family() {
     Project::example("judge", &[])
         .run("check --task 4")
         .is_refused_with(&["declares `judge` as `saga`"]);
 }
 
 #[test]
-fn a_store_runs_the_given_script_and_replays_it() {
+fn a_store_program_runs_the_given_transaction_script_and_its_export_replays_it() {
     let project = Project::new(
         "script",
         Language::Python,
@@ -261,7 +261,7 @@ fn a_store_runs_the_given_script_and_replays_it() {
 }
 
 #[test]
-fn a_store_is_judged_by_the_values_that_it_returns() {
+fn a_store_program_that_reports_wrong_or_missing_read_values_fails() {
     let answer = Task::numbered(5).unwrap().answer(Language::Python);
     let reporting =
         |statement: &str| format!("\nreport = Process.report_read\n{statement}\nserve(");
@@ -301,7 +301,7 @@ fn a_store_is_judged_by_the_values_that_it_returns() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_comparison_uses_the_learners_own_two_phase_commit() {
+fn the_3pc_cost_comparison_uses_the_learners_own_2pc_program_if_given() {
     let answer = |number| Task::numbered(number).unwrap().answer(Language::Python);
     let three = Project::new("own-3pc", Language::Python, answer(9));
     let two = Project::new("own-2pc", Language::Python, answer(2));

@@ -85,14 +85,14 @@ impl Source {
 }
 
 #[test]
-fn the_first_attempts_in_the_style_of_our_templates_pass() {
+fn textbook_protocols_written_in_the_style_of_the_templates_pass() {
     for file in ["inbox-saga.mjs", "presumed-commit.mjs", "retry.py", "tcc.lab"] {
         Source::of(file).passes(CRASH);
     }
 }
 
 #[test]
-fn a_participant_votes_by_committing_work_that_it_has_forced() {
+fn a_commit_after_a_forced_write_counts_as_the_participants_own_yes_vote() {
     for file in ["linear.lab", "linear.py", "decentralised.py"] {
         Source::of(file).passes(CRASH);
     }
@@ -100,7 +100,7 @@ fn a_participant_votes_by_committing_work_that_it_has_forced() {
 }
 
 #[test]
-fn a_commit_is_no_vote_unless_a_record_was_forced_after_the_work() {
+fn a_commit_does_not_count_as_a_vote_unless_a_record_was_forced_after_the_work() {
     let advice = "counts as its own vote only if it has forced a record since it prepared";
     let linear = Source::of("linear.lab");
     let lazy = linear.with("force commit", "append commit");
@@ -113,7 +113,7 @@ fn a_commit_is_no_vote_unless_a_record_was_forced_after_the_work() {
 }
 
 #[test]
-fn a_commit_is_no_vote_after_refused_work_or_for_another_participant() {
+fn a_commit_does_not_count_as_a_vote_after_refused_work_or_for_another_participant() {
     let (yes, both) =
         ("on prepare yes in WORKING when", "on prepare yes, prepare no in WORKING when");
     Source::of("linear.lab").with(yes, both).check("--participants 2").finds("AC3");
@@ -122,7 +122,7 @@ fn a_commit_is_no_vote_after_refused_work_or_for_another_participant() {
 }
 
 #[test]
-fn a_participant_that_only_read_votes_by_committing_without_a_record() {
+fn a_read_only_participants_commit_counts_as_its_vote_without_a_log_record() {
     let reads = "on prepare read in WORKING when me == last(participants) {
         goto COMMITTED; send COMMIT to before(me, participants)
     }
@@ -149,7 +149,7 @@ fn a_last_resource_whose_commit_a_crash_can_lose_is_a_caveat() {
 const READS: &str = "goto DONE; send READ to coordinator";
 
 #[test]
-fn a_reader_may_decide_in_the_handler_that_sends_read() {
+fn a_read_only_participant_may_decide_in_the_handler_that_sends_its_read_vote() {
     for body in [
         "send READ to coordinator; goto UNKNOWN",
         "send READ to coordinator; goto COMMITTED",
@@ -164,7 +164,7 @@ fn a_reader_may_decide_in_the_handler_that_sends_read() {
 }
 
 #[test]
-fn a_reader_in_python_may_decide_in_the_handler_that_sends_read() {
+fn a_read_only_participant_in_python_may_decide_in_the_handler_that_sends_its_read_vote() {
     let reads = "        if outcome == \"read\":
             self.state = \"COMMITTED\"
             self.send(self.coordinator, \"READ\", n=1)
@@ -177,7 +177,7 @@ fn a_reader_in_python_may_decide_in_the_handler_that_sends_read() {
 }
 
 #[test]
-fn the_decision_of_a_reader_that_sends_no_read_counts() {
+fn a_read_only_participant_that_decides_without_voting_read_can_violate_agreement() {
     let votes_yes = "goto ABORTED; send YES to coordinator }
         on COMMIT in ABORTED { goto COMMITTED; send ACK to coordinator";
     Source::template("2pc-pa").with(READS, votes_yes).check("--participants 2").finds("AC1");
@@ -188,7 +188,7 @@ fn the_decision_of_a_reader_that_sends_no_read_counts() {
 }
 
 #[test]
-fn a_decision_counts_after_a_crash_has_cancelled_the_read_vote() {
+fn a_read_only_participant_that_logs_commit_and_crashes_before_voting_violates_agreement() {
     let logs = "force committed; goto COMMITTED; send READ to coordinator";
     let reader = Source::of("presumed-abort.lab");
     let reader = reader.with("send READ to coordinator; goto COMMITTED", logs);
@@ -197,7 +197,7 @@ fn a_decision_counts_after_a_crash_has_cancelled_the_read_vote() {
 }
 
 #[test]
-fn an_orchestrator_that_records_the_effect_of_a_step_is_a_caveat() {
+fn an_orchestrator_that_logs_a_step_in_place_of_its_service_gets_a_caveat() {
     for (file, flags) in [
         ("saga-log.lab", "--participants 2 --crashes 1 --recoveries 1 --losses 1"),
         ("saga-log.lab", "--participants 2 --unbounded --work-failures 0"),
@@ -213,7 +213,7 @@ fn an_orchestrator_that_records_the_effect_of_a_step_is_a_caveat() {
 }
 
 #[test]
-fn the_advised_change_of_a_saga_log_exposes_its_bug() {
+fn moving_step_records_to_the_services_as_the_caveat_advises_exposes_the_sagas_bug() {
     Source::of("saga-log.lab")
         .with(": applies", ": progress\ndid(n: number): applies")
         .with(": compensates", ": progress\nundid(n: number): compensates")
@@ -224,7 +224,7 @@ fn the_advised_change_of_a_saga_log_exposes_its_bug() {
 }
 
 #[test]
-fn an_orchestrator_that_records_a_reservation_is_a_caveat() {
+fn an_orchestrator_that_logs_a_reservation_in_place_of_its_service_gets_a_caveat() {
     let start = "on start in FORWARD { force started;";
     Source::of("saga-log.lab")
         .with(
@@ -241,7 +241,7 @@ fn an_orchestrator_that_records_a_reservation_is_a_caveat() {
 }
 
 #[test]
-fn a_task_is_not_solved_if_its_orchestrator_records_the_effects() {
+fn grading_is_inconclusive_if_the_orchestrator_logs_steps_in_place_of_the_services() {
     let python = Source::of("saga-log.py");
     let project = Project::new("textbook-task", Language::Python, &python.text);
     let file = project.main.with_file_name("task.toml");
@@ -264,7 +264,7 @@ fn warnings(report: &Value) -> Vec<&Value> {
 }
 
 #[test]
-fn a_script_that_cannot_see_half_of_a_transaction_gets_a_warning() {
+fn a_script_whose_reads_could_not_detect_a_partial_commit_gets_a_warning() {
     let store = Source::of("locking-store.py");
     let unlogged = store.with("            self.force(\"prepare\", txn=src, locks=mine)\n", "");
     let report = unlogged.passes(&format!("{CRASH} --script '{TRANSFER}'"));
@@ -285,7 +285,7 @@ fn a_script_that_cannot_see_half_of_a_transaction_gets_a_warning() {
 }
 
 #[test]
-fn neither_the_default_script_nor_a_built_in_store_gets_that_warning() {
+fn neither_the_default_script_nor_a_built_in_store_gets_the_unread_writes_warning() {
     assert!(warnings(&Source::of("locking-store.py").passes("--participants 2")).is_empty());
     let built_in = say(&["check", "kv", "--json", "--script", TRANSFER]).exits(0).json();
     assert!(warnings(&built_in).is_empty());
@@ -305,7 +305,7 @@ fn a_transaction_that_can_never_commit_is_a_caveat() {
 const FIRST_STATE: &str = "restarted with an empty log, and stays in its first state";
 
 #[test]
-fn a_process_that_restarts_undecided_is_told_to_change_its_first_state() {
+fn a_process_left_undecided_by_a_restart_gets_advice_to_change_its_initial_state() {
     let cooperative = Source::of("cooperative.lab");
     cooperative.fails_with(CRASH, &format!("C {FIRST_STATE}, INIT. Give each role"));
     let locks = cooperative.check(CRASH).property("RELEASE").to_string();
@@ -327,7 +327,7 @@ fn a_process_that_restarts_undecided_is_told_to_change_its_first_state() {
 }
 
 #[test]
-fn a_lost_yes_is_not_blamed_on_the_first_state() {
+fn a_yes_vote_forgotten_in_a_crash_gets_no_advice_about_the_initial_state() {
     let forgets = Source::template("2pc")
         .with("UNKNOWN: decided abort", "UNKNOWN: undecided")
         .with("force prepare", "append prepare");
@@ -338,7 +338,7 @@ fn a_lost_yes_is_not_blamed_on_the_first_state() {
 }
 
 #[test]
-fn a_vote_in_a_field_is_told_to_declare_its_messages() {
+fn a_program_that_sends_its_vote_in_a_field_is_told_to_declare_vote_messages() {
     let advice = "No message is declared `vote yes`";
     let field = Source::of("vote-field.py");
     field.fails_with("--participants 2", advice);
@@ -357,7 +357,7 @@ fn a_vote_in_a_field_is_told_to_declare_its_messages() {
 }
 
 #[test]
-fn a_tombstone_that_compensates_is_told_to_settle() {
+fn a_tombstone_record_declared_as_compensates_gets_advice_to_declare_it_as_settles() {
     let saga = Source::of("tombstone-saga.py");
     saga.fails_with(CRASH, "a record that `settles`");
     saga.with("                self.save(\"cancelled\"", "                self.save(\"skipped\"")
@@ -380,7 +380,7 @@ fn an_explanation_names_no_state_that_the_program_lacks() {
 }
 
 #[test]
-fn a_split_after_forgetting_too_early_tells_and_marks_the_forgetting() {
+fn a_disagreement_from_forgetting_a_transaction_early_is_explained_at_the_forgetting_line() {
     let retries = "{ repeat COMMIT to silent; arm acknowledgements again }";
     for body in ["{ append end; goto END }", "{ goto END }"] {
         let source = Source::template("2pc-pa").with(retries, &format!("{body} // gives up"));
@@ -413,7 +413,7 @@ fn a_store_that_loses_a_committed_write_gets_a_warning() {
 }
 
 #[test]
-fn a_reservation_that_a_crash_has_lost_cannot_be_confirmed() {
+fn confirming_a_reservation_that_a_crash_has_lost_is_a_violation() {
     let lazy = Source::of("tcc.lab").with("force held", "append held");
     let confirms = lazy.with("on CONFIRM(n) in HELD", "on CONFIRM(n) in IDLE, HELD");
     confirms.fails_with(CRASH, "after its service had lost its reservation");
@@ -422,7 +422,7 @@ fn a_reservation_that_a_crash_has_lost_cannot_be_confirmed() {
 }
 
 #[test]
-fn a_tree_is_told_that_forgetting_concerns_every_process() {
+fn tree_2pc_gets_advice_on_its_presumption_if_a_process_never_contacts_the_coordinator() {
     let tree = Source::of("tree.lab");
     tree.fails_with(CRASH, "p2 never exchanged a message with C. If a process never asks C");
     Source { text: tree.text.replace(", presumes abort", ""), ..tree }.passes(CRASH);

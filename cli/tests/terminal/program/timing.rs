@@ -6,7 +6,7 @@ use crate::strict::{BROKEN, CAVEAT, INCONCLUSIVE, SOUND, assert_verdicts};
 const GUARD: &str = "        if self.state != \"PREPARING\":\n            return\n";
 
 #[test]
-fn a_vote_after_a_timeout_passes_with_a_note_that_replays_without_the_program() {
+fn a_bug_that_needs_an_early_timeout_is_a_caveat_whose_run_replays_without_the_program() {
     let edits = [
         (GUARD, ""),
         ("            self.disarm(\"request\")\n            self.state = \"PREPARING\"\n", ""),
@@ -21,7 +21,7 @@ fn a_vote_after_a_timeout_passes_with_a_note_that_replays_without_the_program() 
 }
 
 #[test]
-fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
+fn a_program_passes_with_caveats_exactly_if_strict_mode_rejects_the_pass() {
     let project =
         Project::example("aborts-after-timeout", &[("self.inquire(again)", "self.abort()")]);
     for (arguments, expected) in [
@@ -37,7 +37,7 @@ fn a_pass_has_caveats_exactly_if_strict_rejects_it() {
 }
 
 #[test]
-fn a_counter_that_only_early_timeouts_increase_does_not_spoil_the_verdict() {
+fn a_counter_that_only_early_timeouts_increase_does_not_prevent_a_pass() {
     let counting = "self.inquiries = getattr(self, \"inquiries\", 0) + 1; self.inquire(again)";
     let project = Project::example("counts-timeouts", &[("self.inquire(again)", counting)]);
     let report = project.run("check --participants 2 --json").exits(0).json();
@@ -45,7 +45,7 @@ fn a_counter_that_only_early_timeouts_increase_does_not_spoil_the_verdict() {
 }
 
 #[test]
-fn an_exit_after_an_early_timeout_does_not_spoil_the_verdict() {
+fn a_program_that_exits_only_after_an_early_timeout_passes_with_the_default_timing() {
     let edits = [("self.inquire(again)", "__import__(\"os\")._exit(1)")];
     let project = Project::example("exits-after-timeout", &edits);
     project.run("check --participants 2").exits(0);
@@ -53,7 +53,7 @@ fn an_exit_after_an_early_timeout_does_not_spoil_the_verdict() {
 }
 
 #[test]
-fn a_random_number_after_an_early_timeout_does_not_spoil_the_verdict() {
+fn a_program_that_is_random_only_after_an_early_timeout_passes_with_the_default_timing() {
     let edits = [("self.inquire(again)", "self.jitter = __import__(\"random\").randrange(10**9)")];
     let project = Project::example("jitter-after-timeout", &edits);
     project.run("check --participants 2").exits(0);

@@ -1,4 +1,5 @@
-//! The row *Whole runs* reports only whole runs, and safe code is not called unsafe.
+//! The checklist row *Whole runs* shows only the result of the searches, not of the rules, and safe code does not
+//! fail it.
 
 use super::rules::solution;
 
@@ -14,7 +15,7 @@ fn mark(out: &str) -> &str {
 }
 
 #[test]
-fn the_row_passes_if_only_a_rule_is_broken() {
+fn the_whole_runs_row_of_a_grade_passes_if_a_solution_breaks_a_rule_but_no_property() {
     let late = ("\"NO\" and self.state == \"WAIT\"", "\"NO\" and self.state != \"ABORT\"");
     let out = solution("runs-pass", 1, &[late]).run("check --task 1").exits(1).out;
     assert_eq!(mark(&out), "passed", "{out}");
@@ -29,13 +30,13 @@ fn assert_only_warns(task: u8) {
 }
 
 #[test]
-fn undoing_the_refused_step_first_only_warns() {
+fn an_orchestrator_that_also_compensates_the_refused_step_gets_only_a_warning() {
     assert_only_warns(4);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn undoing_the_refused_step_first_only_warns_despite_faults() {
+fn compensating_the_refused_step_is_also_only_a_warning_in_the_tasks_with_faults() {
     for task in [11, 13, 15] {
         assert_only_warns(task);
     }
@@ -54,7 +55,7 @@ fn a_coordinator_of_3pc_that_presumes_abort_fails() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_queue_without_a_limit_is_inconclusive() {
+fn a_solution_with_an_unbounded_queue_is_graded_inconclusive() {
     let done = "self.save_and_reply(\"did\", \"DONE\", step)";
     let replays = format!(
         "{done}

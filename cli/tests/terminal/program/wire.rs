@@ -37,14 +37,14 @@ fn byte_order_marks_and_crlf_are_accepted() {
 }
 
 #[test]
-fn a_constant_table_and_a_null_error_are_accepted() {
+fn a_reply_with_a_large_constant_list_in_its_state_and_a_null_error_is_accepted() {
     alone("constant", "{\"state\": now}", "{\"table\": list(range(90))}, \"error\": None")
         .run(CHECK)
         .exits(0);
 }
 
 #[test]
-fn a_counter_in_a_message_is_inconclusive() {
+fn an_unbounded_counter_in_a_message_makes_the_check_inconclusive() {
     let echo = "if \"src\" in event or \"outcome\" in event:";
     let count = "\"VOTE\", \"hops\": event.get(\"body\", {}).get(\"hops\", 0) + 1}}]";
     let source =
@@ -54,7 +54,7 @@ fn a_counter_in_a_message_is_inconclusive() {
 }
 
 #[test]
-fn a_flood_of_messages_is_cut_off() {
+fn a_run_in_which_messages_multiply_without_end_stops_at_a_limit() {
     let echo = "if \"src\" in event or \"outcome\" in event:";
     let source = edited(
         ALONE,
@@ -66,7 +66,7 @@ fn a_flood_of_messages_is_cut_off() {
 }
 
 #[test]
-fn a_broken_wire_gives_no_verdict() {
+fn a_malformed_greeting_or_output_line_is_an_error_without_a_verdict() {
     for (old, new, words) in [
         (
             "event = request",
@@ -93,7 +93,7 @@ fn a_broken_wire_gives_no_verdict() {
 }
 
 #[test]
-fn an_invalid_reply_violates_runs() {
+fn an_invalid_reply_is_a_violation_of_the_property_that_the_program_runs_without_errors() {
     let start = "{\"perform\": \"prepare\"}";
     for (old, new, words) in [
         ("\"awaits\": {}, ", "", "`awaits` must be an object"),

@@ -52,7 +52,7 @@ fn encodings_and_line_endings_do_not_change_the_result() {
 }
 
 #[test]
-fn names_cannot_control_the_terminal() {
+fn control_characters_in_saga_names_do_not_reach_the_terminal() {
     for escape in [r"\e[2J", r"\nforged line", r"\rforged line", r"\u009b2J", r"\u202e"] {
         let hostile = format!("\"{escape}X\"");
         let sources = [

@@ -10,7 +10,7 @@ fn careless(steps: usize) -> String {
 }
 
 #[test]
-fn one_defect_fits_a_terminal_with_its_cause_before_its_fix() {
+fn the_report_of_one_defect_fits_in_32_lines_and_has_the_cause_before_the_fix() {
     for template in ["step-functions", "seata"] {
         let source = say(&["saga", "new", template]).out;
         let out = saga("check", "--base-url http://127.0.0.1:8080/", &source).exits(1).out;
@@ -50,13 +50,13 @@ fn each_cause_is_stated_once_and_each_finding_keeps_its_number_and_line() {
 }
 
 #[test]
-fn defects_that_need_different_advice_are_stated_apart() {
+fn defects_that_need_different_advice_are_reported_separately() {
     let out = saga("check", "", include_str!("../sources/two-lost-inputs.asl.yaml")).exits(1).out;
     assert_has(&out, &["Make `RefundCard` keep its input", "A catcher of `BookHotel`"]);
 }
 
 #[test]
-fn a_pass_shows_everything_that_it_rests_on() {
+fn a_passing_saga_check_prints_its_bounds_caveats_and_assumptions() {
     let out = saga("check", "", &fixed()).exits(0).out;
     let report = saga("check", "--json", &fixed()).json();
     for bound in report["machines"][0]["bounds"].as_array().unwrap() {
@@ -66,7 +66,7 @@ fn a_pass_shows_everything_that_it_rests_on() {
 }
 
 #[test]
-fn a_misspelt_assumption_is_shown_beside_a_defect() {
+fn a_misspelt_task_in_the_assumptions_gets_a_suggestion_even_if_the_saga_has_a_defect() {
     let saved = "version: 1\nmachines:\n  StateMachine:\n    RefundCart: { role: step }\n";
     let folder = folder("brief", &[("a.yaml", ORDER), ("a.yaml.assumptions.yaml", saved)]);
     assert_has(&saga_in(&folder, "check a.yaml").exits(1).out, &["did you mean `RefundCard`"]);

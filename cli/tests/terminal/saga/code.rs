@@ -90,7 +90,7 @@ fn the_failure_table_is_in_the_text_and_in_json() {
 }
 
 #[test]
-fn a_pass_shows_the_crash_and_what_was_not_checked() {
+fn a_pass_of_saga_code_warns_about_crashes_and_lists_what_was_not_checked() {
     let sound = format!("other output\n{}more output\n", refund_then(failed()));
     let report = check("pass", "--json", &sound).exits(0).json();
     assert_eq!(report["machines"][0]["gaps"], json!([]));
@@ -103,7 +103,7 @@ fn a_pass_shows_the_crash_and_what_was_not_checked() {
 }
 
 #[test]
-fn a_gap_is_inconclusive_in_every_format() {
+fn unsupported_saga_code_is_reported_as_not_checked_in_text_json_and_sarif() {
     let end = json!({ "kind": "unsupported", "line": 6, "message": "It starts a thread" });
     let partial = refund_then(json!({ "end": end }));
     let out = check("gap", "", &partial).exits(3).out;
@@ -115,7 +115,7 @@ fn a_gap_is_inconclusive_in_every_format() {
 }
 
 #[test]
-fn sarif_points_at_the_code() {
+fn sarif_locates_defects_and_errors_at_their_line_of_saga_code() {
     let error = r#"{"saga-code":1,"error":{"file":"shop.py","line":5,"message":"Two roles"}}"#;
     check("sarif", "", error).is_refused("shop.py:5: Two roles.");
     for (recording, status, level, line) in
@@ -132,7 +132,7 @@ fn sarif_points_at_the_code() {
 }
 
 #[test]
-fn the_source_is_optional_and_cannot_control_the_terminal() {
+fn quoted_saga_code_has_its_control_characters_escaped_and_is_omitted_if_missing() {
     let folder = project("source", &recording(&[failed()]));
     let check = || saga_in(&folder, &format!("check {CAT}")).exits(1).out;
     fs::write(folder.join("shop.py"), b"\n\ncharge('\x1b[2J\xff')").unwrap();
@@ -164,7 +164,7 @@ fn without_exec_the_arguments_after_two_dashes_are_files() {
 }
 
 #[test]
-fn flags_that_do_not_fit_are_errors() {
+fn invalid_uses_of_the_exec_flag_are_refused() {
     let folder = project("flags", "");
     for (arguments, words) in [
         ("", "<FILE>"),
@@ -185,7 +185,7 @@ fn flags_that_do_not_fit_are_errors() {
 
 // The template for Temporal needs its SDK, so `tests/sagas/saga_code` checks it.
 #[test]
-fn the_plain_templates_pass_with_the_command_that_is_printed() {
+fn the_python_and_javascript_saga_templates_pass_the_check_that_saga_new_prints() {
     for id in ["python", "javascript"] {
         let folder = folder(&format!("code-new-{id}"), &[]);
         let out = saga_in(&folder, &format!("new {id} --output 'my shop'")).exits(0).out;
@@ -216,7 +216,7 @@ fn a_template_for_code_needs_a_folder_and_overwrites_nothing() {
 }
 
 #[test]
-fn a_pass_links_to_the_ways_in_which_code_can_pass_by_mistake() {
+fn a_pass_of_saga_code_links_to_the_manual_section_on_false_passes() {
     let sound = refund_then(failed());
     let out = check("mistakes", "", &sound).exits(0).out;
     assert_has(&out, &["docs/saga-code.md#passing-by-mistake"]);
@@ -227,7 +227,7 @@ fn a_pass_links_to_the_ways_in_which_code_can_pass_by_mistake() {
 }
 
 #[test]
-fn pasted_code_is_experimental_and_names_its_replaced_functions() {
+fn the_report_of_pasted_code_is_labelled_experimental_and_names_the_stubbed_functions() {
     for (recording, status) in [(refund_then(failed()), 0), (recording(&[failed()]), 1)] {
         let pasted = recording.replacen(',', r#","pasted":true,"replaced":["refund"],"#, 1);
         for flags in ["", "--verbose"] {
@@ -240,7 +240,7 @@ fn pasted_code_is_experimental_and_names_its_replaced_functions() {
 }
 
 #[test]
-fn a_renamed_error_from_an_older_kit_is_a_caution() {
+fn an_older_kit_gets_a_caveat_for_an_error_whose_name_differs_from_its_class() {
     let kit = folder("code-released-kit", &[]);
     crate::kit_files::assemble("d49b9469", "kits/saga-javascript", &kit);
 

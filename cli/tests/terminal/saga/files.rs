@@ -20,7 +20,7 @@ fn statuses(report: &Value) -> Value {
 }
 
 #[test]
-fn a_folder_is_checked_in_order_and_a_bad_file_hides_no_other() {
+fn a_folder_is_checked_in_path_order_and_an_invalid_file_does_not_stop_the_check() {
     let (fixed, broken) = (fixed(), broken());
     let sagas = [
         ("d.yaml", &*fixed),
@@ -108,7 +108,7 @@ fn each_file_has_its_own_assumptions() {
 }
 
 #[test]
-fn a_template_may_refer_to_a_definition_that_is_checked() {
+fn a_sam_template_may_refer_to_a_local_definition_file_but_not_to_a_remote_file() {
     let template = |uri: &str| {
         format!(
             "Resources: {{ M: {{ Type: 'AWS::Serverless::StateMachine', Properties: {{ DefinitionUri: '{uri}' }} }} }}"
@@ -134,7 +134,7 @@ fn a_file_may_be_named_like_a_flag() {
 
 #[cfg(unix)]
 #[test]
-fn links_to_files_are_followed_but_links_to_folders_are_not() {
+fn symlinks_to_files_are_followed_but_symlinks_to_folders_are_not() {
     use std::os::unix::fs::symlink;
 
     let folder = folder("links", &[("order.txt", ORDER)]);
@@ -148,14 +148,14 @@ fn links_to_files_are_followed_but_links_to_folders_are_not() {
 }
 
 #[test]
-fn the_number_of_definitions_is_limited() {
+fn a_folder_with_more_than_1000_definitions_is_refused() {
     let names: Vec<String> = (0..=1_000).map(|it| format!("{it}.asl")).collect();
     let files: Vec<(&str, &str)> = names.iter().map(|it| (&**it, "")).collect();
     saga_in(&folder("limit", &files), "check .").is_refused_with(&["more than 1000 files"]);
 }
 
 #[test]
-fn only_sagas_keeps_a_seata_saga_without_a_compensation() {
+fn the_only_sagas_flag_still_checks_a_seata_saga_without_a_compensation() {
     let source = r#"{ "Name": "Order", "StartState": "A", "States": {
         "A": { "Type": "ServiceTask", "ServiceName": "a", "ServiceMethod": "a", "IsForUpdate": true, "Next": "B" },
         "B": { "Type": "ServiceTask", "ServiceName": "b", "ServiceMethod": "b", "IsForUpdate": true } } }"#;

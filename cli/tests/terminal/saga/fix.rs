@@ -12,7 +12,7 @@ fn written(test: &str, source: &str) -> String {
 }
 
 #[test]
-fn only_write_changes_the_file_and_the_status() {
+fn saga_fix_prints_a_diff_and_changes_the_file_only_with_the_write_flag() {
     let source = format!("# A comment.\n{ORDER}");
     let folder = folder("fix", &[("a.yaml", &source)]);
     let read = || fs::read_to_string(folder.join("a.yaml")).unwrap();
@@ -30,7 +30,7 @@ fn only_write_changes_the_file_and_the_status() {
 }
 
 #[test]
-fn git_applies_the_diff() {
+fn git_can_apply_the_diff_that_saga_fix_prints() {
     let windows = format!("\u{feff}{}", ORDER.replace('\n', "\r\n"));
     for (name, source) in [("a.yaml", ORDER.trim_end()), ("my sagas/é.yaml", &windows)] {
         let folder = folder("patch", &[(name, source)]);
@@ -48,7 +48,7 @@ fn git_applies_the_diff() {
 }
 
 #[test]
-fn a_file_keeps_its_encoding() {
+fn saga_fix_keeps_the_encoding_of_a_file() {
     let (expected, folder) = (written("encoding-written", ORDER), folder("encoding", &[]));
     let encodings: [fn(&str) -> Vec<u8>; 3] = [
         |text| text.into(),
@@ -64,7 +64,7 @@ fn a_file_keeps_its_encoding() {
 
 #[cfg(unix)]
 #[test]
-fn a_link_and_the_permissions_are_kept() {
+fn saga_fix_keeps_symlinks_and_file_permissions() {
     use std::os::unix::fs::{PermissionsExt, symlink};
 
     let folder = folder("fix-link", &[("real/a.yaml", ORDER)]);
@@ -82,7 +82,7 @@ fn a_link_and_the_permissions_are_kept() {
 }
 
 #[test]
-fn what_cannot_be_fixed_does_not_pass() {
+fn saga_fix_exits_with_the_status_of_saga_check_if_it_cannot_fix_the_file() {
     let repeated = "version: 1\ndefaults: { timeout: 5s, retries: 2 }\n\
         steps: { Hold: { idempotent: false, compensation: Release } }";
     let folder = folder("unfixed", &[("a.yaml", repeated), ("b.yaml", REPORT)]);
@@ -96,7 +96,7 @@ fn what_cannot_be_fixed_does_not_pass() {
 }
 
 #[test]
-fn only_the_selected_machine_is_fixed() {
+fn saga_fix_changes_only_the_selected_state_machine() {
     let folder = folder("fix-machine", &[("a.yaml", &template(&[ORDER, ORDER]))]);
     assert_has(
         &saga_in(&folder, "check a.yaml --machine M1").out,
@@ -108,7 +108,7 @@ fn only_the_selected_machine_is_fixed() {
 }
 
 #[test]
-fn suggested_commands_see_the_findings_of_an_express_deployment() {
+fn suggested_commands_include_the_template_so_they_reproduce_express_workflow_findings() {
     let definition = "StartAt: BookSeat\nStates:\n  \
         BookSeat: { Type: Task, Resource: a, Next: ChargeCard }\n  \
         ChargeCard: { Type: Task, Resource: b, End: true, Catch: [{ ErrorEquals: [States.ALL], ResultPath: $.e, Next: RefundCard }] }\n  \

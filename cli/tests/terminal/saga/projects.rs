@@ -13,7 +13,7 @@ States:
 ";
 
 #[test]
-fn only_sagas_skips_and_lists_workflows_without_a_compensation() {
+fn the_only_sagas_flag_skips_and_lists_workflows_without_a_compensation() {
     let mixed = template(&[&fixed(), WRITES]);
     let folder = folder("only", &[("mixed.yaml", &mixed), ("report.yaml", REPORT)]);
     saga_in(&folder, "check .").exits(1);
@@ -28,7 +28,7 @@ fn only_sagas_skips_and_lists_workflows_without_a_compensation() {
 }
 
 #[test]
-fn only_sagas_keeps_what_is_named_declared_or_invalid_and_needs_a_saga() {
+fn the_only_sagas_flag_keeps_named_declared_or_invalid_files_and_needs_at_least_one_saga() {
     let files = [
         ("plain/a.yaml", WRITES),
         ("saved/a.yaml", WRITES),
@@ -71,14 +71,14 @@ fn a_slow_file_is_checked_after_the_others_are_reported() {
 }
 
 #[test]
-fn links_can_be_left_out_of_the_text() {
+fn the_links_never_flag_omits_links_from_the_text_of_saga_check() {
     assert_has(&saga("check", "", ORDER).out, &["#/play/"]);
     let out = saga("check", "--links never", ORDER).exits(1).out;
     assert!(!out.contains("#/play/") && out.contains("use --links"), "{out}");
 }
 
 #[test]
-fn one_write_in_each_run_is_not_a_saga_unless_it_can_repeat() {
+fn a_workflow_with_one_write_per_run_is_not_a_saga_unless_the_write_can_repeat() {
     let verdict = |state: &str| {
         let router = format!(
             "StartAt: Route\nStates:\n  \
@@ -131,7 +131,7 @@ fn an_express_definition_is_checked_with_the_time_limits_of_its_template() {
 }
 
 #[test]
-fn a_printed_entry_accepts_its_defect_and_warns_once_that_is_fixed() {
+fn the_printed_acceptance_entry_suppresses_its_defect_and_warns_once_the_defect_is_fixed() {
     let out = saga("check", "--verbose", ORDER).out;
     let entry = out.lines().skip_while(|it| !it.starts_with("To accept")).skip(1).take(4);
     let blank = entry.collect::<Vec<_>>().join("\n");
@@ -155,7 +155,7 @@ fn a_printed_entry_accepts_its_defect_and_warns_once_that_is_fixed() {
 }
 
 #[test]
-fn only_sagas_keeps_a_workflow_in_which_a_task_may_undo_another() {
+fn the_only_sagas_flag_keeps_a_workflow_in_which_a_task_may_be_a_compensation() {
     let caught = "End: true, Catch: [{ ErrorEquals: [States.ALL], Next: LAST }] }";
     let chosen = "Next: Route }\n  Done: { Type: Succeed }\n  \
         Route: { Type: Choice, Default: LAST, Choices: [{ Variable: $.a, IsNull: true, Next: Done }] }";
@@ -182,7 +182,7 @@ fn only_sagas_keeps_a_workflow_in_which_a_task_may_undo_another() {
 }
 
 #[test]
-fn only_sagas_asks_whether_a_workflow_with_an_uncertain_rollback_is_a_saga() {
+fn the_only_sagas_flag_asks_whether_a_workflow_with_an_unclear_rollback_is_a_saga() {
     let cleanup = "StartAt: CreateSnapshot\nStates:\n  \
         CreateSnapshot: { Type: Task, Resource: a, Next: CreateReplica }\n  \
         CreateReplica: { Type: Task, Resource: b, Next: DeleteSnapshot }\n  \

@@ -1,4 +1,5 @@
-//! Open questions, and the flags about outages.
+//! The questions that `saga check` asks when a task's role is unclear, and the flags that decide whether an
+//! outage is a defect.
 
 use std::fs;
 
@@ -22,7 +23,7 @@ States:
 ";
 
 #[test]
-fn a_question_is_inconclusive_but_is_not_blamed_on_memory() {
+fn an_unanswered_question_makes_saga_check_inconclusive_without_a_memory_warning() {
     let heard = saga("check", "", UNCLEAR).exits(3);
     assert_has(heard.out.lines().next().unwrap(), &["The verdict depends on"]);
     assert_has(&heard.out, &[": question 1: Does ", "--save-assumptions"]);
@@ -33,7 +34,7 @@ fn a_question_is_inconclusive_but_is_not_blamed_on_memory() {
 }
 
 #[test]
-fn a_saved_question_stays_open_until_it_is_answered() {
+fn a_question_saved_in_the_assumptions_file_stays_open_until_it_is_answered() {
     let folder = folder("questions", &[("a.yaml", UNCLEAR)]);
     let beside = folder.join("a.yaml.assumptions.yaml");
     let first = saga_in(&folder, "check a.yaml --save-assumptions --json").exits(3).json();
@@ -45,7 +46,7 @@ fn a_saved_question_stays_open_until_it_is_answered() {
 }
 
 #[test]
-fn the_printed_answers_can_be_pasted() {
+fn the_answers_block_that_saga_check_prints_works_in_an_assumptions_file() {
     let text = saga("check", "", UNCLEAR).out;
     let lines = text.lines().skip_while(|it| *it != "  answers:").take_while(|it| !it.is_empty());
     let answers =
@@ -56,7 +57,7 @@ fn the_printed_answers_can_be_pasted() {
 }
 
 #[test]
-fn the_flags_decide_whether_an_outage_counts() {
+fn an_outage_of_a_compensation_fails_a_strict_check_unless_no_outage_is_given() {
     let source = fixed();
     assert_has(
         saga("check", "", &source).exits(0).out.lines().next().unwrap(),
@@ -70,7 +71,7 @@ fn the_flags_decide_whether_an_outage_counts() {
 }
 
 #[test]
-fn the_flags_number_the_findings_alike_in_a_check_and_a_run() {
+fn saga_check_and_saga_run_number_findings_alike_with_strict_or_no_outage() {
     for flags in ["--strict", "--no-outage"] {
         let findings = findings(&saga("check", &format!("{flags} --json"), &fixed()).json());
         assert!(findings.len() > 1);

@@ -16,7 +16,7 @@ fn a_run_without_failures_completes() {
 }
 
 #[test]
-fn failures_are_retried_caught_or_left_uncaught() {
+fn saga_run_applies_the_retry_and_catch_rules_to_injected_failures() {
     let completed = json!(["ChargeCard", "ShipOrder"]);
     let undone = json!(["ChargeCard", "ShipOrder", "CancelShipOrder", "RefundCard", "Failed"]);
     let stuck = json!(["ChargeCard", "ShipOrder", "CancelShipOrder", "RefundCard"]);
@@ -39,14 +39,14 @@ fn failures_are_retried_caught_or_left_uncaught() {
 }
 
 #[test]
-fn a_choice_takes_the_named_branch() {
+fn the_choose_flag_selects_the_branch_of_a_choice_state() {
     let run = saga("run", "--choose IsFraud=Failed --json", &with_choice()).exits(1).json();
     assert_eq!(run["visited"], json!(["ChargeCard", "IsFraud", "Failed"]));
     saga("run", "", &with_choice()).exits(0);
 }
 
 #[test]
-fn an_interruption_happens_during_the_named_task() {
+fn a_deadline_or_a_cancellation_can_be_injected_during_a_named_task() {
     let source = format!("TimeoutSeconds: 5\n{}", fixed());
     let run = saga("run", "--deadline-during ShipOrder --json", &source).exits(1).json();
     assert_eq!(run["failures"], json!(["the deadline passes"]));
@@ -57,7 +57,7 @@ fn an_interruption_happens_during_the_named_task() {
 }
 
 #[test]
-fn findings_have_the_numbers_that_the_check_prints() {
+fn the_finding_flag_replays_the_finding_with_that_number_in_saga_check() {
     let findings = findings(&saga("check", "--json", ORDER).json());
     for (number, finding) in (1..).zip(&findings) {
         let run = saga("run", &format!("--finding {number} --json"), ORDER).json();
@@ -70,7 +70,7 @@ fn findings_have_the_numbers_that_the_check_prints() {
 }
 
 #[test]
-fn a_saved_run_works_with_the_other_commands() {
+fn a_run_saved_by_saga_run_works_with_run_export_and_compare() {
     let file = path("output", "run.json");
     let args = ["saga", "run", "-", "--finding", "1", "--output", &file];
     say_with(&args, ORDER).exits(1);
@@ -82,14 +82,14 @@ fn a_saved_run_works_with_the_other_commands() {
 }
 
 #[test]
-fn a_name_may_contain_the_separators() {
+fn the_fail_flag_accepts_a_task_name_with_colons_and_equals_signs() {
     let source = ORDER.replace("ShipOrder", "ChargeCard:late=2");
     let run = saga("run", "--fail ChargeCard:late=2:timed-out --json", &source).exits(1).json();
     assert_has(run["failures"][0].as_str().unwrap(), &["ChargeCard:late=2 times out"]);
 }
 
 #[test]
-fn a_flag_without_an_effect_is_an_error() {
+fn saga_run_refuses_a_flag_that_is_invalid_or_has_no_effect() {
     for (flags, words) in [
         ("--fail Ship:failed", "unknown task `Ship`; expected one of ChargeCard, ShipOrder"),
         ("--fail ShipOrder", "KIND is one of refused, failed"),
@@ -117,7 +117,7 @@ fn an_endless_run_is_an_error() {
 }
 
 #[test]
-fn other_commands_describe_a_workflow_in_its_own_terms() {
+fn general_commands_describe_a_workflow_run_with_its_own_task_and_service_names() {
     let refusal = "AuthorizeCard is refused";
     assert_has(&say(&["run", "workflow-parallel"]).out, &[refusal, "s1 is Inventory"]);
     assert_has(&say(&["shrink", "workflow-parallel"]).out, &[refusal]);
@@ -138,13 +138,13 @@ fn other_commands_describe_a_workflow_in_its_own_terms() {
 }
 
 #[test]
-fn a_timeout_is_not_an_error_reply() {
+fn the_fail_flag_refuses_states_timeout_as_the_name_of_an_error_reply() {
     saga("run", "--fail ShipOrder:failed:States.Timeout", ORDER)
         .is_refused_with(&["cannot fail with"]);
 }
 
 #[test]
-fn sarif_links_only_to_a_site() {
+fn sarif_links_to_a_run_only_if_a_base_url_is_given() {
     assert!(!saga("check", "--sarif", ORDER).out.contains("Watch the run"));
     let linked = saga("check", "--sarif --base-url http://127.0.0.1:8080/", ORDER).out;
     assert_has(&linked, &["[Watch the run](http://127.0.0.1:8080/#/play/", "?autoplay)"]);

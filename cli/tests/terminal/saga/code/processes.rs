@@ -1,4 +1,4 @@
-//! A faulty command gives a clear message, and never a pass, a hang or a leftover process.
+//! A faulty command of `saga check --exec` gives a clear message, and never a pass, a hang or a leftover process.
 
 use std::{
     fs::{self, File},
@@ -54,7 +54,7 @@ fn kill(signal: &str, process: &str) {
 }
 
 #[test]
-fn the_two_commands_run_together_with_the_bounds_and_no_input() {
+fn exec_runs_two_copies_of_the_command_concurrently_with_the_bounds_and_empty_input() {
     let script = "cat; bounds=$COORDINATOR_STEP_FAILURES$COORDINATOR_COMPENSATION_FAILURES; \
         [ $bounds = 23 ] || exit 9; \
         if [ $PYTHONHASHSEED = 1 ]; then cat recording >fifo; cat recording; else cat fifo; fi";
@@ -62,7 +62,7 @@ fn the_two_commands_run_together_with_the_bounds_and_no_input() {
 }
 
 #[test]
-fn a_flag_after_the_command_gives_a_warning() {
+fn a_checker_flag_placed_after_the_exec_command_gives_a_warning() {
     let folder = project("late-flag", &refund_then(failed()));
     let heard =
         saga_in(&folder, "check --exec -- sh -c 'cat recording' --step-failures=2").exits(0);
@@ -70,13 +70,13 @@ fn a_flag_after_the_command_gives_a_warning() {
 }
 
 #[test]
-fn different_recordings_do_not_pass() {
+fn saga_check_is_inconclusive_if_two_executions_print_different_recordings() {
     let script = r#"sed "s/\"line\":3/\"line\":$PYTHONHASHSEED/" recording"#;
     assert_has(&check("different", "", script).exits(3).out, &["not checked"]);
 }
 
 #[test]
-fn a_failure_shows_the_end_of_standard_error() {
+fn a_failed_exec_command_is_reported_with_the_end_of_its_standard_error() {
     let script = r"cat recording; seq 100000 >&2; printf 'Key\033Error' >&2; exit 7";
     let heard = check("failure", "", script).exits(2);
     assert_has(&heard.err, &["\n100000\nKey\\u{1b}Error\ncoordinator: `sh -c", "with status 7"]);
@@ -84,7 +84,7 @@ fn a_failure_shows_the_end_of_standard_error() {
 }
 
 #[test]
-fn a_command_without_a_recording_is_explained() {
+fn an_exec_command_that_yields_no_usable_recording_is_refused_with_the_reason() {
     check("silent", "", "echo hello").is_refused_with(&["printed no recording", "`record()`"]);
     check("killed", "", "cat recording; kill -9 $$").is_refused_with(&["was stopped", "SIGKILL"]);
     check("endless", "", "exec cat /dev/zero 2>&-").is_refused_with(&["more than 64 MiB"]);
@@ -93,18 +93,18 @@ fn a_command_without_a_recording_is_explained() {
 }
 
 #[test]
-fn descendants_are_stopped_when_the_command_ends() {
+fn child_processes_are_killed_when_the_exec_command_ends() {
     finish(with_descendant("ended", "", "cat recording", |_| ())).exits(0);
 }
 
 #[test]
-fn descendants_are_stopped_at_the_time_limit() {
+fn child_processes_are_killed_when_the_exec_command_times_out() {
     finish(with_descendant("limit", "--exec-timeout 3", "cat recording; sleep 3000", |_| ()))
         .is_refused_with(&["did not end within 3 s", "--exec-timeout"]);
 }
 
 #[test]
-fn descendants_are_stopped_by_an_interrupt() {
+fn child_processes_are_killed_when_saga_check_is_interrupted() {
     let interrupt = |check: &Child| kill("INT", &check.id().to_string());
     let mut check = with_descendant("interrupt", "", "sleep 3000", interrupt);
     assert_eq!(check.wait().unwrap().code(), None, "the signal ends the check");
