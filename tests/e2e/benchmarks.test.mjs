@@ -81,6 +81,7 @@ suite('the benchmarks', (test) => {
     const { seen, usable, shift } = await measure.timeLoad(page, url, 'play');
     assertTimes(seen, usable, shift);
     assertTimes((await measure.timeLoad(page, url, 'fault')).crashed);
+    assertTimes((await measure.timeLoad(page, url, 'safety')).answered);
     assertTimes(...(await measure.timeCrashMaps(page, url, 1)));
 
     const scenario = { ...LONG, participants: 1, environment: { ...LONG.environment, 'patience-ticks': 100 } };

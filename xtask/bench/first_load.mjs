@@ -9,11 +9,16 @@ const PHONE = { ...DEVICES.phone, deviceScaleFactor: 2 };
 const SLOWER = 4;
 const ROUNDS = 3;
 const MAP_GOAL_S = 10;
-const FAULT_GOAL_S = 7.5;
 /** What a line carries, how long an answer takes to begin, and until when what is wanted, in seconds. */
 const LINES = [
   { kilobits: 1_600, latency: 150, seen: 1.0, usable: 2.8 },
   { kilobits: 400, latency: 400, seen: 2.0, usable: 7.5 },
+];
+const BROADBAND = { kilobits: 10_000, latency: 150 };
+/** The first presses of a visit, with their goals in seconds at 1.6 and 10 Mbit/s. */
+const PRESSES = [
+  { name: 'fault', moment: 'crashed', what: 'the first fault', goals: [7.5] },
+  { name: 'safety', moment: 'answered', what: 'the first answer of "Is it safe?"', goals: [] },
 ];
 
 export async function* measureFirstLoad(launch, url) {
@@ -26,7 +31,7 @@ export async function* measureFirstLoad(launch, url) {
     const shifted = Math.max(...loads.map(({ shift }) => shift));
     yield { what: `${what}: layout shift`, goal: 'none', measured: shifted.toFixed(3), ok: shifted === 0 };
   }
-  yield* measureFirstFault(launch, url);
+  yield* measureFirstPresses(launch, url);
 }
 
 /** Measures the time until the home page has its crash map, if that is opened at once, on the faster line. */
@@ -37,12 +42,20 @@ export async function* measureFirstMap(launch, url) {
   yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: the crash map`, times, MAP_GOAL_S);
 }
 
-/** Measures the time until Checkout has crashed, if its power button is pressed as soon as the run plays. */
-async function* measureFirstFault(launch, url) {
-  const [line] = LINES;
-  const times = [];
-  for (let round = 0; round < ROUNDS; round += 1) times.push((await load(launch, url, line, 'fault')).crashed);
-  yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: the first fault`, times, FAULT_GOAL_S);
+/**
+ * Measures the time from navigation to the result of a control that is pressed as soon as it appears.
+ * @param {() => Promise<import('playwright-core').Browser>} launch
+ * @param {string} url
+ * @returns {AsyncIterable<import('./parts.mjs').Row>}
+ */
+async function* measureFirstPresses(launch, url) {
+  for (const { name, moment, what, goals } of PRESSES) {
+    for (const [index, line] of [LINES[0], BROADBAND].entries()) {
+      const times = [];
+      for (let round = 0; round < ROUNDS; round += 1) times.push((await load(launch, url, line, name))[moment]);
+      yield timed(`${line.kilobits / 1_000} Mbit/s, ${line.latency} ms, processor slowed ${SLOWER} times: ${what}`, times, goals[index]);
+    }
+  }
 }
 
 async function load(launch, url, { kilobits, latency }, name) {
@@ -66,5 +79,6 @@ async function load(launch, url, { kilobits, latency }, name) {
 
 const timed = (what, times, goal) => {
   const measured = median(times) / 1_000;
+  if (goal === undefined) return { what, measured: `${measured.toFixed(2)} s` };
   return { what, goal: `${goal.toFixed(1)} s`, measured: `${measured.toFixed(2)} s`, ok: measured <= goal };
 };

@@ -23,6 +23,7 @@ const DESIGN_VERDICTS = { written: '.design-verdict:has(.design-rules)', final: 
 const LOADS = {
   play: { path: '', moments: { seen: PROCESS, usable: `body > .app ${PROCESS}` } },
   fault: { path: '', moments: { crashed: CRASHED } },
+  safety: { path: '', moments: { answered: '.safety-answer' } },
   map: { path: '', moments: { mapped: CRASH_MAP } },
   task: { path: 'learn/tasks/three-phase-commit.html', moments: { first: '[data-block][data-live] button', last: 'html[data-live]' } },
   control: { path: 'control.html', moments: { seen: 'circle' } },
@@ -79,6 +80,7 @@ export async function timeLoad(page, url, name) {
   await page.addInitScript(`(${definePaintedWhen})(); (${watch})(${JSON.stringify(moments)});`);
   await page.goto(url + path, { waitUntil: 'commit' });
   if (name === 'map') await button(page, 'Crash map').click();
+  if (name === 'safety') await tab(page.locator('body > .app'), 'Is it safe?').click();
   if (name === 'fault') await page.locator('body > .app .power').first().click();
   return patiently(Object.values(moments).join(' or '), page.evaluate(() => globalThis.loaded));
 }
