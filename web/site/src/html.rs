@@ -160,7 +160,7 @@ pub(crate) fn page(
                 let (place, figures) = (*place, &mut *figures);
                 let is_opening = is_lesson && index == 1 && !body.pieces[0].has_heading();
                 let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
-                let is_optional = body.optional.contains_key(line);
+                let optional = body.optional.get(line);
                 let writer = blocks::Writer {
                     page,
                     line: *line,
@@ -169,12 +169,12 @@ pub(crate) fn page(
                     is_in_section: main.contains("<h2"),
                     reasons,
                     is_stated: body.stated.contains(line),
-                    is_optional,
+                    optional,
                     references,
                     figures,
                 };
 
-                let is_numbered = is_lesson && !is_optional;
+                let is_numbered = is_lesson && optional.is_none();
                 exercises += usize::from(is_numbered && blocks::exercise(block).is_some());
                 let html = writer.block(block, is_numbered.then_some(exercises));
                 append_block(&mut main, &html, body, index);

@@ -392,8 +392,8 @@ fn a_disagreement_from_forgetting_a_transaction_early_is_explained_at_the_forget
             assert!(out.contains(&format!("forgot the transaction. (line {line})")), "{out}");
 
             let report = source.check(&flags).json();
-            let link = Link::parse(report["link"].as_str().unwrap()).unwrap();
-            let explanation = Explanation::of(&simulate(&link.scenario));
+            let run = Link::parse(report["link"].as_str().unwrap()).unwrap().scenario;
+            let explanation = Explanation::of(&simulate(&run));
             assert_eq!(explanation.focus().and_then(|cause| cause.line), line.try_into().ok());
         }
     }

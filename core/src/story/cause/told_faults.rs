@@ -43,12 +43,12 @@ impl ToldFaults {
         standstill: Option<&Standstill>,
     ) -> Self {
         let needs_none = needs_none(trace, necessary);
-        let survives = needs_none && verdict.violated().is_none();
-        let mut needed = if survives { Vec::new() } else { necessary.to_vec() };
+        let is_unharmed = needs_none && verdict.violated().is_none();
+        let mut needed = if is_unharmed { Vec::new() } else { necessary.to_vec() };
         let mut survived = Vec::new();
 
         // An anomaly would seem to follow from the faults that are listed.
-        if survives && store.is_none_or(|store| store.harm.is_none()) {
+        if is_unharmed && store.is_none_or(|store| store.harm.is_none()) {
             // A wait for a repair depends on the faults, and so do the retries and restarts of a saga.
             let are_needed = unblocked(trace).is_some() || is_built_in(trace);
             let told = if are_needed { &mut needed } else { &mut survived };
@@ -63,7 +63,7 @@ impl ToldFaults {
                 needed.push(step);
             }
         }
-        if survives {
+        if is_unharmed {
             needed.extend(blocking_crash(trace));
         }
         // A presumed outcome is always told, and only a crash leaves the coordinator without a record.

@@ -17,6 +17,7 @@ use crate::{
     page::{Kind, Page},
     programs,
     references::{References, TO_ROOT},
+    review::Optional,
     rules, statements,
 };
 
@@ -34,8 +35,8 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) reasons: &'a [String],
     /// For a proof, whether its claim is shown instead of a question.
     pub(super) is_stated: bool,
-    /// For an exercise, whether progress leaves it out.
-    pub(super) is_optional: bool,
+    /// For an exercise, the reason why progress leaves it out, if it does.
+    pub(super) optional: Option<&'a Optional>,
     pub(super) references: &'a References<'a>,
     pub(super) figures: &'b mut Figures,
 }
@@ -89,7 +90,7 @@ impl Writer<'_, '_> {
             None => label.into(),
         });
         let role = match (&title, number) {
-            _ if self.is_optional => String::new(),
+            _ if self.optional.is_some() => String::new(),
             (Some(title), Some(_)) => format!(r#" data-exercise="{title}" data-folds"#),
             (Some(title), None) => format!(r#" data-exercise="{title}""#),
             (None, _) if self.is_opening => " data-opening".into(),

@@ -70,13 +70,13 @@ pub(crate) fn definition(measure: Measure, label: &str) -> Html {
     definition_with(measure, label, None)
 }
 
-/// Like [`definition`], with a note on the figures of one view.
-pub(crate) fn definition_with(measure: Measure, label: &str, note: Option<String>) -> Html {
+/// Like [`definition`], with a remark on the figures of one view.
+pub(crate) fn definition_with(measure: Measure, label: &str, remark: Option<String>) -> Html {
     let (term, meaning) = measure.meaning();
     html! {
         <Defined label={label.to_owned()}>
             <p><b>{ term }{ ". " }</b>{ meaning }</p>
-            if let Some(note) = note { <p>{ note }</p> }
+            if let Some(remark) = remark { <p>{ remark }</p> }
             <a href={glossary_url(measure)}>{ "More in the glossary" }</a>
         </Defined>
     }
