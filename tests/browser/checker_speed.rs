@@ -17,7 +17,7 @@ use web_sys::Performance;
 wasm_bindgen_test_configure!(run_in_dedicated_worker);
 
 #[wasm_bindgen_test]
-fn wasm() {
+fn measure_the_speed_and_memory_of_exhaustive_searches_in_the_browser() {
     let clock = Reflect::get(&js_sys::global(), &"performance".into()).expect("a clock");
     let clock: Performance = clock.unchecked_into();
     let memory: Memory = wasm_bindgen::memory().unchecked_into();

@@ -5,7 +5,7 @@ use coordinator_core::{scenario::Link, simulate::simulate};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
-fn every_published_link_plays_in_the_browser_as_it_plays_natively() {
+fn published_protocol_links_play_in_the_browser_as_they_play_natively() {
     let mut played = 0;
     for line in include_str!("../compatibility/links/v1.txt").lines() {
         let (code, digest) = line.split_once(' ').expect("a code and a digest");

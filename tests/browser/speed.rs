@@ -9,7 +9,7 @@ use wasm_bindgen_test::{console_log, wasm_bindgen_test, wasm_bindgen_test_config
 wasm_bindgen_test_configure!(run_in_browser);
 
 #[wasm_bindgen_test]
-fn wasm() {
+fn measure_the_speed_of_the_core_in_the_browser() {
     let clock = web_sys::window().and_then(|window| window.performance()).expect("a clock");
     for line in measure::speeds("wasm", || clock.now()) {
         console_log!("{line}");

@@ -125,7 +125,7 @@ suite('the costs in Compare', (test) => {
     await assertAccessible(page);
   });
 
-  test('the latency chart names the process at which the customer’s wait ends, for each counting convention', async ({ page, open }) => {
+  test('the latency chart names the process at which the customer’s wait ends, and follows a change of the counting convention', async ({ page, open }) => {
     const query = `${COST}&n=2&regions=20,16&add=faster-paxos-commit,saga-choreographed`;
     const chart = page.getByRole('region', { name: 'How long does this customer wait?' });
     const blocks = () => chart.locator('.cost-hops').evaluateAll((bars) => bars.map((bar) => Number(bar.style.getPropertyValue('--hops'))));
@@ -148,7 +148,7 @@ suite('the costs in Compare', (test) => {
     await page.getByText('presumed commit commits with 5 fewer messages than 2PC, and 1 ms later.').waitFor();
   });
 
-  test('the cost view shows each lock duration and the drawback of a short lock, and links to a run with a queue', async ({ page, open }) => {
+  test('the cost view shows the throughput limit of a long lock and the drawback of a short lock, and links to a run with a queue', async ({ page, open }) => {
     await open(`${COST}&n=3`);
     const locks = page.getByRole('region', { name: /^How long is the item locked/ }).getByRole('definition');
     await shows(locks.first(), '164 ms: at most 6.1 orders a second');

@@ -99,7 +99,7 @@ suite('a design', (test) => {
     await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
   }, MOTION);
 
-  test('every page describes the run of a design without protocol terms, and shows markup in its names as plain text', async ({ page, open }) => {
+  test('the Lab, Play, embeds and presentations describe the run of a design without protocol terms, and show markup in its names as plain text', async ({ page, open }) => {
     const markup = '<img src=x onerror=alert(1)>';
     await open('lab.html#/design');
     await setSource(page, BUG.replace(/"(An order was placed but never shipped|place|A|Every order ships)"/g, `"${markup}"`));

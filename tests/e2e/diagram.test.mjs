@@ -93,7 +93,7 @@ suite('the sequence diagram', (test) => {
     }
   });
 
-  test('a diagram in a lesson fills the available width at each screen size, and is never scaled down', async ({ page, open }) => {
+  test('a diagram in a lesson fills the available width on a desktop, a tablet and a phone, and is never scaled down', async ({ page, open }) => {
     await open(LESSON);
     await live(page);
     const picture = page.locator('.picture').first();

@@ -17,7 +17,7 @@ async function isInView(page, element) {
 }
 
 suite('the editor', (test) => {
-  test('only the Lab loads the editor, and a language pack loads only when its language is opened', async ({ page, open }) => {
+  test('the home page does not load the editor, and the Lab loads more editor scripts when Python is opened', async ({ page, open }) => {
     const loaded = [];
     page.on('request', (request) => loaded.push(request.url()));
     const scripts = () => loaded.filter((url) => url.includes('/editor/')).length;
@@ -73,7 +73,7 @@ suite('the editor', (test) => {
     await hasSource(page, 'a\n  b');
   }, STILL);
 
-  test('the editor marks, selects and fixes an error at the right position after multi-byte characters', async ({ page, open }) => {
+  test('the editor marks, selects and fixes exactly the misspelt word, even after multi-byte characters', async ({ page, open }) => {
     await open('lab.html#/lab/');
     const original = `// ü€𝄞\n${await source(page)}`;
     await setSource(page, original.replace('goto WAIT', 'goto WAIX'));

@@ -67,7 +67,7 @@ suite('the fault matrix', (test) => {
     await page.getByText(/^1 of \d+ cells checked in this tab/).first().waitFor();
   });
 
-  test('checking all cells can be stopped and continued', async ({ page, open }) => {
+  test('"Check all" in the fault matrix can be stopped and continued', async ({ page, open }) => {
     await open(TABLE);
     await button(page, 'Check all').click();
     await cells(page, 'safe, blocking: 2pc under crash-stop; checked in this tab').waitFor();

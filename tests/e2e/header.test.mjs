@@ -12,7 +12,7 @@ const NAMES = ['Learn', 'Play', 'Compare', 'Lab'];
 
 suite('the header', (test) => {
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`the header has the same four navigation entries on every page on a ${device}`, async ({ page, open }) => {
+    test(`the header has the same four navigation entries in Learn, Compare and the Lab on a ${device}`, async ({ page, open }) => {
       await open('#/play/2pc-commit');
       for (const name of ['Learn', 'Compare', 'Lab']) {
         await goTo(page, name);
@@ -38,7 +38,7 @@ suite('the header', (test) => {
 });
 
 suite('the footer', (test) => {
-  test('the footer is on every page except presentations and embeds, and all links to the manual resolve', async ({ page, open, url }) => {
+  test('Play, Check, Compare, the Lab and Learn have the footer and their links to the manual resolve, but presentations and embeds have no footer', async ({ page, open, url }) => {
     const footer = page.locator('.site-footer');
     const linked = new Set();
     const screens = ['#/play/2pc-commit', '#/check/2pc', 'compare.html', 'lab.html#/saga/step-functions',

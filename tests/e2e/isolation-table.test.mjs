@@ -36,7 +36,7 @@ suite('isolation levels and their anomalies', (test) => {
     await heading(page, 'Is read skew prevented at the level “snapshot per shard”? No.').waitFor();
   }, STILL);
 
-  test('Check says that read committed is not safe, and offers a search for each anomaly that it allows', async ({ page, open }) => {
+  test('Check names the anomalies that read committed allows, and offers searches for a lost update and for write skew', async ({ page, open }) => {
     await open('#/check/kv-lost-update');
     await page.getByRole('button', { name: /^Is it safe\?/ }).click();
     await heading(page, 'No. Read committed allows lost updates, read skew and write skew.').waitFor();

@@ -62,7 +62,7 @@ async function startOverAt(page, cursor) {
 }
 
 suite('a journey', (test) => {
-  test('Play counts the messages, injects a fault with each fault button, and restores the run from a shared link', async ({ page, open }) => {
+  test('Play counts the messages, injects a drop, a delay, a partition, a crash and a duplicate, and restores the run from a shared link', async ({ page, open }) => {
     await open();
     await countersShow(page, ['0', '0', '0']);
     const faultFree = () => counters(page).locator('li > small').allTextContents();
@@ -165,7 +165,7 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await says('Both rules hold');
   });
 
-  test('Check my saga imports a definition in each format, and applies the fix for a defect', async ({ page, open }) => {
+  test('Check my saga imports Step Functions, YAML and Seata definitions, and applies the fix for a defect', async ({ page, open }) => {
     await open(SAGA);
     await pick(page, file('trip.asl.json', template('step-functions.asl.json')));
     await verdict(page, DEFECTS);

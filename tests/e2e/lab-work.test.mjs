@@ -20,7 +20,7 @@ async function openStage(page, open, number) {
 }
 
 suite('work in the Lab', (test) => {
-  test('each Lab stage restores its solution after the user continues, opens a template or copies a shared program', async ({ page, open }) => {
+  test('a Lab stage restores its solution after the user continues, opens a template or copies a shared program', async ({ page, open }) => {
     const answer = await readFile(new URL('../../learn/course/stages/votes-counted.lab', import.meta.url), 'utf8');
     for (const number of [1, 2]) {
       await openStage(page, open, number);

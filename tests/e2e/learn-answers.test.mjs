@@ -78,7 +78,7 @@ const hangingIndents = (lines) => lines.flatMap((line) => {
 });
 
 suite('a common mistake', (test) => {
-  test('the page of a mistake shows the root cause and the wrong and right code on the first screen', async ({ page, open }) => {
+  test('the page of a mistake names the root cause, and shows the faulty and the corrected code on the first screen', async ({ page, open }) => {
     await open('learn/reference/common-mistakes.html');
     await link(page, 'A customer is charged twice').click();
     await page.getByRole('heading', { name: 'Root cause' }).waitFor();

@@ -66,7 +66,7 @@ suite('a lesson on a phone', (test) => {
 });
 
 suite('an exercise', (test) => {
-  test('a proof exercise is graded only after the search, and its report uses display names instead of short names', async ({ page, open }) => {
+  test('a proof exercise shows no verdict until "Check my answer", and its report uses display names instead of short names', async ({ page, open }) => {
     await open(`${TASK_1}#prove-1`);
     const exercise = block(page, 'prove-1');
     await exercise.getByRole('radio', { name: /^No/ }).check();

@@ -10,7 +10,7 @@ import { suite } from './harness/suite.mjs';
 const PAGE = 'learn/reference/production.html';
 
 suite('the lesson on production systems', (test) => {
-  test('the lesson on production systems shows the message delays of each protocol template', async ({ page, url }) => {
+  test('the lesson on production systems compares the message delays of three protocols', async ({ page, url }) => {
     await page.goto(`${url}${PAGE}`);
     const delays = (name) => page.getByRole('row', { name }).getByRole('link').allTextContents();
     assert.deepEqual(await delays(/until Checkout knows the outcome/), ['2', '4', '2']);

@@ -39,7 +39,7 @@ suite('Learn: rule sheets', (test) => {
     await page.getByRole('tab', { name: 'Rules', selected: true }).waitFor();
   }, LAPTOP);
 
-  test('the page of a mistake shows the wrong and the right rule once, and its conclusion does not repeat them', async ({ page, open }) => {
+  test('the page of a mistake shows the faulty and the corrected rule once, and its conclusion does not repeat them', async ({ page, open }) => {
     await open('learn/mistakes/m2-commit-before-force.html#run-1');
     const figure = block(page, 'run-1');
     await button(figure, 'Skip to end').click();

@@ -34,7 +34,7 @@ suite('a link that says Watch', (test) => {
     assert.match(await link(page, 'Watch one go wrong').first().getAttribute('href'), /#\/play\/.*\?autoplay$/);
   });
 
-  test('"Watch it happen" plays the counterexample of a programming task', async ({ page, open }) => {
+  test('"Watch it happen" starts playback after a programming task fails its check', async ({ page, open }) => {
     await open('lab.html#/program/task/1/javascript');
     await button(page, 'Check my solution').click();
     await eventually(async () => {
@@ -54,7 +54,7 @@ suite('a link that says Watch', (test) => {
 });
 
 suite('the link to Play', (test) => {
-  test('the link to Play returns from every view of Compare to the user’s last run', async ({ page, open }) => {
+  test('the link to Play returns to the user’s last run from the overview, the cost and isolation tables and a comparison', async ({ page, open }) => {
     await open('#/play/3pc-split-brain@62');
     await button(page, 'Crash map').waitFor();
     const own = await fragment(page);

@@ -92,7 +92,7 @@ suite('a shared comparison on a phone', (test) => {
     assert.deepEqual(await hiddenParts(page, [LANDSCAPE, large], ['.front', '.in-front .stage-slot', '.play-button']), []);
   }, LANDSCAPE);
 
-  test('a comparison link without a step opens at the start, and every control can be tapped on a phone', async ({ page, open }) => {
+  test('a comparison link without a step opens at the start, and its main controls can be tapped on a phone', async ({ page, open }) => {
     await open(COMPARISON.replace(/\?.*/, ''));
     assert.equal(await position(page).inputValue(), '0');
 

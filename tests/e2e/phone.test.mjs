@@ -176,7 +176,7 @@ suite('on a phone', (test) => {
 
 suite('the playback bar of a narrow window', (test) => {
   for (const [name, device] of Object.entries({ portrait: PHONE, landscape: LANDSCAPE })) {
-    test(`the playback bar works under each tab in ${name}, and does not cover the end of the page`, async ({ page, open }) => {
+    test(`the playback bar stays in view and steps back under the Rules, Diagram and Story tabs in ${name}, and does not cover the end of the page`, async ({ page, open }) => {
       await open('#/play/2pc-coordinator-crash@50');
       for (const panel of ['Rules', 'Diagram', 'Story']) {
         await showPanel(page, panel);

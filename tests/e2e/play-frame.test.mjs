@@ -99,7 +99,7 @@ suite('a library run at its end', (test) => {
   // Several tests, so that a sweep prints its progress.
   for (let first = 0; first < RUNS.length; first += SAMPLE.length) {
     const runs = RUNS.slice(first, first + SAMPLE.length);
-    test(`the end of each library run fits every window size, in the batch that starts with ${runs[0]}`, async ({ page, open }) => {
+    test(`the end of each library run fits the tested window sizes, in the batch that starts with ${runs[0]}`, async ({ page, open }) => {
       const found = [];
       for (const id of runs) {
         await open(`#/play/${id}@4294967295`);

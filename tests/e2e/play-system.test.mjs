@@ -229,7 +229,7 @@ suite('the side column', (test) => {
     await cardsShow(page, 'Committed');
   });
 
-  test('each released panel number in a URL opens the corresponding tab or content', async ({ page, open }) => {
+  test('released panel numbers in a URL open the corresponding tab or content', async ({ page, open }) => {
     const diagram = page.getByRole('region', { name: 'Sequence diagram' });
     const contents = [
       [9, 'Diagram', page.locator('.event-list')],

@@ -46,7 +46,7 @@ suite('a preset question', (test) => {
     await headline(page, 'No. A partition can split 3PC.').waitFor();
   }, { reducedMotion: 'reduce' });
 
-  test('"Is it safe?" finds a mistake that needs an unusual fault, in the current run or by a search', async ({ page, open }) => {
+  test('"Is it safe?" finds a mistake that the current run shows, and a mistake that needs a rival transaction', async ({ page, open }) => {
     await open('#/check/m7');
     await ask(page, SAFE);
     await result(page).getByText(/^The current run shows it/).waitFor();

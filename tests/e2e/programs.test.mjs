@@ -240,7 +240,7 @@ suite('recordings', (test) => {
     await printed(/seen: pasted$/m);
   }, STILL);
 
-  test('a recording opens from every page and from a file', async ({ page, open }) => {
+  test('a recording opens from a file, from a Play, Check or embed URL, and by pasting into the Lab, Compare or Play', async ({ page, open }) => {
     const shared = await recording(page, open);
     const code = shared.split('#/lab/')[1];
     const isOpen = () => page.getByText(/^This is a recorded run/).waitFor();

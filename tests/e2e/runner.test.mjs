@@ -96,7 +96,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       assert.match(JSON.stringify(outcome), new RegExp(`(${syntax.file}:|line )${line}\\b`));
     });
 
-    test('the time limit stops an endless loop, and the next run works', async (context) => {
+    test('the time limit stops an endless loop, and the next program still runs', async (context) => {
       const short = { reply: 0.25, load: 0.5 };
       // Python stops itself only after thousands of iterations, and the page still waits for the long `grace`.
       if (language === 'python') await page.evaluate(setTimeLimits, short);
@@ -129,7 +129,7 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       await assertRuns(`${example}\n${syntax.expectClean}`);
     });
 
-    test('a check can be cancelled, and the next run works', async () => {
+    test('a check can be cancelled, and the next program still runs', async () => {
       const { error, phases } = await run(example, CHECK, 'searching');
       assert.equal(error.name, 'AbortError');
       assert.deepEqual(phases, ['starting', 'searching']);

@@ -159,7 +159,7 @@ suite('the checklist of a task', (test) => {
     // A phone gives a run the room of the header.
     const assertRunLayout = options.hasTouch ? assertWholeRun : assertLayout;
 
-    test(`on a ${name}, each tab keeps its main parts in view`, async ({ page, open }) => {
+    test(`on a ${name}, the checklist, the run and the API tab keep their main parts in view`, async ({ page, open }) => {
       const press = options.hasTouch ? 'tap' : 'click';
       await open(task(2));
       await assertLayout(page);
@@ -241,7 +241,7 @@ suite('the required reactions in a checklist', (test) => {
     assert.equal(await folded(page).count(), 0);
   }, STILL);
 
-  test('"Show all" keeps the reactions expanded in every task, and task 1 never collapses them', async ({ page, open }) => {
+  test('"Show all" keeps the reactions expanded in a later task, and task 1 starts with its reactions expanded', async ({ page, open }) => {
     await open(task(1));
     await ownLines(page).first().waitFor();
     assert.deepEqual([await folded(page).count(), await button(page, 'Show all').count()], [0, 0]);

@@ -191,7 +191,7 @@ suite('the picture', (test) => {
     await cardsShow(page, 'Blocked', ['p3']);
   }, MOTION);
 
-  test('the picture has only the fault controls that an exercise allows, and none in an embed', async ({ page, open }) => {
+  test('the picture has a crash button but no vote switch in a crash exercise, and has neither control in an embed', async ({ page, open }) => {
     await open('learn/tasks/coordinator-failure.html#break-1');
     await button(block(page, 'break-1'), 'Crash Checkout').waitFor();
     assert.equal(await block(page, 'break-1').getByRole('switch').count(), 0);

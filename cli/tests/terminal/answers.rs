@@ -30,7 +30,7 @@ fn assert_verdict(line: &str, input: &str, status: i32, verdict: Option<&str>) {
 }
 
 #[test]
-fn every_check_command_gives_the_same_verdict_in_text_json_and_exit_status() {
+fn protocol_lab_design_and_saga_checks_give_the_same_verdict_in_text_json_and_exit_status() {
     let program = command("lab new 2pc").out;
     assert_verdict("check 2pc --participants 1", "", 0, Some("pass"));
     assert_verdict(BROKEN, "", 1, Some("fail"));
@@ -44,7 +44,7 @@ fn every_check_command_gives_the_same_verdict_in_text_json_and_exit_status() {
 }
 
 #[test]
-fn a_check_that_finds_a_violation_never_reports_a_pass_whatever_its_flags() {
+fn a_check_that_finds_a_violation_reports_no_pass_even_with_expect_skip_or_a_custom_goal() {
     assert_verdict(&format!("{BROKEN} --expect found"), "", 0, Some("fail"));
     assert_verdict(&format!("{BROKEN} --skip 50"), "", 0, None);
     assert_verdict(&format!("{BROKEN} --goal (violated)and(down(C))"), "", 0, None);

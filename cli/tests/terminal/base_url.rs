@@ -5,7 +5,7 @@ use crate::heard::{command, program, say, say_with};
 const SITE: &str = "https://example.org/play/";
 
 #[test]
-fn every_command_prefixes_all_its_links_with_the_base_url() {
+fn commands_on_built_in_and_lab_protocols_prefix_all_their_links_with_the_base_url() {
     let source = command("lab new 2pc").out;
     for line in [
         "run 2pc",

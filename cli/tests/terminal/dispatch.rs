@@ -163,7 +163,7 @@ fn source_code_given_to_the_wrong_command_is_refused_with_advice_on_checking_it(
 }
 
 #[test]
-fn a_file_given_to_the_wrong_command_is_refused_with_the_right_command() {
+fn a_file_given_to_the_wrong_command_is_refused_with_the_command_that_accepts_it() {
     let lab = command("lab new 2pc").out;
     for (commands, text, advice) in [
         (
@@ -197,7 +197,7 @@ fn check_refuses_a_link_with_search_settings_instead_of_ignoring_them() {
 }
 
 #[test]
-fn a_link_to_any_page_either_runs_or_is_refused_with_advice() {
+fn embed_and_presentation_links_run_and_links_that_cannot_be_checked_are_refused_with_advice() {
     for link in ["embed.html#/embed/2pc-commit?from=3", "#/present/2pc-commit"] {
         assert_alike(&say(&["run", link]), &command("run 2pc-commit"));
     }

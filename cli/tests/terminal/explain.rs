@@ -38,7 +38,7 @@ fn explain_says_when_the_enabled_mistake_is_not_the_cause_and_links_to_a_run_whe
 }
 
 #[test]
-fn a_crash_map_lists_the_result_of_a_crash_after_each_step() {
+fn a_crash_map_gives_the_result_of_a_crash_with_or_without_a_restart_and_needs_a_known_process() {
     let result = |more: &[&str]| {
         let json =
             say(&[&["crash-map", "2pc-commit", "--process", "C", "--json"], more].concat()).json();

@@ -65,7 +65,7 @@ fn lab_check_passes_a_correct_protocol_and_reports_a_bug_with_its_source_lines()
 }
 
 #[test]
-fn every_compile_error_in_a_lab_source_is_reported_with_its_location() {
+fn two_compile_errors_in_a_lab_source_are_both_reported_and_invalid_arguments_are_refused() {
     let text = template("2pc").replacen("send VOTE-REQ", "send VOTE-RQE", 1);
     let heard = lab(&["check", "-"], &text.replacen("goto WAIT", "goto WIAT", 1));
     assert_eq!((heard.status, heard.out.as_str()), (2, ""));

@@ -51,7 +51,7 @@ fn run_in(folder: &Path, line: &str) -> Heard {
 }
 
 #[test]
-fn every_input_format_accepts_fences_and_invisible_spaces_and_keeps_its_line_numbers() {
+fn pasted_inputs_may_have_code_fences_and_invisible_spaces_and_keep_their_line_numbers() {
     let lab = command("lab new 2pc").out;
     for (line, text) in [
         ("run -", &*command("export 2pc-commit --format json").out),
@@ -111,7 +111,7 @@ fn saga_fix_keeps_the_rest_of_a_pasted_file_unchanged_and_its_diff_applies() {
 }
 
 #[test]
-fn every_input_format_reads_content_on_the_line_of_the_opening_code_fence() {
+fn a_pasted_input_may_start_on_the_line_of_the_opening_code_fence() {
     let lab = command("lab new 2pc").out;
     for (line, text) in [
         ("run - --json", &*command("export 2pc-commit --format json").out),
@@ -143,7 +143,7 @@ fn saga_fix_keeps_content_on_the_line_of_the_opening_code_fence() {
 }
 
 #[test]
-fn every_input_format_accepts_a_code_fence_with_a_title_or_closed_on_the_last_line() {
+fn the_code_fence_of_a_pasted_input_may_have_a_title_or_close_on_the_last_line_of_the_input() {
     for (line, text) in [
         ("run - --json", &*command("export 2pc-commit --format json").out),
         ("run - --json", "protocol: 2pc\nvotes: yes, no\n"),
@@ -212,7 +212,7 @@ fn prose_around_one_code_block_is_ignored_and_two_code_blocks_are_refused() {
 }
 
 #[test]
-fn every_input_format_warns_once_about_ignored_lines_outside_the_code_fence() {
+fn commands_warn_once_about_ignored_lines_outside_the_code_fence() {
     let lab = command("lab new 2pc").out;
     let run = piped("check - --json", &design()).json()["run"]["link"].clone();
     let saved_design = say(&["export", run.as_str().unwrap(), "--format", "json"]).exits(0).out;

@@ -27,7 +27,7 @@ fn an_unbounded_check_finds_a_violation_that_replays() {
 }
 
 #[test]
-fn no_reduction_searches_more_states_for_the_same_result() {
+fn the_no_reduction_flag_searches_more_states_for_the_same_result() {
     let flags = "--votes yes,yes,yes --crashes 1 --recoveries 1 --json";
     let built_in = |flags: &str| command(&format!("check 2pc {flags}"));
     for check in [built_in, lab_check] {

@@ -114,7 +114,7 @@ fn the_3pc_takeover_and_restart_rules_each_count_as_fired_once() {
 }
 
 #[test]
-fn the_rule_sheet_states_the_short_name_of_each_coordinator_once() {
+fn the_rule_sheet_states_the_short_names_of_its_coordinators_once() {
     for input in ["3pc", "3pc-quorum", "paxos-commit", "saga-orchestrated"] {
         assert_eq!(words(&format!("rules {input}")).matches("short name").count(), 1, "{input}");
     }

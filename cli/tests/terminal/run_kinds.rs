@@ -41,7 +41,7 @@ const TABLE: [(&str, [Cell; 7]); 18] = [
 ];
 
 #[test]
-fn each_command_works_for_a_kind_of_run_or_says_why_not() {
+fn commands_that_take_a_run_accept_each_kind_of_run_or_say_why_not() {
     let runs: Vec<_> = RUNS.lines().map(|line| line.split_once(' ').unwrap()).collect();
     assert_eq!(runs.len(), ALL.len());
 

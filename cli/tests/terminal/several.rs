@@ -116,7 +116,7 @@ fn an_invalid_input_fails_the_check_without_stopping_it() {
 }
 
 #[test]
-fn a_folder_check_reports_or_lists_as_skipped_every_file_that_would_fail_on_its_own() {
+fn a_folder_check_reports_a_failing_saga_and_lists_unclear_or_misspelt_inputs_as_skipped() {
     let unclear = format!("For Order(s):\n```\n{}```\n", design());
     let project = Project::new(&[
         ("chat.txt", &unclear),

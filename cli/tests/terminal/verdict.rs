@@ -3,7 +3,7 @@
 use crate::heard::{command, say, say_with};
 
 #[test]
-fn the_verdict_names_each_property_and_then_the_bounds() {
+fn the_verdict_lists_properties_by_name_and_id_and_then_the_bounds() {
     let text = command("check 2pc --participants 2").exits(0).out;
     assert!(text.starts_with("Pass. No property can be violated without faults.\n"), "{text}");
     let (table, bounds) = text.split_once("\nBounds:\n").expect("bounds follow the table");

@@ -56,7 +56,7 @@ describe('cargo xtask serve', () => {
     assert.ok(await play.evaluate(() => globalThis.isFirstLoad), 'the page was reloaded');
   });
 
-  test('the development server serves a file from every part of the build', async () => {
+  test('the development server serves the pages, the course, the manual, the WebAssembly modules and the runner', async () => {
     const pages = ['', 'compare.html', 'lab.html', 'embed.html', 'learn/tasks/three-phase-commit.html', 'learn/manual/install.html'];
     const archive = existsSync(new URL('.git', ROOT)) ? ['coordinator-source.tar.gz'] : [];
     for (const path of [...pages, 'worker_bg.wasm', 'embed_bg.wasm', 'runner/client.js', ...archive]) {

@@ -125,7 +125,7 @@ fn the_verdict_on_a_store_lists_the_properties_that_its_isolation_level_guarante
 }
 
 #[test]
-fn an_expression_can_name_any_property_of_a_store_in_upper_or_lower_case() {
+fn an_expression_can_name_the_isolation_properties_of_a_store_in_upper_or_lower_case() {
     for (run, claim) in [
         (
             "kv-lost-update",

@@ -71,7 +71,7 @@ fn violated(query: &Query) -> Option<&'static str> {
 }
 
 #[test]
-fn every_permutation_of_the_votes_is_searched() {
+fn a_search_of_all_votes_finds_a_violation_that_depends_on_which_participant_casts_which_vote() {
     let query = query(&program(VOTES_DIFFER, "commit"), 2, "votes=all");
     assert_eq!(violated(&query), Some("FORGET"));
 }
@@ -95,7 +95,7 @@ fn the_enumerated_votes_omit_permutations_only_if_there_are_too_many() {
 }
 
 #[test]
-fn symmetry_reduction_hides_no_violation() {
+fn symmetry_reduction_finds_a_violation_that_needs_participants_of_different_speeds() {
     let query = query(&program(SPEEDS_DIFFER, "commit"), 2, "symmetry");
     assert_eq!(violated(&query), Some("FORGET"));
 }

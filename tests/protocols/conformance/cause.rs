@@ -336,7 +336,7 @@ fn an_explanation_lists_a_late_fault_after_the_events_that_preceded_it() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_cause_of_every_mistake_omits_advice_receipts_and_initial_states() {
+fn the_cause_of_a_mistake_omits_the_correct_action_acks_of_saga_events_and_initial_states() {
     for entry in LIBRARY {
         let trace = simulate(&entry.scenario()).with_shop_names();
         if trace.scenario.to_text().contains("\nmistake:") {

@@ -37,7 +37,7 @@ fn assert_told(scenario: &Scenario, wanted: &[&str], unwanted: &[&str]) {
 }
 
 #[test]
-fn an_explanation_blames_a_too_short_timeout_in_every_protocol() {
+fn an_explanation_blames_a_too_short_timeout_in_commit_protocols_and_sagas() {
     for (protocol, sentence) in [
         (
             "2pc",

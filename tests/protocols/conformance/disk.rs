@@ -42,7 +42,7 @@ fn broken_in(id: &str) -> Option<&'static str> {
 /// The coordinator tells one participant, loses its log, and presumes the opposite for the other.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_2pc_variant_violates_agreement_if_the_coordinator_loses_its_log() {
+fn four_2pc_variants_violate_agreement_if_the_coordinator_loses_its_log() {
     let budget = Budget { log_losses: 1, ..RESTART };
     for variant in ["2pc", "2pc-pa", "2pc-pc", "2pc-cooperative"] {
         assert_eq!(

@@ -173,7 +173,7 @@ fn a_restart_that_loses_the_decision_violates_the_forget_property_whatever_the_s
 }
 
 #[test]
-fn waiting_without_locks_violates_isolation_in_any_state() {
+fn waiting_without_locks_violates_isolation_even_after_a_change_of_state() {
     for handler in ["send WORKED to coordinator", "send WORKED to coordinator; goto WORKED"] {
         let scenario = edited(UNLOCKED, &[("send WORKED to coordinator", handler)]);
         assert_eq!(violated(&scenario, "rivals=1"), ["ISO"], "{handler}");

@@ -47,7 +47,7 @@ fn the_correct_production_templates_violate_no_property_under_a_partition() {
 
 /// The participants of the last two start as `not involved`, which must not count as knowing the outcome.
 #[test]
-fn only_parallel_commits_decides_after_one_sequential_forced_write() {
+fn parallel_commits_decides_after_one_sequential_forced_write_but_2pc_and_percolator_need_two() {
     // Forced writes and message delays until C decides, and message delays until every process has decided.
     for (id, expected) in
         [("2pc", (2, 2, 3)), ("percolator", (2, 4, 5)), ("parallel-commits", (1, 2, 4))]

@@ -40,7 +40,7 @@ fn answer(query: &Query) -> (bool, Option<&'static str>) {
 /// The verdicts are the same under every budget of the fault matrix.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn lab_templates_get_the_same_verdicts_as_the_built_in_protocols_under_every_fault_class() {
+fn the_2pc_and_presumed_abort_templates_get_the_built_in_verdicts_under_every_fault_class() {
     for id in ["2pc", "2pc-pa"] {
         let own = program(source(id));
         let row = ROWS.iter().find(|row| row.variant == id).expect("it has a row");

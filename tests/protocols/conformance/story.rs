@@ -56,7 +56,7 @@ fn the_story_of_every_library_run_covers_all_steps_in_a_few_short_beats() {
 }
 
 #[test]
-fn runs_of_every_size_with_random_latencies_and_a_crash_are_explained() {
+fn runs_with_1_to_32_participants_random_latencies_and_a_crash_are_explained() {
     for protocol in
         ["2pc", "3pc", "e3pc", "paxos-commit", "saga-orchestrated", "saga-choreographed"]
     {

@@ -45,7 +45,7 @@ fn every_template_without_a_planted_bug_survives_a_restart_a_loss_or_a_duplicate
 
 /// Once who crashed is back, everybody decides; so they do after a loss.
 #[test]
-fn every_participant_of_a_commit_template_decides_after_a_restart_or_a_lost_message() {
+fn participants_of_the_2pc_3pc_and_easycommit_templates_decide_after_a_restart_or_a_lost_message() {
     for id in ["2pc", "2pc-pa", "2pc-pc", "2pc-linear", "2pc-decentralised", "3pc", "easycommit"] {
         for budget in [RESTART, LOSS] {
             assert_eq!(found(id, 2, budget, &Goal::Undecided), None, "{id}, {budget}");
@@ -56,7 +56,7 @@ fn every_participant_of_a_commit_template_decides_after_a_restart_or_a_lost_mess
 /// One crash blocks two-phase commit, however its messages travel. Three-phase commit and `EasyCommit` go on, since they
 /// take silence for a crash; so a partition parts them.
 #[test]
-fn no_template_is_both_safe_in_a_partition_and_never_blocked() {
+fn the_2pc_templates_block_after_a_crash_and_3pc_and_easycommit_are_unsafe_in_a_partition() {
     let partition = Budget { cuts: 1, ..Budget::NONE };
     for (id, goes_on) in [
         ("2pc", false),

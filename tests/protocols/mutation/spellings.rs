@@ -140,12 +140,12 @@ fn assert_templates_stay_correct(budgets: &[&str]) {
 }
 
 #[test]
-fn an_equivalent_rewrite_of_a_buggy_program_keeps_every_violation() {
+fn equivalent_rewrites_keep_the_violations_of_a_sample_of_planted_bugs() {
     assert_no_violation_is_lost(bugs::in_code, FAULTS, 10);
 }
 
 #[test]
-fn an_equivalent_rewrite_of_a_buggy_program_keeps_every_violation_of_isolation() {
+fn equivalent_rewrites_keep_the_violations_of_a_sample_of_planted_locking_bugs() {
     assert_no_violation_is_lost(bugs::in_locks, RIVALS, 4);
 }
 

@@ -84,7 +84,7 @@ fn comparing_protocols_translates_faults_the_same_way_as_switching_the_protocol(
 }
 
 #[test]
-fn a_crash_after_the_last_commit_message_blocks_no_process_at_any_size() {
+fn a_crash_after_the_last_commit_message_blocks_no_process_when_the_run_is_resized() {
     let run = calm("2pc", 3);
     let last = run.messages.iter().rfind(|message| message.name == "COMMIT").expect("it commits");
     let crashed = with_fault(&run, last.sent_in + 1, Fault::Crash(LEADER));
@@ -153,7 +153,7 @@ fn voters_at_fault(trace: &Trace) -> (ProcessSet, u32) {
 }
 
 #[test]
-fn a_crash_after_all_votes_are_sent_stays_after_the_vote_in_every_commit_protocol() {
+fn a_crash_after_the_votes_stays_after_them_when_translated_between_2pc_3pc_and_paxos_commit() {
     let protocols = ["2pc", "3pc", "paxos-commit"];
     let pairs = protocols.into_iter().flat_map(|from| protocols.map(|to| (from, to)));
 
@@ -222,7 +222,7 @@ fn the_outcome_does_not_credit_a_standby_leader_that_decides_last() {
 }
 
 #[test]
-fn a_translated_restart_that_a_vote_triggers_keeps_the_length_of_its_outage() {
+fn a_restart_that_a_vote_triggers_keeps_its_tick_when_the_run_is_translated_from_2pc_to_3pc() {
     let text = "protocol: 2pc-pc\nat tick 5: crash p1\n\
         once the 1st YES from p2 to C is in flight: recover p1";
     let (origin, trace, _) = compared(text, "3pc");

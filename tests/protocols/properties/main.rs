@@ -72,7 +72,7 @@ proptest! {
     }
 
     #[test]
-    fn a_run_replays_with_the_same_digest_and_every_analysis_accepts_any_cursor(
+    fn a_run_replays_with_the_same_digest_and_can_be_analysed_from_its_start_to_past_its_end(
         scenario in any_run(),
     ) {
         let trace = simulate(&scenario);

@@ -120,7 +120,7 @@ fn an_explanation_does_not_place_a_crash_before_a_step_that_had_already_executed
 }
 
 #[test]
-fn the_explanation_of_a_crash_after_a_broadcast_names_all_its_receivers() {
+fn the_explanation_of_a_crash_after_the_vote_requests_names_all_their_receivers() {
     for_each_run(&["protocol: 2pc"], |trace| {
         statements(trace, "C crashed after it sent VOTE-REQ to p").iter().all(|statement| {
             let (start, _) =
@@ -157,7 +157,7 @@ fn captions_mention_a_saga_step_no_more_often_than_it_runs() {
 }
 
 #[test]
-fn no_caption_mentions_a_vote_before_its_prepare_record() {
+fn a_caption_of_a_store_run_does_not_mention_the_votes_before_their_prepare_records() {
     for_each_run(&STORES[2..], |trace| {
         Beat::all(trace).iter().all(|beat| {
             let after_votes = beat.caption.split_once("YES to T1 and T2");
@@ -191,7 +191,7 @@ fn an_explanation_says_that_a_leader_found_votes_only_at_acceptors_that_hold_the
 }
 
 #[test]
-fn the_explanation_of_a_commit_after_an_unsent_pre_commit_names_the_process_that_reported_it() {
+fn an_explanation_says_that_the_pre_commit_state_was_reported_only_if_such_a_report_arrived() {
     let logged =
         "protocol: 3pc-quorum\njust after C's 1st log write: crash C\nat tick 60: recover C";
     for_each_run(&[logged], |trace| {

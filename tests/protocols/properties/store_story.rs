@@ -189,7 +189,7 @@ fn scripted(protocol: &str, shards: u8, script: &str) -> Trace {
 }
 
 #[test]
-fn explanations_describe_unusual_forms_of_an_anomaly_correctly() {
+fn the_explanation_of_an_anomaly_describes_the_reads_and_writes_that_the_script_performed() {
     let deposit = "r(n) w(n = n + 10)";
     let cases = [
         (

@@ -68,7 +68,7 @@ fn the_error_for_a_fault_sentence_quotes_the_words_that_were_not_understood() {
 }
 
 #[test]
-fn quantifiers_such_as_either_any_or_a_majority_select_the_right_message_of_a_trigger() {
+fn quantifiers_such_as_either_any_or_a_majority_trigger_at_the_first_message_that_meets_them() {
     let told = |peer| format!("once the 1st COMMIT from C to {peer} is in flight: crash C");
     let second_vote = "just after C receives its 2nd vote: crash C";
     means(

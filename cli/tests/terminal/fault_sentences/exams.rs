@@ -57,7 +57,7 @@ fn a_2pc_crash_in_a_named_state_has_the_outcome_that_textbooks_give() {
 }
 
 #[test]
-fn a_process_crashes_in_the_state_that_is_named_in_every_protocol() {
+fn a_process_of_a_commit_protocol_or_a_saga_crashes_in_the_state_that_the_sentence_names() {
     for name in ["2pc-pc", "3pc-quorum", "paxos-commit", "saga-refused", "saga-choreographed"] {
         let plain = simulate(&run(name));
         let states_at =

@@ -28,7 +28,7 @@ fn a_grading_report_prints_the_rule_checklist_before_the_details_of_the_failure(
 }
 
 #[test]
-fn a_passing_grade_marks_every_rule_and_the_whole_runs_row_as_passed() {
+fn a_passing_grade_says_that_all_rules_hold_and_that_the_whole_runs_passed() {
     let out = solution("listing-pass", 1, &[]).run("check --task 1").exits(0).out;
     assert!(out.contains("Rules: 5 of 5 hold") && out.contains("Whole runs\n  passed"), "{out}");
     assert!(!out.contains("so far"), "{out}");

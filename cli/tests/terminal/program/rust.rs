@@ -334,7 +334,7 @@ fn cargo_test_runs_the_grader_or_says_how_to_install_it() {
 }
 
 #[test]
-fn every_language_gets_a_readme_with_its_own_commands() {
+fn python_javascript_and_rust_projects_each_get_a_readme_with_their_own_commands() {
     for (language, api, command) in [
         ("python", "`self.finish(outcome)`", "-- python3 main.py -- python3 ../task2/main.py"),
         ("javascript", "`this.finish(outcome)`", "-- node main.mjs -- node ../task2/main.mjs"),

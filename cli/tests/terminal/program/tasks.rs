@@ -82,7 +82,7 @@ fn outcomes(test: &str, task: &Task, language: Language, source: &str) -> Vec<Va
 }
 
 #[test]
-fn every_task_has_a_lesson_and_all_its_files() {
+fn every_task_has_a_lesson_starters_answers_hints_and_checks() {
     let numbers: Vec<u8> = Task::all().iter().map(|it| it.number).collect();
     assert_eq!(numbers, TESTED, "list every task in `task_tests!`");
     assert!(numbers.iter().zip(1..).all(|(number, expected)| *number == expected), "{numbers:?}");

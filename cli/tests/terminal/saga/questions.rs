@@ -46,7 +46,7 @@ fn a_question_saved_in_the_assumptions_file_stays_open_until_it_is_answered() {
 }
 
 #[test]
-fn the_answers_block_that_saga_check_prints_works_in_an_assumptions_file() {
+fn the_answers_block_that_saga_check_prints_can_be_pasted_into_an_assumptions_file() {
     let text = saga("check", "", UNCLEAR).out;
     let lines = text.lines().skip_while(|it| *it != "  answers:").take_while(|it| !it.is_empty());
     let answers =
@@ -57,7 +57,7 @@ fn the_answers_block_that_saga_check_prints_works_in_an_assumptions_file() {
 }
 
 #[test]
-fn an_outage_of_a_compensation_fails_a_strict_check_unless_no_outage_is_given() {
+fn an_outage_of_a_compensation_fails_a_strict_check_except_with_the_no_outage_flag() {
     let source = fixed();
     assert_has(
         saga("check", "", &source).exits(0).out.lines().next().unwrap(),

@@ -70,7 +70,7 @@ fn the_finding_flag_replays_the_finding_with_that_number_in_saga_check() {
 }
 
 #[test]
-fn a_run_saved_by_saga_run_works_with_run_export_and_compare() {
+fn a_run_saved_by_saga_run_can_be_replayed_exported_and_compared() {
     let file = path("output", "run.json");
     let args = ["saga", "run", "-", "--finding", "1", "--output", &file];
     say_with(&args, ORDER).exits(1);

@@ -97,7 +97,7 @@ fn the_customers_wait_ends_as_soon_as_the_answering_participant_has_refused() {
 }
 
 #[test]
-fn no_crash_after_the_customer_is_answered_changes_the_outcome() {
+fn a_crash_of_any_process_just_after_the_customer_is_answered_does_not_change_the_outcome() {
     let outcomes = [(WorkOutcome::Done, Decision::Commit), (WorkOutcome::Refused, Decision::Abort)];
     for variant in VARIANTS {
         for convention in [Convention::RStar, Convention::GrayLamport] {

@@ -174,7 +174,7 @@ fn an_invalid_effect_violates_the_runs_property() {
 }
 
 #[test]
-fn unusual_but_valid_declarations_can_be_analysed() {
+fn a_protocol_with_no_leader_an_empty_state_name_and_duplicate_timers_can_be_analysed() {
     twist!(Odd {
         const INFO: ProtocolInfo = ProtocolInfo {
             name: "é <&>",

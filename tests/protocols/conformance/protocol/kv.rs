@@ -251,7 +251,7 @@ fn the_store_keeps_every_property_when_any_process_crashes_at_any_step_and_resta
 /// Small enough to be searched to the end.
 #[test]
 #[cfg_attr(playground, ignore)]
-fn no_schedule_of_a_small_store_violates_a_safety_property() {
+fn no_schedule_of_the_sample_scripts_violates_a_safety_property_of_the_store() {
     let none = Budget { timeouts: Some(2), total_failure: true, ..Budget::default() };
     let deadlock = "T1: w(x) w(y); T2: w(y) w(x)";
     let restart = Budget { crashes: 1, recoveries: 1, ..none };

@@ -112,7 +112,7 @@ fn without_an_outbox_a_crash_during_a_failure_broadcast_leaves_the_saga_unfinish
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn no_schedule_violates_a_property_of_a_saga_that_broadcasts_its_failure() {
+fn no_schedule_with_a_restart_or_message_faults_breaks_a_two_step_saga_that_broadcasts_failure() {
     let refused = |steps| refused_at(draft("saga-choreographed-fan-out", steps), steps);
     let crash = Budget { crashes: 1, recoveries: 1, ..Budget::default() };
     let loss = Budget { losses: 1, duplicates: 1, ..Budget::default() };

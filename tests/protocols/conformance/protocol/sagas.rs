@@ -62,7 +62,7 @@ fn the_costs_of_completed_sagas_match_the_formulas_for_every_number_of_steps() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_costs_of_refused_sagas_match_the_formulas_for_every_refused_step() {
+fn the_costs_of_refused_sagas_match_the_formulas_for_up_to_64_steps() {
     for n in 1..=64u8 {
         // Beyond the refused step nothing happens, so a few lengths stand for all.
         for k in (1..=n).filter(|k| n <= 12 || *k == n || k % 16 == 0) {

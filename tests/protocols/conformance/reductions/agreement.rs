@@ -88,21 +88,21 @@ fn the_search_methods_agree_on_small_queries() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_methods_agree_on_every_variant() {
+fn the_search_methods_agree_on_a_sample_of_variants_and_fault_budgets() {
     let [found, none] = compare(&variants(), &BUDGETS, SAMPLE_STEP, 15_000);
     assert!(found > 30 && none > 30, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_search_methods_agree_on_every_mistake() {
+fn the_search_methods_agree_on_a_sample_of_mistakes_and_fault_budgets() {
     let [found, none] = compare(&mistakes(), &BUDGETS, SAMPLE_STEP, 15_000);
     assert!(found > 40 && none > 40, "{found} found, {none} not found");
 }
 
 #[test]
 #[ignore = "sweep: `cargo test -- --ignored large_sweep` runs it"]
-fn large_sweep_finds_that_the_search_methods_agree_on_every_variant_mistake_and_budget() {
+fn large_sweep_finds_that_the_search_methods_agree_wherever_the_exact_search_finishes() {
     let [found, none] = compare(&[variants(), mistakes()].concat(), &BUDGETS, 1, 15_000);
     assert!(found > 350 && none > 350, "{found} found, {none} not found");
 }

@@ -124,7 +124,7 @@ fn a_witness_replays_as_an_ordinary_run_from_its_link() {
 }
 
 #[test]
-fn cooperative_termination_blocks_only_after_every_participant_has_voted() {
+fn the_shortest_blocking_run_is_longer_and_blocks_both_participants_with_cooperative_termination() {
     // Shortest: with the coordinator only, one crash blocks the first who votes; with everybody's help
     // all have to have voted.
     let alone = found(&query("2pc", 2, Goal::Blocked, ONE_CRASH));

@@ -55,7 +55,7 @@ fn compared(query: &Query) -> Option<bool> {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn stateright_agrees_with_the_search_on_every_row_of_the_fault_matrix() {
+fn stateright_agrees_with_the_search_on_the_fault_matrix_cases_with_two_participants() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let asked = ROWS.iter().flat_map(|row| {
         FaultClass::ALL

@@ -105,7 +105,7 @@ fn the_demonstration_of_a_mistake_names_its_votes_and_faults() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_demonstration_names_each_crash_restart_and_refusal() {
+fn the_demonstration_of_a_mistake_names_each_kind_of_fault_in_its_run() {
     let defaults = with_sheets().map(|protocol| Draft::new(protocol, 3).build().unwrap());
     for run in defaults.flat_map(|run| mistakes_of(&run)) {
         let Some(Demonstration { scenario, sentence, .. }) = Demonstration::of(&played(&run))
@@ -329,7 +329,7 @@ fn the_rule_change_summary_and_the_explanation_agree_on_every_mistake_in_the_lib
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn the_rule_change_summary_and_the_explanation_agree_on_a_crash_at_any_time() {
+fn the_rule_change_summary_and_the_explanation_agree_on_2pc_mistakes_with_a_crash_at_many_ticks() {
     for (mistake, victim) in [("m1", "p2"), ("m2", "C"), ("m3", "p2"), ("m4", "C")] {
         for tick in (0..50).step_by(3) {
             let crash = format!("at tick {tick}: crash {victim}");
