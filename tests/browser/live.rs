@@ -21,7 +21,7 @@ async fn the_live_region_announces_each_step_and_the_caption_at_the_end_of_a_bea
 }
 
 #[wasm_bindgen_test]
-async fn the_status_region_of_play_is_a_polite_live_region_and_is_not_duplicated() {
+async fn the_status_region_of_play_is_a_polite_live_region() {
     let page = Page::at("#/play/2pc-commit").await;
     assert_eq!(page.get("[role=status]").get_attribute("aria-live").as_deref(), Some("polite"));
     assert!(page.find("[role=status] ~ [role=status]").is_none());

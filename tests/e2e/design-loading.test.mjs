@@ -47,7 +47,7 @@ suite('the code for designs', (test) => {
     });
   }
 
-  test('Undo restores a design after a reload, which needs the design compiler', async ({ page, open }) => {
+  test('Undo returns to a design after the page was reloaded on a protocol run', async ({ page, open }) => {
     await open(`#/play/${DESIGN}`);
     await showsDesign(page);
     await page.evaluate(() => { location.hash = '#/play/2pc-coordinator-crash@999'; });

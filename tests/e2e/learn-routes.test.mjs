@@ -88,7 +88,7 @@ suite('a path', (test) => {
     await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
   });
 
-  test('Continue keeps the fast track chosen before the first answer, and when it resumes a task outside the track', async ({ page, open }) => {
+  test('Continue keeps the fast track selected, both with no answers saved and when it resumes a task outside the track', async ({ page, open }) => {
     const resume = (number) => page.getByRole('link', { name: new RegExp(`^Continue: ${number}\\.`) }).click();
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();

@@ -78,7 +78,7 @@ suite('a library run at its end', (test) => {
     }
   });
 
-  test('a conclusion has at most three buttons, and the crash map shows the phases of the run without the crash', async ({ page, open }) => {
+  test('the conclusion of a blocked run has three main buttons, and its crash map shows the phases from Prepare to Commit', async ({ page, open }) => {
     await open('#/play/1RJegTAMQBQMAAQAEAAEDWUVTAAsyDrHdmJcK');
     await button(page, 'Change the waiting rule').waitFor();
     await button(page, "Why can't they just decide?").waitFor();

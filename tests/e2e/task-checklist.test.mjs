@@ -89,7 +89,7 @@ suite('the checklist of a task', (test) => {
     await check(page).getByText(/^Pass:/).waitFor({ state: 'detached' });
   }, LAPTOP);
 
-  test('a failed rule is shown before the other marks, and expands only when those marks appear', async ({ page, open }) => {
+  test('the checklist first marks only the failed rule, then expands it and marks the passed rules in one update', async ({ page, open }) => {
     await open(task(2));
     const states = await check(page).evaluateHandle((pane) => {
       const seen = new Set();

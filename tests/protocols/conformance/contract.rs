@@ -149,7 +149,7 @@ fn an_orphaned_xa_branch_aborts_by_presumption_once_its_participant_asks_for_the
 }
 
 #[test]
-fn during_the_partition_both_participants_are_blocked_and_the_coordinator_is_not() {
+fn two_processes_are_blocked_during_the_partition_and_none_after_it_heals() {
     let trace = simulate(&library("x12"));
     let cut = (0..trace.len()).find(|step| trace.steps[*step as usize].intervention == Some(0));
     let healed = (0..trace.len()).find(|step| trace.steps[*step as usize].intervention == Some(1));

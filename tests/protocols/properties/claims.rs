@@ -366,7 +366,8 @@ fn an_explanation_names_only_the_acceptors_that_rejected_a_proposal() {
 }
 
 #[test]
-fn an_explanation_names_every_inquirer_and_gives_no_blocking_time_within_a_longer_doubt() {
+fn an_explanation_says_that_all_participants_inquired_and_omits_the_ticks_if_their_doubt_outlasted_the_restart()
+ {
     let run = file("presumed");
     assert_told(&run, "answered INQUIRY from all three participants", "from p1 with");
     assert_told(&run, "All three participants were blocked until C restarted", " ticks");

@@ -149,7 +149,7 @@ fn the_explanation_of_a_blocked_run_names_a_shard_that_knows_the_outcome() {
 }
 
 #[test]
-fn a_peer_that_has_lost_its_read_only_vote_is_not_named_as_able_to_help() {
+fn the_explanation_says_that_participants_must_wait_if_their_read_only_peer_has_restarted() {
     let trace = played(
         "protocol: 2pc-pa\nvotes: read, yes, yes\njust before C's 1st log write: crash C\n\
          at tick 60: crash p1\nat tick 70: recover p1",

@@ -136,7 +136,7 @@ fn a_grading_report_prints_the_log_in_the_form_that_the_program_receives() {
 }
 
 #[test]
-fn a_grading_report_ends_with_the_line_that_writes_an_undeclared_record_type() {
+fn a_grading_report_names_the_line_that_writes_an_undeclared_record_type() {
     let upper =
         ("force(outcome.lower())\n        self.begin", "force(outcome)\n        self.begin");
     let project = solution("upper-record", 2, &[upper]);

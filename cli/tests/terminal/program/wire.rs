@@ -54,7 +54,7 @@ fn an_unbounded_counter_in_a_message_makes_the_check_inconclusive() {
 }
 
 #[test]
-fn a_run_in_which_messages_multiply_without_end_stops_at_a_limit() {
+fn a_run_in_which_messages_multiply_without_end_has_a_story_of_bounded_length() {
     let echo = "if \"src\" in event or \"outcome\" in event:";
     let source = edited(
         ALONE,

@@ -221,7 +221,7 @@ fn symmetry_reduction_is_rejected_for_queries_that_are_not_symmetric() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn one_crash_blocks_no_process_in_the_smaller_case_of_paxos_commit() {
+fn one_crash_blocks_no_process_in_a_scaled_down_search_of_paxos_commit() {
     let asked = query("paxos-commit", 3, Goal::Blocked, ONE_CRASH);
     let case = asked.smaller_case().expect("it has one");
     let limits = Limits { states: 600_000, ..Limits::default() };
