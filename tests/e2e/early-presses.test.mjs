@@ -172,15 +172,23 @@ releaseSuite('a page without its main module', (test) => {
   }
 
   const PAGES = {
-    'a shared link': ['#/play/2pc-abort@99', (page) => process(page, 'C').waitFor()],
-    'a lesson': ['learn/tasks/two-phase-commit.html', (page) => page.locator('html[data-live]').waitFor()],
+    'a shared link': {
+      path: '#/play/2pc-abort@99',
+      notice: (page) => page.locator('body').innerText(),
+      hasStarted: (page) => process(page, 'C').waitFor(),
+    },
+    'a lesson': {
+      path: 'learn/tasks/two-phase-commit.html',
+      notice: (page) => page.locator('#break-1 > .exercise-title').evaluate((it) => getComputedStyle(it, '::after').content),
+      hasStarted: (page) => page.locator('html[data-live]').waitFor(),
+    },
   };
-  for (const [name, [path, hasStarted]] of Object.entries(PAGES)) {
+  for (const [name, { path, notice, hasStarted }] of Object.entries(PAGES)) {
     test(`${name} shows a loading message, and offers a retry if the main module fails to download`, async ({ page, url, expectProblem }) => {
-      expectProblem(MAIN);
+      expectProblem(/request failed: .*app_bg\.wasm|ERR_FAILED/);
       const fail = await holdBack(page, MAIN, (route) => route.abort());
       await page.goto(url + path, { waitUntil: 'domcontentloaded' });
-      await eventually(async () => assert.match(await page.locator('body').innerText(), /loading/i));
+      await eventually(async () => assert.match(await notice(page), /loading/i));
 
       fail();
       await button(page, 'Try again').waitFor();

@@ -111,6 +111,7 @@ suite('Learn', (test) => {
     await breakRun(page, 'break-1', [[22, 'C', ['Crash here']]]);
     for (const id of of('predict')) await predict(page, id);
     await fix(page, 'fix-1', /tells everyone that all voted YES/);
+    await page.locator('summary', { hasText: 'Extra search' }).press('Enter');
     for (const id of of('prove')) await prove(page, id);
     const tally = /^\d+ of \d+ done, \d+ to retry$/;
     await eventually(async () => assert.equal(Object.keys((await record(page)).answers).length, ids.length));
@@ -119,6 +120,7 @@ suite('Learn', (test) => {
     const [saved, shown] = [await record(page), await feedback()];
     await page.reload();
     await live(page);
+    await page.locator('summary', { hasText: 'Extra search' }).press('Enter');
     await eventually(async () => assert.deepEqual(await feedback(), shown));
     await button(block(page, 'break-1'), 'Reopen').press('Enter');
     await block(page, 'break-1').getByText('You reached the goal.').and(page.locator('strong')).waitFor();

@@ -146,8 +146,13 @@ suite('the editor of a task', (test) => {
     await open(task(7));
     await fold(page, 'Coordinator').waitFor();
     await tab(page, 'Run').click();
-    await page.locator('.cm-line.acts').waitFor();
     await fold(page, 'Coordinator').waitFor({ state: 'detached' });
+
+    // A new run does not scroll the editor, which draws only the lines near its viewport.
+    await eventually(async () => {
+      await page.locator('.cm-scroller').evaluate((it) => it.scrollBy(0, -100));
+      assert.equal(await page.locator('.cm-line.acts').count(), 1);
+    });
   }, STILL);
 
   test('a solution with an unbounded counter does not pass, and the message names the variable', async ({ page, open }) => {
@@ -161,7 +166,7 @@ suite('the editor of a task', (test) => {
 
   test('on a phone, opening a task does not scroll the page, and a failure has a button that selects its line', async ({ page, open }) => {
     await open(task(6));
-    await showsLine(page, 'Decide. The outcome depends');
+    await showsLine(page, 'A missing vote and a missing ACK');
     await settled(page);
     assert.deepEqual(await page.evaluate(() => [scrollY, document.activeElement?.id]), [0, '']);
     await fold(page, 'awaits, decide').tap();

@@ -22,7 +22,7 @@ suite('the picture of a store', (test) => {
       }
       await card(stage(page), 's1', 'Lost an update, balance \\$110 Should be \\$120 .*').waitFor();
       if (device === 'desktop') await assertAccessible(page);
-      await choose(page, process(page, 's1').getByText('at the start'), 'Crash here');
+      await choose(page, process(page, 's1').getByText('Not locked'), 'Crash here');
       await process(page, 's1').getByText('Crashed').waitFor();
     }, { ...options, reducedMotion: 'reduce' });
   }

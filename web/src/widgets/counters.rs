@@ -124,7 +124,9 @@ fn list(
                     if let (Measure::Hops, Some(name)) = (measure, initiator::database(&at.run)) {
                         { format!(" ({name} starts)") }
                     }
-                    { usual.zip(words).and_then(|(usual, words)| comparable(&at.run, words, measure, usual.closing)) }
+                    <span class="closing-cost">
+                        { usual.zip(words).and_then(|(usual, words)| comparable(&at.run, words, measure, usual.closing)) }
+                    </span>
                 </small>
             </li>
         }
