@@ -9,11 +9,6 @@ mod motion;
 mod page;
 mod transport;
 
-#[allow(deprecated, unused_imports, reason = "the imports of the released paths are the test")]
-#[rustfmt::skip]
-#[path = "../compatibility/applications.rs"]
-mod released_paths;
-
 use wasm_bindgen_test::wasm_bindgen_test_configure;
 
 wasm_bindgen_test_configure!(run_in_browser);

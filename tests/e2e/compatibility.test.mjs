@@ -1,4 +1,4 @@
-// Routes, browser storage and JavaScript clients from earlier releases. See tests/compatibility/README.md.
+// Routes and browser storage from earlier releases. See tests/compatibility/README.md.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,13 +19,6 @@ async function loadEngine() {
   const engine = await import('../../js/pkg/coordinator.js');
   await engine.default({ module_or_path: readFileSync(new URL('../../js/pkg/coordinator_bg.wasm', import.meta.url)) });
   return engine;
-}
-
-for (const { commit: release } of releasesWith('client.mjs')) {
-  nodeTest(`the JavaScript client of ${release} runs`, async () => {
-    const { default: client } = await import(`../compatibility/${release}/client.mjs`);
-    client(await loadEngine());
-  });
 }
 
 nodeTest('every released page, exercise and interview question still exists', () => {

@@ -42,8 +42,8 @@ cargo xtask js                         build the JavaScript package in js/pkg
 cargo xtask package [--no-build]       build and test the crates, the wheel, the npm tarball and an archive of the
                                        site: target/packages; --no-build reuses dist and js/pkg
 cargo xtask package wheel              build and test only the Python wheel: target/wheel
-cargo xtask release record VERSION [--built CHECKOUT]
-                                       write the compatibility fixtures of a release; --built uses a checkout in
+cargo xtask release record COMMIT [--built CHECKOUT]
+                                       record the data that a release stores; --built uses a checkout in
                                        which it is already built
 cargo xtask test                       test the playground, natively and in a browser
 cargo xtask test --ci                  run the gate: the checks that every change must pass

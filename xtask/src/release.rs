@@ -1,4 +1,4 @@
-//! `cargo xtask release record`: writes the fixtures that keep later releases compatible with one release.
+//! `cargo xtask release record`: records the data that one release stores, so that tests can open it later.
 use std::ffi::OsStr;
 use std::fs;
 use std::path::{self, Path, PathBuf};
@@ -12,31 +12,19 @@ use crate::process::{output_of, run};
 use crate::python;
 use crate::setup::{self, Purpose};
 
-/// The manual whose table has the commit of each release.
-const TABLE: &str = "docs/compatibility.md";
-const FIXTURES: &str = "tests/compatibility";
-/// The crates that `record/rust.mjs` reads.
-const CRATES: [&str; 11] = [
-    "checker", "core", "lab", "workflow", "design", "saga", "input", "program", "learn", "worker",
-    "web",
-];
+/// The folder that has a directory for each release.
+const STORED_DATA: &str = "tests/compatibility";
+/// The last file that a recording writes.
+const SITE_DATA: &str = "site.json";
 
-/// Records a release, given `VERSION [--built CHECKOUT]`.
+/// Records a release, given `COMMIT [--built CHECKOUT]`.
 pub(crate) fn record(words: &[&str]) -> Result<()> {
-    let (version, given) = match words {
-        [version] => (version, None),
-        [version, "--built", checkout] => (version, Some(path::absolute(checkout)?)),
-        _ => bail!("expected `cargo xtask release record VERSION [--built CHECKOUT]`"),
+    let (commit, given) = match *words {
+        [commit] => (commit, None),
+        [commit, "--built", checkout] => (commit, Some(path::absolute(checkout)?)),
+        _ => bail!("expected `cargo xtask release record COMMIT [--built CHECKOUT]`"),
     };
-    let manual = fs::read_to_string(root().join(TABLE))?;
-    let commit = commit_of(version, &manual)?;
-    let fixtures = root().join(FIXTURES).join(commit);
-    for name in ["commands.txt", "client.mjs"] {
-        ensure!(
-            fixtures.join(name).exists(),
-            "write {FIXTURES}/{commit}/{name} first; see {FIXTURES}/README.md"
-        );
-    }
+    let folder = unrecorded_folder(commit)?;
 
     let environment = setup::set_up_all(&[Purpose::Build, Purpose::Pages, Purpose::SagaCode])?;
     let work = built().join("releases").join(commit);
@@ -47,44 +35,34 @@ pub(crate) fn record(words: &[&str]) -> Result<()> {
     }
     let cli = checkout.join("target/debug/coordinator");
     let cli = cli.with_extension(std::env::consts::EXE_EXTENSION);
-    let (site, module) = (checkout.join("dist"), checkout.join("js/pkg"));
-    for output in [&cli, &site, &module] {
+    let site = checkout.join("dist");
+    for output in [&cli, &site] {
         ensure!(output.exists(), "{} is missing: leave out --built to build it", output.display());
     }
 
+    fs::create_dir_all(&folder)?;
     let script = |name: &str, inputs: &[&Path]| {
         println!("release: running record/{name}.mjs");
         let mut node = environment.command("node")?;
-        run(node.arg(format!("{FIXTURES}/record/{name}.mjs")).args(inputs).arg(&fixtures))
+        run(node.arg(format!("{STORED_DATA}/record/{name}.mjs")).args(inputs).arg(&folder))
     };
     script("cli", &[&cli, &checkout, &python::TESTS.programs()?])?;
-    script("javascript", &[&module])?;
-    script("rust", &[&document(&environment, &checkout, &work.join("api"))?])?;
     script("site", &[&site])?;
-    println!("release: {version} is recorded in {FIXTURES}/{commit}");
+    println!("release: recorded {STORED_DATA}/{commit}; continue with {STORED_DATA}/README.md");
     Ok(())
 }
 
-/// Returns the version and the commit in each row of the table, oldest first.
-fn releases(manual: &str) -> impl Iterator<Item = (&str, &str)> {
-    manual.lines().filter_map(|line| {
-        let (version, rest) = line.strip_prefix("| ")?.split_once(" | `")?;
-        let (commit, _) = rest.split_once('`')?;
-        let is_version = version.split('.').all(|part| part.parse::<u32>().is_ok());
-        (is_version && commit.chars().all(|it| it.is_ascii_hexdigit())).then_some((version, commit))
-    })
-}
+/// Returns the directory for the data of a commit, unless it is already recorded.
+fn unrecorded_folder(commit: &str) -> Result<PathBuf> {
+    let is_hash = commit.len() >= 7 && commit.chars().all(|it| it.is_ascii_hexdigit());
+    ensure!(is_hash, "`{commit}` is not a commit: give at least 7 digits of its hash");
 
-/// Returns the commit of the newest release. The recorders follow its interfaces, so they cannot record an older one.
-fn commit_of<'a>(version: &str, manual: &'a str) -> Result<&'a str> {
-    let is_listed = releases(manual).any(|(listed, _)| listed == version);
-    ensure!(is_listed, "the table in {TABLE} has no commit for `{version}`: add it there first");
-    let (newest, commit) = releases(manual).last().expect("the table has a row");
+    let folder = root().join(STORED_DATA).join(commit);
     ensure!(
-        version == newest,
-        "the fixtures of {version} are frozen; only {newest} can be recorded"
+        !folder.join(SITE_DATA).exists(),
+        "{STORED_DATA}/{commit} is already recorded, and a release's data must not change"
     );
-    Ok(commit)
+    Ok(folder)
 }
 
 fn git(folder: &Path, words: impl IntoIterator<Item: AsRef<OsStr>>) -> Command {
@@ -117,36 +95,14 @@ fn require_unchanged(checkout: &Path, commit: &str) -> Result<()> {
     Ok(())
 }
 
-fn cargo(environment: &Environment, checkout: &Path, target: &Path) -> Result<Command> {
-    let mut cargo = environment.command("cargo")?;
-    cargo.current_dir(checkout).env("CARGO_TARGET_DIR", target);
-    Ok(cargo)
-}
-
-/// Builds the CLI, the site and the JavaScript module.
+/// Builds the CLI and the site.
 fn build(environment: &Environment, checkout: &Path) -> Result<()> {
-    let cli = "build --locked --workspace --features=coordinator/stateright --bin=coordinator";
-    for words in [cli, "xtask build", "xtask js"] {
-        run(cargo(environment, checkout, &checkout.join("target"))?.args(words.split(' ')))?;
+    for words in ["build --locked --bin=coordinator", "xtask build"] {
+        let mut cargo = environment.command("cargo")?;
+        cargo.current_dir(checkout).env("CARGO_TARGET_DIR", checkout.join("target"));
+        run(cargo.args(words.split(' ')))?;
     }
     Ok(())
-}
-
-/// Writes the Rust API as JSON, and returns its folder.
-fn document(environment: &Environment, checkout: &Path, target: &Path) -> Result<PathBuf> {
-    let mut cargo = cargo(environment, checkout, target)?;
-    cargo.args(["doc", "--locked", "--lib", "--no-deps"]);
-    cargo.arg("--features=coordinator-core/reference-model");
-    // An earlier release lacks the newer crates, and has the worker outside `web`.
-    let parents = [checkout.to_owned(), checkout.join("web")];
-    let crates =
-        CRATES.iter().filter(|name| parents.iter().any(|parent| parent.join(name).is_dir()));
-    cargo.args(crates.map(|name| format!("--package=coordinator-{name}")));
-    // The JSON output is unstable.
-    cargo.env("RUSTC_BOOTSTRAP", "1");
-    cargo.env("RUSTDOCFLAGS", "-Z unstable-options --output-format json --document-hidden-items");
-    run(&mut cargo)?;
-    Ok(target.join("doc"))
 }
 
 #[cfg(test)]
@@ -154,24 +110,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_newest_release_with_a_commit_can_be_recorded() {
-        let manual =
-            "| Release | `Commit` |\n| 0.1.1 | `a1` | x |\n| 0.1.2 | `b2` | y |\n| 0.1.3 | | z |";
-        assert_eq!(commit_of("0.1.2", manual).unwrap(), "b2");
-        for (version, why) in [("0.1.1", "frozen"), ("0.1.3", "no commit"), ("b2", "no commit")] {
-            assert!(commit_of(version, manual).unwrap_err().to_string().contains(why), "{version}");
+    fn only_a_commit_without_data_can_be_recorded() {
+        assert!(unrecorded_folder("0123abcd").unwrap().ends_with("0123abcd"));
+        for (commit, why) in
+            [("e5ffda5", "already recorded"), ("0.2.0", "not a commit"), ("abc", "not a commit")]
+        {
+            assert!(unrecorded_folder(commit).unwrap_err().to_string().contains(why), "{commit}");
         }
-    }
-
-    #[test]
-    fn the_table_lists_exactly_the_releases_that_have_fixtures() {
-        let manual = fs::read_to_string(root().join(TABLE)).unwrap();
-        let folder = root().join(FIXTURES);
-        let mut listed: Vec<_> = releases(&manual).map(|(_, commit)| folder.join(commit)).collect();
-        let entries = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path());
-        let mut recorded: Vec<_> = entries.filter(|it| it.join("client.mjs").exists()).collect();
-        listed.sort();
-        recorded.sort();
-        assert_eq!(listed, recorded);
     }
 }
