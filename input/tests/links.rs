@@ -24,7 +24,7 @@ const OTHERS: [&str; 13] = [
 const SITE: &str = "https://example.org/my_site/";
 
 static LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
-    let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility");
+    let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/stored_data");
     let mut links: Vec<String> = OTHERS.map(String::from).into();
     for release in fs::read_dir(&releases).expect("the folder exists") {
         let Ok(site) = fs::read(release.expect("it is listed").path().join("site.json")) else {

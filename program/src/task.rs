@@ -1,9 +1,9 @@
 //! The programming tasks of the course, which are defined by the files in `tasks/`.
 
 mod checklist;
+mod course_files;
 mod markers;
 mod method;
-mod released;
 mod specification;
 #[cfg(test)]
 mod tests;
@@ -188,7 +188,7 @@ impl Task {
             Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))
         };
         let mut task: Self = toml::from_str(text).map_err(located)?;
-        if released::is_released(text) {
+        if course_files::is_unedited(text) {
             return Self::numbered(task.number).cloned();
         }
 

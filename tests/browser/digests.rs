@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 #[wasm_bindgen_test]
 fn published_protocol_links_play_in_the_browser_as_they_play_natively() {
     let mut played = 0;
-    for line in include_str!("../compatibility/links/v1.txt").lines() {
+    for line in include_str!("../stored_data/links/v1.txt").lines() {
         let (code, digest) = line.split_once(' ').expect("a code and a digest");
         let link = Link::parse(code).expect("it opens");
         assert_eq!(format!("{:08x}", simulate(&link.scenario).digest()), digest, "{code}");
@@ -18,7 +18,7 @@ fn published_protocol_links_play_in_the_browser_as_they_play_natively() {
 
 #[wasm_bindgen_test]
 fn every_released_design_link_has_the_same_digest_in_the_browser_as_natively() {
-    for line in include_str!("../compatibility/links/designs.jsonl").lines() {
+    for line in include_str!("../stored_data/links/designs.jsonl").lines() {
         let address = line.split('"').find(|it| it.starts_with("#/play/")).expect("it has a link");
         let link = Link::parse(address).expect("it opens");
         assert_eq!(Some(simulate(&link.scenario).digest()), link.check, "{address}");

@@ -134,7 +134,7 @@ suite('the address', (test) => {
     await eventually(async () => assert.deepEqual(await told(page), redone));
   });
 
-  // `tests/compatibility/links/error_messages.rs` covers the other errors.
+  // `tests/stored_data/links/error_messages.rs` covers the other errors.
   test('explains a link that is half decoded, and the page stays usable', async ({ page, open }) => {
     await open('#/play/1%E0%A4%A');
     await problem(page).getByText(/character.* %/i).waitFor();

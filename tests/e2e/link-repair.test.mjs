@@ -7,7 +7,7 @@ import { paste } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @type {{ links: Record<string, string> }} */
-const { links } = JSON.parse(readFileSync(new URL('../compatibility/d49b9469/site.json', import.meta.url), 'utf8'));
+const { links } = JSON.parse(readFileSync(new URL('../stored_data/d49b9469/site.json', import.meta.url), 'utf8'));
 
 /** Returns a link as a quoted mail has it. */
 const quoted = (/** @type {string} */ link) => `<https://example.org/${link}>.`.replace(/.{1,72}/g, '> $&\r\n');

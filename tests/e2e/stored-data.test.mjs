@@ -1,11 +1,11 @@
-// Routes and browser storage from earlier releases. See tests/compatibility/README.md.
+// Routes and browser storage from earlier releases. See tests/stored_data/README.md.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { exercises } from '../compatibility/exercises.mjs';
-import { paneRun } from '../compatibility/panes.mjs';
-import { STILL, becomes, read, restoreStorage, shows, slider } from './harness/compatibility.mjs';
-import { releasesWith } from '../compatibility/releases.mjs';
+import { exercises } from '../stored_data/exercises.mjs';
+import { paneRun } from '../stored_data/panes.mjs';
+import { STILL, becomes, read, restoreStorage, shows, slider } from './harness/stored-data.mjs';
+import { releasesWith } from '../stored_data/releases.mjs';
 import { source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, faultChips, process, seek, showPanel } from './harness/play.mjs';
@@ -13,7 +13,7 @@ import { file, showsSource } from './harness/programs.mjs';
 import { SAGA, calls, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 import { test as nodeTest } from './harness/test.mjs';
-import './compatibility/early-releases.mjs';
+import './stored-data/early-releases.mjs';
 
 async function loadEngine() {
   const engine = await import('../../js/pkg/coordinator.js');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const PACKAGES = process.env.PACKAGES ?? join(ROOT, 'target/packages');
 /** Every package must have this version. */
 export const VERSION = JSON.parse(readFileSync(join(ROOT, 'js/package.json'), 'utf8')).version;

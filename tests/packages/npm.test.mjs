@@ -5,12 +5,12 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { launch } from '../../e2e/harness/browser.mjs';
-import { serve } from '../../e2e/harness/server.mjs';
+import { launch } from '../e2e/harness/browser.mjs';
+import { serve } from '../e2e/harness/server.mjs';
 import { PACKAGES, ROOT, VERSION, run, scratch } from './harness.mjs';
 
 const client = scratch();
-cpSync(join(ROOT, 'tests/compatibility/packages/client'), client, { recursive: true });
+cpSync(join(ROOT, 'tests/packages/client'), client, { recursive: true });
 cpSync(join(PACKAGES, `coordinator-${VERSION}.tgz`), join(client, 'coordinator.tgz'));
 run(client, 'npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', './coordinator.tgz');
 const vite = await import(pathToFileURL(createRequire(join(client, 'package.json')).resolve('vite')));

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { process } from '../../e2e/harness/play.mjs';
-import { suite } from '../../e2e/harness/suite.mjs';
+import { process } from '../e2e/harness/play.mjs';
+import { suite } from '../e2e/harness/suite.mjs';
 import { ROOT, VERSION, scratch, unpack } from './harness.mjs';
 
 const parent = scratch();

@@ -36,7 +36,7 @@ pub(crate) static LISTED: LazyLock<Vec<KitFile>> = LazyLock::new(|| {
 
 /// Returns the folder that has a directory for each release.
 pub(crate) fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compatibility")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/stored_data")
 }
 
 /// Copies the kit files that a release lists below `folder`, such as `kits/python`, into `target`.

@@ -1,4 +1,4 @@
-//! Tests that programs and data from earlier releases still work. See `tests/compatibility/README.md`.
+//! Tests that programs and data from earlier releases still work. See `tests/stored_data/README.md`.
 //!
 //! This is a test target of the CLI package, so that Cargo builds the executable for it.
 

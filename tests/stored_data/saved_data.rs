@@ -1,4 +1,4 @@
-//! Opens the recorded links, files and progress. `tests/e2e/compatibility.test.mjs` covers what needs the site.
+//! Opens the recorded links, files and progress. `tests/e2e/stored-data.test.mjs` covers what needs the site.
 
 use std::{collections::BTreeMap, fs};
 

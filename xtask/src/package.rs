@@ -107,8 +107,7 @@ fn test(environment: &Environment, folder: &Path) -> Result<()> {
 
 fn node_tests(environment: &Environment, folder: &Path) -> Result<Command> {
     let mut node = environment.command("node")?;
-    node.current_dir(root().join("tests/compatibility/packages"))
-        .args(["--test", "--test-reporter=spec"]);
+    node.current_dir(root().join("tests/packages")).args(["--test", "--test-reporter=spec"]);
     node.env("PACKAGES", folder);
     Ok(node)
 }

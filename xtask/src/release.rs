@@ -13,7 +13,7 @@ use crate::python;
 use crate::setup::{self, Purpose};
 
 /// The folder that has a directory for each release.
-const STORED_DATA: &str = "tests/compatibility";
+const STORED_DATA: &str = "tests/stored_data";
 /// The last file that a recording writes.
 const SITE_DATA: &str = "site.json";
 

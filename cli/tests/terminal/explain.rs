@@ -57,7 +57,7 @@ fn a_crash_map_gives_the_result_of_a_crash_with_or_without_a_restart_and_needs_a
 
 #[test]
 fn a_crash_that_a_recording_does_not_cover_has_an_unknown_result() {
-    let runs = std::fs::read_to_string("../tests/compatibility/fe747e2b/runs.jsonl").unwrap();
+    let runs = std::fs::read_to_string("../tests/stored_data/fe747e2b/runs.jsonl").unwrap();
     let run = runs.lines().find(|line| line.contains("python.run.json")).unwrap();
     let run: serde_json::Value = serde_json::from_str(run).unwrap();
     let recording = run["link"].as_str().unwrap();

@@ -19,7 +19,7 @@ mod folders;
 mod heard;
 mod help;
 #[cfg(unix)]
-#[path = "../../../tests/compatibility/kit_files.rs"]
+#[path = "../../../tests/stored_data/kit_files.rs"]
 mod kit_files;
 mod kits;
 mod lab;

@@ -27,7 +27,7 @@ pub(crate) const BROKEN: Expected = [FAIL, FAIL];
 pub(crate) const INCONCLUSIVE: Expected = [OPEN, OPEN];
 
 const LINK: &str = include_str!("sources/defect-link.txt");
-const RELEASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/compatibility");
+const RELEASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/stored_data");
 const VACUOUS: &str =
     r#"design 1 "T" role A { saved n = 0 once "go" { n = 1 } } always "R": A.n <= 1"#;
 const ACCEPTED_FIELD: &str = "version: 1

@@ -6,7 +6,7 @@ use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 
 const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 
-/// The checksum of each file in `tests/compatibility/*/tasks`.
+/// The checksum of each file in `tests/stored_data/*/tasks`.
 #[rustfmt::skip]
 const CHECKSUMS: &[u32] = &[
     // 0.1.10
@@ -21,8 +21,8 @@ const CHECKSUMS: &[u32] = &[
     0x788f_2bfc,
 ];
 
-/// Returns whether a text, whose lines end in `\n`, is a released task file.
-pub(super) fn is_released(text: &str) -> bool {
+/// Returns whether a text, whose lines end in `\n`, is an unedited task file of the course.
+pub(super) fn is_unedited(text: &str) -> bool {
     CHECKSUMS.contains(&checksum(text))
 }
 
@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn every_recorded_task_file_has_its_checksum() {
-        let releases = fs::read_dir("../tests/compatibility").unwrap().flatten();
+        let releases = fs::read_dir("../tests/stored_data").unwrap().flatten();
         let folders = releases.filter_map(|it| fs::read_dir(it.path().join("tasks")).ok());
         let files: Vec<_> = folders.flatten().map(|file| file.unwrap().path()).collect();
 

@@ -1,6 +1,6 @@
 //! Compares `docs/saga.schema.json` with the reader.
 
-#[path = "../../../tests/compatibility/links/schema.rs"]
+#[path = "../../../tests/stored_data/links/schema.rs"]
 mod validator;
 
 use coordinator_saga::{Assumptions, Model, TEMPLATES, read};

@@ -5,9 +5,9 @@ import { eventually } from './patience.mjs';
 
 /**
  * Returns the bytes of a fixture.
- * @param {string} path A path in `tests/compatibility`.
+ * @param {string} path A path in `tests/stored_data`.
  */
-export const read = (path) => readFileSync(new URL(`../../compatibility/${path}`, import.meta.url));
+export const read = (path) => readFileSync(new URL(`../../stored_data/${path}`, import.meta.url));
 
 export const STILL = { reducedMotion: 'reduce' };
 

@@ -1,6 +1,6 @@
-// Routes and browser storage from 0.1.2 to 0.1.4. `compatibility.test.mjs` runs these tests.
+// Routes and browser storage from 0.1.2 to 0.1.4. `stored-data.test.mjs` runs these tests.
 import assert from 'node:assert/strict';
-import { STILL, becomes, read, restoreStorage, shows, slider, stored } from '../harness/compatibility.mjs';
+import { STILL, becomes, read, restoreStorage, shows, slider, stored } from '../harness/stored-data.mjs';
 import { source } from '../harness/editor.mjs';
 import { block, live } from '../harness/learn.mjs';
 import { button, card, fragment, library, stage } from '../harness/play.mjs';

@@ -211,7 +211,7 @@ const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
 const scenarios = existsSync(join(checkout, 'tests/protocols')) ? 'tests/protocols/scenarios' : 'tests/scenarios';
 const golden = readdirSync(join(checkout, scenarios)).filter((name) => name.endsWith('.txt'));
 // An earlier release has all its examples in the manual.
-const exampleFolder = join(checkout, 'tests/compatibility/links/examples');
+const exampleFolder = join(checkout, 'tests/stored_data/links/examples');
 const exampleFiles = existsSync(exampleFolder) ? readdirSync(exampleFolder).filter((name) => name.endsWith('.json')).sort() : [];
 const examples = [
   ...[...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)].map(([, json]) => json),

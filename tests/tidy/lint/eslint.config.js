@@ -52,7 +52,7 @@ const EXEMPT = [
 ];
 const GENERATED = ['target/', 'dist/', 'dist.*/', 'js/pkg/', 'js/pkg.*/'];
 /** Unmodified copies of released scripts. */
-const FROZEN = ['tests/e2e/fixtures/legacy-worker/', 'tests/compatibility/*/kits/'];
+const FROZEN = ['tests/e2e/fixtures/legacy-worker/', 'tests/stored_data/*/kits/'];
 const PAGE_SCRIPT = 'web/offline/page.js';
 
 export default [

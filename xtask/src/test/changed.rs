@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn an_unknown_path_selects_everything() {
-        for path in ["new/file", "core/src/lib.rs", "Cargo.toml", "tests/compatibility/main.rs"] {
+        for path in ["new/file", "core/src/lib.rs", "Cargo.toml", "tests/stored_data/main.rs"] {
             assert_eq!(of(&["README.md", path]), up_to(Level::All), "{path}");
         }
     }

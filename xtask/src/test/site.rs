@@ -17,13 +17,13 @@ const JOURNEYS: &str = "journeys.test.mjs";
 /// The end-to-end file that needs the prerendered view.
 const FIRST_VISIT: &str = "first-visit.test.mjs";
 /// The end-to-end files that load the JavaScript package.
-const WITH_PACKAGE: [&str; 2] = ["compatibility.test.mjs", "javascript.test.mjs"];
+const WITH_PACKAGE: [&str; 2] = ["stored-data.test.mjs", "javascript.test.mjs"];
 /// The end-to-end files of the gate, which run against the quick build.
 const GATE: [&str; 5] = [
     JOURNEYS,
     FIRST_VISIT,
     // Stored data
-    "compatibility.test.mjs",
+    "stored-data.test.mjs",
     "lab-work.test.mjs",
     // The sandbox
     "runner-isolation.test.mjs",

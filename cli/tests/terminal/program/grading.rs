@@ -97,7 +97,7 @@ fn a_course_task_given_as_a_file_gets_its_rule_checklist_and_its_thorough_checks
     let task = Task::numbered(1).unwrap();
     let project = Project::new("course-file", Language::Python, task.starter(Language::Python));
 
-    for file in ["program/tasks/01.toml", "tests/compatibility/61d0cad4/tasks/01.toml"] {
+    for file in ["program/tasks/01.toml", "tests/stored_data/61d0cad4/tasks/01.toml"] {
         let path = format!("{}/../{file}", env!("CARGO_MANIFEST_DIR"));
         let report = project.run_with(&["check", "--task", &path, "--thorough", "--json"]).exits(1);
         let count = |field: &str| report.json()["task"][field].as_array().unwrap().len();

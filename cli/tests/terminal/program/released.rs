@@ -7,12 +7,11 @@ use coordinator_program::Language;
 use super::{Project, edited};
 use crate::heard::Heard;
 
-const KIT: &str =
-    include_str!("../../../../tests/compatibility/fe747e2b/kits/python/coordinator.py");
+const KIT: &str = include_str!("../../../../tests/stored_data/fe747e2b/kits/python/coordinator.py");
 pub(super) const SAGA: &str =
-    include_str!("../../../../tests/compatibility/fe747e2b/kits/python/saga.py");
+    include_str!("../../../../tests/stored_data/fe747e2b/kits/python/saga.py");
 pub(super) const TWO_PHASE: &str =
-    include_str!("../../../../tests/compatibility/fe747e2b/kits/python/main.py");
+    include_str!("../../../../tests/stored_data/fe747e2b/kits/python/main.py");
 
 impl Project {
     /// Creates an edited program. If `log` is given, the kit sends it in the greeting.

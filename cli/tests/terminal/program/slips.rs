@@ -80,7 +80,7 @@ fn a_coding_error_is_reported_at_its_line_and_breaks_only_one_rule() {
 
 #[test]
 fn a_coding_error_is_reported_at_its_line_with_the_kit_of_an_earlier_release() {
-    let kit = "../tests/compatibility/61d0cad4/kits/python/coordinator.py";
+    let kit = "../tests/stored_data/61d0cad4/kits/python/coordinator.py";
     for slip in &PYTHON[..3] {
         let project = project("released", Language::Python, *slip);
         fs::copy(kit, project.main.with_file_name("coordinator.py")).unwrap();

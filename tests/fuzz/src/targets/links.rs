@@ -78,7 +78,7 @@ fn input(link: &Link) -> Vec<u8> {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let frozen = samples::files("tests/compatibility/links/v1.txt", "txt").concat();
+    let frozen = samples::files("tests/stored_data/links/v1.txt", "txt").concat();
     let frozen = frozen.split_whitespace().filter_map(|code| Link::parse(code).ok());
     let links = samples::scenarios().into_iter().map(Link::new).chain(frozen);
     let first = Link::new(FIRST.scenario());

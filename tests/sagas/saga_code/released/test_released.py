@@ -16,7 +16,7 @@ import unittest
 from collections.abc import Hashable, Iterator
 from pathlib import Path
 
-FIXTURES = Path(__file__).resolve().parents[3] / "compatibility"
+FIXTURES = Path(__file__).resolve().parents[3] / "stored_data"
 CLI = os.path.abspath(os.environ["COORDINATOR"])
 ENVIRONMENT = {**os.environ, "COORDINATOR": CLI, "PYTHONDONTWRITEBYTECODE": "1"}
 # The results of earlier checks, by their input. Releases often share a recording, a program or a kit.

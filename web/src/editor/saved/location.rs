@@ -1,5 +1,5 @@
 //! The storage keys and formats of saved documents. Released versions use them, and
-//! `tests/compatibility/FORMATS.md` lists them.
+//! `tests/stored_data/FORMATS.md` lists them.
 
 use std::rc::Rc;
 

@@ -9,7 +9,7 @@ pub(super) type List = [(&'static str, &'static [&'static str])];
 /// The tests that run Python or Node.js.
 pub(super) const INTERPRETED: &List = &[
     ("cli --test=terminal", &["program::", "kits::", "saga::code::", "manual::sessions::"]),
-    ("cli --test=compatibility", &["answers::", "kits::", "released_program_commands"]),
+    ("cli --test=stored_data", &["answers::", "kits::", "released_program_commands"]),
     ("program --lib", &["rules::lines::tests::", "rules::probe::tests::"]),
     ("tests --test=mutation", &["live::", "programs::", "python"]),
     ("tests --test=workflows", &["designs::"]),
@@ -20,7 +20,7 @@ pub(super) const INTERPRETED: &List = &[
 
 /// The long tests that the gate runs nevertheless: the releases' fixtures, and wrong inputs that must not pass.
 pub(super) const REGRESSION: &List = &[
-    ("cli --test=compatibility", &["cli::", "kits::"]),
+    ("cli --test=stored_data", &["cli::", "kits::"]),
     (
         "cli --test=terminal",
         &[
