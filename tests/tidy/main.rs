@@ -8,7 +8,6 @@ mod layers;
 mod module_layers;
 mod numbers;
 mod paths;
-mod printed;
 mod profiles;
 mod saga_stages;
 mod shape;
@@ -78,11 +77,6 @@ fn the_core_is_deterministic_and_needs_no_std() {
 #[test]
 fn docs_use_the_words_of_the_field() {
     check(docs::vague_docs);
-}
-
-#[test]
-fn printed_paths_of_manuals_still_resolve() {
-    show(&printed::broken(&sources::all()));
 }
 
 #[test]

@@ -2,10 +2,10 @@
 
 mod fields;
 
+use std::fs;
+
 use crate::heard::{Heard, command, program};
 
-/// `tests/tidy` checks that each file and anchor in this list exists.
-const PRINTED: &str = include_str!("../../../tests/tidy/printed.txt");
 const CONTENTS: &str = include_str!("../../../docs/README.md");
 
 /// Returns the words and the help of a command and of all its subcommands.
@@ -24,6 +24,15 @@ fn manual(help: &str) -> String {
     help[start..].split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+/// Returns the anchors that GitHub gives to the headings of a Markdown text.
+fn anchors(text: &str) -> impl Iterator<Item = String> {
+    let headings = text.lines().filter_map(|line| line.strip_prefix("##"));
+    headings.map(|heading| {
+        let kept = heading.chars().filter(|it| it.is_alphanumeric() || " -_".contains(*it));
+        kept.collect::<String>().trim().to_lowercase().replace(' ', "-")
+    })
+}
+
 #[test]
 fn the_help_of_every_command_names_a_published_page_of_the_manual() {
     let helps = helps("");
@@ -38,9 +47,9 @@ fn the_help_of_every_command_names_a_published_page_of_the_manual() {
             line,
             format!("Manual: learn/manual/{page} on the site, or docs/{target} in the source.")
         );
-        let is_listed = PRINTED.lines().any(|it| it.strip_prefix("docs/") == Some(target));
-        assert!(is_listed, "add docs/{target} to tests/tidy/printed.txt");
-        let file = target.split('#').next().unwrap();
+        let (file, anchor) = target.split_once('#').unwrap_or((target, ""));
+        let text = fs::read_to_string(format!("../docs/{file}")).expect(file);
+        assert!(anchor.is_empty() || anchors(&text).any(|it| it == anchor), "{target}");
         assert!(CONTENTS.contains(&format!("]({file}): ")), "{file} is not in docs/README.md");
     }
 }

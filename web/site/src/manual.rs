@@ -36,6 +36,10 @@ const CONTENTS: &str = "docs/README.md";
 /// The archive of the repository, at the root of the site. The build adds it before the generator
 /// runs, unless it has no commit to archive.
 pub(crate) const ARCHIVE: &str = "coordinator-source.tar.gz";
+/// The published names of removed pages, to which users may have links, each with the file that
+/// replaces it.
+const FORMER_PAGES: [(&str, &str); 2] =
+    [("saga-paste.html", "docs/saga-code.md"), ("upgrading.html", "CHANGELOG.md")];
 
 /// The parsed manual, with its links rewritten for the site.
 #[derive(Debug, Default)]
@@ -75,18 +79,15 @@ impl Manual {
             }
         }
 
-        let mut links = Links::new(root, &documents, pages);
-        // Subfolders are left out: `docs/reference` only forwards paths that releases have printed.
         for file in page::files(&docs) {
             let path = format!("{DOCS}/{}", file.file_name().unwrap_or_default().display());
-            if let Some(document) = documents.iter().find(|document| leads_to(&path, document)) {
-                links.forward(path, document);
-            } else {
+            if documents.iter().all(|document| document.path != path) {
                 let what = format!("the manual's contents omit this file: add it to {CONTENTS}");
                 complaints.push(Complaint { path, line: 1, what });
             }
         }
 
+        let mut links = Links::new(root, &documents, pages);
         for document in &mut documents {
             links.rewrite(document, complaints);
         }
@@ -116,6 +117,12 @@ impl Manual {
             let written = folder.and_then(|()| fs::write(&file, bytes));
             written.with_context(|| format!("cannot write {}", file.display()))
         };
+
+        for (name, path) in FORMER_PAGES {
+            if let Some(item) = self.items().find(|item| item.path == path) {
+                write(name, html::manual::redirect(item, head_tags).as_bytes())?;
+            }
+        }
 
         let has_archive = learn.with_file_name(ARCHIVE).exists();
         for document in &self.documents {
@@ -147,14 +154,6 @@ fn without_archive(page: &str) -> String {
         pieces.map(|rest| rest.replacen("</a>", " (which this copy of the site lacks)", 1)),
     );
     page
-}
-
-/// Returns whether a file in `docs` is the document, or forwards to it.
-///
-/// A document that has moved leaves a forwarder at its old path. Both have the same published name.
-fn leads_to(path: &str, document: &Document) -> bool {
-    let is_listed = document.path != CONTENTS;
-    document.path == path || (is_listed && file_name(&document.path) == file_name(path))
 }
 
 /// Returns the name under which a Markdown file is published. `path` is relative to the project

@@ -166,6 +166,7 @@ impl Preview {
             "learn/course",
             "docs",
             "ARCHITECTURE.md",
+            "CHANGELOG.md",
             "CONTRIBUTING.md",
             "core/RECIPES.md",
             "program/GRADING.md",

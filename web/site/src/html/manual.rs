@@ -44,7 +44,7 @@ pub(crate) fn page(manual: &Manual, document: &Document, head_tags: &str) -> Str
         .document("Manual", &body)
 }
 
-/// Renders a page that forwards to an entry which is published in Learn.
+/// Renders a page that forwards to an entry which is published at another URL.
 pub(crate) fn redirect(item: &Item, head_tags: &str) -> String {
     let refresh =
         format!(r#"<meta http-equiv="refresh" content="0; url={TO_LEARN}{}">"#, item.address());

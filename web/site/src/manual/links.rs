@@ -24,7 +24,7 @@ use crate::{
 pub(super) struct Links<'a> {
     root: &'a Path,
     pages: &'a [(Page, Body)],
-    /// The anchors of each published document, by its path and by that of its forwarder.
+    /// The anchors of each published document, by its path.
     anchors: BTreeMap<String, Vec<String>>,
     /// The linked files in `docs` that are not Markdown, which are published unchanged.
     pub(super) attachments: BTreeSet<String>,
@@ -41,11 +41,6 @@ impl<'a> Links<'a> {
     pub(super) fn new(root: &'a Path, documents: &[Document], pages: &'a [(Page, Body)]) -> Self {
         let anchors = documents.iter().map(|it| (it.path.clone(), it.anchors.clone())).collect();
         Self { root, pages, anchors, attachments: BTreeSet::new() }
-    }
-
-    /// Makes links to `path` lead to `document`, which must have the same published name.
-    pub(super) fn forward(&mut self, path: String, document: &Document) {
-        self.anchors.insert(path, document.anchors.clone());
     }
 
     /// Replaces the links and images of a document by their published form.

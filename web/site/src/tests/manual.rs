@@ -14,7 +14,6 @@ fn publish(files: &[(&str, &str)]) -> (tempfile::TempDir, Vec<String>) {
         ("docs/a.md", "# A\n"),
         ("docs/a.json", "{}"),
         ("docs/images/a.png", "picture"),
-        ("docs/reference/lab.md", "# Moved\n"),
         (
             "learn/course/reference/lab.md",
             "+++\ntitle = \"Lab\"\nsummary = \"\"\n+++\n## Read/write\n",
@@ -130,6 +129,7 @@ fn the_contents_list_every_manual_once() {
     for (file, text, error) in [
         ("docs/b.md", "# B\n".into(), "docs/b.md:1: the manual's contents omit this file"),
         ("docs/index.md", "# B\n".into(), "docs/index.md:1: the manual's contents omit this file"),
+        ("docs/outer.md", "# B\n".into(), "docs/outer.md:1: the manual's contents omit this file"),
         ("docs/a.md", String::new(), "docs/a.md:1: missing title"),
         ("docs/README.md", with("[B](b.md): B."), "docs/README.md:8: cannot read `docs/b.md`"),
         ("docs/README.md", with("[A](a.md): A."), "docs/README.md:8: another page is also"),
@@ -139,20 +139,6 @@ fn the_contents_list_every_manual_once() {
         let (_, errors) = publish(&[(file, &text)]);
         assert!(errors.first().is_some_and(|it| it.starts_with(error)), "{text}: {errors:?}");
     }
-}
-
-#[test]
-fn a_file_with_the_name_of_a_listed_document_forwards_to_it() {
-    let (folder, errors) = publish(&[
-        ("docs/outer.md", "# Moved\n\nSee [Outer](../OUTER.md).\n"),
-        ("docs/a.md", "# A\n\n[x](outer.md#same-1)\n"),
-    ]);
-    assert_eq!(errors, [""; 0]);
-
-    let read =
-        |name: &str| fs::read_to_string(folder.path().join("out/manual").join(name)).unwrap();
-    assert!(read("outer.html").contains(r#"<a href="a.html#a">back</a>"#));
-    assert!(read("a.html").contains(r#"<a href="outer.html#same-1">x</a>"#));
 }
 
 /// Returns the pages of Learn, with their Markdown in place of their words, which saves simulating their runs.
@@ -197,5 +183,18 @@ fn the_manuals_that_the_generator_links_to_exist() {
     for name in ["install", "cli", "programs", "tutorial-solve-a-task"] {
         let address = format!("manual/{name}.html");
         assert!(manual.items().any(|item| item.address() == address), "{address}");
+    }
+}
+
+#[test]
+fn the_address_of_a_removed_page_leads_to_its_replacement() {
+    let learn = tempfile::tempdir().unwrap();
+    Manual::read(&project(), &course(), &mut Vec::new()).write(learn.path(), "").unwrap();
+    let read = |name: &str| fs::read_to_string(learn.path().join("manual").join(name)).unwrap();
+
+    for (former, current, title) in [("upgrading.html", "changelog.html", "Changelog")] {
+        let refresh = format!(r#"http-equiv="refresh" content="0; url=../manual/{current}""#);
+        assert!(read(former).contains(&refresh), "{former}");
+        assert!(read(current).contains(&format!(">{title}</h1>")), "{current}");
     }
 }
