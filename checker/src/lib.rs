@@ -100,7 +100,6 @@ extern crate std;
 #[doc = include_str!("../README.md")]
 struct ReadmeExample;
 
-mod compat;
 mod limits;
 mod model;
 mod path;

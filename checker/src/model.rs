@@ -66,12 +66,6 @@ pub trait State: Copy + Eq {
     /// state. A poor hash slows the search but cannot change its result, because states are
     /// compared in full.
     fn hash64(&self) -> u64;
-
-    #[doc(hidden)]
-    #[deprecated(note = "use `hash64`")]
-    fn mixed(&self) -> u64 {
-        self.hash64()
-    }
 }
 
 impl State for u64 {
@@ -122,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hashes_are_frozen() {
+    fn hashes_are_the_same_on_every_platform() {
         assert_eq!(0_u64.hash64(), 0);
         assert_eq!(1_u64.hash64(), 0xb456_bcfc_34c2_cb2c);
         assert_eq!([1_u32, 2, 3].hash64(), 0xa8ce_8a2d_3797_f66a);

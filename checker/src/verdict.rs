@@ -10,7 +10,6 @@ use alloc::{format, string::String};
 /// feature `serde`, a verdict is written as the field `check_status` and, for a pass, the field
 /// `has_caveats`, so that a report can flatten it into its own fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum CheckVerdict {
     /// The check is complete, and has found neither a violation nor a caveat.
     Pass,
@@ -30,7 +29,6 @@ pub enum CheckVerdict {
 
 /// The extent to which a caveat is established.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Certainty {
     /// The caveat is neither shown nor ruled out.
     Undecided,
@@ -41,7 +39,6 @@ pub enum Certainty {
 /// The exit status of a command. In JSON, it is the `check_status` of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
-#[non_exhaustive]
 pub enum CheckStatus {
     /// The check has passed, with or without caveats.
     #[cfg_attr(feature = "serde", serde(rename = "pass"))]

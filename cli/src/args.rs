@@ -13,7 +13,6 @@ mod numbers;
 mod options;
 mod participants;
 pub(crate) mod program;
-pub(crate) mod released;
 pub(crate) mod saga;
 mod script;
 pub(crate) mod search;

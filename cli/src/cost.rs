@@ -21,7 +21,7 @@ use crate::{
     input,
 };
 
-/// The note on Paxos Commit. Only the text has it, because the JSON fields are released.
+/// The note on Paxos Commit. The text has it, and the JSON does not.
 const PAXOS_COMMIT_NOTE: &str = "The model of Paxos Commit leaves out the final ACKs and the participants' forced \
     records of the outcome. `--convention gl06` leaves them out of 2PC and 3PC too, which makes the costs comparable.";
 
@@ -185,7 +185,7 @@ struct Report {
     formula: Quantities<Option<u32>>,
     expression: Quantities<Option<&'static str>>,
     substituted: Quantities<Option<String>>,
-    /// Whether the formulas are ours. Only the text says so, because the JSON fields are released.
+    /// Whether the formulas are ours. The text says so, and the JSON does not.
     #[serde(skip)]
     is_derived: bool,
     remark: Option<&'static str>,

@@ -46,7 +46,7 @@ pub(crate) fn verdict(played: &Played) -> Option<Vec<String>> {
         let status = match run.status(index, played.cursor) {
             RuleStatus::Holds => "holds",
             RuleStatus::Broken => "BROKEN",
-            _ => "pending",
+            RuleStatus::Pending => "pending",
         };
         lines.push(format!("  {status:7}  {} (line {})", rule.name, rule.lines.0));
     }
@@ -110,7 +110,6 @@ fn search(source: &str, limits: SearchLimits) -> Result<DesignReport, Vec<Diagno
             line.show(label, (size.states as u64, size.bytes as u64), Vec::new);
         }
         DesignProgress::PassesAsWritten(_) => label = "Passes as written. Looking for caveats",
-        _ => {}
     })
 }
 
@@ -124,7 +123,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
         let result = match rule.result {
             DesignResult::Holds => "holds",
             DesignResult::Broken => "BROKEN",
-            _ => "undecided",
+            DesignResult::Undecided => "undecided",
         };
         lines.push(format!("  {result:9}  {} (line {})", rule.name, rule.line));
     }

@@ -78,7 +78,7 @@ fn main() -> ExitCode {
 
 fn parse() -> Result<(Args, Given), clap::Error> {
     let mut root = args::allow_negative(Args::command());
-    let matches = root.try_get_matches_from_mut(args::released::normalised(env::args_os()))?;
+    let matches = root.try_get_matches_from_mut(env::args_os())?;
     Ok((Args::from_arg_matches(&matches)?, Given::new(&root, &matches)))
 }
 

@@ -295,7 +295,7 @@ impl Words<'_> {
 
     /// Returns the lines that qualify the verdict of a store's script.
     fn script(&self, base: &BaseUrl) -> Vec<String> {
-        let replay = one_shard(self.0, base).map(|OneShard { sentence, link, .. }| {
+        let replay = one_shard(self.0, base).map(|OneShard { sentence, link }| {
             format!("The anomaly occurs across shards. {sentence}\n  On one database: {link}")
         });
         let warnings = ScriptWarning::of_run(&self.0.trace, self.0.cursor);

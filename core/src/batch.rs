@@ -85,7 +85,6 @@ impl FaultRates {
 
 /// The random faults that are drawn by machine. The default draws none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MachineFaults {
     /// The number of runs per thousand in which one machine is cut off from all others for good.
     /// The time is chosen as for a crash.

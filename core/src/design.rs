@@ -55,7 +55,6 @@ pub fn check_with(
 
 /// The progress of a check.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum DesignProgress<'a> {
     /// The current search has this size.
     Search(SearchProgress),
@@ -98,7 +97,6 @@ pub struct DesignReport {
 /// A way in which a pass rests on something that real code may not do, or on a test that cannot matter.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct Caveat {
     /// The weakness.
     pub kind: CaveatKind,
@@ -122,7 +120,6 @@ pub struct Caveat {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum CaveatKind {
     /// Two runs of a repeating job overlap.
     Overlap,
@@ -140,7 +137,6 @@ pub enum CaveatKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum DesignLimit {
     /// The number of states, or the work that they take.
     States,
@@ -162,7 +158,6 @@ impl DesignLimit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum DesignResult {
     /// No run within the scope breaks it.
     Holds,
@@ -175,7 +170,6 @@ pub enum DesignResult {
 /// The result for one rule of a design.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct RuleReport {
     /// The label of the rule, which need not be unique.
     pub name: String,
@@ -190,7 +184,6 @@ pub struct RuleReport {
 /// A run that breaks a rule of a design with the fewest faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct Counterexample {
     /// A sentence with the rule and the values that make it false.
     pub why: String,
@@ -208,7 +201,6 @@ pub struct Counterexample {
 /// A step in the story of a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct DesignStep {
     /// A description of the step.
     pub sentence: String,
@@ -221,7 +213,6 @@ pub struct DesignStep {
 /// An annotation of a design's source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct DesignMark {
     /// `crash`, `timeout`, `duplicate`, `race` or `rule`.
     pub kind: String,
@@ -236,7 +227,6 @@ pub struct DesignMark {
 /// A qualification of a design's result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct Remark {
     /// The text, with code in backticks.
     pub sentence: String,
@@ -250,7 +240,6 @@ pub struct Remark {
 /// A run of a design, as either a link or a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct DesignLink {
     /// A link to the run, unless it would be too long to open.
     pub link: Option<String>,
@@ -280,7 +269,7 @@ impl DesignReport {
                         (DesignResult::Undecided, None)
                     }
                 },
-                _ => (DesignResult::Undecided, None),
+                Ruling::Undecided => (DesignResult::Undecided, None),
             };
             rules.push(RuleReport { name, line, result, counterexample });
         }
@@ -349,7 +338,7 @@ impl Counterexample {
                 MarkKind::Timeout => "timeout",
                 MarkKind::Duplicate => "duplicate",
                 MarkKind::Race => "race",
-                _ => "rule",
+                MarkKind::Rule => "rule",
             };
             DesignMark { kind: kind.into(), line: it.lines.0, last_line: it.lines.1, text: it.text }
         });

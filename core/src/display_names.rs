@@ -17,7 +17,6 @@ impl Setup {
 
     /// Returns the start of a display name, such as `Inv.`. It ends in a consonant, and tells
     /// Inventory from Invoicing.
-    #[doc(hidden)] // Only for the web app.
     pub fn abbreviated_name(&self, id: ProcessId) -> &str {
         match self.display_name(id) {
             "Inventory" => "Inv.",

@@ -22,9 +22,6 @@ pub use tla::{NoModule, Tla, tla};
 
 use crate::trace::Trace;
 
-#[doc(hidden)]
-pub use crate::compat::items::export::*;
-
 /// Replaces a character that would end a line, or that XML forbids, with a space, and makes the
 /// others [`visible`].
 fn printable(character: char) -> impl Iterator<Item = char> {

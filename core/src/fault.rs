@@ -29,9 +29,6 @@ pub use message_ref::{Label, MessageRef};
 
 use crate::protocol::{ProcessId, ProcessSet};
 
-#[doc(hidden)]
-pub use crate::compat::items::fault::*;
-
 /// The latest time that an intervention may name, and the longest delay, in ticks.
 pub const MAX_TICK: u32 = 10_000_000;
 

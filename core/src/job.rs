@@ -19,9 +19,6 @@
 //! println!("{}", job.witness().expect("it can").why);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
-//!
-//! Every type in this module is opaque or non-exhaustive, so later releases can add settings and
-//! results.
 
 mod assertion;
 mod caveats;

@@ -70,7 +70,7 @@ mod words;
 
 mod display_names;
 pub mod fault;
-mod program;
+pub mod program;
 pub mod protocol;
 pub mod protocols;
 mod vocabulary;
@@ -97,7 +97,3 @@ pub mod job;
 pub mod report;
 pub mod rule_sheet;
 pub mod story;
-
-mod compat;
-#[doc(hidden)]
-pub use compat::modules::*;

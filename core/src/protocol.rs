@@ -14,7 +14,7 @@
 // - `info`: the description of a protocol
 // - `program`: the opaque handle to what a user wrote
 // - `self`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
-//   They share a layer, because `Machine`, `Setup` and `Code` name each other in released signatures
+//   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
 // - `roles`, `refusals`: helpers for protocols and for the code that runs them
 mod citation;
 mod compaction;
@@ -75,10 +75,6 @@ pub(crate) use timer::timers;
 pub use timer::{Timer, TimerInfo, TimerKind};
 pub use work::{Work, WorkOutcome};
 
-#[doc(hidden)]
-pub use crate::compat::items::protocol::*;
-pub use crate::compat::program::{ProgramSource, Workload, WorkloadError, wire, workload};
-
 /// The state machine of a protocol's processes, as pure functions.
 pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// The typed options of a run.
@@ -119,14 +115,12 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// Returns the replies that a process of a built-in protocol is collecting as a leader.
     /// `awaited` holds the processes that its armed timers [wait for](Self::awaits). The method is
     /// ignored for a custom protocol.
-    #[doc(hidden)]
     fn tally(_cx: Context<'_, Self>, _node: &Self::Node, _awaited: ProcessSet) -> Option<Tally> {
         None
     }
 
     /// Removes and returns the states that count for the properties although the last handler has
     /// left them again, in order. Only a Lab program has any.
-    #[doc(hidden)]
     fn take_passed_states(_cx: Context<'_, Self>, _node: &mut Self::Node) -> Vec<Status> {
         Vec::new()
     }
@@ -176,10 +170,6 @@ pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;
 
-    #[doc(hidden)]
-    #[deprecated(note = "use `INFO`")]
-    const SPEC: ProtocolInfo = Self::INFO;
-
     /// Returns the processes of a run in diagram order. If the protocol has a script, they are
     /// preceded by one client per transaction, named `T1`, `T2`, …
     fn processes(config: &Self::Config, participants: u8) -> Vec<Process>;
@@ -209,7 +199,6 @@ pub trait Protocol: Machine<Config: Configuration> {
     }
 
     /// Returns the isolation level of a built-in store. It is ignored for a custom protocol.
-    #[doc(hidden)]
     fn level(_config: &Self::Config) -> Option<Level> {
         None
     }

@@ -390,14 +390,12 @@ impl ProtocolId {
     }
 
     /// Returns the names of the [mistakes](Self::mistakes) that options make, such as `Abort alone`.
-    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn mistake_names(self, options: Options) -> impl Iterator<Item = &'static str> {
         self.mistaken_settings(options).map(|setting| setting.name)
     }
 
     /// Returns the name of the variant that options make, followed by each mistake that is not part
     /// of that variant, as in `2PC, vote YES, then log (a mistake)`.
-    #[doc(hidden)] // Only for the web app.
     pub fn title(self, options: Options) -> String {
         let variant = self.info().variant_of(&options);
         let usual = self.info().options_of(variant);
@@ -412,7 +410,6 @@ impl ProtocolId {
     }
 
     /// Returns whether options make any [mistake](Self::mistakes).
-    #[doc(hidden)] // Only for the web app.
     pub fn makes_mistake(self, options: Options) -> bool {
         self.mistakes(options).next().is_some()
     }

@@ -39,9 +39,6 @@ use crate::{
     trace::{self, Trace},
 };
 
-#[doc(hidden)]
-pub use crate::compat::report::*;
-
 /// A simulated run, analysed up to a cursor.
 #[derive(Clone, Debug)]
 pub struct Played {

@@ -59,7 +59,6 @@ pub struct RuleSheet {
 
 /// The rules of one role.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleGroup {
     /// The processes that follow the rules, such as `Each database`.
     pub heading: String,
@@ -69,7 +68,6 @@ pub struct RuleGroup {
 
 /// One rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleLine {
     /// The identity of the line under all options of its protocol.
     #[serde(skip)]
@@ -103,7 +101,6 @@ pub struct RuleId(u8);
 
 /// The states under which some rules stand. They are the sheet's own words, which goals do not know.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleHeading {
     /// The states as a phrase, such as `Committed or aborted`.
     pub name: String,
@@ -115,7 +112,6 @@ pub struct RuleHeading {
 
 /// The text of a rule. No part has a final full stop.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleText {
     /// The state and the condition, such as `Waiting: All vote YES`, to quote without the heading.
     pub when: String,
@@ -198,7 +194,6 @@ impl fmt::Display for RuleId {
 
 impl RuleGroup {
     /// Returns the runs of lines that share a heading, in reading order. None is empty.
-    #[doc(hidden)] // Only for the web app and the course.
     pub fn sections(&self) -> impl Iterator<Item = &[RuleLine]> {
         self.lines.chunk_by(|one, other| one.heading == other.heading)
     }
@@ -227,7 +222,6 @@ impl RuleText {
     }
 
     /// Returns the next states as a phrase, such as `Committed or Aborted`, if there are any.
-    #[doc(hidden)] // Only for the web app and the course.
     pub fn next_phrase(&self) -> Option<String> {
         (!self.next.is_empty()).then(|| alternatives(&self.next))
     }

@@ -47,9 +47,6 @@ use crate::{
     protocols::ProtocolId,
 };
 
-#[doc(hidden)]
-pub use crate::compat::items::scenario::*;
-
 /// The maximum number of interventions in a run.
 pub const MAX_INTERVENTIONS: usize = 512;
 /// The number of steps after which a run is cut off.

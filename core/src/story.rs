@@ -72,7 +72,6 @@ pub(crate) use {
     },
     statement::blocked::repaired_runs,
 };
-#[doc(hidden)]
 pub use {facts::order::has_usual_steps, outcome::design::design_story};
 
 /// The explanation of a whole run.
@@ -235,7 +234,6 @@ impl fmt::Display for Explanation {
 
 /// An explanation together with its advice, as the command line and the JavaScript module report them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct AdvisedExplanation {
     /// The outcome, the cause and the beats.
     #[serde(flatten)]

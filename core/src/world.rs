@@ -32,9 +32,6 @@ use crate::{
     snapshot::{Rival, Snapshot},
 };
 
-#[doc(hidden)]
-pub use crate::compat::items::world::*;
-
 /// Every process of a run and the network between them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct World<P: Machine> {

@@ -6,7 +6,6 @@ use crate::{Advance, Frame, Message, Stop, Value};
 
 /// Something that a handler does, or that happens to it or its role.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Act {
     /// The index of the role.
     pub role: usize,
@@ -27,7 +26,6 @@ impl Act {
 
 /// The kind of an [`Act`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum ActKind {
     /// A job starts, or an event arrives.
     Start(Message),
@@ -84,7 +82,6 @@ impl ActKind {
 
 /// The fate of a call that timed out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Timeout {
     /// Its handler never runs.
     RequestLost,

@@ -53,7 +53,6 @@ impl Design {
 
 /// A service with its own database.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Role {
     /// The declared name.
     pub name: String,
@@ -95,7 +94,6 @@ impl Role {
 
 /// A `saved` or `memory` value.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Variable {
     /// The declared name.
     pub name: String,
@@ -107,7 +105,6 @@ pub struct Variable {
 
 /// A restriction of the faults or the concurrency of a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Assumption {
     /// Its handlers never die.
     NoCrashes,
@@ -155,7 +152,6 @@ pub(crate) enum Place {
 
 /// The keywords that introduce a handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Trigger {
     /// Runs for each call or event.
     On,
@@ -183,7 +179,6 @@ impl Trigger {
 
 /// An `on` handler or a job.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Handler {
     /// The index of its role.
     pub role: usize,
@@ -206,7 +201,6 @@ pub struct Handler {
 
 /// The kind of a rule, which determines when it must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum RuleKind {
     /// At the start and after every step.
     Always,
@@ -216,7 +210,6 @@ pub enum RuleKind {
 
 /// A condition on the values of any roles.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Rule {
     /// Whether it is an `always` or an `eventually` rule.
     pub kind: RuleKind,

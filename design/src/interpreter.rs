@@ -11,7 +11,6 @@ use crate::{
 
 /// A handler with its arguments: an event, a request, or one instance of a job.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Message {
     /// The index of the handler.
     pub handler: usize,
@@ -42,7 +41,6 @@ impl Frame {
 
 /// The effect at which [`Design::advance`] stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Stop {
     /// The next instruction needs a turn.
     Pause,
@@ -62,7 +60,6 @@ pub enum Stop {
 
 /// One way in which a handler can reach its next effect.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Advance {
     /// The frame afterwards.
     pub frame: Frame,

@@ -23,7 +23,6 @@ pub(crate) const MAX_WORK: usize = 600_000_000;
 
 /// A limit that prevents a pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Limit {
     /// There are more states than this.
     States(usize),
@@ -83,7 +82,6 @@ fn grouped(number: usize) -> String {
 
 /// The reason why code cannot continue.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Halt {
     /// The design is wrong in a way that only running it shows.
     Error(Box<Diagnostic>),

@@ -14,7 +14,6 @@ use crate::{
 
 /// The origin of the first handler in a call stack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Origin {
     /// A job.
     Job,

@@ -2,7 +2,6 @@
 
 /// A correct design, with the usual ways to get it wrong.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Pattern {
     /// The name in links and commands, such as `outbox`.
     pub id: &'static str,
@@ -18,7 +17,6 @@ pub struct Pattern {
 
 /// A design that breaks a rule of its [`Pattern`].
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Bug {
     /// The name in links and commands, such as `outbox-dual-write`.
     pub id: &'static str,

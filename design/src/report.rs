@@ -7,7 +7,6 @@ use crate::{Act, Limit, Message, Value, limit::COPIES, words::list_distinct};
 
 /// The result of [`Design::search`](crate::Design::search). It is a pass only if every rule holds.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Report {
     /// The number of states that the deciding search found. A search stops once every rule is
     /// broken.
@@ -29,7 +28,6 @@ pub struct Report {
 
 /// The status of a rule over all runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Ruling {
     /// No run breaks it.
     Holds,
@@ -41,7 +39,6 @@ pub enum Ruling {
 
 /// A run that breaks a rule with the fewest faults.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Witness {
     /// The acts of each move, up to a state in which the rule is false.
     pub moves: Vec<Vec<Act>>,
@@ -56,7 +53,6 @@ pub struct Witness {
 
 /// The reason why a search is inconclusive.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Doubt {
     /// A limit was reached.
     Limit(Limit),
@@ -91,7 +87,6 @@ impl fmt::Display for Doubt {
 
 /// A reason why a pass may mean less than it seems to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Note {
     /// The branch at this line never ran.
     DeadBranch(u32),

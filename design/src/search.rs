@@ -95,7 +95,6 @@ impl Situation {
 
 /// The future of a rule if no further fault happens and no `may` job starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Outlook {
     /// It becomes true and stays true.
     Holds,
@@ -134,7 +133,6 @@ impl Design {
 
     /// Searches either without any reduction, or with them however small the design is, so that
     /// tests can compare the two.
-    #[doc(hidden)]
     pub fn search_one_way(&self, max_states: usize, reduces: bool) -> Result<Report, Diagnostic> {
         let limits = SearchLimits { states: max_states, ..SearchLimits::default() };
         let on_progress = &mut |_| {};

@@ -26,7 +26,6 @@ use phrase::Tense;
 
 /// An account of a run, in plain text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Story {
     /// The broken rule and the values that it reads. It is empty if the story is about no rule.
     pub headline: String,
@@ -44,7 +43,6 @@ pub struct Story {
 
 /// One step of a [`Story`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sentence {
     /// The text, with its full stop.
     pub text: String,
@@ -59,7 +57,6 @@ pub struct Sentence {
 
 /// An annotation of the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mark {
     /// Its meaning.
     pub kind: MarkKind,
@@ -73,7 +70,6 @@ pub struct Mark {
 
 /// The meaning of a [`Mark`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum MarkKind {
     /// A handler died here.
     Crash,
@@ -90,7 +86,6 @@ pub enum MarkKind {
 
 /// A message that a handler was about to send when it died.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unsent {
     /// The index of the crash among the acts.
     pub act: usize,
@@ -102,7 +97,6 @@ pub struct Unsent {
 
 /// A description of consecutive acts, in the present tense.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Caption {
     /// The indices of the acts.
     pub acts: Range<usize>,

@@ -5,7 +5,6 @@ use core::fmt;
 
 /// A value of the language. Numbers are ordered before words.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Value {
     /// `true` or `false`.
     Bool(bool),

@@ -24,7 +24,6 @@ use crate::Design;
 
 /// A design that has been rewritten to promise less.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Weakening {
     /// The promise that it withdraws.
     pub weakness: Weakness,
@@ -63,7 +62,6 @@ impl Weakening {
 
 /// A way in which real code is often weaker than its design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Weakness {
     /// Two runs of a repeating job overlap.
     Overlap,

@@ -6,7 +6,6 @@ use crate::keys::after_opening_brace;
 
 /// A language whose code Coordinator can check in the browser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Language {
     /// Python.
     Python,

@@ -21,7 +21,6 @@ const OTHER_CODE: [&str; 10] = ["go", "rs", "java", "kt", "cs", "c", "cpp", "rb"
 
 /// The kind of input that a text is meant to be. The text may still have errors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Kind {
     /// A link to a page of Coordinator, with or without the address of its site.
     Link,

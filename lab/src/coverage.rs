@@ -59,7 +59,6 @@ impl Program {
 
     /// Returns the statements and handlers with a condition that the `size` alone decides, in source
     /// order. Each comes with the nearest size up to `greatest` that reverses the condition.
-    #[doc(hidden)] // Only for coordinator-core.
     pub fn size_conditions(
         &self,
         reached: &Reached,

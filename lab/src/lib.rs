@@ -51,7 +51,6 @@ pub use diagnostic::{Diagnostic, Fix, Position, Severity, Span};
 pub use diagram::Transition;
 pub use editor::{Class, classes, completions};
 pub use format::format;
-#[doc(hidden)] // Only for coordinator-core.
 pub use nearest::nearest;
 pub use process::{Context, Effect, Emitted, Failure, Input, Node, Note, Outbox, Reason, Work};
 pub use program::Program;

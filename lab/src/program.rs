@@ -142,7 +142,6 @@ impl Program {
     }
 
     /// Creates a placeholder for a program in another language. It has a name but no code.
-    #[doc(hidden)] // Only for coordinator-core.
     pub fn without_code(name: &str) -> Self {
         Self {
             source: String::new(),
@@ -279,7 +278,6 @@ impl Program {
 
     /// Removes and returns the states that count although the last handler has left them again: its
     /// last decided state, and the last state with a presumption after that.
-    #[doc(hidden)] // Only for coordinator-core.
     pub fn take_passed_states(
         &self,
         node: &mut Node,
@@ -313,7 +311,6 @@ impl Program {
     }
 
     /// Returns the outcome that a role's state of this name `presumes`.
-    #[doc(hidden)] // Only for coordinator-core.
     pub fn presumption(&self, role: Role, state: &str) -> Option<Decision> {
         self.state_code(role, state)?.presumes
     }

@@ -3,9 +3,6 @@
 
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated, reason = "the released `Compare` holds tables")]
-use crate::compare::Table;
-
 /// A block of a page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
@@ -22,8 +19,6 @@ pub enum Block {
     Prove(Prove),
     /// An exercise in finding the one correct implementation.
     Hunt(Hunt),
-    /// A few rows of the page's tables, side by side.
-    Compare(Compare),
     /// A protocol to write.
     Write(Write),
 }
@@ -242,18 +237,6 @@ pub struct Suspect {
     pub solution: Option<String>,
 }
 
-/// A side-by-side comparison of selected rows from the page's tables. The course has no such block.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-#[allow(deprecated, reason = "the field `tables` is released")]
-pub struct Compare {
-    /// The names of the initially selected rows.
-    pub choose: Vec<String>,
-    /// The page's tables.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub tables: Vec<Table>,
-}
-
 /// An exercise in which the learner writes a Lab program, which is then checked under every
 /// schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -342,8 +325,6 @@ impl Block {
                 texts.push(&mut it.ask);
                 texts.extend(it.after.as_mut());
             }
-            // The tables of a comparison are already HTML.
-            Self::Compare(_) => {}
             Self::Write(it) => {
                 texts.extend(it.checks.iter_mut().map(|check| &mut check.say));
                 texts.extend(it.wrong.iter_mut().map(|answer| &mut answer.why));

@@ -198,7 +198,6 @@ impl Break {
 
 /// A change to a run that the rules of an exercise do not allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Breach {
     /// The protocol or its options differ.
     Protocol,

@@ -19,9 +19,6 @@
 //! ```
 
 pub mod blocks;
-// The test harness would get a warning for each test of a deprecated module.
-#[cfg_attr(not(test), deprecated(note = "no page of the course compares rows of its tables"))]
-pub mod compare;
 pub mod course;
 pub mod directory;
 pub mod drill;

@@ -29,7 +29,6 @@ pub struct ProgramTask {
 
 /// The parts of a task's specification, as HTML.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Specification<'a> {
     /// The first paragraph, which states what the program must achieve.
     pub goal: &'a str,

@@ -58,7 +58,6 @@ impl Grade {
 /// The way in which one of Play's challenges was settled. A greater mark replaces a lesser one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Mark {
     /// A finished search found no run that reaches the goal.
     RuledOut,

@@ -37,7 +37,6 @@ pub struct Assignment {
 
 /// The reason why a text is not a teacher's task.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum AssignmentError {
     /// The text is an answer link, whose task cannot be trusted.
     #[error(
@@ -54,7 +53,6 @@ pub enum AssignmentError {
 
 /// The result of a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mark {
     /// The run reaches the teacher's goal within the rules.
     Passed,
@@ -87,7 +85,6 @@ impl Mark {
 
 /// A graded submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Row {
     /// The one-based line of the pasted text.
     pub line: usize,

@@ -62,7 +62,6 @@ impl Language {
 
     /// Rewrites the code that a text of the course quotes, which is Python, for JavaScript. For any
     /// other language, the text stays as it is. Backticks or HTML's `code` element enclose the code.
-    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn respell(self, text: &str) -> String {
         if self == Self::JavaScript { javascript::respell(text) } else { text.into() }
     }

@@ -6,7 +6,6 @@ const JAVASCRIPT: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/javascr
 
 /// A kit for `coordinator saga check --exec`, with a saga to start from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SagaKit {
     /// The name on the command line and in recordings.
     pub id: &'static str,

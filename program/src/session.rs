@@ -9,9 +9,12 @@ mod table;
 
 use std::sync::Arc;
 
-use coordinator_core::protocol::{
-    Program, ProgramSource,
-    wire::{self, Replies},
+use coordinator_core::{
+    program::{
+        ProgramSource,
+        wire::{self, Replies},
+    },
+    protocol::Program,
 };
 use serde::Deserialize;
 use serde_json::{Value, json};

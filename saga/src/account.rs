@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// The explanation of a defect in a saga that is written as code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Account {
     /// The reason why the harm follows, without a final full stop. Names are in backticks. It may
     /// be empty.
@@ -18,7 +17,6 @@ pub struct Account {
 /// The state of a step at the end of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Fate {
     /// The step is in effect.
     Applied,

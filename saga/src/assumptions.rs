@@ -153,7 +153,7 @@ pub struct Assumptions {
     pub(crate) express_in: Vec<(String, String)>,
 }
 
-/// The serialized form of [`Assumptions`]: the released map of roles. Each answer is stored in it
+/// The serialized form of [`Assumptions`]: a map of roles. Each answer is stored in it
 /// as the role `step` or `no-effect` of its claim, after a control character that no task's name
 /// can contain. An acceptance is a key too: its JSON, after another such character.
 #[derive(Serialize, Deserialize)]

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// A requirement on a line of code that the check cannot verify. It never contains a value of the
 /// program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Caution {
     /// The line that the requirement is about, or 0 if it is unknown.
     pub line: u32,

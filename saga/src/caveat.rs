@@ -18,7 +18,6 @@ const MAX_FIELDS: usize = 50;
 
 /// A condition of a pass that the definition does not establish.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Caveat {
     /// The line that the caveat is about, or 0 if it has none.
     pub line: u32,

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// The reason for a [`Caveat`](crate::Caveat).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum CaveatKind {
     /// The definition breaks the specification of its language.
     InvalidDefinition,

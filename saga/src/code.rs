@@ -38,7 +38,6 @@ use crate::{
 
 /// The origin of a saga that is written as code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Code {
     /// The kit that recorded it: `python`, `javascript` or `temporal`.
     pub kit: String,
@@ -49,7 +48,6 @@ pub struct Code {
 /// The reason why a kit's output has no recording that can be checked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{error}")]
-#[non_exhaustive]
 pub struct CodeError {
     /// The user's file that the error's line refers to, if it has one.
     pub file: Option<String>,

@@ -22,10 +22,8 @@ const MARKERS: [&str; 9] = [
 
 /// The kind of a file that was found in a folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Contents {
     /// A definition, or a template with a state machine. It may have errors.
-    #[non_exhaustive]
     Definition {
         /// The name of each state machine that another file defines, and the path of that file as
         /// it is written.

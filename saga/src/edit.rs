@@ -15,7 +15,6 @@ pub(crate) const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_H
 /// An edit that was checked to remove findings without adding a defect, a question or a doubt
 /// about the data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Fix {
     /// The change in the imperative, without a final full stop.
     pub title: String,

@@ -1,6 +1,7 @@
-//! Decodes the facts that released links, reports and assumptions store in names and sentences.
+//! Decodes the facts that links, reports and assumptions store in names and sentences.
 //!
-//! The texts are frozen. Other modules write them, but only this one tests them.
+//! Stored data contains these texts, so they must not change. Other modules write them, but only
+//! this one tests them.
 
 mod inputs;
 

@@ -20,7 +20,6 @@ const FIXING: Budget = Budget { checks: 500, states: 20_000_000, bytes: 64 << 20
 
 /// The result of [`fix_all`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fixed {
     /// The edited source.
     pub source: String,

@@ -32,7 +32,6 @@ pub struct Survey {
 
 /// A function that can be checked.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[non_exhaustive]
 pub struct Function {
     /// The name, which includes the class of a method.
     pub name: String,
@@ -89,7 +88,6 @@ struct Refusal {
 /// The user's decisions about a pasted file, which are saved with it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Roles {
     /// The function to check, if the file has several.
     pub function: Option<String>,
@@ -135,7 +133,6 @@ enum Answer {
 
 /// A call or a line whose meaning the user chooses.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Row {
     /// The name of the call, or the text of the line.
     pub label: String,

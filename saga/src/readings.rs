@@ -19,7 +19,7 @@ pub const MAX_READINGS: usize = 64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Doubt {
     /// The statement that a yes affirms. Assumptions files store answers under it, so its wording
-    /// is frozen.
+    /// must not change.
     pub(crate) claim: String,
     pub(crate) question: String,
     /// The evidence, without a final full stop.

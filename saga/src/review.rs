@@ -1,4 +1,4 @@
-//! The result of a check with its open questions, which extends the released [`Report`].
+//! The result of a check with its open questions, which extends [`Report`].
 
 pub(crate) mod blame;
 mod checker;
@@ -21,7 +21,6 @@ use crate::{
 
 /// The failures that a check tries, and how it judges them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Settings {
     /// The numbers of failures, and the memory limit of each search.
     pub bounds: Bounds,
@@ -54,7 +53,6 @@ impl Settings {
 
 /// The result of checking a file. As JSON, it has every field of a [`Report`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Review {
     /// The format of the file. It is [`Format::Saga`] for code.
     pub format: Format,
@@ -67,7 +65,6 @@ pub struct Review {
 
 /// The result of checking one state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MachineReview {
     /// The verdict and the findings. Its defects are those that hold whatever the answers to the
     /// questions.
@@ -206,7 +203,6 @@ impl MachineReview {
 
 /// A defect that the user has accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AcceptedFinding {
     /// The defect.
     pub finding: FindingReport,
@@ -219,7 +215,6 @@ pub struct AcceptedFinding {
 
 /// A question that a definition does not settle, and whose answer decides whether it has a defect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Question {
     /// The statement that a yes affirms, under which [`Assumptions::set_answer`] saves the answer.
     pub claim: String,
@@ -242,7 +237,6 @@ impl Question {
 
 /// The requirements on one service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ServiceRequirements {
     /// The name of the service.
     pub service: String,

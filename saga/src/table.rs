@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// The effects of a function after each failure. Every cell describes the [run](Row::run) of its
 /// row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FailureTable {
     /// The effects, in the order in which the function first causes them.
     pub columns: Vec<Column>,
@@ -30,7 +29,6 @@ pub struct FailureTable {
 
 /// An effect of a function.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Column {
     /// The heading: the name of the step, with the number of the request if it is not the first, as
     /// in `reserve[2]`.
@@ -45,7 +43,6 @@ pub struct Column {
 
 /// The failures that have the same ending, apart from the lengths of loops.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Row {
     /// The failures as one clause, such as `pay.charge is refused or fails`. It may end by counting
     /// the others.
@@ -73,7 +70,6 @@ pub struct Row {
 /// The position of a finding in a [`MachineReview`](crate::MachineReview).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FindingIndex {
     /// An index into the report's defects.
     Defect(usize),
@@ -86,7 +82,6 @@ pub enum FindingIndex {
 /// The kind of failure in a row, with the most ordinary first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FailureClass {
     /// Nothing fails.
     Nothing,
@@ -102,7 +97,6 @@ pub enum FailureClass {
 /// The judgement of an ending, with the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Harm {
     /// The effects contradict what the caller is told, or the function never ends.
     Harmful,
@@ -118,7 +112,6 @@ pub enum Harm {
 
 /// The state of one effect at the end of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Cell {
     /// The state.
     pub kind: CellKind,
@@ -129,7 +122,6 @@ pub struct Cell {
 /// The states of an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum CellKind {
     /// The step is in effect, as the ending requires or allows.
     Done,
@@ -149,7 +141,6 @@ pub enum CellKind {
 
 /// The ending that the caller of a function sees. It has no value from the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Caller {
     /// The kind of ending in a few words, such as `a failure`.
     pub label: String,
@@ -161,7 +152,6 @@ pub struct Caller {
 
 /// A fact that the verdict relies on, and that only the user can check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ManualCheck {
     /// The fact, such as `pay.charge can be sent twice`, without a final full stop. Code is in
     /// backticks.

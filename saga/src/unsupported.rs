@@ -12,7 +12,6 @@ pub fn is_unsupported_format(source: &str) -> bool {
 
 /// Returns the advice for a text that is no definition itself, if it contains a Step Functions
 /// definition. The line is that of `StartAt`.
-#[doc(hidden)] // Only for the CLI and the web app.
 pub fn embedded_definition(text: &str) -> Option<Error> {
     let line_of = |key| (1..).zip(text.lines()).find(|(_, line)| has_whole_key(line, key));
     let (line, _) = line_of("StartAt")?;

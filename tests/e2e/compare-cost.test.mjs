@@ -82,7 +82,7 @@ suite('the costs in Compare', (test) => {
     });
   }
 
-  test('a cost link without settings keeps the default size and counting convention of earlier releases', async ({ page, open }) => {
+  test('a cost link without settings keeps the default size and counting convention', async ({ page, open }) => {
     await open(COST);
     await shows(messages(page, 'Two-phase commit'), '14 (3N−1)');
   });

@@ -110,7 +110,7 @@ suite('the Share dialog', (test) => {
     }
   }, STILL);
 
-  test('a released homework link whose goal repeats a condition still opens', async ({ page, open }) => {
+  test('a stored homework link whose goal repeats a condition still opens', async ({ page, open }) => {
     await open('learn/task.html#1KgSvDgoycGMtY29tbWl0G2Jsb2NrZWQocDEpIGFuZCBibG9ja2VkKHAxKQAARXZlcnlib2R5IHZvdGVzIFlFUw');
     await page.locator('.goal li', { hasText: 'Inventory is blocked' }).first().waitFor();
   }, STILL);

@@ -324,27 +324,6 @@ describe('hosting', () => {
     });
   }
 
-  test('tabs of the legacy service worker keep working after an upgrade, and their Reload buttons load the new version', async (site) => {
-    const first = await site.install('v1', { legacy: true });
-    await first.reload();
-    const second = await site.open('#/play/opened');
-    await second.evaluate(() => history.replaceState(null, '', '#/play/edited'));
-    await assertVersion(second, 'v1');
-    await deploy(site.folder, 'v2');
-    await update(first);
-    await clickReload(first);
-    await assertVersion(first, 'v2');
-    await button(first, 'Available offline').waitFor();
-    await site.server.close();
-    await assertVersion(second, 'v1');
-    await button(second, 'Reload').click();
-    await second.locator('[data-version=v2]').waitFor();
-    assert.equal(second.url(), `${site.server.url}#/play/edited`);
-    await assertVersion(second, 'v2');
-    await first.goto(`${site.server.url}lab.html`);
-    await assertCleanedUp(first, ['v2']);
-  }, { cleanUrls: true, maxAge: 600 });
-
   for (const legacy of [false, true]) {
     test(`retired.js removes the ${legacy ? 'legacy' : 'current'} worker and its caches`, async ({ install, folder }) => {
       const tab = await install('v1', { legacy });

@@ -11,7 +11,7 @@ import {
 import { suite } from './harness/suite.mjs';
 
 const MAX_ACTIONS = 4;
-/** A released link to Paxos Commit, whose simulation stops before Inventory retries on the healed network. */
+/** A stored link to Paxos Commit, whose simulation stops before Inventory retries on the healed network. */
 const STOPPED_EARLY = '#/play/1Bwh3OAUADHBheG9zLWNvbW1pdBAGBAABAAcC_QEBAQ8yYigwLCBwcmVwYXJlZCkACgA1CAs2DtCS16AN';
 
 const isChosen = (page, name) => page.locator('.families > [aria-pressed=true]', { hasText: name }).waitFor({ state: 'attached' });
@@ -229,7 +229,7 @@ suite('the side column', (test) => {
     await cardsShow(page, 'Committed');
   });
 
-  test('released panel numbers in a URL open the corresponding tab or content', async ({ page, open }) => {
+  test('stored panel numbers in a URL open the corresponding tab or content', async ({ page, open }) => {
     const diagram = page.getByRole('region', { name: 'Sequence diagram' });
     const contents = [
       [9, 'Diagram', page.locator('.event-list')],

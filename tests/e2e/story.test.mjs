@@ -310,7 +310,7 @@ suite('the details', (test) => {
     assert.equal(await details.count(), 0);
   }, STILL);
 
-  test('a released link opens the tab that it names, regardless of the saved tab', async ({ page, open }) => {
+  test('a stored link opens the tab that it names, regardless of the saved tab', async ({ page, open }) => {
     await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '4'));
     await open('#/play/2pc-commit@12/2');
     await isSelected(page, 'Is it safe?');

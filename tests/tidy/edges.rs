@@ -12,8 +12,6 @@ const HEADING: &str = "## Boundaries";
 const CHECKER: &str = "checker";
 /// The modules that every other may use, as their rows say.
 const EVERYWHERE: [&str; 2] = ["num", "words"];
-/// The deprecated aliases, which may refer to every module and which every module may re-export.
-const ALIASES: &str = "compat";
 
 /// A row of the table: a module of the core, and the modules that it may `use`. A submodule counts as its
 /// parent; `lib.rs` may use all. A new edge is a decision about the architecture.
@@ -51,16 +49,14 @@ pub(crate) fn broken_boundaries(sources: &[Source]) -> Vec<Complaint> {
     let mut complaints = Vec::new();
     let mut used: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for source in sources {
-        let Some(own) = module_of(source).filter(|own| own != ALIASES) else { continue };
+        let Some(own) = module_of(source) else { continue };
         let row = rows.iter().find(|row| row.module == own);
         let used = used.entry(own.clone()).or_default();
         if row.is_none() && used.is_empty() {
             let text = format!("`{own}` has no row under \"{HEADING}\" in {ARCHITECTURE}: add it");
             complaints.push(source.complaint(1, &text));
         }
-        let foreign = |known: &String| {
-            *known != own && !EVERYWHERE.contains(&known.as_str()) && known != ALIASES
-        };
+        let foreign = |known: &String| *known != own && !EVERYWHERE.contains(&known.as_str());
         for (line, known) in known_modules(source).into_iter().filter(|(_, it)| foreign(it)) {
             if row.is_some_and(|row| !row.may_know.contains(&known)) {
                 let text = format!(

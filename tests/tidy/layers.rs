@@ -15,15 +15,13 @@ const LAYERS: [(&str, &[&str]); 8] = [
     ("platform", &["routes"]),
     ("routes", &[]),
 ];
-/// The one module that may re-export compatibility aliases, and the path of those aliases.
-const RELEASED: (&str, &str) = ("web/src/pages/lab.rs", "compat::lab_page");
 /// Folders that use the web crate from outside.
 const CLIENTS: [&str; 3] = ["web/src/bin/", "web/prerender/", "tests/browser/"];
 /// Text that indicates that a URL is being built or parsed.
 const URL_SYNTAX: [&str; 7] =
     ["#/", ".html#", ".route()", "_ROUTE", "_PAGE}{", "\"learn/", "}learn/"];
 
-/// Reports paths that lead to a higher layer, another page or a compatibility alias.
+/// Reports paths that lead to a higher layer or another page.
 pub(crate) fn forbidden_imports(source: &Source) -> Vec<Complaint> {
     if source.is("rs") && CLIENTS.iter().any(|folder| source.path.starts_with(folder)) {
         return paths_outside(source, &[], &LAYERS.map(|(layer, _)| layer));
@@ -36,8 +34,7 @@ pub(crate) fn forbidden_imports(source: &Source) -> Vec<Complaint> {
         ["pages", page, ..] => format!("pages::{page}"),
         _ => module[0].to_owned(),
     };
-    let mut allowed = [&[own.as_str()], *lower].concat();
-    allowed.extend((source.path == RELEASED.0).then_some(RELEASED.1));
+    let allowed = [&[own.as_str()], *lower].concat();
     paths_outside(source, &module, &allowed)
 }
 
@@ -55,7 +52,7 @@ pub(crate) fn stray_urls(source: &Source) -> Vec<Complaint> {
 
 fn module_of(source: &Source) -> Option<Vec<&str>> {
     let path = source.path.strip_prefix("web/src/")?.strip_suffix(".rs")?;
-    (!matches!(path.split('/').next(), Some("lib" | "compat"))).then(|| path.split('/').collect())
+    (path != "lib").then(|| path.split('/').collect())
 }
 
 /// Reports paths into the web crate that start with none of `allowed`. `module` is empty for a client.
@@ -101,7 +98,6 @@ mod tests {
             ("pages/lab", "use crate::pages::{self as all};"),
             ("pages/lab", "use crate::pages::labels;"),
             ("pages/lab/state", "use super::{editor, super::learn};"),
-            ("pages/sagas", "use crate::compat::lab_page::Lab;"),
             ("editor/frame", "use crate::pages::sagas::Sagas;"),
             ("widgets/menu", "use crate::editor::frame;"),
             ("widgets/menu", "html! { <crate::pages::play::Play /> }"),

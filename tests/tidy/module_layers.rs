@@ -96,31 +96,6 @@ fn the_contract_of_protocols_has_layers() {
     crate::check(|source| layers.backward_imports(source));
 }
 
-/// An import of such a path would hide a dependency from the table in `ARCHITECTURE.md`.
-#[test]
-fn the_core_does_not_import_programs_through_the_contract() {
-    let compat = file("core/src/compat/program.rs");
-    let moved: Vec<&str> = paths(&compat).iter().map(|(_, path)| path[path.len() - 1]).collect();
-    crate::check(|source| {
-        if !source.path.starts_with("core/src/") || !source.is("rs") {
-            return Vec::new();
-        }
-        let is_in_contract = source.path.starts_with("core/src/protocol/");
-        let mut complaints = Vec::new();
-        for (line, path) in paths(source) {
-            let name = match path[..] {
-                ["crate", "protocol", name, ..] => name,
-                ["super", name, ..] if is_in_contract => name,
-                _ => continue,
-            };
-            if moved.contains(&name) {
-                complaints.push(source.complaint(line, &format!("use `crate::program::{name}`")));
-            }
-        }
-        complaints
-    });
-}
-
 #[test]
 fn a_backward_import_is_found_in_every_spelling() {
     let layers = Layers::read("story", "// - `words`:\n// - `facts`:\n// - `cause`:\n");

@@ -4,9 +4,8 @@
 // of the site's files.
 import { PrecacheController, PrecacheRoute } from 'workbox-precaching';
 import { registerRoute, setCatchHandler } from 'workbox-routing';
-import { reloadLegacyTab } from './legacy-reload.js';
 import { rejectStaleFiles, reuseUnchangedFiles } from './verify.js';
-import { cacheNameFor, deleteUnusedCaches, pin, pinLegacyCaches, pinnedCache } from './versions.js';
+import { cacheNameFor, deleteUnusedCaches, pin, pinnedCache } from './versions.js';
 
 const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const manifest = /** @type {import('workbox-precaching').PrecacheEntry[]} */ (worker.__WB_MANIFEST);
@@ -46,7 +45,6 @@ function reportProgress() {
  * @param {ExtendableEvent} event
  */
 async function install(event) {
-  await pinLegacyCaches();
   await pin('installing', cacheName);
   await deleteUnusedCaches();
   const plugins = [reuseUnchangedFiles(cacheName), rejectStaleFiles(precache), reportProgress()];
@@ -100,8 +98,6 @@ async function receive({ data, source }) {
     const version = (await pinnedCache(tab.id)) ?? cacheName;
     // A tab that was loaded without a worker has no pin, but the hash in its script's name identifies its version.
     tab.postMessage({ type: 'VERSION', outdated: version !== cacheName || !precache.getCacheKeyForURL(data.script) });
-  } else if (data === 'take over') {
-    await ((await pinnedCache('active')) === cacheName ? reloadLegacyTab(tab) : worker.skipWaiting());
   }
 }
 

@@ -46,15 +46,6 @@ export async function pinnedCache(holder) {
   return response?.text();
 }
 
-/** Pins the caches of a legacy worker, which records no pins itself. */
-export async function pinLegacyCaches() {
-  // Caches are listed oldest first, and a legacy worker deleted all but its own when it became active.
-  const names = (await caches.keys()).filter((name) => name.startsWith(LEGACY_PREFIX));
-  if (names.length === 0 || (await pinnedCache('active'))) return;
-  await pin('active', names[0]);
-  await pin('waiting', names[names.length - 1]);
-}
-
 /** Deletes the pins of closed clients, and then every cache of this deployment that has no pin. */
 export async function deleteUnusedCaches() {
   // Listed before the pins are read, so that a cache which another worker creates meanwhile is not deleted.

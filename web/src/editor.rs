@@ -19,7 +19,7 @@ pub(crate) mod saved;
 pub(crate) mod shown_at;
 pub(crate) mod task;
 pub(crate) mod verdict;
-pub mod versions;
+pub(crate) mod versions;
 
 use yew::prelude::*;
 

@@ -19,12 +19,6 @@ pub mod routes;
 pub mod run;
 pub mod widgets;
 
-#[cfg(feature = "course")]
-mod compat;
-#[cfg(feature = "course")]
-#[doc(hidden)]
-pub use compat::*;
-
 // The browser's test runner ignores `#[test]`, and reports success when it finds nothing to run.
 #[cfg(all(test, target_arch = "wasm32"))]
 compile_error!(

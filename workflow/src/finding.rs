@@ -41,7 +41,6 @@ pub struct Finding {
 /// defects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FindingKind {
     /// An error of a forward task is not caught.
     UncaughtError,

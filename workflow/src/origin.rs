@@ -6,7 +6,6 @@ use crate::StateId;
 
 /// The part of the source that a state, and the task that it calls, stand for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the markers are independent")]
 pub struct Origin {
     /// The name in the source, which all copies of a state share.

@@ -18,7 +18,6 @@ use crate::{Execution, Interruption, Move, Run, StateId, TaskId, TaskSet, Workfl
 /// tasks and their retriers, and its other control flow is only a picture.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Reactions {
     /// The name of the kit that made the recording.
     pub kit: String,
@@ -43,7 +42,6 @@ pub struct Reactions {
 /// The actions of a function from one input until it waits for the next.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Reaction {
     /// The tasks that it stops waiting for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -71,7 +69,6 @@ pub struct Reaction {
 /// An event that a function reacts to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Input {
     /// A task succeeds.
     Success(TaskId),
@@ -88,7 +85,6 @@ pub enum Input {
 /// The continuation after an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Target {
     /// The reaction with this index.
     Node(u16),
@@ -101,7 +97,6 @@ pub enum Target {
 /// The ending of a function, with the state that names it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum End {
     /// It reports success, and so expects the first steps to be in effect and the second ones not
     /// to be.

@@ -309,8 +309,8 @@ impl Search {
     }
 
     /// Returns the defects that recorded code would have if lost replies and failed alerts counted
-    /// as defects, or their [variants](Self::variants) if `are_variants` is set. Earlier releases
-    /// reported them, so users may have accepted them.
+    /// as defects, or their [variants](Self::variants) if `are_variants` is set. Stored
+    /// assumptions files may accept them.
     pub fn unexcused(&self, are_variants: bool) -> Vec<Finding> {
         let run = |witness| self.run(witness);
         let collector = self.collector.unexcused.as_ref();

@@ -231,7 +231,7 @@ fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
             (false, false) => Evidence::Absent,
             _ => Evidence::Weak,
         },
-        _ => Evidence::Weak,
+        Contents::Embedded => Evidence::Weak,
     }
 }
 

@@ -89,8 +89,8 @@ fn the_cause_of_a_blocked_run_is_told_once_and_in_order() {
 #[test]
 fn advice_on_opening_links_is_printed_only_for_links_without_a_base_url() {
     let advice = |flags: &str| command(&format!("{BROKEN} {flags}")).out.matches("To open").count();
-    assert_eq!(["", "--links", "--links always"].map(advice), [1; 3]);
-    assert_eq!(["--json", "--base-url http://localhost/", "--links never"].map(advice), [0; 3]);
+    assert_eq!(["", "--links", "--links=always"].map(advice), [1; 3]);
+    assert_eq!(["--json", "--base-url http://localhost/", "--links=never"].map(advice), [0; 3]);
     with_input("design check --links -", design("outbox")).exits(0);
 }
 

@@ -105,7 +105,7 @@ fn a_check_flag_that_does_not_apply_to_the_input_is_refused_with_an_alternative(
 
 #[test]
 fn check_with_exec_is_refused_and_suggests_saga_check() {
-    command("check --exec --step-failures 2 --links never -- python3 main.py").is_refused_with(&[
+    command("check --exec --step-failures 2 --links=never -- python3 main.py").is_refused_with(&[
         "`coordinator saga check --exec --step-failures 2 --links=never -- python3 main.py`",
     ]);
 }

@@ -3,12 +3,12 @@
 use crate::heard::say;
 
 /// A compensation that always fails, as release 0.1.9 linked it: at step 200,000.
-const RELEASED: &str = "#/play/1VtdzpgYAEXNhZ2Etb3JjaGVzdHJhdGVkAQIDAQEKBQEAAQALAQALwJoMDtCBhosC";
+const OLD_LINK: &str = "#/play/1VtdzpgYAEXNhZ2Etb3JjaGVzdHJhdGVkAQIDAQEKBQEAAQALAQALwJoMDtCBhosC";
 
 #[test]
 fn an_old_link_to_an_endless_run_opens_with_a_notice_that_it_repeats_forever() {
     for command in ["run", "explain", "rules"] {
-        let heard = say(&[command, RELEASED]);
+        let heard = say(&[command, OLD_LINK]);
         assert_eq!(heard.status, 0, "{}", heard.err);
         assert!(heard.err.contains("repeat forever"), "{command}: {}", heard.err);
     }
@@ -16,12 +16,12 @@ fn an_old_link_to_an_endless_run_opens_with_a_notice_that_it_repeats_forever() {
 
 #[test]
 fn the_regenerated_link_of_an_endless_run_opens_without_a_notice() {
-    let report = say(&["run", RELEASED, "--json"]).json();
+    let report = say(&["run", OLD_LINK, "--json"]).json();
     let heard = say(&["run", report["link"].as_str().expect("a link")]);
     assert_eq!((heard.status, heard.err.as_str()), (0, ""));
 }
 
-/// Five failures of a choreographed compensation, which an earlier release said to "retry forever".
+/// Five failures of a choreographed compensation, which must not be said to "retry forever".
 const COUNTED: &str = "#/play/1LPbGnQUAEnNhZ2EtY2hvcmVvZ3JhcGhlZAMCAQkACgMCAQsCBQ6dh8wR";
 
 /// Explains a run, and returns the link that continues it, if there is one.

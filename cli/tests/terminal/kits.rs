@@ -17,7 +17,7 @@ use std::{
     process::{Child, ChildStdout, Command, Output, Stdio},
 };
 
-use coordinator_core::protocol::wire::canonical;
+use coordinator_core::program::wire::canonical;
 use coordinator_program::{Language, Task};
 use serde_json::{Value, json};
 

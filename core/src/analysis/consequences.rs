@@ -14,7 +14,6 @@ use crate::{
 
 /// The effect of a property violation on one process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Consequence {
     /// The affected process.
     pub process: ProcessId,

@@ -26,7 +26,6 @@ use crate::{
 /// The state of a store's transactions and rows at one cursor. A transaction is identified by its
 /// client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct History {
     /// The script, with its formulas and initial values.
     pub workload: Workload,
@@ -38,7 +37,6 @@ pub struct History {
 
 /// One transaction, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Transaction {
     /// The client that runs it.
     pub client: ProcessId,
@@ -53,7 +51,6 @@ pub struct Transaction {
 
 /// A read, a write or a commit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Statement {
     /// The kind of statement.
     pub verb: Verb,
@@ -91,7 +88,6 @@ pub struct Statement {
 
 /// The kind of a [`Statement`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verb {
     /// Reads a key.
     Read,
@@ -105,7 +101,6 @@ pub enum Verb {
 
 /// The progress of a [`Statement`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum State {
     /// The client has not sent it yet.
     NotStarted,
@@ -128,7 +123,6 @@ pub enum State {
 
 /// The reason why a transaction aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Failure {
     /// Under wait-die, it requested a lock that an older transaction held or awaited.
     WaitDie,
@@ -149,7 +143,6 @@ pub enum Failure {
 
 /// The committed state that a transaction reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Snapshot {
     /// The shard that took it, or `None` if it covers all shards.
     pub shard: Option<ProcessId>,
@@ -161,7 +154,6 @@ pub struct Snapshot {
 
 /// A key at its shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Row {
     /// The key.
     pub key: u8,
@@ -179,7 +171,6 @@ pub struct Row {
 
 /// One value of a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Version {
     /// The transaction that wrote it; `None` for the initial value.
     pub writer: Option<ProcessId>,
@@ -191,7 +182,6 @@ pub struct Version {
 
 /// The state of a [`Version`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum VersionState {
     /// Written, and lost if the shard crashes.
     Uncommitted,
@@ -205,7 +195,6 @@ pub enum VersionState {
 
 /// An edge of the waits-for graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Wait {
     /// The transaction that waits.
     pub waiter: ProcessId,

@@ -22,7 +22,6 @@ use crate::{
 
 /// How far a process has come in the phase between the vote and the decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PreCommit {
     /// It has not voted YES, so the phase does not concern it.
     NotPrepared,

@@ -19,7 +19,6 @@ use crate::{
 /// A warning to show beside a verdict. It does not change the verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct ScriptWarning {
     /// The subject of the warning.
     pub kind: ScriptWarningKind,
@@ -31,7 +30,6 @@ pub struct ScriptWarning {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ScriptWarningKind {
     /// A transaction without a label follows one with a label.
     UnlabelledTransaction,

@@ -42,7 +42,6 @@ pub struct StoredVotes {
 
 /// A value for one participant in one ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Vote {
     /// The ballot. In ballot 0, a participant proposes its own vote.
     pub ballot: u8,
@@ -52,7 +51,6 @@ pub struct Vote {
 
 /// The way in which an acceptor has a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Custody {
     /// It has received the vote. It is writing it, or waits for the others so that one write stores
     /// them all.
@@ -67,7 +65,6 @@ pub enum Custody {
 
 /// An acceptor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Acceptor {
     /// The ballot below which it accepts nothing.
     pub promised: u8,
@@ -92,7 +89,6 @@ pub struct Acceptor {
 
 /// A leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Leader {
     /// The process.
     pub id: ProcessId,
@@ -107,7 +103,6 @@ pub struct Leader {
 
 /// The activity of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Activity {
     /// It does nothing until a participant asks for the outcome.
     Spare,

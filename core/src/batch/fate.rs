@@ -12,7 +12,6 @@ use crate::{
 /// How a run ended: it went wrong, or else it left a process waiting, or else it has the outcome of
 /// the processes that are still running. The order is that of display, with the worst last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Fate {
     /// The running processes committed.
     Committed,

@@ -14,7 +14,6 @@ use crate::{
 
 /// The results of many runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Statistics {
     /// The decisions, violations and total costs of all runs.
     pub tally: Tally,

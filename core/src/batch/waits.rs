@@ -7,7 +7,6 @@ use crate::{compare::ModelLimit, trace::Trace};
 
 /// The runs of [`Tally::blocked`](super::Tally::blocked), in two disjoint groups.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Waits {
     /// The runs that no [`ModelLimit`] explains.
     pub blocked: Option<Group>,

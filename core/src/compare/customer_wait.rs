@@ -14,8 +14,6 @@ use crate::{
 /// its rules force for it. A participant knows it when the news arrives, because the outcome does
 /// not depend on its own record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-#[doc(hidden)] // Only for the web app.
 pub struct CustomerWait {
     /// The process that answers. It is the first participant if that initiates the commit, or in
     /// Faster Paxos Commit, whose leader does not learn of a commit. Otherwise it is the leader.

@@ -20,7 +20,6 @@ const MAX_REPLAYS: usize = 7;
 
 /// A limit that this model has, and the published protocol does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ModelLimit {
     /// The number of elections or ballots, which this option sets.
     Attempts(&'static OptionInfo),

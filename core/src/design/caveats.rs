@@ -69,7 +69,7 @@ fn explains(design: &Design, vacuity: &Vacuity, note: &Note) -> bool {
 fn vacuous(vacuity: Vacuity) -> Finding {
     let kind = match vacuity.kind {
         VacuityKind::ConstantComparison => CaveatKind::ConstantComparison,
-        _ => CaveatKind::UnbreakableRule,
+        VacuityKind::UnbreakableRule => CaveatKind::UnbreakableRule,
     };
     let Vacuity { line, clause, sentence, reason, advice, .. } = vacuity;
     let caveat = Caveat {
@@ -214,6 +214,6 @@ fn kind(weakening: &Weakening) -> CaveatKind {
     match weakening.weakness {
         Weakness::Overlap => CaveatKind::Overlap,
         Weakness::LostJob => CaveatKind::LostJob,
-        _ => CaveatKind::MixedStep,
+        Weakness::MixedStep => CaveatKind::MixedStep,
     }
 }

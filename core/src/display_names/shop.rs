@@ -49,7 +49,7 @@ const OTHERS: [(&str, &str); 20] = [
     ("a9", "Acceptor 9"),
 ];
 
-/// The index of a built-in choreography's option `delivery`, which links freeze. Its default
+/// The index of a built-in choreography's option `delivery`, which links store. Its default
 /// bypasses the bus.
 const DELIVERY: usize = 0;
 

@@ -235,6 +235,5 @@ pub const ROWS: &[Row] = &[
     ballots("paxos-commit", [SN, SN, S, SN, SB, S, S]),
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),
-    // New rows go last, so that the released rows keep their indices.
     ballots("paxos-commit-replicated", [SN, SN, S, SN, SB, S, S]),
 ];

@@ -67,7 +67,7 @@ pub enum Target {
     Properties(Vec<&'static str>),
 }
 
-/// Former goal ids, which are still accepted for backward compatibility.
+/// Former goal ids, which stored URLs may contain.
 const OLD_IDS: [(&str, &str); 4] = [
     ("everybody-knows", "all-know"),
     ("nobody-knows", "none-knows"),

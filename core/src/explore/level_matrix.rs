@@ -12,7 +12,6 @@ use crate::{
 
 /// The question of whether an anomaly can occur at a level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LevelCell {
     /// The level of the store.
     pub level: Level,

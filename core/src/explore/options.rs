@@ -1,5 +1,5 @@
 //! Search options that are set by name. The CLI, the JavaScript module and the Check page offer
-//! every row of [`Options::ALL`], so a new option needs no edit to them or to a released type.
+//! every row of [`Options::ALL`], so a new option needs no edit to them.
 
 use alloc::{borrow::ToOwned, format, string::String, vec::Vec};
 
@@ -9,7 +9,6 @@ use crate::{num::bounded, protocol};
 /// The description of a search option. Its value is a whole number; a switch has the values
 /// 0 and 1.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SearchOption {
     /// The name in URLs, on the command line and in JavaScript. It is one lower-case word.
     pub id: &'static str,

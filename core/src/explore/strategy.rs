@@ -45,7 +45,6 @@ const EXTERNAL_TURN: u32 = TURN / 32;
 /// A way to search. Whenever two methods are conclusive, they agree on whether the goal can be
 /// reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Method {
     /// Combines the other methods. A query that asks for symmetry reduction or skips witnesses is
     /// searched exactly.

@@ -78,7 +78,6 @@ pub struct Diagram {
 
 /// A line of a diagram without its text, for drawing a thumbnail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stroke {
     /// What the line shows, such as `lane`, `message`, `lost`, `blocked`, `crash` or `cut`.
     pub kind: &'static str,

@@ -23,7 +23,6 @@ const TABLE: &str = "coordinator_rows";
 
 /// The reason why PostgreSQL cannot repeat a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum NoSql {
     /// The protocol is not a built-in store.
     #[error("only a run of a built-in key-value store has SQL; try `kv-lost-update`")]

@@ -17,7 +17,6 @@ use crate::{
 /// A way in which a protocol or a store's script may go wrong although its search has passed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct ScriptCaveat {
     /// The subject of the caveat.
     #[serde(default)]
@@ -37,7 +36,6 @@ pub(super) const AS_WRITTEN_BUT: &str = " as written, but ";
 
 impl ScriptCaveat {
     /// Returns the caveat in words, without the pass that it qualifies. Only for the command line.
-    #[doc(hidden)]
     pub fn finding(&self) -> &str {
         self.sentence.split_once(AS_WRITTEN_BUT).map_or(&self.sentence, |(_, finding)| finding)
     }
@@ -47,7 +45,6 @@ impl ScriptCaveat {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum SearchCaveatKind {
     /// The pass may fail if a write with a false condition is skipped, as in SQL. The script of the run lacks that write.
     #[default]

@@ -24,7 +24,6 @@ use crate::{
 
 /// Whether a protocol meets a [`Requirement`](super::Requirement).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mark {
     /// The requirement has no cases, or grading has not finished it.
     #[default]
@@ -39,7 +38,6 @@ pub enum Mark {
 
 /// The result of testing one [`Requirement`](super::Requirement).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Grade {
     /// Whether the requirement is met.
     pub mark: Mark,

@@ -55,7 +55,6 @@ fn exposing(mistake: &MistakeInfo) -> Option<Query> {
 impl Job {
     /// Returns a known mistake that this job has passed, and a search of the mistake's example that
     /// finds it. Returns `None` if the scenario's own run already shows a violation.
-    #[doc(hidden)] // Only for the CLI.
     pub fn missed_mistake(&self) -> Option<(&'static MistakeInfo, Query)> {
         let Query { scenario, skip, .. } = self.query();
         let is_pass = self.check.result == QueryResult::None && *skip == 0;

@@ -20,18 +20,6 @@ use crate::{
 };
 
 impl JobReport {
-    /// Returns whether a search without a conditional write has neither shown a caveat nor ruled it
-    /// out.
-    pub fn has_open_caveats(&self) -> bool {
-        // A report that an earlier release has saved has only the warning for an unsettled
-        // condition.
-        self.caveats.iter().any(|caveat| caveat.undecided)
-            || self
-                .warnings
-                .iter()
-                .any(|warning| warning.kind == ScriptWarningKind::UnsettledCondition)
-    }
-
     /// Returns the caveats and warnings about a script or a program as notes, for a view with one
     /// list. The warnings of a run that was found are left to its explanation.
     pub fn script_notes(&self) -> Vec<NoteReport> {
@@ -299,7 +287,7 @@ mod tests {
         }
 
         let early = job.report();
-        assert!(early.has_open_caveats());
+        assert!(early.caveats.iter().any(|caveat| caveat.undecided));
         assert!(early.check.search.sentence.ends_with("it was stopped."));
         assert!(early.notes.iter().any(|note| note.kind == NoteKind::Unfinished));
         assert_eq!(job.finish().caveats, []);

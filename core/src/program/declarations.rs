@@ -53,7 +53,6 @@ impl Setup {
 
     /// Returns the conditions of a Lab source that the number of participants alone decides, each
     /// with the nearest number that reverses it.
-    #[doc(hidden)] // Only for the web worker.
     pub fn size_conditions(&self, reached: &lab::Reached) -> Vec<(lab::Span, u8)> {
         let Some(program) = self.program.as_ref().filter(|program| program.is_lab()) else {
             return Vec::new();

@@ -85,8 +85,8 @@ impl Program {
     /// Returns whether a label without fields, such as `DO`, also refers to messages such as
     /// `DO(0)`.
     ///
-    /// It does not if a recording has a message with exactly that name, because earlier releases
-    /// counted only those messages. The messages of a workflow have no fields, but their names may
+    /// It does not if a recording has a message with exactly that name, because stored links
+    /// count only those messages. The messages of a workflow have no fields, but their names may
     /// contain parentheses.
     pub(crate) fn is_type_label(&self, label: &str) -> bool {
         let is_bare = |it: &External| it.bare_messages.iter().any(|name| name == label);

@@ -78,7 +78,6 @@ pub(crate) struct External {
 
 /// Returns the error that the simulator reads in place of a reply of the process `name`, in the form
 /// of a reply. Returns `None` if the reply is valid, or the run has no such process or no program.
-#[doc(hidden)] // Only for the grader.
 pub fn rejection(setup: &Setup, name: &str, reply: &str) -> Option<String> {
     let declarations = &setup.program.as_ref()?.external()?.declarations;
     let Failure { line, message } =

@@ -61,7 +61,6 @@ pub struct Key {
 
 /// One statement of a transaction. Keys are given by [index](Key::index).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Statement {
     /// Reads a key.
     Read(u8),
@@ -175,7 +174,6 @@ impl Workload {
 
     /// Returns the first two keys whose total a condition tests, as in
     /// `if checking + savings >= 150`.
-    #[doc(hidden)]
     pub fn checked_total(&self) -> Option<[u8; 2]> {
         let added_key = |term: &Term| match term.operand {
             Operand::Key(key) if !term.is_negative => self.key(key),

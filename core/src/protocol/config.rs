@@ -160,8 +160,7 @@ macro_rules! mistakes {
 }
 
 /// Defines the struct and the table of a protocol's options. Links encode the order, so only
-/// append. A released protocol cannot gain an option, because a new field would break code that
-/// constructs or destructures the struct.
+/// append.
 macro_rules! options {
     ($(#[$doc:meta])* pub struct $name:ident {
         $($(#[$option_doc:meta])* $option:ident: $type:ty = $info:expr;)*

@@ -9,7 +9,6 @@ pub trait MessageInfo {
     /// Returns the label for diagrams, as used in the literature.
     fn name(&self) -> Cow<'static, str>;
     /// Returns the label in one run, whose script may name its own keys. Traces use this label.
-    #[doc(hidden)]
     fn name_in(&self, _setup: &Setup) -> Cow<'static, str> {
         self.name()
     }

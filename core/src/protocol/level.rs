@@ -2,7 +2,6 @@
 
 /// An isolation level of the built-in key-value stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Level {
     /// No operation takes a lock, and a read returns the latest write, even if it is not committed.
     NoIsolation,

@@ -17,7 +17,6 @@ pub trait RoleMachine<M: Machine>: Sized {
     fn awaits(&self, cx: Context<'_, M>, timer: M::Timer) -> ProcessSet;
 
     /// As `Machine::tally`.
-    #[doc(hidden)]
     fn tally(&self, _cx: Context<'_, M>, _awaited: ProcessSet) -> Option<Tally> {
         None
     }

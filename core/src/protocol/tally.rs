@@ -4,7 +4,6 @@ use super::ProcessSet;
 
 /// The replies that a leader has, and those that it lacks, in one round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tally {
     /// The kind of reply.
     pub kind: TallyKind,
@@ -20,7 +19,6 @@ pub struct Tally {
 
 /// The kind of reply that a [`Tally`] counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TallyKind {
     /// The participants' votes.
     Votes,

@@ -2,7 +2,7 @@
 //!
 //! A handler that throws an exception, or whose reply is invalid, leaves its process *broken*, as
 //! in a Lab program. A process whose request gets no reply halts too, but that is not a result:
-//! drivers watch [`Replies::misses`](crate::protocol::wire::Replies::misses), and report no
+//! drivers watch [`Replies::misses`](crate::program::wire::Replies::misses), and report no
 //! verdict.
 
 use alloc::{format, string::String, sync::Arc, vec::Vec};

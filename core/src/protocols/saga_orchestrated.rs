@@ -56,9 +56,6 @@ use crate::{
     vocabulary::saga::CHECKOUT_NAMES,
 };
 
-#[doc(hidden)]
-pub use crate::compat::items::saga_orchestrated::*;
-
 /// Sagas with an orchestrator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SagaOrchestrated;

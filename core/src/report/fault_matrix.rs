@@ -42,7 +42,6 @@ impl CellReport {
     }
 
     /// Formats the report as a line of the stored results, without the line break.
-    #[doc(hidden)]
     pub fn stored_line(&self) -> String {
         let known =
             |answer: Option<bool>| answer.map_or_else(|| "-".into(), |holds| holds.to_string());

@@ -10,7 +10,6 @@ use crate::analysis::verdict::{Promise, Ruling};
 /// The promise of a level that is weaker than serialisable, and the properties that it does not include.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(rename = "Isolation"))]
-#[non_exhaustive]
 pub struct IsolationReport {
     /// The display name of the level.
     pub level: &'static str,
@@ -23,7 +22,6 @@ pub struct IsolationReport {
 /// A property that a level does not promise, and whether a run keeps it anyway.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct UnpromisedProperty {
     /// The id, such as `LOST-UPDATE`.
     pub id: &'static str,

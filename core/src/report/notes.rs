@@ -20,7 +20,6 @@ use crate::{
 /// A remark on the result of a check. It changes neither the result nor the exit status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-#[non_exhaustive]
 pub struct NoteReport {
     /// The subject of the note.
     pub kind: NoteKind,
@@ -36,7 +35,6 @@ pub struct NoteReport {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum NoteKind {
     /// The check passed, but a timer that fires early can violate a safety property.
     EarlyTimeout,

@@ -16,7 +16,6 @@ use crate::{
 
 /// The difference between two runs that have the same faults and other rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RuleChange {
     /// The first step of the new run, counted from 0, that the picture shows differently. `None` if there is none.
     pub first_difference: Option<u32>,
@@ -26,11 +25,9 @@ pub struct RuleChange {
     /// explanation states it, what the customer gets, and the difference in cost between correct rules.
     pub details: Vec<String>,
     /// Whether `details` tell of a fault that is missing from one run, or strikes at another point.
-    #[doc(hidden)] // Only for the web app.
     pub faults_differ: bool,
     /// The first sentences of `details`, without which `sentence` can mislead: differences in the
     /// faults, a changed decision, and a broken assumption.
-    #[doc(hidden)] // Only for the web app.
     pub qualifications: Vec<String>,
 }
 
@@ -103,7 +100,6 @@ impl RuleChange {
     }
 
     /// Returns the run that [`Self::of_mistake`] compares with, unless it is too long to replay.
-    #[doc(hidden)] // Only for the web app.
     pub fn corrected(trace: &Trace) -> Option<Scenario> {
         let options = RuleSheet::corrected(&trace.scenario)?;
         let correct = Variation::of(trace, &Draft { options, ..trace.scenario.draft() })?;
@@ -111,7 +107,6 @@ impl RuleChange {
     }
 
     /// Like [`Self::of_mistake`], for a caller that has the run under the correct rules.
-    #[doc(hidden)] // Only for the web app.
     pub fn against_correct(correct: &Trace, trace: &Trace) -> Self {
         Self::compared(correct, trace, Baseline::Corrected)
     }

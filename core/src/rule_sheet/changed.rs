@@ -10,9 +10,7 @@ use crate::{
 };
 
 /// A mistake that a run makes, or a choice from a menu that is not part of the run's variant.
-#[doc(hidden)] // Only for the web app.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChangedRule {
     /// The change in a few words, such as `Abort alone` or `Retries per step: 0`.
     pub name: String,

@@ -20,7 +20,6 @@ use crate::{
 use drawing::{Drawing, Token};
 
 /// The state diagram of the databases in one run.
-#[doc(hidden)] // Only for the web app and the course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateDiagram {
     phases: Phases,

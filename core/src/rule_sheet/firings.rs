@@ -29,7 +29,6 @@ pub struct RuleFirings {
 
 /// One application of a rule by one process. Steps count from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RuleFiring {
     /// The rule's line in the run's sheet.
     pub line: RuleId,

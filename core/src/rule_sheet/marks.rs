@@ -21,7 +21,6 @@ use crate::{
 
 /// The part that one line has for some processes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RuleMark {
     /// The line in the run's sheet.
     pub line: RuleId,
@@ -33,7 +32,6 @@ pub struct RuleMark {
 
 /// The part that a line has in a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum RuleMarkKind {
     /// A running process follows the line in the steps of the frame.
     Acts,
@@ -95,7 +93,6 @@ impl RuleFirings {
     /// # Panics
     ///
     /// May panic if the firings are not those of `trace`.
-    #[doc(hidden)] // Only for the web app.
     pub fn used(&self, trace: &Trace) -> BTreeSet<RuleId> {
         let mut used: BTreeSet<_> = self.all().iter().map(|firing| firing.line).collect();
         let mut snapshot = trace.snapshot(0);

@@ -21,7 +21,6 @@ use crate::{
 
 /// Another text that a line can have, or its current one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleChoice {
     /// The text of the line after this choice.
     #[serde(flatten)]

@@ -26,9 +26,7 @@ const MAX_STEPS: u32 = 1_000;
 const MAX_LOSSES: usize = 12;
 
 /// A run that shows the harm of another run's mistake, as a replay has confirmed.
-#[doc(hidden)] // Only for the web app and the command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Demonstration {
     /// The run, which violates a property.
     pub scenario: Scenario,

@@ -299,7 +299,7 @@ fn options_to_file(info: &ProtocolInfo, options: &Options) -> BTreeMap<String, V
     info.options
         .iter()
         .enumerate()
-        // Earlier releases do not know this option, and can still open a file that omits it.
+        // Few runs change this option, so a file omits its default.
         .filter(|(place, option)| option.id != REFUSALS.id || options.get(*place) != option.default)
         .map(|(place, option)| (option.id.into(), value(place, option)))
         .collect()

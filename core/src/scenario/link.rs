@@ -204,14 +204,12 @@ impl Link {
 
     /// Like `parse_without_program`, but also rejects a service design, so that a page need not
     /// link their language.
-    #[doc(hidden)]
     pub fn parse_without_design(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&WORKFLOWS))
     }
 
     /// Like `parse`, but accepts no program other than a recording, so that a page need not link
     /// any language.
-    #[doc(hidden)]
     pub fn parse_recording(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&RECORDINGS))
     }

@@ -33,7 +33,6 @@ fn actions(trace: &Trace) -> Vec<(u32, Action)> {
 
 /// Plays at most this number of steps, and does not determine the blocked processes, so the trace
 /// has no valid verdict.
-#[doc(hidden)]
 pub fn simulate_prefix(scenario: &Scenario, max_steps: u32) -> Trace {
     let mut simulation =
         Simulation { max_steps: max_steps.min(MAX_STEPS), ..Simulation::new(scenario) };
@@ -42,7 +41,6 @@ pub fn simulate_prefix(scenario: &Scenario, max_steps: u32) -> Trace {
 }
 
 /// Simulates [`first_run`], without linking the code that only designs need.
-#[doc(hidden)]
 pub fn simulate_first_run() -> Trace {
     let scenario = first_run();
     let mut simulation = Simulation::new(&scenario);
@@ -76,7 +74,7 @@ impl Simulation<'_> {
             | Event::WorkBegan { process, .. }
             | Event::WorkEnded { process, .. }
             | Event::TimedOut { process, .. } => Some(*process),
-            // In the released reports, a restart with an empty log has no line.
+            // A restart with an empty log has no line in a report.
             Event::Recovered { process } if !self.world.node(*process).log.records().is_empty() => {
                 Some(*process)
             }
@@ -90,7 +88,6 @@ impl Simulation<'_> {
 /// have cursor 0.
 ///
 /// The result is empty unless the run belongs to a running program in another language.
-#[doc(hidden)]
 pub fn exchanges(trace: &Trace) -> Vec<(u32, Exchange)> {
     let setup = &trace.setup;
     let replies = match setup.program.as_ref().and_then(Program::external) {

@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn first_outputs_are_frozen() {
+    fn first_outputs_are_those_that_links_rely_on() {
         let mut random = Random::new(1);
         let first: [u32; 4] = core::array::from_fn(|_| random.next());
         assert_eq!(first, [3_090_573_325, 3_553_206_358, 530_670_935, 1_383_597_714]);

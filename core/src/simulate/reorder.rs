@@ -225,7 +225,6 @@ pub struct Turns {
 
 /// A run in which a chosen client has a turn.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Turn {
     /// The scenario of the run.
     pub scenario: Scenario,

@@ -23,7 +23,6 @@ use crate::trace::Trace;
 /// The fix of a run that goes wrong, or the safeguards of one that survives its faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Advice {
     /// The fix, if the run violates a property or ends blocked, and a replay confirms one.
     #[cfg_attr(feature = "typescript", tsify(type = "Fix | null"))]

@@ -38,7 +38,6 @@ use crate::{
 /// A range of steps that one caption describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Beat {
     /// The first step, counted from 1.
     pub first_step: u32,
@@ -79,7 +78,6 @@ struct Finale<'a> {
 
 /// The kind of a beat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum BeatKind {
     /// A round of the protocol's own work and messages.
     Round,
@@ -128,7 +126,6 @@ impl Beat {
 
     /// Returns the beats of a commit protocol's run that reaches its end without a violation. For such a run this equals
     /// [`Beat::all`], but it links less code into the first load of the page.
-    #[doc(hidden)]
     pub fn of_correct_commit(trace: &Trace) -> Vec<Self> {
         let remains = remains::of_commit(trace, ProcessSet::EMPTY);
         Self::told(
@@ -217,13 +214,11 @@ impl Beat {
     ///
     /// Returns an empty string if there is nothing to say yet, and the whole [description](Self::description) from the
     /// end of the beat on.
-    #[doc(hidden)]
     pub fn description_until(&self, trace: &Trace, cursor: u32) -> String {
         self.description_of(trace, 0..cursor)
     }
 
     /// Describes only the beat's steps that are among `steps`, counted from 0. `trace` is the run of the beat.
-    #[doc(hidden)]
     pub fn description_of(&self, trace: &Trace, steps: Range<u32>) -> String {
         let own = self.steps();
         let steps = steps.start.max(own.start)..steps.end.min(own.end).min(trace.len());
@@ -242,7 +237,6 @@ impl Beat {
     }
 
     /// Returns whether a step, counted from 0, delivers a late or repeated message that a description mentions.
-    #[doc(hidden)]
     pub fn tells_arrival(trace: &Trace, step: u32) -> bool {
         caption::is_unusual_arrival(trace, step)
     }

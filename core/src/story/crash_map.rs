@@ -33,7 +33,6 @@ const NOT_TRIED: &str = "This crash was not tried, because the earlier ones led 
 /// A map covers one schedule, not all of them, and the number of moments with a result is not its probability.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct CrashMap {
     /// The short name of the process that crashes.
     pub process: String,
@@ -48,7 +47,6 @@ pub struct CrashMap {
 /// The result of one crash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Moment {
     /// The step after which the crash falls, counted from 1.
     pub step: u32,
@@ -64,11 +62,9 @@ pub struct Moment {
 
 /// An error from computing a [`CrashMap`].
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum CrashMapError {
     /// The run has no process with this name.
     #[error("unknown process `{name}`; this run has {known}")]
-    #[non_exhaustive]
     Process {
         /// The name that was given.
         name: String,

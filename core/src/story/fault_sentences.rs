@@ -113,7 +113,6 @@ pub fn with_faults_noting(
 
 /// Returns whether a line has the form of a sentence about a fault or a vote, even if
 /// [`with_faults`] refuses it. Only for the command line.
-#[doc(hidden)]
 pub fn is_fault_sentence(scenario: &Scenario, line: &str) -> bool {
     let setup = scenario.setup();
     let fault = grammar::read(line, Names { setup: &setup, info: scenario.info() });

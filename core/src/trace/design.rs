@@ -44,7 +44,6 @@ pub(crate) struct Judged {
 
 /// The status of a design's rule at one point in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum RuleStatus {
     /// An `always` rule has been true so far, or the run has settled with an `eventually` rule
     /// true.

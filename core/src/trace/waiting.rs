@@ -10,7 +10,6 @@ use crate::{
 
 /// The things that a process waits for at one cursor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Waiting {
     /// The armed timer that is due first.
     pub timer: Option<Countdown>,
@@ -22,7 +21,6 @@ pub struct Waiting {
 
 /// An armed timer in simulated time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Countdown {
     /// The index among the protocol's timers.
     pub kind: u8,

@@ -116,7 +116,6 @@ pub(crate) enum WorkPart {
 
 /// A property that a rule gives up by design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleWarning {
     /// The id of the property, such as `AC5`, or `NB` for not blocking while a process is down.
     pub property: &'static str,

@@ -36,14 +36,12 @@ pub trait Observer {
     /// Receives an event.
     fn see(&mut self, event: Event);
     /// Receives an [`Event::Changed`] that only informs observers: a state that a handler passed
-    /// through, or a state repeated at a moment when it matters. Released links know nothing of such
+    /// through, or a state repeated at a moment when it matters. Stored links know nothing of such
     /// an aside, so it must affect neither the course of a run nor its digest.
-    #[doc(hidden)]
     fn see_aside(&mut self, event: Event) {
         self.see(event);
     }
     /// Receives the clauses that a built-in protocol applies to an input or a restart.
-    #[doc(hidden)]
     fn see_citations(&mut self, _process: ProcessId, _citations: &[Citation]) {}
 }
 

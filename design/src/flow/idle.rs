@@ -10,7 +10,6 @@ use crate::{
 
 /// An assumption without effect. Its texts have code in backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct IdleAssumption {
     /// The assumption.
     pub assumption: Assumption,

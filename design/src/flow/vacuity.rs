@@ -10,7 +10,6 @@ use crate::{
 
 /// A test in a rule or a handler that cannot matter. Its texts have code in backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Vacuity {
     /// Whether it concerns a comparison or a whole rule.
     pub kind: VacuityKind,
@@ -30,7 +29,6 @@ pub struct Vacuity {
 
 /// The subject of a [`Vacuity`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum VacuityKind {
     /// A comparison always has the same result, or compares sets that cannot share a member.
     ConstantComparison,

@@ -4,7 +4,6 @@ use crate::limit::{MAX_BYTES, MAX_STATES, MAX_WORK};
 
 /// The limits of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SearchLimits {
     /// The number of states. A number above the default also allows more work, in proportion.
     pub states: usize,
@@ -26,7 +25,6 @@ impl SearchLimits {
 
 /// The size of a search that is in progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SearchProgress {
     /// The number of states that all the searches so far have found.
     pub states: usize,

@@ -9,7 +9,6 @@ use crate::{
 
 /// A task of the course. A test of the site generator compares these entries with the pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lesson {
     /// The number of the task, from 1.
     pub number: u8,

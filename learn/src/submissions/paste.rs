@@ -14,7 +14,6 @@ const SEPARATORS: &str = ",;:|\"–—";
 
 /// The submissions in a pasted text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Paste {
     /// One for each link, and one for each line that has text but no link.
     pub submissions: Vec<Submission>,

@@ -26,7 +26,6 @@ pub struct CrashMapRequest {
 
 /// The reply to a [`CrashMapRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CrashMapReply {
     /// The map. Its sentences use the names of the shop.
     pub crash_map: CrashMap,

@@ -38,7 +38,6 @@ pub struct TaskOutcome {
 /// The results of a task's checks, and what a pass covers. Its JSON form extends that of
 /// [`TaskOutcome`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TaskReport {
     /// The result of each check.
     #[serde(flatten)]
@@ -74,7 +73,6 @@ pub struct TaskReport {
 impl TaskReport {
     /// Rewrites each text that comes from the course: its lines, their quotations and its hints. A
     /// teacher's own hint stays as it is, because its code need not be Python.
-    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn respell(&mut self, respell: impl Fn(&str) -> String) {
         let rules = self.broken_rule.iter_mut().chain(&mut self.warning);
         let hints = self.outcome.checks.iter_mut().flat_map(|check| &mut check.hints);
@@ -136,7 +134,6 @@ pub struct CheckOutcome {
 
 impl CheckOutcome {
     /// Returns whether this is the check of the rules, and one reaction has failed it.
-    #[doc(hidden)] // Only for the CLI and the web app.
     pub fn breaks_only_a_rule(&self) -> bool {
         self.because.as_deref() == Some(BROKEN_RULE)
     }
@@ -337,7 +334,7 @@ impl TaskRun {
             Mark::Skipped => CheckResult::Skipped,
             Mark::Passed => CheckResult::Passed,
             Mark::Failed => CheckResult::Failed,
-            _ => CheckResult::Inconclusive,
+            Mark::Inconclusive => CheckResult::Inconclusive,
         };
         let has_failed = result == CheckResult::Failed;
         let advice = grade.limit.and_then(|_| session.growth_hint()).map(|hint| format!(" {hint}"));

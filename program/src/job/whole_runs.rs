@@ -4,7 +4,6 @@ use super::{CheckOutcome, CheckResult};
 
 /// The result of the checks of whole runs. It ignores the rules about single reactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WholeRuns {
     /// Every such check has finished and passed.
     Passed,

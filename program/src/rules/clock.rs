@@ -3,7 +3,7 @@
 //! Simulated time does not move a real clock, so no check reaches the code behind a deadline. A
 //! program may only be logging the time, so this is a caveat and not an error.
 
-use coordinator_core::protocol::ProgramSource;
+use coordinator_core::program::ProgramSource;
 
 /// The functions that read a clock, in each language.
 const PYTHON: [&str; 16] = [

@@ -18,7 +18,6 @@ use crate::{Checklist, RuleLine, Session};
 
 /// A line of a task's checklist, and what a check has found out about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MarkedLine {
     /// The line.
     #[serde(flatten)]
@@ -41,7 +40,6 @@ pub struct MarkedLine {
 /// Whether a program follows a line of a checklist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum LineStatus {
     /// The line holds so far. Another mistake may still hide a breach of it, and a program can
     /// fail although every line holds.

@@ -27,7 +27,8 @@ use std::{
 };
 
 use coordinator_core::{
-    protocol::{Setup, wire::canonical},
+    program::wire::canonical,
+    protocol::Setup,
     scenario::Scenario,
     simulate::{exchanges, simulate_prefix},
 };

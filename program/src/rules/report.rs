@@ -1,6 +1,6 @@
 //! Describes a broken rule: its sentence, the handler, and what the handler did instead.
 
-use coordinator_core::{protocol::ProgramSource, scenario::Link};
+use coordinator_core::{program::ProgramSource, scenario::Link};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -32,7 +32,6 @@ const ABOUT_RESTARTS: [&str; 3] = ["refuse-lost-work", "stay-out", "ask-everyone
 
 /// A sentence of a task's specification that a handler does not follow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct BrokenRule {
     /// A short id.
     pub rule: String,

@@ -1,6 +1,6 @@
 //! Turns a reply that the simulator would reject into an error, in the learner's terms.
 
-use coordinator_core::protocol::{Setup, wire};
+use coordinator_core::{program::wire, protocol::Setup};
 use serde_json::{Value, json};
 
 use super::{body::record_of, process::effects_of};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::protocol::wire::Exchange;
+use coordinator_core::program::wire::Exchange;
 
 use super::describe::situation;
 use crate::rules::MAX_STEPS;

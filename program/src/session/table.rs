@@ -11,7 +11,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use coordinator_core::protocol::wire::{Exchange, Replies};
+use coordinator_core::program::wire::{Exchange, Replies};
 
 use super::{
     Error, Transport, describe::situation, endless::EndlessRuns, growth::Growth, numbered,

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// The specification of a task of the course, apart from its API reference.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Checklist {
     /// A sentence that states what a solution achieves, in Markdown.
     pub goal: String,
@@ -24,7 +23,6 @@ pub struct Checklist {
 
 /// The required reaction of one role in one situation. In its texts, backticks enclose code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RuleLine {
     /// The id of the line's first rule, which is unique in a checklist.
     pub id: String,

@@ -17,7 +17,6 @@ pub(crate) const MAX_ACCEPTED: usize = 1_000;
 
 /// The decision to keep one defect, or one [caveat](crate::Caveat).
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Acceptance {
     /// The kind of the defect. It is [`FindingKind::LostInput`] for a caveat.
     pub kind: FindingKind,

@@ -54,10 +54,11 @@ pub(super) fn fold(
         folder.targets[index] = folder.intern(reaction);
     }
 
-    let mut effects = Effects::default();
-    effects.requests = tree.groups.iter().map(|it| it.iter().collect()).collect();
-    effects.forgetful = tree.tasks.select(|it| it.forgets_refusal(recording)).iter().collect();
-    effects.lookups = folder.lookups.into_values().collect();
+    let effects = Effects {
+        requests: tree.groups.iter().map(|it| it.iter().collect()).collect(),
+        forgetful: tree.tasks.select(|it| it.forgets_refusal(recording)).iter().collect(),
+        lookups: folder.lookups.into_values().collect(),
+    };
 
     let Folder { mut picture, reactions: mut nodes, targets, branches, is_too_large, .. } = folder;
     if is_too_large {
@@ -74,15 +75,16 @@ pub(super) fn fold(
         nodes = vec![Reaction::default()];
     }
 
-    let mut reactions = Reactions::default();
-    reactions.kit = recording.kit.id().into();
-    reactions.is_durable = recording.kit == Kit::Temporal;
-    reactions.recovery = tree.tasks.select(|it| it.is_recovery).iter().collect();
-    reactions.nodes = nodes;
-    reactions.effects = Some(effects);
-
     let branches = branches.into_iter().map(|next| Branch { next, guard: None }).collect();
-    reactions.choice = Some(picture.add("Inputs", 0, Kind::Choice { branches }));
+    let reactions = Reactions {
+        kit: recording.kit.id().into(),
+        is_durable: recording.kit == Kit::Temporal,
+        is_partial: false,
+        recovery: tree.tasks.select(|it| it.is_recovery).iter().collect(),
+        choice: Some(picture.add("Inputs", 0, Kind::Choice { branches })),
+        nodes,
+        effects: Some(effects),
+    };
     Ok((picture.finish(), reactions))
 }
 
@@ -105,9 +107,7 @@ impl<'a> Folder<'a, '_> {
 
     /// Returns a reaction that does nothing but wait for one of these inputs.
     fn waiting(&mut self, edges: Vec<(Input, Target)>) -> Target {
-        let mut reaction = Reaction::default();
-        reaction.edges = edges;
-        self.intern(reaction)
+        self.intern(Reaction { edges, ..Reaction::default() })
     }
 
     fn target(&self, edge: &Edge<'_>) -> Target {
@@ -119,9 +119,11 @@ impl<'a> Folder<'a, '_> {
     }
 
     fn reaction(&mut self, node: &Node<'a>) -> Reaction {
-        let mut reaction = Reaction::default();
-        reaction.abandons.clone_from(&node.abandons);
-        reaction.calls.clone_from(&node.calls);
+        let mut reaction = Reaction {
+            abandons: node.abandons.clone(),
+            calls: node.calls.clone(),
+            ..Reaction::default()
+        };
         if let Some((end, limits)) = self.end(node) {
             (reaction.end, reaction.limits) = (Some(end), limits);
             reaction.lost_reply = node.lost_reply;

@@ -66,7 +66,7 @@ fn assess(
     let found = covered.into_iter().chain(others).map(|found| manual::reword(workflow, found));
     let (defects, mut requirements): (Vec<_>, Vec<_>) = found.partition(is_defect);
     requirements.extend(crate::code::findings::awaited_signal(workflow));
-    // Released reports refer to the other requirements by their indices.
+    // The requirements on people and alerts come after those on services.
     requirements.sort_by_key(|finding| {
         is_on_people(finding.kind) || finding.kind == FindingKind::MustDeliverAlert
     });

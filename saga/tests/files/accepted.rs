@@ -171,8 +171,7 @@ fn an_accepted_alert_gets_a_warning_only_if_a_strict_check_would_not_use_it() {
         let text = format!(
             "version: 1\naccepted: {{ StateMachine: [{{ kind: must-alert, tasks: [{task}, BookSeat], reason: a }}] }}"
         );
-        let mut settings = Settings::default();
-        settings.strict = strict;
+        let settings = Settings { strict, ..Settings::default() };
         let own = review(source, &Assumptions::parse(&text).unwrap(), settings)
             .unwrap()
             .machines

@@ -41,9 +41,9 @@ fn both_entry_points_describe_their_rules_and_fingerprint_their_results() {
     let source = template("step-functions");
     let report =
         Report::from(review(source, &Assumptions::default(), Settings::default()).unwrap());
-    let released = sarif(&[("a", Ok(&report)), ("b", Ok(&report))]);
-    let released = serde_json::from_str::<Value>(&released).unwrap()["runs"][0].take();
-    for run in [released, run_of(&[("a", source), ("b", source)], Settings::default())] {
+    let of_reports = sarif(&[("a", Ok(&report)), ("b", Ok(&report))]);
+    let of_reports = serde_json::from_str::<Value>(&of_reports).unwrap()["runs"][0].take();
+    for run in [of_reports, run_of(&[("a", source), ("b", source)], Settings::default())] {
         let results = run["results"].as_array().unwrap();
         assert!(results.len() > 4);
         assert_eq!(fingerprints(results).len(), results.len());
@@ -99,8 +99,7 @@ fn a_question_is_a_warning_of_a_successful_run() {
 fn strict_settings_make_a_missing_alert_an_error() {
     let source = "version: 1\ndefaults: { timeout: 5s, retries: 2 }\nsteps: { Hold: { compensation: Release } }";
     for (strict, level) in [(false, "note"), (true, "error")] {
-        let mut settings = Settings::default();
-        settings.strict = strict;
+        let settings = Settings { strict, ..Settings::default() };
         let run = run_of(&[("a", source)], settings);
         let alert =
             run["results"].as_array().unwrap().iter().find(|it| it["ruleId"] == "must-alert");

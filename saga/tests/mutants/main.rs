@@ -71,8 +71,7 @@ fn one_of_each<T>(
 }
 
 fn reviewed(case: &Case, saved: &Assumptions) -> MachineReview {
-    let mut settings = Settings::default();
-    settings.strict = case.truth == Truth::Unreported;
+    let settings = Settings { strict: case.truth == Truth::Unreported, ..Settings::default() };
     review(&case.source, saved, settings).expect(&case.source).machines.remove(0)
 }
 
@@ -96,7 +95,7 @@ fn answered(case: &Case, mut result: MachineReview) -> Verdict {
 fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
     let result = reviewed(case, &Assumptions::default());
     let (verdict, is_sound) = (result.report.verdict, case.truth == Truth::Sound);
-    let released = || {
+    let of_check = || {
         let document = read(&case.source, &Assumptions::default()).unwrap();
         check(&document, Bounds::default()).machines[0].verdict
     };
@@ -106,8 +105,8 @@ fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
         Verdict::Passed if !is_sound => Some("false pass"),
         Verdict::Defects if is_sound => Some("false defect"),
         Verdict::Inconclusive if is_sound && style.is_conventional() => Some("needless question"),
-        // The released function has no strict mode.
-        _ if case.truth != Truth::Unreported && released() != verdict => Some("check differs"),
+        // The function `check` has no strict mode.
+        _ if case.truth != Truth::Unreported && of_check() != verdict => Some("check differs"),
         _ => match answered(case, result) {
             Verdict::Passed => (!is_sound).then_some("false pass after answers"),
             Verdict::Defects => is_sound.then_some("false defect after answers"),

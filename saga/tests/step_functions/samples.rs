@@ -98,12 +98,12 @@ fn source(name: &str) -> String {
         .unwrap()
 }
 
-/// Reviews a file, and checks that the released functions reach the same report.
+/// Reviews a file, and checks that `read` and `check` reach the same report.
 fn reviewed(source: &str, saved: &Assumptions) -> MachineReview {
     let machine = review(source, saved, Settings::default()).unwrap().machines.remove(0);
-    let released = check(&read(source, saved).unwrap(), Bounds::default()).machines.remove(0);
+    let checked = check(&read(source, saved).unwrap(), Bounds::default()).machines.remove(0);
     assert_eq!(
-        (released.verdict, &released.defects),
+        (checked.verdict, &checked.defects),
         (machine.report.verdict, &machine.report.defects)
     );
     machine

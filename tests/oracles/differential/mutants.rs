@@ -61,9 +61,7 @@ struct Tally {
 }
 
 fn strict() -> Settings {
-    let mut settings = Settings::default();
-    settings.strict = true;
-    settings
+    Settings { strict: true, ..Settings::default() }
 }
 
 /// Returns the assumptions under which a sound saga passes, so that its own caveat fails no mutant.

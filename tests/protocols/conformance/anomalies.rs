@@ -52,7 +52,7 @@ fn store(variant: &str, shards: u8, script: &str) -> Scenario {
 fn the_checker_finds_exactly_the_anomalies_that_an_isolation_level_allows() {
     let mut table = String::new();
     for cell in LevelCell::all() {
-        let (job, LevelCell { level, anomaly, shards, .. }) = (search(cell), cell);
+        let (job, LevelCell { level, anomaly, shards }) = (search(cell), cell);
         let report = job.report().check.search;
         println!(
             "{shards} {:18} {:12} {:?}, {} states",

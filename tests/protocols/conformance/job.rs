@@ -8,10 +8,8 @@ use std::{
 use coordinator_core::{
     explore::{Check, Exploration, QueryLimit, SearchSettings},
     job::{Grader, Job, JobBuilder, Mark, Requirement},
-    protocol::{
-        Program,
-        wire::{Exchange, Replies},
-    },
+    program::wire::{Exchange, Replies},
+    protocol::Program,
     protocols::ProtocolId,
     report::{CheckReport, SearchResult},
     scenario::{Draft, Link, Scenario},

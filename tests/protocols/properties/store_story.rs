@@ -82,7 +82,7 @@ fn assert_well_told(trace: &Trace) {
         assert!(beat.caption.ends_with('.') && !beat.caption.contains('?'), "{context}");
     }
     assert!((1..=6).contains(&cause.len()), "{context}");
-    // The store without locks keeps its released results, and a blocked run is about its blocking.
+    // The store without locks has results of its own, and a blocked run is about its blocking.
     let is_told = is_wrong(trace) && *result != Ending::Blocked;
     if Level::of(&trace.setup) != Some(Level::NoIsolation) {
         assert_eq!(is_told, matches!(result, Ending::Violated | Ending::Anomaly), "{context}");

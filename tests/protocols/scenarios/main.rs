@@ -118,7 +118,7 @@ fn store_explanations() -> Result<(), Failed> {
         let trace = simulate(&scenario).with_shop_names();
         let explanation = Explanation::of(&trace);
         let mut lines = vec![format!("## {}\n{}", entry.id, explanation.summary())];
-        if let Some(Alternatives { heading, rows, .. }) = Alternatives::of(&trace) {
+        if let Some(Alternatives { heading, rows }) = Alternatives::of(&trace) {
             lines.push(format!("{heading}:"));
             lines.extend(rows.iter().map(|it| format!("  {}: {}", it.name, it.summary)));
         }

@@ -211,12 +211,12 @@ fn a_model_without_effects_keeps_version_2_and_its_rules() {
         let (workflow, review) = check(seed, 3);
         let mut reactions = workflow.reactions().unwrap().clone();
         reactions.effects = None;
-        let released = Workflow::with_reactions(workflow.definition().clone(), reactions).unwrap();
+        let stored = Workflow::with_reactions(workflow.definition().clone(), reactions).unwrap();
         for defect in &review.report.defects {
             let outcome = defect.run.outcome(&workflow);
             if outcome.is_handed_over && outcome.half_done.is_some() {
-                assert_eq!(defect.run.outcome(&released).half_done, None);
-                let scenario = workflow_scenario(&released, &defect.run).unwrap();
+                assert_eq!(defect.run.outcome(&stored).half_done, None);
+                let scenario = workflow_scenario(&stored, &defect.run).unwrap();
                 assert!(scenario.program.as_ref().unwrap().text().starts_with(r#"{"workflow":2,"#));
                 excused += 1;
             }

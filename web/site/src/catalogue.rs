@@ -17,7 +17,7 @@ use crate::{
 const SLUG: &str = "common-mistakes";
 pub(crate) const ADDRESS: &str = "reference/common-mistakes.html";
 pub(crate) const TITLE: &str = "Common mistakes";
-/// The released URLs of the lists that the catalogue joins. Each serves the whole catalogue,
+/// The former URLs of the lists that the catalogue joins. Each serves the whole catalogue,
 /// because a redirection without JavaScript would lose the anchor.
 pub(crate) const OTHER_ADDRESSES: [&str; 2] =
     ["mistakes/index.html", "reference/service-patterns.html"];

@@ -94,8 +94,7 @@ fn definition(task: &Task, specification: &Body) -> ProgramTask {
     }
 }
 
-/// Returns the file from which the Lab reads a task. It has two fields more than the frozen
-/// [`ProgramTask`].
+/// Returns the file from which the Lab reads a task. It has two more fields than [`ProgramTask`].
 pub(crate) fn json(task: &ProgramTask) -> serde_json::Result<String> {
     let mut file = serde_json::to_value(task)?;
     file["has_crashes"] = Task::numbered(task.number).is_ok_and(Task::has_crashes).into();
@@ -114,7 +113,7 @@ fn rendered(markdown: &str) -> String {
 }
 
 fn section(task: &ProgramTask, rust_answer: &str, pages: &[Page]) -> String {
-    let (number, Specification { goal, rules, api, .. }) = (task.number, task.parts());
+    let (number, Specification { goal, rules, api }) = (task.number, task.parts());
     let title = escaped(&task.title);
     let link = |number: u8| {
         let is_it = |it: &&Page| it.kind == Kind::Task && it.front.number == Some(number.into());

@@ -1,5 +1,5 @@
 //! The paths beside the course: the 30-minute interview path, and the fast track. No page offers the
-//! fast track, which serves released URLs and the learners who are on it.
+//! fast track, which serves former URLs and the learners who are on it.
 //!
 //! Each page of a path is published again in the path's folder. Its URL then names the path, which
 //! therefore survives a reload, Back and sharing without JavaScript.
@@ -23,7 +23,7 @@ const QUESTIONS: [&str; 9] = [
     "exactly-once-saga-steps",
     "lost-event",
 ];
-/// The questions that have a released URL on the interview path, but are no longer on it.
+/// The questions that have a former URL on the interview path, but are no longer on it.
 const FORMER_QUESTIONS: [&str; 4] =
     ["does-3pc-solve-blocking", "which-isolation-level", "step-timed-out", "saga-anomalies"];
 const DESIGN: &str = "design-a-checkout";
@@ -137,7 +137,7 @@ impl Path {
     }
 }
 
-/// Returns the released URL of a page that has left the interview path, relative to Learn.
+/// Returns the former URL of a page that has left the interview path, relative to Learn.
 pub(crate) fn former_address(page: &Page) -> Option<String> {
     let has_left = page.kind == Kind::Interview && FORMER_QUESTIONS.contains(&&*page.slug);
     has_left.then(|| Path::interview().address(&page.slug))

@@ -11,7 +11,7 @@ use crate::{
     references::References,
 };
 
-/// A [`Predict`] whose choices can have a written reason, which the released type has no field for.
+/// A [`Predict`] whose choices can have a written reason.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Prediction {

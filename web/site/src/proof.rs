@@ -3,7 +3,7 @@
 use coordinator_learn::blocks::Prove;
 use serde::Deserialize;
 
-/// A [`Prove`] that can be stated or optional, which the released type has no fields for.
+/// A [`Prove`] that can be stated or optional.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Proof {

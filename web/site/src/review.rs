@@ -76,7 +76,7 @@ fn subject(block: &Block) -> Option<(Draft, Question)> {
         Block::Break(task) => &task.start,
         Block::Fix(fix) => &fix.run,
         Block::Prove(prove) => &prove.run,
-        Block::Run(_) | Block::Hunt(_) | Block::Compare(_) | Block::Write(_) => return None,
+        Block::Run(_) | Block::Hunt(_) | Block::Write(_) => return None,
     };
     let scenario = run::read(reference).ok()?;
 
@@ -88,7 +88,7 @@ fn subject(block: &Block) -> Option<(Draft, Question)> {
         Block::Break(task) => Question::Break(judge::expression(&task.goal, &scenario).ok()?),
         Block::Fix(fix) => Question::Fix(judge::expression(&fix.goal, &scenario).ok()?),
         Block::Prove(prove) => Question::Prove(prove.settings().ok()?),
-        Block::Run(_) | Block::Hunt(_) | Block::Compare(_) | Block::Write(_) => return None,
+        Block::Run(_) | Block::Hunt(_) | Block::Write(_) => return None,
     };
     Some((Draft { notes: Notes::default(), ..scenario.draft() }, question))
 }

@@ -64,7 +64,7 @@ fn cell(statement: &Statement, history: &History, trace: &Trace) -> String {
         Verb::Write if statement.is_update => format!("Update {key}"),
         Verb::Write => format!("Write {key}"),
         Verb::ReadForUpdate => format!("Read {key} FOR UPDATE"),
-        _ => format!("Read {key}"),
+        Verb::Read => format!("Read {key}"),
     };
 
     let (class, result) = match (statement.state, statement.key) {
@@ -95,7 +95,7 @@ const fn reason(failure: Failure) -> &'static str {
         Failure::Timeout => " by a timeout",
         Failure::Refused(_) => " by a shard",
         Failure::Crash(_) => " after a crash",
-        _ => "",
+        Failure::Unknown => "",
     }
 }
 

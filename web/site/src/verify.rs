@@ -32,7 +32,6 @@ pub(crate) fn block(block: &Block, references: &References<'_>) -> Vec<String> {
         Block::Fix(fix) => check_fix(fix, runs, &mut wrong),
         Block::Prove(prove) => check_prove(prove, references, &mut wrong),
         Block::Hunt(hunt) => check_hunt(hunt, runs, &mut wrong),
-        Block::Compare(_) => Ok(()),
         Block::Write(write) => {
             wrong.extend(check_write(write, references).err());
             Ok(())

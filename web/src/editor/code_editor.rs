@@ -111,7 +111,7 @@ pub(crate) fn CodeEditor(props: &CodeEditorProps) -> Html {
     let marks = props.marks.iter().map(|mark| match mark.kind {
         SourceMarkKind::Crash => (mark.line, "crashed", Some(mark.text.clone())),
         SourceMarkKind::NeverRan => (mark.line, "never-ran", Some(mark.text.clone())),
-        _ => (mark.line, "is-cause", None),
+        SourceMarkKind::Cause => (mark.line, "is-cause", None),
     });
     let lines = lines.map(|(line, class)| (line, class, None)).chain(marks);
     let lines: Vec<_> = lines.chain(props.lines.iter().cloned()).collect();

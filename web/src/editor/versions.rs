@@ -9,7 +9,7 @@ const MAX_VERSIONS: usize = 10;
 
 /// An earlier version of the source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Version {
+pub(crate) struct Version {
     /// The text.
     pub text: String,
     /// The time of replacement, in milliseconds since the Unix epoch.
@@ -18,17 +18,17 @@ pub struct Version {
 
 /// The most recent distinct versions of the source.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Versions(Vec<Version>);
+pub(crate) struct Versions(Vec<Version>);
 
 impl Versions {
     /// Returns all versions, newest first.
-    pub fn all(&self) -> &[Version] {
+    pub(crate) fn all(&self) -> &[Version] {
         &self.0
     }
 
     /// Adds the newest version, replaced at time `at`. Blank text is ignored, and an earlier
     /// duplicate is removed.
-    pub fn keep(&mut self, text: &str, at: f64) {
+    pub(crate) fn keep(&mut self, text: &str, at: f64) {
         // The time does not decide its place, because an imported time or the clock may be wrong.
         if !text.trim().is_empty() {
             *self =
@@ -37,7 +37,7 @@ impl Versions {
     }
 
     /// Merges another list by time.
-    pub fn merge(&mut self, other: Self) {
+    pub(crate) fn merge(&mut self, other: Self) {
         self.0.extend(other.0);
         self.0.sort_by(|a, b| b.at.total_cmp(&a.at));
         *self = Self::of(mem::take(&mut self.0));
@@ -65,7 +65,7 @@ impl Versions {
     }
 
     /// Parses the output of [`Self::to_json`]. Returns `None` if it is invalid.
-    pub fn from_json(text: &str) -> Option<Self> {
+    pub(crate) fn from_json(text: &str) -> Option<Self> {
         serde_json::from_str::<Vec<Version>>(text).ok().map(Self::of)
     }
 
@@ -73,7 +73,7 @@ impl Versions {
     ///
     /// # Panics
     /// Never, because strings and numbers always serialise.
-    pub fn to_json(&self) -> String {
+    pub(crate) fn to_json(&self) -> String {
         serde_json::to_string(&self.0).expect("texts and numbers serialise")
     }
 }
@@ -86,7 +86,7 @@ pub(crate) fn name_of<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {
 }
 
 /// Returns the file name for a download, such as `two-phase-commit.lab`.
-pub fn file_name(text: &str) -> String {
+pub(crate) fn file_name(text: &str) -> String {
     format!("{}.lab", file_stem(text, "protocol"))
 }
 
@@ -100,7 +100,7 @@ pub(crate) fn file_stem(text: &str, keyword: &str) -> String {
 }
 
 /// Returns the protocol name and line count, to distinguish versions.
-pub fn summary(text: &str) -> String {
+pub(crate) fn summary(text: &str) -> String {
     summary_of(text, "protocol")
 }
 

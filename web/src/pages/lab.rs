@@ -50,9 +50,6 @@ use stage_panel::StagePanel;
 use state::{Action, Drawing, Part, State};
 use writes::writes;
 
-#[doc(hidden)]
-pub use crate::compat::lab_page::*;
-
 /// The handle of the view's state.
 type Store = UseReducerHandle<State>;
 

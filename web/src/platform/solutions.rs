@@ -1,8 +1,7 @@
 //! Reads, exports and imports the learner's Python and JavaScript programs in local storage.
 //!
-//! Each program has its own key, outside the progress record. A tab that runs an earlier release
-//! would drop them from the record when it saves, and two tabs on different tasks would overwrite
-//! each other.
+//! Each program has its own key, outside the progress record, in which two tabs on different tasks
+//! would overwrite each other.
 
 use std::collections::BTreeMap;
 

@@ -7,7 +7,6 @@ pub mod columns;
 pub mod free_space;
 pub mod links;
 pub mod nodes;
-mod released;
 pub(crate) mod route;
 pub mod space_time;
 pub(crate) mod stroke;
@@ -15,9 +14,6 @@ pub mod thumbnail;
 pub(crate) mod wall;
 
 use coordinator_core::num::bounded;
-
-#[doc(hidden)]
-pub use released::{arrows, causal_past, marks, spans};
 
 /// A point in a drawing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

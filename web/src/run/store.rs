@@ -40,8 +40,6 @@ pub use notice::Notice;
 pub use playback::{Playback, Rewind};
 pub(crate) use rule_report::RuleReport;
 pub use rules::Rules;
-#[doc(hidden)]
-pub use state::Invitation;
 pub use state::{Dialog, MenuRequest, Problem, Selection, Speed, State};
 pub(crate) use trail::Trail;
 

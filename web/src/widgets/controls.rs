@@ -26,25 +26,9 @@ pub mod screens;
 pub mod scrubber;
 pub(crate) mod share;
 pub mod step_links;
-pub mod step_preview;
 pub(crate) mod tab_keys;
 pub mod term;
 pub mod top_bar;
 pub mod transport;
-
-// Released paths of the dialogs that the Share dialog replaced.
-#[doc(hidden)]
-pub mod embed_dialog {
-    pub use super::share::{
-        embed::{Embedded, EmbeddedProps, colours_field},
-        open,
-        run::{DialogProps, ShareRun as EmbedDialog},
-        shell,
-    };
-}
-#[doc(hidden)]
-pub mod qr_dialog {
-    pub use super::share::run::ShareRun as QrDialog;
-}
 
 pub use share::homework;

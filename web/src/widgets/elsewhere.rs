@@ -22,7 +22,7 @@ pub(crate) fn url(destination: Destination) -> String {
         Destination::Design => routes::design::home(),
         Destination::Saga => routes::saga::home(),
         Destination::Learn => routes::LEARN_PAGE.into(),
-        _ => routes::PLAY_PAGE.into(),
+        Destination::Play => routes::PLAY_PAGE.into(),
     }
 }
 

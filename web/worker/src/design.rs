@@ -27,7 +27,7 @@ pub fn answer(source: &str, now: impl Fn() -> f64, mut post: impl FnMut(Reply)) 
                 post(Reply::PassesAsWritten { json });
             }
         }
-        _ => {}
+        DesignProgress::Search(_) => {}
     };
 
     let answer: Answer =

@@ -9,7 +9,6 @@ use crate::messages::Reply;
 
 /// A page or view of the site that opens some kinds of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Destination {
     /// The page that plays a run.
     Play,

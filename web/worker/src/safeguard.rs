@@ -14,7 +14,6 @@ use crate::{
 
 /// The rule that saves a run from its faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Safeguard {
     /// The rule, in one sentence.
     pub sentence: String,

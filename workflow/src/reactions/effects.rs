@@ -13,7 +13,6 @@ use crate::{Completion, HalfDone, Ledger, TaskId, TaskSet, Workflow};
 /// not report success.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Effects {
     /// The requests of each step that has several.
     #[serde(skip_serializing_if = "Vec::is_empty")]

@@ -106,7 +106,7 @@ fn row<'a>(report: &TaskReport, marked: &'a MarkedLine) -> Row<'a> {
         LineStatus::Holds if report.outcome.passed => "holds",
         LineStatus::Holds => "holds so far",
         LineStatus::Broken => "BROKEN",
-        _ => "not reached",
+        LineStatus::NotReached => "not reached",
     };
 
     let broken = broken_rule.as_ref();
@@ -126,7 +126,7 @@ fn whole_runs<'a>(outcome: &TaskOutcome) -> Group<'a> {
         WholeRuns::Passed => (LineStatus::Holds, "passed"),
         WholeRuns::Failed => (LineStatus::Broken, "FAILED"),
         WholeRuns::Inconclusive => (LineStatus::NotReached, "inconclusive"),
-        _ => (LineStatus::NotReached, "not checked"),
+        WholeRuns::NotChecked => (LineStatus::NotReached, "not checked"),
     };
     let text = "Together, the processes meet the goal in every check.".into();
     let rows = vec![Row { status, mark, text, advice: None, broken: None }];

@@ -113,7 +113,7 @@ fn row(row: &Row<'_>) -> String {
     let class = match row.status {
         LineStatus::Holds => "holds",
         LineStatus::Broken => "broken",
-        _ => "unreached",
+        LineStatus::NotReached => "unreached",
     };
     let remarks = row.broken.map(|rule| &rule.what).into_iter().chain(&row.advice);
     let remarks: String = remarks.map(|text| paragraph(text)).collect();

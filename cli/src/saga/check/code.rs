@@ -49,7 +49,7 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
     let [first, second] = record::twice(args)?;
     let mut checker = match Checker::of_code(&first, &second, Settings::from(&args.flags.bounds)) {
         Ok(checker) => checker,
-        Err(CodeError { file: Some(file), error, .. }) => {
+        Err(CodeError { file: Some(file), error }) => {
             let failure = Failure::Invalid { text: source(&file), file: file.clone(), error };
             return invalid(&file, failure, &args.flags);
         }

@@ -82,7 +82,7 @@ impl Text<'_> {
     }
 
     fn manual_check(&self, check: &ManualCheck) -> String {
-        let ManualCheck { fact, harm, line, requirement, .. } = check;
+        let ManualCheck { fact, harm, line, requirement } = check;
         let harm = if harm.is_empty() { String::new() } else { format!(" {harm}.") };
         let label = if requirement.is_none() { "caution: " } else { "" };
         format!("  {}: {label}{fact}.{harm}", self.place(*line))

@@ -73,7 +73,7 @@ fn a_slow_file_is_checked_after_the_others_are_reported() {
 #[test]
 fn the_links_never_flag_omits_links_from_the_text_of_saga_check() {
     assert_has(&saga("check", "", ORDER).out, &["#/play/"]);
-    let out = saga("check", "--links never", ORDER).exits(1).out;
+    let out = saga("check", "--links=never", ORDER).exits(1).out;
     assert!(!out.contains("#/play/") && out.contains("use --links"), "{out}");
 }
 

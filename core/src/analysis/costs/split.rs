@@ -21,7 +21,6 @@ use crate::{
 
 /// A count in two parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Split {
     /// The part that it takes for the participants to learn the outcome.
     pub leading: u32,
@@ -53,7 +52,6 @@ impl Split {
 /// The messages, hops and forced writes that a convention counts. Only commit protocols have
 /// closing parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SplitCosts {
     /// The messages between machines.
     pub messages: Split,

@@ -10,7 +10,6 @@ use crate::{
 
 /// The committed transactions, run one at a time in some order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SerialRun {
     /// The transactions, in the order in which they run.
     pub order: Vec<ProcessId>,

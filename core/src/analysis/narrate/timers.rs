@@ -26,7 +26,6 @@ pub(crate) fn timeout_in(trace: &Trace, timer: u8) -> String {
 
 /// Returns the event that a timer waits for. The timers of a built-in store end with a client's
 /// short name, which files need and which this replaces with its display name.
-#[doc(hidden)]
 pub fn awaited_in(trace: &Trace, timer: u8) -> Cow<'_, str> {
     let setup = &trace.setup;
     let awaited = awaited(trace.scenario.info(), timer);

@@ -13,7 +13,6 @@ use crate::{
 
 /// The events of a choreography at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Choreography {
     /// Whether services save their events in an outbox.
     pub has_outbox: bool,
@@ -29,7 +28,6 @@ pub struct Choreography {
 /// An event that a service has published, or owes because it has saved the change that the event
 /// reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SagaEvent {
     /// The name to show.
     pub label: String,
@@ -56,7 +54,6 @@ pub struct SagaEvent {
 
 /// The delivery state of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Delivery {
     /// The event has not been sent yet.
     Unsent,

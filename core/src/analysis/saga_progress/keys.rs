@@ -15,7 +15,6 @@ use crate::{
 
 /// The key of a request at a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Key {
     /// The name of the request, for display.
     pub label: String,
@@ -25,7 +24,6 @@ pub struct Key {
 
 /// The state of a request's idempotency key at its service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KeyState {
     /// The key is in the log.
     Saved,

@@ -13,7 +13,6 @@ use crate::{
 
 /// The requests for a step and for its compensation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PlanStep {
     /// The request to execute the step.
     pub forward: Request,
@@ -25,7 +24,6 @@ pub struct PlanStep {
 
 /// A command of an orchestrator, with all of its attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// The name to show, or `None` if a workflow defines no such command.
     pub label: Option<String>,
@@ -41,7 +39,6 @@ pub struct Request {
 
 /// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reply {
     /// The request succeeded.
     Done,

@@ -12,7 +12,6 @@ use crate::{
 
 /// The stock of a checkout at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stock {
     /// The service that holds the stock.
     pub service: ProcessId,

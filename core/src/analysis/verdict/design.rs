@@ -20,7 +20,7 @@ pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Ver
     let (ruling, why) = match halt {
         Some(Halt::Error(error)) => (Ruling::Violated, format!("The design fails at {error}")),
         Some(Halt::Limit(limit)) => (Ruling::Pending, format!("{limit}")),
-        _ => (Ruling::Holds, "No role has had a runtime error.".into()),
+        None => (Ruling::Holds, "No role has had a runtime error.".into()),
     };
     let mut properties = vec![property(RUNS, ruling, why)];
 

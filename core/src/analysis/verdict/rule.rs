@@ -31,13 +31,13 @@ enum Statement {
 }
 
 impl Judgement {
-    /// Wraps the reason for one of the released properties.
+    /// Wraps the reason for a property that has a variant in [`Reason`].
     pub(super) const fn of(reason: Reason) -> Self {
         Self { reason, statement: None }
     }
 
-    /// Creates the result for a later property. The reason types are frozen, so it gets a
-    /// placeholder for a reason.
+    /// Creates the result for a property that has no variant in [`Reason`]. Its reason is a
+    /// placeholder.
     pub(super) const fn stated(ruling: Ruling, sentence: &'static str, who: ProcessSet) -> Self {
         let placeholder = match ruling {
             Ruling::Holds => NonTriviality::Committed,
@@ -49,7 +49,7 @@ impl Judgement {
         Self { reason, statement: Some(Statement::Sentence(sentence, who)) }
     }
 
-    /// Creates the result for an anomaly, with the nearest released reason.
+    /// Creates the result for an anomaly, with the nearest [`Reason`].
     pub(super) const fn occurred(reason: Reason, occurrence: Occurrence) -> Self {
         Self { reason, statement: Some(Statement::Occurrence(occurrence)) }
     }

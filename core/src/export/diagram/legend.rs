@@ -43,7 +43,6 @@ impl Diagram {
 
     /// Like [`Self::legend`], for the symbols that this diagram uses. It names the sides of each
     /// partition.
-    #[doc(hidden)]
     pub fn own_legend(&self, width: i32) -> (String, i32) {
         let is_used = |(key, _): &(Key, &str)| match *key {
             Key::Mark(kind) => {

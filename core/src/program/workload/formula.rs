@@ -22,7 +22,6 @@ pub struct Sum(pub(super) Vec<Term>);
 
 /// An operand of a sum, with its sign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Term {
     /// Whether the operand is subtracted.
     pub is_negative: bool,
@@ -32,7 +31,6 @@ pub struct Term {
 
 /// A key or a number in a sum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Operand {
     /// The value of the key with this index.
     Key(u8),
@@ -42,7 +40,6 @@ pub enum Operand {
 
 /// The comparison after `if`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Condition {
     /// The left side.
     pub left: Sum,
@@ -54,7 +51,6 @@ pub struct Condition {
 
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Comparison {
     /// `<`
     Less,

@@ -1,4 +1,4 @@
-//! Runs the client and the shard, which serve every level, as the released locking store.
+//! Runs the client and the shard, which serve every level, as the locking store.
 
 use alloc::vec::Vec;
 
@@ -58,7 +58,7 @@ impl Machine for KeyValue {
 
     fn boot(cx: Context<'_, Self>, log: &[Record], out: &mut Outbox<Self>) -> Node {
         let log: Vec<Entry> = log.iter().cloned().map(Entry::from).collect();
-        released(out, |out| Node::boot(cx.into(), &log, out))
+        with_plain_effects(out, |out| Node::boot(cx.into(), &log, out))
     }
 
     fn step(
@@ -73,7 +73,7 @@ impl Machine for KeyValue {
             Input::Finished { work, outcome } => Input::Finished { work, outcome },
             Input::Timeout(timer) => Input::Timeout(timer),
         };
-        released(out, |out| node.step(cx.into(), input, out));
+        with_plain_effects(out, |out| node.step(cx.into(), input, out));
     }
 
     fn status(cx: Context<'_, Self>, node: &Node) -> Status {
@@ -95,8 +95,8 @@ impl<'a> From<Context<'a, KeyValue>> for Cx<'a> {
     }
 }
 
-/// Runs a handler, and converts its effects to the released types.
-fn released<T>(out: &mut Outbox<KeyValue>, handler: impl FnOnce(&mut Out) -> T) -> T {
+/// Runs a handler, and converts its effects to the messages and records of the locking store.
+fn with_plain_effects<T>(out: &mut Outbox<KeyValue>, handler: impl FnOnce(&mut Out) -> T) -> T {
     let mut general = Out::default();
     let result = handler(&mut general);
     out.effects_mut().extend(general.drain().map(|effect| match effect {

@@ -112,7 +112,7 @@ impl Protocol for Multiversion {
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let mut processes = super::shards(participants);
         if config.isolation.level() == Level::Snapshot {
-            // `Role` is frozen, and an acceptor is its only role that neither leads nor holds data.
+            // An acceptor is the only role that neither leads nor holds data.
             let role = Role::Acceptor;
             processes.push(Process { name: "ts".into(), role, host: participants + 1 });
         }

@@ -105,7 +105,7 @@ impl Shard {
         }
         self.locks.take_again(client, keys);
 
-        // The frozen record lists only writes, but a prepared branch has run all of its reads
+        // The record lists only writes, but a prepared branch has run all of its reads
         // `FOR UPDATE` too.
         for operation in operations(cx.setup, client) {
             let is_here = shard_of(cx.setup, operation.object) == cx.me;

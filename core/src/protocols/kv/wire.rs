@@ -1,6 +1,6 @@
 //! The messages and records that the client and the shard use at every level.
 //!
-//! The released [`Message`] and [`Record`] are frozen, so these types extend them. The locking
+//! These types extend [`Message`] and [`Record`] with what multiple versions need. The locking
 //! store uses only their `Plain` variants, without timestamps.
 
 use alloc::{borrow::Cow, format};

@@ -11,7 +11,6 @@ const MAX_QUOTED: usize = 200;
 
 /// A setting in a text scenario that has no effect, because a later line gives it another value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OverriddenSetting {
     /// The number of the line that has no effect, counted from 1.
     pub line: usize,

@@ -170,7 +170,7 @@ impl Driver<'_, '_> {
                 self.post(Content::Failure(id), role, caller);
             }
             (Stop::Fail | Stop::Unanswered, None) => self.abort(at),
-            _ => self.park(at),
+            (Stop::Pause | Stop::Commit(_), _) => self.park(at),
         }
         role
     }

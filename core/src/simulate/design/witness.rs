@@ -253,7 +253,7 @@ impl Scribe<'_, '_> {
 
         self.inject(match timeout {
             Timeout::Late => Fault::Delay { message, ticks },
-            _ => Fault::Drop(message),
+            Timeout::RequestLost | Timeout::ReplyLost => Fault::Drop(message),
         })
     }
 

@@ -41,7 +41,6 @@ use crate::{
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Alternatives {
     /// A heading, which names the fix if the run has an anomaly and a row prevents it.
     pub heading: String,
@@ -52,7 +51,6 @@ pub struct Alternatives {
 /// A replay at another level, or with every read `FOR UPDATE`. It covers one order of statements, not all of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Alternative {
     /// The name of the level, or `Read FOR UPDATE`.
     pub name: String,

@@ -45,7 +45,6 @@ use crate::{
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Fix {
     /// The rule that the run follows.
     pub wrong: String,
@@ -105,7 +104,6 @@ impl Fix {
 }
 
 /// An unfinished [`Fix::of`], for a caller that has other work to do between replays.
-#[doc(hidden)]
 pub struct FixSearch<'a> {
     /// `None` if the run can have no fix.
     run: Option<Broken<'a>>,

@@ -23,7 +23,6 @@ use crate::{
 /// A replay on one shard, which lacks the anomaly of the original run. It covers one order of statements, not all of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct OneShard {
     /// The result of the replay, as a sentence.
     pub sentence: String,

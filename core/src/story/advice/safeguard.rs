@@ -37,7 +37,6 @@ const MAX_WORK: u64 = 4_000_000;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Safeguard {
     /// The id of the mistake that breaks the rule, such as `M21`.
     pub mistake: String,
@@ -122,7 +121,6 @@ impl Safeguard {
 }
 
 /// An unfinished [`Safeguard::all`], for a caller that has other work to do between replays.
-#[doc(hidden)]
 pub struct SafeguardSearch<'a> {
     trace: &'a Trace,
     /// `None` if the run can have no safeguard.

@@ -33,7 +33,6 @@ use crate::{protocol::ProcessSet, scenario::Scenario, trace::Trace};
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Twins {
     /// The question that the runs answer, such as `Did it happen?`.
     pub question: String,
@@ -55,7 +54,6 @@ pub struct Twins {
 /// One of two [`Twins`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Twin {
     /// The guess that would be wrong in this run, such as `Commit anyway?`.
     pub guess: String,
@@ -113,7 +111,6 @@ impl fmt::Display for Twins {
 }
 
 /// An unfinished [`Twins::of`], for a caller that has other work to do between replays.
-#[doc(hidden)]
 pub struct TwinSearch<'a> {
     trace: &'a Trace,
     /// The doubts that remain to be tried, the next one last.

@@ -33,7 +33,7 @@ pub(crate) fn account(narrator: &DesignNarrator<'_>, beats: &[Beat]) -> Account 
         cause.push(Cause::new(narrate::end(narrator.trace), narrator.trace.len(), None, false));
     }
 
-    let mark = |Mark { kind, lines, text, act, .. }| {
+    let mark = |Mark { kind, lines, text, act }| {
         let kind =
             if kind == MarkKind::Crash { SourceMarkKind::Crash } else { SourceMarkKind::Cause };
         SourceMark { line: lines.0, step: bounded(act), kind, text }

@@ -12,7 +12,6 @@ const MAX_PLANNED_STEPS: u32 = 250_000;
 const FIRST_MOMENTS: u32 = 8;
 
 /// An unfinished [`CrashMap`], for a caller that has other work to do between replays.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct CrashMapper<'a> {
     trace: Cow<'a, Trace>,

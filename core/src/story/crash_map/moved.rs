@@ -90,7 +90,6 @@ impl MovedCrash {
     }
 
     /// Starts the map that [`Self::map`] returns.
-    #[doc(hidden)]
     pub fn mapper(&self) -> CrashMapper<'_> {
         CrashMapper::of_crash(Cow::Borrowed(&self.rest), self.crash.clone())
     }

@@ -7,7 +7,6 @@ use serde::Serialize;
 /// An annotation of one source line. A line can have several.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct SourceMark {
     /// The line, counted from 1.
     pub line: u32,
@@ -23,7 +22,6 @@ pub struct SourceMark {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum SourceMarkKind {
     /// A statement of the cause describes this line.
     Cause,

@@ -144,7 +144,7 @@ impl<'a> Activity<'a> {
                 Verb::Logs => {
                     all.push(trace.setup.record_label(name).into());
                     for clause in record_clauses(trace, name) {
-                        // Earlier releases printed “saved”, which scripts may quote.
+                        // A stored scenario may say “saved” for “logged”.
                         all.extend([clause.replace("logged ", "saved "), clause]);
                     }
                 }

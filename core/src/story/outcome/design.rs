@@ -14,7 +14,6 @@ use crate::{
 
 /// Returns the story of the rule that a design's run breaks, or else of the whole run. Each of its
 /// `act` fields is a step, counted from 1.
-#[doc(hidden)]
 pub fn design_story(trace: &Trace) -> Option<Story> {
     Some(DesignNarrator::of(trace, &[])?.story())
 }

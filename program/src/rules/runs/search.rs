@@ -14,7 +14,7 @@ use coordinator_core::{
     checker::Limits,
     explore::{Query, SearchSettings},
     job::{Grader, Mark, Requirement},
-    protocol::wire::{Exchange, Replies, canonical},
+    program::wire::{Exchange, Replies, canonical},
     scenario::{Draft, Link},
 };
 use serde_json::{Value, json};

@@ -9,10 +9,8 @@ use std::sync::{
 };
 
 use coordinator_core::{
-    protocol::{
-        Program,
-        wire::{Exchange, Replies, canonical},
-    },
+    program::wire::{Exchange, Replies, canonical},
+    protocol::Program,
     scenario::{Draft, Scenario},
     simulate::{recorded, simulate},
 };

@@ -38,8 +38,7 @@ fn the_costs_before_and_after_the_outcome_add_up_to_the_measured_costs_at_every_
             for convention in Convention::ALL {
                 let which = (index, scenario.info().id, cursor, convention);
                 let costs = MeasuredCosts::of(&trace, cursor, convention);
-                let SplitCosts { messages, hops, writes, .. } =
-                    SplitCosts::at(&trace, cursor, &costs);
+                let SplitCosts { messages, hops, writes } = SplitCosts::at(&trace, cursor, &costs);
 
                 assert_eq!(messages.sum(), costs.total.messages, "{which:?}");
                 assert_eq!(hops.sum(), costs.total.delays, "{which:?}");

@@ -14,8 +14,8 @@ use proptest::prelude::*;
 use super::any_run;
 use crate::cases;
 
-/// The settings of some runs, each followed by the flags of every choice in its menus in 0.1.11.
-const RELEASED_CHOICES: &str = include_str!("released_choices.txt");
+/// The settings of some runs, each followed by the flags of choices that its menus must offer.
+const MENU_CHOICES: &str = include_str!("menu_choices.txt");
 
 fn played(lines: &str) -> Trace {
     let run = Scenario::from_text(&lines.replace(" / ", "\n")).expect("it is valid");
@@ -59,14 +59,14 @@ fn a_rule_at_which_a_process_only_waits_counts_as_used() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn every_released_rule_choice_is_still_in_a_menu() {
-    for row in RELEASED_CHOICES.lines() {
-        let (settings, released) = row.split_once(" => ").expect("a row has an arrow");
+fn every_listed_rule_choice_is_in_a_menu() {
+    for row in MENU_CHOICES.lines() {
+        let (settings, listed) = row.split_once(" => ").expect("a row has an arrow");
         let sheet = RuleSheet::of(&played(settings).scenario).expect("it has a sheet");
         let choices = sheet.lines().flat_map(|line| &line.choices);
         let offered: BTreeSet<_> = choices.map(|choice| choice.with.join(", ")).collect();
 
-        for choice in released.split(" | ") {
+        for choice in listed.split(" | ") {
             assert!(offered.contains(choice), "{settings} lacks `{choice}`");
         }
     }

@@ -50,7 +50,6 @@ pub(super) const fn name(block: &Block) -> &'static str {
         Block::Fix(_) => "fix",
         Block::Prove(_) => "prove",
         Block::Hunt(_) => "hunt",
-        Block::Compare(_) => "compare",
         Block::Write(_) => "write",
     }
 }
@@ -58,7 +57,7 @@ pub(super) const fn name(block: &Block) -> &'static str {
 /// Returns the label of an exercise, or `None` for a block that asks nothing.
 pub(super) const fn exercise(block: &Block) -> Option<&'static str> {
     Some(match block {
-        Block::Run(_) | Block::Compare(_) => return None,
+        Block::Run(_) => return None,
         Block::Predict(_) => "Predict",
         Block::Break(_) => "Break it",
         Block::Fix(_) => "Fix it",
@@ -79,7 +78,6 @@ impl Writer<'_, '_> {
             Block::Fix(fix) => self.fix(fix),
             Block::Prove(prove) => self.prove(prove),
             Block::Hunt(hunt) => self.hunt(hunt),
-            Block::Compare(_) => String::new(),
             Block::Write(write) => self.write(write),
         };
 

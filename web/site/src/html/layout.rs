@@ -10,7 +10,7 @@ use crate::{
 };
 
 const FOLDED: &str = r#"<details class="folded">"#;
-/// The released anchors of renamed `##` headings: the start of the pages' URLs, the former anchor
+/// The former anchors of renamed `##` headings: the start of the pages' URLs, the former anchor
 /// and the current one.
 const FORMER_ANCHORS: [(&str, &str, &str); 7] = [
     (catalogue::ADDRESS, "related-mistakes", "in-services-and-sagas"),

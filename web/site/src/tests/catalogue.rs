@@ -62,7 +62,7 @@ fn the_buttons_of_a_common_mistake_must_tell_one_story() {
 }
 
 #[test]
-fn the_released_lists_and_their_anchors_open_the_catalogue() {
+fn the_former_lists_and_their_anchors_open_the_catalogue() {
     let site = rendered(catalogue::is);
     for address in OTHER_ADDRESSES.into_iter().chain([ADDRESS]) {
         let html = &site[address];

@@ -53,7 +53,7 @@ fn only_the_figure_directly_below_a_prediction_is_folded() {
     assert!(html.contains(r#"</summary><section class="block run" id="run-2""#));
 }
 
-/// A saved answer is the index of a choice, so each released choice keeps its place and its condition or change.
+/// A saved answer is the index of a choice, so each choice keeps its place and its condition or change.
 #[test]
 fn a_saved_answer_opens_as_the_choice_that_was_made() {
     let mut current = BTreeMap::new();
@@ -75,9 +75,9 @@ fn a_saved_answer_opens_as_the_choice_that_was_made() {
         }
     }
 
-    let released: BTreeMap<String, Vec<String>> =
-        serde_json::from_str(include_str!("released_choices.json")).expect("it is valid");
-    for (id, meanings) in released {
+    let saved: BTreeMap<String, Vec<String>> =
+        serde_json::from_str(include_str!("saved_choices.json")).expect("it is valid");
+    for (id, meanings) in saved {
         let kept = current.get(&id).and_then(|current| current.get(..meanings.len()));
         assert_eq!(kept.unwrap_or_default(), meanings, "{id}");
     }

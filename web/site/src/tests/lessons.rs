@@ -1,4 +1,4 @@
-//! Tests that every task opens with something to break, and that editing one keeps released links and progress valid.
+//! Tests that every task opens with something to break, and that editing one keeps stored links and progress valid.
 
 use coordinator_learn::{course::Tally, progress::Record};
 use serde::Deserialize;
@@ -10,7 +10,7 @@ const MOST_WORDS: usize = 200;
 
 /// A task as release d49b9469 published it.
 #[derive(Deserialize)]
-struct Released {
+struct Linked {
     headings: Vec<String>,
     /// The [`subject`] of each exercise, by its anchor.
     exercises: BTreeMap<String, String>,
@@ -20,14 +20,14 @@ fn tasks() -> impl Iterator<Item = &'static (Page, Body)> {
     SITE.0.pages.iter().filter(|(page, _)| page.kind == Kind::Task)
 }
 
-/// Returns each released task with its current page.
-fn released() -> impl Iterator<Item = (Released, &'static Page, &'static Body)> {
-    let all: BTreeMap<String, Released> =
-        serde_json::from_str(include_str!("released_lessons.json")).expect("it is valid");
+/// Returns each linked task with its current page.
+fn linked() -> impl Iterator<Item = (Linked, &'static Page, &'static Body)> {
+    let all: BTreeMap<String, Linked> =
+        serde_json::from_str(include_str!("linked_lessons.json")).expect("it is valid");
 
-    all.into_iter().map(|(slug, released)| {
+    all.into_iter().map(|(slug, linked)| {
         let (page, body) = tasks().find(|(page, _)| page.slug == slug).expect(&slug);
-        (released, page, body)
+        (linked, page, body)
     })
 }
 
@@ -40,7 +40,7 @@ fn subject(block: &Block) -> Option<(&'static str, String)> {
         Block::Break(task) => ("break", &task.start, &*task.goal),
         Block::Fix(fix) => ("fix", &fix.run, &*fix.goal),
         Block::Prove(prove) => ("prove", &prove.run, &*prove.query),
-        Block::Run(_) | Block::Hunt(_) | Block::Compare(_) | Block::Write(_) => return None,
+        Block::Run(_) | Block::Hunt(_) | Block::Write(_) => return None,
     };
     Some((kind, format!("{} | {question}", run.trim())))
 }
@@ -117,14 +117,14 @@ fn the_text_introduces_a_term_before_the_opening_exercise_shows_it() {
 }
 
 #[test]
-fn a_released_id_names_the_same_exercise() {
-    // The released goal of `saga#break-1` took a crashed Shipping for one that has not shipped.
+fn a_linked_id_names_the_same_exercise() {
+    // The former goal of `saga#break-1` took a crashed Shipping for one that has not shipped.
     let corrected = |slug: &str, id: &str, subject: &str| match (slug, id) {
         ("saga", "break-1") => subject.replace("not state(s3)", "not ever state(s3)"),
         _ => subject.to_owned(),
     };
 
-    for (released, page, body) in released() {
+    for (linked, page, body) in linked() {
         let mut places = BTreeMap::<&str, usize>::new();
         let mut current = BTreeMap::new();
         for (kind, subject) in blocks(body).filter_map(|(block, _)| subject(block)) {
@@ -133,7 +133,7 @@ fn a_released_id_names_the_same_exercise() {
             current.insert(format!("{kind}-{place}"), subject);
         }
 
-        for (id, subject) in &released.exercises {
+        for (id, subject) in &linked.exercises {
             let subject = corrected(&page.slug, id, subject);
             assert_eq!(current.get(id), Some(&subject), "{}#{id}", page.slug);
         }
@@ -141,22 +141,22 @@ fn a_released_id_names_the_same_exercise() {
 }
 
 #[test]
-fn a_released_heading_keeps_its_anchor() {
+fn a_linked_heading_keeps_its_anchor() {
     let site = rendered(|page| page.kind == Kind::Task);
 
-    for (released, page, _) in released() {
+    for (linked, page, _) in linked() {
         let html = &site[&page.address()];
-        for id in released.headings {
+        for id in linked.headings {
             assert!(html.contains(&format!(r#" id="{id}""#)), "{}#{id}", page.slug);
         }
     }
 }
 
 #[test]
-fn a_released_record_keeps_its_finished_tasks() {
-    for (released, page, body) in released() {
+fn a_saved_record_keeps_its_finished_tasks() {
+    for (linked, page, body) in linked() {
         let name = format!("tasks/{}", page.slug);
-        let solved: Vec<_> = released.exercises.keys().map(|id| format!("{name}#{id}")).collect();
+        let solved: Vec<_> = linked.exercises.keys().map(|id| format!("{name}#{id}")).collect();
         let required = html::exercises(body);
         let is_finished = |solved: &[String]| {
             let text = serde_json::json!({ "version": 1, "solved": solved }).to_string();

@@ -96,7 +96,7 @@ fn a_learner_who_skips_ahead_needs_none_of_the_skipped_lessons() {
 }
 
 #[test]
-fn the_released_urls_of_the_interview_path_stay_valid() {
+fn the_former_urls_of_the_interview_path_stay_valid() {
     let site = rendered(|page| matches!(page.kind, Kind::Interview | Kind::Reference));
     for slug in [
         "when-does-2pc-block",

@@ -163,7 +163,6 @@ fn language(name: &str, source: &str) -> Option<Language> {
     match Kind::of(name, source).language()? {
         input::Language::Python => Some(Language::Python),
         input::Language::JavaScript => Some(Language::JavaScript),
-        _ => None,
     }
 }
 

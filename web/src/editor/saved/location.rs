@@ -1,4 +1,4 @@
-//! The storage keys and formats of saved documents. Released versions use them, and
+//! The storage keys and formats of saved documents. Browsers hold data in them, and
 //! `tests/stored_data/FORMATS.md` lists them.
 
 use std::rc::Rc;

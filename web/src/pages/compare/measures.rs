@@ -12,7 +12,7 @@ use crate::widgets::counters::{definition::HOPS, tally};
 /// Returns the outcomes and costs of complete runs.
 pub(super) fn measures(traces: &[&Trace]) -> Vec<Measure> {
     let hops = |trace: &&Trace| match tally::hops(trace, trace.len(), CONVENTION) {
-        Split { leading, closing: 0, .. } => Value::Count(leading),
+        Split { leading, closing: 0 } => Value::Count(leading),
         hops => Value::Words(hops.equation(|closing| ClosingWords::of(trace).hops(closing))),
     };
 

@@ -78,9 +78,7 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
         Block::Hunt(hunt) => html! { <HuntDown hunt={hunt.clone()} {sheets} {id} /> },
         // The learner writes the program in the Lab, so this page keeps the static description of
         // its checks.
-        Block::Write(_) | Block::Compare(_) => {
-            Html::from_html_unchecked(format!("<div>{as_it_came}</div>").into())
-        }
+        Block::Write(_) => Html::from_html_unchecked(format!("<div>{as_it_came}</div>").into()),
     };
 
     html! {
@@ -112,9 +110,7 @@ fn summary(block: &Block) -> &str {
         Block::Fix(fix) => &fix.ask,
         Block::Prove(prove) => &prove.claim,
         Block::Hunt(hunt) => &hunt.ask,
-        Block::Break(_) | Block::Write(_) | Block::Run(_) | Block::Compare(_) => {
-            "You reached the goal."
-        }
+        Block::Break(_) | Block::Write(_) | Block::Run(_) => "You reached the goal.",
     }
 }
 

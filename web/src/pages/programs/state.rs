@@ -3,9 +3,7 @@
 use std::{mem, rc::Rc};
 
 use coordinator_core::{
-    explore::SearchSettings,
-    protocol::{ProgramSource, ProtocolFamily},
-    report::CaseReport,
+    explore::SearchSettings, program::ProgramSource, protocol::ProtocolFamily, report::CaseReport,
     scenario::Scenario,
 };
 use coordinator_learn::{

@@ -73,7 +73,6 @@ impl Machine {
             FindingIndex::Defect(index) => Some(index),
             FindingIndex::Requirement(index) => Some(self.report().defects.len() + index),
             FindingIndex::Accepted(index) => Some(self.first_accepted() + index),
-            _ => None,
         }
     }
 

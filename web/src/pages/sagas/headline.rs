@@ -67,7 +67,9 @@ fn of_verdict(state: &State, machine: &Machine) -> (Tone, String) {
         CheckVerdict::PassWithCaveats => (Tone::Open, verdict.headline(passed)),
         CheckVerdict::RejectedCaveat => (Tone::Failed, verdict.headline(REJECTED)),
         CheckVerdict::Fail | CheckVerdict::Error => (Tone::Failed, review.headline.clone()),
-        _ => (Tone::Open, review.headline.clone()),
+        CheckVerdict::UndecidedCaveat | CheckVerdict::Inconclusive => {
+            (Tone::Open, review.headline.clone())
+        }
     }
 }
 

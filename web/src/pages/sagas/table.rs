@@ -109,7 +109,7 @@ const fn judgement(harm: Harm) -> &'static str {
         Harm::LeftToPerson => "left to a person",
         Harm::Accepted => "accepted",
         Harm::Clean => "clean",
-        _ => "uncertain",
+        Harm::Uncertain => "uncertain",
     }
 }
 

@@ -58,7 +58,7 @@ pub(super) fn instructions(props: &FindingsProps) -> Option<Html> {
 }
 
 /// Returns the command that checks the test with the page's settings.
-fn command(language: Language, Settings { bounds, outage, strict, .. }: Settings) -> String {
+fn command(language: Language, Settings { bounds, outage, strict }: Settings) -> String {
     let usual = Settings::default().bounds;
     let flags = [
         (bounds.steps != usual.steps, format!(" --step-failures {}", bounds.steps)),

@@ -167,7 +167,7 @@ pub(crate) struct CostSettings {
     added: [bool; 4],
 }
 
-/// The meaning of absent keys, which released links rely on.
+/// The meaning of absent keys, which stored links rely on.
 impl Default for CostSettings {
     fn default() -> Self {
         Self {

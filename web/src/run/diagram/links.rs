@@ -7,7 +7,7 @@ use coordinator_core::{
     trace::{Fate, Trace},
 };
 
-use super::{Point, Rect, Size, nodes::StageLayout, round};
+use super::{Point, Rect, Size, round};
 
 /// A link between two processes, the lower one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -159,14 +159,6 @@ pub const fn reach(fate: Fate) -> i32 {
         Fate::Lost(_, Loss::Cut) => 28,
         Fate::InFlight => 35,
     }
-}
-
-/// Returns a straight path that is offset to one side of a link. Duplicates are offset slightly
-/// further.
-#[deprecated(note = "the network view draws messages on their link")]
-pub fn flight_way(layout: &StageLayout, from: ProcessId, to: ProcessId, copy: bool) -> Way {
-    let way = Way::between(layout.card(from), layout.card(to));
-    way.aside(if copy { 22 } else { 8 })
 }
 
 #[cfg(test)]

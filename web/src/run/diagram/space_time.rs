@@ -6,8 +6,6 @@ use std::rc::Rc;
 
 use coordinator_core::{export::Diagram, trace::Trace};
 
-#[doc(hidden)]
-pub use super::released::Lanes;
 use super::{Size, columns::Columns};
 
 /// The width of a chunk.

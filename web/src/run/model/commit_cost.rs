@@ -190,8 +190,7 @@ impl Row {
 
 /// Returns the messages, hops and forced writes of a run. A paper's count has no closing parts.
 fn counts(trace: &Trace, settings: CostSettings) -> [Split; 3] {
-    let SplitCosts { messages, hops, writes, .. } =
-        SplitCosts::of_run(trace, settings.convention());
+    let SplitCosts { messages, hops, writes } = SplitCosts::of_run(trace, settings.convention());
     [messages, hops, writes].map(|parts| match settings.count() {
         Count::Outcome => parts,
         Count::GrayLamport | Count::RStar => Split::whole(parts.sum()),

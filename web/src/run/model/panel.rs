@@ -84,16 +84,6 @@ impl Panel {
         }
     }
 
-    /// Returns the released [`Tab`] that contains this panel.
-    pub const fn tab(self) -> Tab {
-        match self {
-            Self::Events | Self::Diagram => Tab::Events,
-            Self::Saga | Self::Processes => Tab::State,
-            Self::Verdict | Self::Costs | Self::CostChart => Tab::Results,
-            Self::Setup | Self::Notes => Tab::Setup,
-        }
-    }
-
     /// Returns the panel's label within its tab.
     pub const fn name(self) -> &'static str {
         match self {
@@ -130,7 +120,7 @@ impl Panel {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Details {
     pub(crate) panel: Option<Panel>,
-    /// Whether the sequence diagram is open. Only released links and stored choices have it beside
+    /// Whether the sequence diagram is open. Only older links and stored choices have it beside
     /// a panel.
     pub(crate) diagram: bool,
     /// Whether the rule sheet is open, in which case nothing else is.
@@ -140,7 +130,7 @@ pub(crate) struct Details {
 impl Details {
     /// The number of an open event list. Its own number, 0, is that of a link that names no panel.
     const EVENTS: u8 = 9;
-    /// The number of the rule sheet. Earlier releases open the event list for it.
+    /// The number of the rule sheet.
     const RULES: u8 = 10;
     /// Added to the number of a panel if the sequence diagram is open too.
     const WITH_DIAGRAM: u8 = 16;
@@ -244,57 +234,14 @@ impl Column {
     }
 }
 
-/// A released grouping of the panels. It is kept for compatibility; the side column has other tabs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tab {
-    /// The event list.
-    Events,
-    /// The state of each process and saga.
-    State,
-    /// The verdict and the costs.
-    Results,
-    /// The run's options and notes.
-    Setup,
-}
-
-impl Tab {
-    /// All tabs, in display order.
-    pub const ALL: [Self; 4] = [Self::Events, Self::State, Self::Results, Self::Setup];
-
-    /// Returns the tab's panels for a protocol family. The first is the default.
-    pub fn panels(self, family: ProtocolFamily) -> impl Iterator<Item = Panel> {
-        Panel::of(family).filter(move |panel| panel.tab() == self && *panel != Panel::Diagram)
-    }
-
-    /// Returns the tab's label.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Events => "Events",
-            Self::State => "State",
-            Self::Results => "Results",
-            Self::Setup => "Setup",
-        }
-    }
-
-    /// Returns the ID of the tab's element.
-    pub const fn id(self) -> &'static str {
-        match self {
-            Self::Events => "tab-events",
-            Self::State => "tab-state",
-            Self::Results => "tab-results",
-            Self::Setup => "tab-setup",
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_numbers_in_links_are_frozen() {
+    fn panels_keep_their_numbers_in_links() {
         let numbers = Panel::ALL.map(|panel| (panel.number(), panel.id()));
-        let frozen = [
+        let in_links = [
             (5, "diagram"),
             (0, "events"),
             (7, "saga"),
@@ -305,7 +252,7 @@ mod tests {
             (4, "setup"),
             (8, "notes"),
         ];
-        assert_eq!(numbers, frozen);
+        assert_eq!(numbers, in_links);
     }
 
     #[test]
@@ -329,17 +276,6 @@ mod tests {
             let number = column.details().number();
             assert_eq!(Details::numbered(number, ProtocolFamily::Saga).column(), column);
         }
-    }
-
-    #[test]
-    fn the_released_tabs_keep_their_names_and_panels() {
-        let tab = Panel::Verdict.tab();
-        assert_eq!((tab, tab.name(), tab.id()), (Tab::ALL[2], "Results", "tab-results"));
-        assert!(tab.panels(ProtocolFamily::Saga).eq([
-            Panel::Verdict,
-            Panel::Costs,
-            Panel::CostChart
-        ]));
     }
 
     #[test]

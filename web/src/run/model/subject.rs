@@ -12,10 +12,11 @@ use std::mem::discriminant;
 use coordinator_core::{
     event::Event,
     fault::Nature,
-    protocol::{
-        OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome, Workload,
+    program::{
+        Workload,
         workload::{Key, Statement},
     },
+    protocol::{OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome},
     scenario::{Entry, Fault, Scenario, entry, origin_of},
     simulate::simulate,
     story::{Beat, Fix, Retry},

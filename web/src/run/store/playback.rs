@@ -6,7 +6,6 @@ use crate::run::model::rewind::Moment;
 
 /// The state of playback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Playback {
     /// Nothing moves.
     #[default]

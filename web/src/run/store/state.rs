@@ -281,13 +281,3 @@ pub struct Problem {
     /// The place that opens the input, if it is not a run.
     pub destination: Option<Destination>,
 }
-
-/// A released name that nothing uses, because every run ends with its next actions.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the type only has to resolve")]
-pub enum Invitation {
-    #[default]
-    None,
-    Waiting,
-    Shown,
-}

@@ -93,7 +93,7 @@ const fn look(mark: Option<Mark>) -> (Option<&'static str>, &'static str, &'stat
         Some(Mark::Solved) => (Some("is-solved"), "✓", "Solved by you"),
         Some(Mark::Shown) => (Some("is-settled"), "✓", "Solved by the checker"),
         Some(Mark::RuledOut) => (Some("is-settled"), "✕", "No run within the bounds"),
-        _ => (None, "", ""),
+        None => (None, "", ""),
     }
 }
 

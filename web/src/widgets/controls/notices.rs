@@ -10,7 +10,6 @@ use super::icon::{Icon, IconButton, icon};
 use crate::{
     run::{
         model::labels,
-        opening,
         store::{Action, Dispatch, Problem},
     },
     widgets::elsewhere,
@@ -90,12 +89,4 @@ pub(crate) fn notice_with(message: &str, link: Html, dispatch: &Dispatch) -> Htm
             <IconButton icon={Icon::Cross} name="Close this message" onclick={dismiss} />
         </div>
     }
-}
-
-/// Renders a button that opens a run in which the coordinator crashes.
-#[deprecated(note = "every run ends with its own next actions")]
-pub fn invitation(dispatch: &Dispatch) -> Html {
-    let dispatch = dispatch.clone();
-    let onclick = move |_| dispatch.dispatch(opening::action("2pc-coordinator-crash", true));
-    html! { <button type="button" class="primary" {onclick}>{ "Crash the coordinator" }</button> }
 }

@@ -129,7 +129,7 @@ fn homework_link(url: Option<String>) -> Html {
 }
 
 /// Renders the dialog around `content`. The caller must show it with [`open`].
-pub fn shell(title: &str, onclose: Callback<Event>, content: Html) -> Html {
+pub(crate) fn shell(title: &str, onclose: Callback<Event>, content: Html) -> Html {
     html! {
         <dialog id={ID} class="help share-dialog" aria-labelledby="share-title" {onclose}>
             <style>{ STYLE }</style>
@@ -143,7 +143,7 @@ pub fn shell(title: &str, onclose: Callback<Event>, content: Html) -> Html {
 }
 
 /// Opens the dialog.
-pub fn open() {
+pub(crate) fn open() {
     dialog::open(ID);
 }
 

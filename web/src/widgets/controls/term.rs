@@ -29,7 +29,7 @@ pub(crate) const fn of_level(level: Level) -> &'static str {
         Level::ReadCommitted => "read-committed",
         Level::ShardSnapshot | Level::Snapshot => "snapshot-isolation",
         Level::Serialisable => "serializability",
-        _ => "isolation",
+        Level::NoIsolation => "isolation",
     }
 }
 

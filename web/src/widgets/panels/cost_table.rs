@@ -108,7 +108,7 @@ const WRITE_DELAYS: &str = "The longest chain of forced writes that leads to the
 const HOPS: &str = "The longest chain of messages, which papers call message delays";
 
 /// Formats a count as `9 + 3`, or as one number if it has no closing part.
-fn parts(Split { leading, closing, .. }: Split) -> String {
+fn parts(Split { leading, closing }: Split) -> String {
     if closing > 0 { format!("{leading}\u{a0}+\u{a0}{closing}") } else { leading.to_string() }
 }
 

@@ -41,7 +41,7 @@ fn rules(at: &AtCursor) -> Option<Html> {
         let (class, shape, words) = match states.status(nth, at.cursor) {
             RuleStatus::Holds => ("holds", Icon::Check, "Holds in this run, up to this step."),
             RuleStatus::Broken => ("violated", Icon::Cross, "Broken in this run."),
-            _ => ("open", Icon::Open, "Not decided yet."),
+            RuleStatus::Pending => ("open", Icon::Open, "Not decided yet."),
         };
         entry(class, shape, rule.name.clone().into(), html! { <p>{ words }</p> })
     });

@@ -139,7 +139,7 @@ const fn title(tally: Tally) -> &'static str {
         TallyKind::Votes => "Votes",
         TallyKind::Acks => "ACKs",
         TallyKind::Done => "DONE",
-        _ => "Replies",
+        TallyKind::Replies => "Replies",
     }
 }
 

@@ -19,7 +19,6 @@ use crate::{
 
 /// A way in which concurrent transactions interfere, which some isolation levels allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Anomaly {
     /// A read returned a value whose writer had not committed. The reader need not commit.
     DirtyRead,
@@ -112,7 +111,6 @@ impl Anomaly {
 /// | Read skew | missed the write of `key` by `writer` | The key at which `reader` saw a write of `writer`; may be `key` |
 /// | Write skew | missed the write of `key` by `writer` | The key that `reader` wrote, and `writer` missed |
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Occurrence {
     /// The kind of anomaly.
     pub anomaly: Anomaly,
@@ -177,7 +175,7 @@ impl Occurrence {
         }
     }
 
-    /// Returns the closest reason that the released API has: a dirty read, or a cycle of conflicts
+    /// Returns the closest [`TransactionReason`]: a dirty read, or a cycle of conflicts
     /// for every other anomaly.
     pub(super) fn reason(self) -> TransactionReason {
         let Self { reader, writer, key, step, .. } = self;

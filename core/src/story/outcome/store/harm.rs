@@ -118,7 +118,7 @@ fn total(mut values: impl Iterator<Item = Option<i64>>) -> Option<i64> {
 
 impl Shape {
     fn of(store: &Store<'_>, flaw: &Flaw) -> Option<Self> {
-        let Occurrence { anomaly, reader, writer, key, other_key, step, .. } = match flaw {
+        let Occurrence { anomaly, reader, writer, key, other_key, step } = match flaw {
             Flaw::Named(occurrence) => *occurrence,
             Flaw::Cycle(cycle) => {
                 let last = cycle

@@ -163,8 +163,7 @@ fn a_pass_says_with_caveats_exactly_if_a_strict_check_fails() {
     let (tone, text) = headline::of(&state);
     assert!(tone == Tone::Open && text.starts_with("Pass, with caveats. No defect"), "{text}");
 
-    let mut strict = Settings::default();
-    strict.strict = true;
+    let strict = Settings { strict: true, ..Settings::default() };
     perform(&mut state, Action::Configure(strict));
     assert_eq!(headline::of(&state).0, Tone::Failed);
 

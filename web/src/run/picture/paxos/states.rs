@@ -67,9 +67,9 @@ pub(super) fn leader(at: &AtCursor, leader: &Leader, room: TextBox) -> (Tone, St
         Activity::Refused => knows(Decision::Abort, "Got a NO, decided to"),
         Activity::Told(decision) if ballot == 0 => knows(decision, "Was told to"),
         Activity::Told(decision) => knows(decision, &format!("Led ballot {ballot}; told to")),
-        _ if is_first && at.cursor == 0 => plain(Tone::Idle, &["Leader"]),
-        _ if is_first => plain(Tone::Idle, &["Restarted, idle", "Idle"]),
-        _ => plain(Tone::Idle, &["Spare leader, idle", "Idle"]),
+        Activity::Spare if is_first && at.cursor == 0 => plain(Tone::Idle, &["Leader"]),
+        Activity::Spare if is_first => plain(Tone::Idle, &["Restarted, idle", "Idle"]),
+        Activity::Spare => plain(Tone::Idle, &["Spare leader, idle", "Idle"]),
     }
 }
 

@@ -78,8 +78,10 @@ impl Votes<'_> {
         match custody {
             Custody::Received | Custody::Unsaved => Chip { class: "is-pending", ..chip },
             Custody::Lost => Chip { class: "is-lost", word: "lost" },
-            _ if self.is_invented(database, vote) => Chip { class: "is-wrong", ..chip },
-            _ => chip,
+            Custody::Stored if self.is_invented(database, vote) => {
+                Chip { class: "is-wrong", ..chip }
+            }
+            Custody::Stored => chip,
         }
     }
 

@@ -30,7 +30,7 @@ pub(super) fn remark(event: &SagaEvent) -> Option<((&'static str, &'static str),
         Delivery::Delivered => ("saga-arrow is-undone", "saga-tip is-undone"),
         Delivery::Lost => ("saga-arrow is-unknown", "saga-tip is-unknown"),
         Delivery::Forgotten => ("saga-arrow is-missing", "saga-tip is-missing"),
-        _ => return None,
+        Delivery::Unsent | Delivery::Sent => return None,
     };
 
     let words = match (event.delivery, event.sends, event.arrivals) {
@@ -187,7 +187,9 @@ impl<'a> Chain<'a> {
                     chip("is-unknown", format!("{label}: in the outbox"))
                 }
                 Delivery::Unsent => chip("is-idle", label.clone()),
-                _ => chip(if event.is_forward { "is-done" } else { "is-undone" }, label.clone()),
+                Delivery::Sent | Delivery::Delivered => {
+                    chip(if event.is_forward { "is-done" } else { "is-undone" }, label.clone())
+                }
             }
         });
 

@@ -335,7 +335,7 @@ impl<'a> Service<'a> {
                 KeyState::Tombstone => ("", "tombstone".into()),
                 KeyState::NoTombstone => ("is-missing", "no tombstone".into()),
                 KeyState::Shared => ("is-missing", format!("same for {label}")),
-                _ => ("", label.clone()),
+                KeyState::Saved => ("", label.clone()),
             };
             chips.push(Part::text("saga-chip", text).with(class));
         }

@@ -125,6 +125,7 @@ impl Client<'_> {
         };
         let write = if statement.is_update { "Update" } else { "Write" };
         match statement.verb {
+            Verb::Commit => ("Commit".into(), None),
             Verb::Write if self.detail.is_tiny() => (format!("w({key})"), None),
             _ if self.detail.is_tiny() => (format!("r({key})"), None),
             Verb::Write => match self.formula(nth) {
@@ -140,7 +141,7 @@ impl Client<'_> {
                 formula => (format!("{write} {key}"), formula),
             },
             Verb::ReadForUpdate => (format!("Read {key}"), Some("FOR UPDATE".into())),
-            _ => (format!("Read {key}"), None),
+            Verb::Read => (format!("Read {key}"), None),
         }
     }
 
@@ -177,7 +178,7 @@ impl Client<'_> {
             Failure::Timeout => "timed out".into(),
             Failure::Refused(shard) => format!("{} said NO", facts.name(shard)),
             Failure::Crash(id) => format!("{} crashed", facts.name(id)),
-            _ => return None,
+            Failure::Unknown => return None,
         })
     }
 

@@ -150,7 +150,9 @@ impl Shard<'_> {
             VersionState::Undone => Some("undone".into()),
             VersionState::Uncommitted => Some("uncommitted".into()),
             VersionState::Prepared => Some("in doubt".into()),
-            _ => self.source(row, writer).map(|value| format!("from {value}")),
+            VersionState::Committed => {
+                self.source(row, writer).map(|value| format!("from {value}"))
+            }
         };
         let name = self.facts.name(writer);
         match remark {

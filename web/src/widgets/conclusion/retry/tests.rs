@@ -1,6 +1,7 @@
 use coordinator_core::{
     analysis::script_warning::ScriptWarningKind,
-    protocol::{WorkOutcome, Workload},
+    program::Workload,
+    protocol::WorkOutcome,
     scenario::{Fault, LIBRARY, Scenario, entry},
     simulate::at_level,
     story::{Alternatives, Beat},

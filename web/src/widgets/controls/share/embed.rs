@@ -68,7 +68,7 @@ pub(crate) fn use_frame_height() -> u32 {
 
 /// The properties of [`Embedded`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct EmbeddedProps {
+pub(crate) struct EmbeddedProps {
     /// The title of the frame.
     pub title: AttrValue,
     /// The name of the downloaded file, without an extension.
@@ -82,7 +82,7 @@ pub struct EmbeddedProps {
 /// Renders the snippet, download button and preview. This is separate from the options because it
 /// re-renders when the frame reports its height, which would discard text being typed.
 #[component]
-pub fn Embedded(props: &EmbeddedProps) -> Html {
+pub(crate) fn Embedded(props: &EmbeddedProps) -> Html {
     let EmbeddedProps { title, address: fragment, .. } = props;
     let height = use_frame_height();
     let address = routes::embed::url(fragment);
@@ -192,7 +192,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
 }
 
 /// Renders the theme selector. Values are indices into [`Theme::ALL`].
-pub fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
+pub(crate) fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
     let choices = ["System default", "Light", "Dark"].map(AttrValue::from).to_vec();
     field(
         ("embed-theme", "Theme"),

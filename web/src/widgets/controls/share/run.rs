@@ -13,7 +13,7 @@ use crate::{
 
 /// The properties of [`ShareRun`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct DialogProps {
+pub(crate) struct DialogProps {
     /// The application state.
     pub state: UseReducerHandle<State>,
     /// The worker that generates the files.
@@ -22,7 +22,7 @@ pub struct DialogProps {
 
 /// Renders the Share dialog for the current screen. A check has only a link and its QR code.
 #[component]
-pub fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
+pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
     let task_url = use_state_eq(|| None::<String>);
     let onclose = {

@@ -138,6 +138,6 @@ const fn class_of(mark: &RuleMark) -> &'static str {
     match mark.kind {
         RuleMarkKind::CutShort => "is-cut-short",
         RuleMarkKind::Waits => "waits",
-        _ => "acts",
+        RuleMarkKind::Acts => "acts",
     }
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    analysis::script_warning::ScriptWarning, protocol::Workload, simulate::edited,
+    analysis::script_warning::ScriptWarning, program::Workload, simulate::edited,
 };
 use coordinator_worker::messages::{Reply, Request};
 use web_sys::HtmlTextAreaElement;
