@@ -3,6 +3,7 @@
 
 mod advice;
 pub(crate) mod classify;
+mod decoded;
 pub(crate) mod faults;
 mod file;
 pub(crate) mod folder;
@@ -20,15 +21,15 @@ use coordinator_core::{
     scenario::{Draft, Link, OverriddenSetting, Scenario, TextError, entry},
 };
 use coordinator_design::Design;
-use coordinator_input::{FenceError, Kind, Language, clean};
+use coordinator_input::{FenceError, Kind, Language, clean, unix_line_ends};
 use coordinator_program::Task;
-use coordinator_saga::decode;
 
 use crate::{
     answer::{Problem, note, warn},
     lab,
 };
 pub(crate) use advice::{advice, definition_in_code, launch, misplaced};
+pub(crate) use decoded::{Decoded, preview};
 pub(crate) use file::{bytes, warn_of_ignored_lines};
 pub(crate) use link::{instead_of_file, refuse_settings};
 pub(crate) use pasted::Pasted;
@@ -173,14 +174,17 @@ pub(crate) fn with_lines(scenario: &Scenario, lines: &[String]) -> Result<Scenar
     Ok(changed)
 }
 
-/// Reads the source of a Lab program, a design or a task, and cleans it. If the reader rejects it
-/// and it is of another kind than `own`, the error names the command that takes it.
+/// Reads a source, and returns its file and its cleaned text. If the reader rejects it and it is of
+/// another kind than `own`, the error names the command that takes it.
 pub(crate) fn source(
     path: &str,
     own: Kind,
     is_valid: impl Fn(&str) -> bool,
-) -> Result<Pasted, Problem> {
-    checked_source(path, file::text_to_clean(path)?, own, is_valid)
+) -> Result<(Decoded, Pasted), Problem> {
+    let file = file::decoded(path)?;
+    let text = unix_line_ends(&file.text).into_owned();
+    warn_of_ignored_lines(path, &text);
+    Ok((file, checked_source(path, text, own, is_valid)?))
 }
 
 fn checked_source(
@@ -256,10 +260,9 @@ pub(crate) fn identify(argument: &str) -> Kind {
         return link::read(argument).map_or(Kind::Scenario, |link| kind_of_run(&link.scenario));
     }
     let Ok(bytes) = file::keep(argument) else { return Kind::Unknown };
-    // A saga definition may be larger than a scenario, and has more encodings. The start of a file
-    // that is too large for every reader still selects the one whose limit applies.
-    let text = file::text(argument).ok().or_else(|| decode(&bytes).ok());
-    kind_of(argument, &text.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into()))
+    // The start of a file that is too large for every reader still selects the one whose limit
+    // applies.
+    kind_of(argument, &preview(bytes))
 }
 
 /// Returns the kind of a file's text.

@@ -2,10 +2,7 @@
 
 pub(crate) mod story;
 
-use std::{
-    fmt::{Display, Write},
-    path::Path,
-};
+use std::fmt::{Display, Write};
 
 use coordinator_core::{
     explore::{
@@ -24,7 +21,7 @@ use crate::{
     answer::{Answer, Problem, Status, json, warn},
     args::lab as args,
     base_url::BaseUrl,
-    input::{self, Origin, Pasted},
+    input::{self, Decoded, Origin, Pasted},
     output, run,
     search::{self, Details},
     verdict::Outcome,
@@ -44,13 +41,14 @@ pub(crate) fn lab(command: &args::Lab, base: &BaseUrl) -> Result<Answer, Problem
     }
 }
 
-fn source(file: &str) -> Result<Pasted, Problem> {
+fn source(file: &str) -> Result<(Decoded, Pasted), Problem> {
     input::source(file, Kind::Lab, |text| Program::parse(text).is_ok())
 }
 
 /// Reads a program, reporting each error with its location.
 fn read(file: &str, properties: &args::Properties) -> Result<Program, Problem> {
-    let program = program(file, source(file)?.cleaned())?;
+    let (_, source) = source(file)?;
+    let program = program(file, source.cleaned())?;
     match properties.judge {
         Some(judge) => program.judged_as(judge.into()).map_err(|errors| mistakes(file, &errors)),
         None => Ok(program),
@@ -238,7 +236,7 @@ fn play(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
 }
 
 fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
-    let source = source(&args.file)?;
+    let (file, source) = source(&args.file)?;
     let formatted = format(source.cleaned()).map_err(|errors| mistakes(&args.file, &errors))?;
     let formatted = source.in_fence(&formatted);
     let differs = formatted != source.original();
@@ -248,12 +246,13 @@ fn fmt(args: &args::Fmt) -> Result<Answer, Problem> {
         return Ok(Answer { text: String::new(), note, status: Status::failed_if(differs) });
     }
 
+    let formatted = file.with_line_ends(&formatted);
     if args.file == "-" {
-        return Ok(Answer::fine(formatted));
+        return Ok(Answer::fine(file.with_mark(&formatted)));
     }
 
     if differs {
-        output::write(Path::new(&args.file), &formatted)?;
+        output::edit(&args.file, &file, &formatted)?;
     }
     Ok(Answer::fine(String::new()))
 }

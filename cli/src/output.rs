@@ -1,16 +1,38 @@
 //! Writes the files that commands produce.
 
+mod replace;
+
 use std::{
+    fmt::Display,
     fs::{self, File},
     io::{self, Write},
     path::Path,
 };
 
-use crate::answer::{Answer, Problem};
+use crate::{
+    answer::{Answer, Problem, note},
+    input::Decoded,
+};
 
 /// Writes a file, replacing it if it exists.
 pub(crate) fn write(path: &Path, text: &str) -> Result<(), Problem> {
     fs::write(path, text).map_err(|why| cannot_write(path, &why))
+}
+
+/// Replaces a file that was read as `before` with an edited text, and keeps its UTF-8 byte order
+/// mark. After an error, the file is unchanged.
+pub(crate) fn edit(path: &str, before: &Decoded, text: &str) -> Result<(), Problem> {
+    replace::replace(Path::new(path), &before.bytes, before.with_mark(text).as_bytes())
+        .map_err(|why| unchanged(path, why))?;
+    if before.is_utf16 {
+        note(format_args!("`{path}` was UTF-16, and is now UTF-8"));
+    }
+    Ok(())
+}
+
+/// Returns the error for a file that a command could not edit.
+pub(crate) fn unchanged(path: &str, why: impl Display) -> Problem {
+    Problem::new(format_args!("cannot write `{path}`, which is unchanged: {why}"))
 }
 
 /// Writes a file that must not exist yet.

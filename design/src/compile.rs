@@ -17,6 +17,7 @@ mod types;
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_input::unix_line_ends;
 use coordinator_lab::{Diagnostic, Position, Span};
 
 pub use self::highlight::classes;
@@ -74,14 +75,14 @@ pub(crate) fn on_one_line(code: &str) -> String {
 }
 
 fn normalised(source: &str) -> Compiled<String> {
-    let text = source.trim_start_matches(lexer::BYTE_ORDER_MARK);
-    if text.len() - text.matches("\r\n").count() > Design::MAX_LENGTH {
+    let text = unix_line_ends(source.trim_start_matches(lexer::BYTE_ORDER_MARK));
+    if text.len() > Design::MAX_LENGTH {
         let span = Span { at: Position { line: 1, column: 1 }, start: 0, end: 0 };
         let limit = Design::MAX_LENGTH / 1024;
         let message = format!("A design can be at most {limit} KiB long. Shorten it or split it.");
         return Err(error(span, message));
     }
-    Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
+    Ok(text.into_owned())
 }
 
 fn compile(source: &str) -> Compiled<Design> {

@@ -9,6 +9,7 @@ use crate::{
     keys,
     script::is_script,
     spaces::replace_everywhere,
+    unix_line_ends,
 };
 
 /// The top-level keys of saga files, Step Functions and Seata definitions, and `serverless.yml`.
@@ -58,7 +59,7 @@ impl Kind {
     /// `name` is the name of its file, and may be empty. It counts only if the text does not
     /// decide, because the text may have been pasted over a file of another kind.
     pub fn of(name: &str, text: &str) -> Self {
-        let text = replace_everywhere(first_part(text)).replace('\r', "\n");
+        let text = replace_everywhere(&unix_line_ends(first_part(text)));
         let extension = name.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase());
         let extension = extension.as_deref().unwrap_or_default();
         let by_extension = match extension {

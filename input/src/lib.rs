@@ -21,9 +21,11 @@ mod link;
 mod prose;
 mod script;
 mod spaces;
+mod text;
 
 pub use clean::clean;
 pub use code::{Language, is_not_data, is_typescript};
 pub use fence::{FenceError, IgnoredLines, inside_fence};
 pub use kind::Kind;
 pub use link::{is_link, repair_link};
+pub use text::{EncodingError, unix_line_ends};

@@ -11,6 +11,7 @@ mod tests;
 use std::sync::LazyLock;
 
 use coordinator_core::{protocol::ProtocolFamily, scenario::Draft};
+use coordinator_input::unix_line_ends;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 
 use crate::{Error, Language};
@@ -182,7 +183,7 @@ impl Task {
             specification: Option<IgnoredAny>,
         }
 
-        let text = &text.replace("\r\n", "\n");
+        let text = &*unix_line_ends(text);
         let located = |error: toml::de::Error| {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))

@@ -1,7 +1,6 @@
 //! Tells definitions from the other YAML and JSON files of a repository.
 
 use crate::{
-    decode,
     error::printable,
     native, seata, step_functions, unsupported,
     yaml::{self, Entry, Node},
@@ -46,21 +45,18 @@ pub enum Contents {
 /// ```
 /// use coordinator_saga::{Contents, contents};
 ///
-/// assert_eq!(contents(b"steps: [{ run: make }]"), Contents::Other);
-/// assert!(matches!(contents(b"{ \"StartAt\": "), Contents::Definition { .. }));
+/// assert_eq!(contents("steps: [{ run: make }]"), Contents::Other);
+/// assert!(matches!(contents("{ \"StartAt\": "), Contents::Definition { .. }));
 /// ```
-pub fn contents(bytes: &[u8]) -> Contents {
-    // Without its NULs, damaged UTF-16 still shows the markers.
-    let lossy = || String::from_utf8_lossy(bytes).replace('\0', "");
-    let text = decode(bytes).unwrap_or_else(|_| lossy());
-    let Ok(roots) = yaml::parse(&text) else {
+pub fn contents(text: &str) -> Contents {
+    let Ok(roots) = yaml::parse(text) else {
         let has = |words: [&str; 2]| words.iter().any(|it| text.contains(it));
         let is_marked = MARKERS.iter().any(|it| text.contains(it))
             || (has(["steps:", "\"steps\""]) && has(["version: 1", "\"version\": 1"]));
         let (references, express) = (Vec::new(), Vec::new());
         return if is_marked {
             Contents::Definition { references, express, fits_express: false }
-        } else if has_definition_keys(&text) {
+        } else if has_definition_keys(text) {
             Contents::Embedded
         } else {
             Contents::Other
@@ -79,7 +75,7 @@ pub fn contents(bytes: &[u8]) -> Contents {
                 .collect(),
             fits_express: roots.iter().all(step_functions::fits_express),
         }
-    } else if has_machine_keys(&text)
+    } else if has_machine_keys(text)
         || roots.iter().any(|it| embeds_saga_file(it) || is_damaged(it))
     {
         Contents::Embedded

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use coordinator_input::unix_line_ends;
 use coordinator_workflow::{Finding, Workflow};
 use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use serde::{Deserialize, Serialize};
@@ -96,7 +97,7 @@ impl Fix {
             title: printable(&title),
             defects: Vec::new(),
             requirements: Vec::new(),
-            diff: TextDiff::from_lines(before, after).unified_diff().to_string(),
+            diff: diff(before, after),
             remaining: (!remaining.is_empty()).then(|| printable(&remaining.join(". "))),
             source: fingerprint(before),
             edit: (start, before.len() - kept, after[start..after.len() - kept].into()),
@@ -131,4 +132,11 @@ pub(crate) enum Hazard {
     Misdirected { state: String, errors: Vec<String>, replaces_input: bool, step: String },
     /// A Choice leads to the compensation of a step that has not run.
     Premature { choice: String, step: String },
+}
+
+/// Returns a diff with the line ends of its file, unless those are lone carriage returns, which no
+/// reader of diffs takes for line ends.
+fn diff(before: &str, after: &str) -> String {
+    let diff = TextDiff::from_lines(before, after).unified_diff().to_string();
+    if before.contains('\n') { diff } else { unix_line_ends(&diff).into_owned() }
 }

@@ -82,4 +82,4 @@ pub use sarif::{SarifLog, sarif};
 pub use shared::Attachment;
 pub use templates::{TEMPLATES, Template};
 pub use unsupported::{embedded_definition, is_unsupported_format};
-pub use yaml::{MAX_BYTES, MAX_COPIES, MAX_DEPTH, decode};
+pub use yaml::{MAX_BYTES, MAX_COPIES, MAX_DEPTH, check_size};

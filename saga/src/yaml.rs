@@ -5,14 +5,12 @@
 
 mod builder;
 pub(crate) mod comments;
-mod encoding;
 mod json;
 mod layout;
 mod rewrite;
 mod style;
 pub(crate) mod tree;
 
-pub use encoding::decode;
 pub(crate) use rewrite::rewrite;
 
 use crate::{
@@ -27,6 +25,20 @@ pub const MAX_DEPTH: usize = 100;
 /// The maximum number of values that anchors and aliases copy. Every 64 bytes of text count as one
 /// more value.
 pub const MAX_COPIES: usize = 200_000;
+
+/// Checks the size of a file, in bytes.
+///
+/// # Errors
+/// If the file is larger than [`MAX_BYTES`].
+pub fn check_size(bytes: usize) -> Result<(), Error> {
+    if bytes <= MAX_BYTES {
+        return Ok(());
+    }
+    let limit = MAX_BYTES >> 20;
+    let message =
+        format!("the file is larger than {limit} MiB: put the workflow in a file of its own");
+    Err(Error::new(0, 0, message))
+}
 
 /// A value and its position.
 #[derive(Clone, Debug, PartialEq, Eq)]

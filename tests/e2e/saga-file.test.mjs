@@ -51,6 +51,18 @@ suite('saga definitions in the Lab', (test) => {
     assert.deepEqual(requests.filter((it) => !it.startsWith('GET ') || /Book|trip/.test(it)), []);
   });
 
+  test('a dropped Windows-1252 file is refused, and replaces nothing', async ({ page, open }) => {
+    await open(`${SAGA}/order`);
+    await verdict(page, PASSED);
+    await findings(page).evaluate((element, bytes) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([new Uint8Array(bytes)], 'stay.saga.yaml'));
+      element.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    }, [...Buffer.from(`# Stay\r\n# Séjour\r\n${ORDER}`, 'latin1')]);
+    await page.getByText(/Could not open stay\.saga\.yaml\. Line 2: .* save the file as UTF-8/).waitFor();
+    await showsSource(page, ORDER);
+  }, STILL);
+
   test('assumptions are edited, saved, loaded again and kept over a reload', async ({ page, open }) => {
     await open(SAGA);
     const fixed = TRIP.replace('States.TaskFailed', 'States.ALL');
@@ -89,7 +101,7 @@ suite('saga definitions in the Lab', (test) => {
     await eventually(async () => assert.match(await selection(page), /Nowhere/));
     assert.equal((await markedLines(page, 'has-error')).length, 1);
     await pick(page, file('picture.png', 'PNG\0\0'));
-    await page.getByText('picture.png is not a text file').waitFor();
+    await page.getByText(/Could not open picture\.png\. .* save the file as UTF-8/).waitFor();
 
     await page.reload();
     await button(page, 'Files').click();

@@ -15,9 +15,9 @@ use std::{
 
 use coordinator_core::protocols::ProtocolId;
 use coordinator_input::{FenceError, Kind, clean};
-use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, decode, resembles_definition};
+use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, resembles_definition};
 
-use super::{folder::has_extension, identify, kind_of, protocols, scenario};
+use super::{folder::has_extension, identify, kind_of, preview, protocols, scenario};
 
 /// The extensions of the files that are searched for saga definitions.
 const SAGA_EXTENSIONS: [&str; 9] =
@@ -197,14 +197,12 @@ fn read(path: &Path) -> io::Result<(String, bool)> {
     let mut part = bytes[bytes.len().saturating_sub(OVERLAP)..].to_vec();
     let mut has_more = false;
     while !has_more && (&file).take(MAX_BYTES as u64).read_to_end(&mut part)? > 0 {
-        let text = String::from_utf8_lossy(&part).replace('\0', "");
+        let text = preview(part.clone());
         has_more = LATE_MARKERS.iter().any(|word| text.contains(word));
         part.drain(..part.len().saturating_sub(OVERLAP));
     }
 
-    // Without its NULs, damaged UTF-16 still shows its keys.
-    let text = decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).replace('\0', ""));
-    Ok((if text.contains('\n') { text } else { text.replace('\r', "\n") }, has_more))
+    Ok((preview(bytes), has_more))
 }
 
 fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
@@ -216,7 +214,7 @@ fn saga_evidence(path: &Path, text: &str, is_text_format: bool) -> Evidence {
     let cleaned = clean(text, Kind::SagaDefinition, |_| false);
     let is_detected = || is_text_format && Kind::of("", text) == Kind::SagaDefinition;
     let has_steps = cleaned.lines().any(|line| line.trim_end() == "steps:");
-    match contents(cleaned.as_bytes()) {
+    match contents(&cleaned) {
         // A note would write its heading with a capital.
         Contents::Other if !is_saga_format && has_steps && is_detected() => Evidence::Weak,
         Contents::Other => Evidence::Absent,

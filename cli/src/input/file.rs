@@ -11,9 +11,9 @@ use std::{
 
 use coordinator_core::lab::Program;
 use coordinator_design::Design;
-use coordinator_input::{IgnoredLines, Kind};
+use coordinator_input::{IgnoredLines, Kind, unix_line_ends};
 
-use super::link;
+use super::{Decoded, link, preview};
 use crate::answer::{Problem, warn};
 
 /// The maximum file size, which is far above that of any valid scenario.
@@ -72,11 +72,11 @@ pub(super) fn missing(path: &str) -> Problem {
 }
 
 /// Like [`bytes`], but decodes the text.
-pub(super) fn text(path: &str) -> Result<String, Problem> {
+pub(super) fn decoded(path: &str) -> Result<Decoded, Problem> {
     let name = &name(path);
     let bytes = bytes(path, MAX_BYTES)?;
     if bytes.len() as u64 > MAX_BYTES {
-        let limit = match Kind::of(path, &String::from_utf8_lossy(&bytes)) {
+        let limit = match Kind::of(path, &preview(bytes)) {
             Kind::Design => Design::MAX_LENGTH as u64,
             Kind::Lab => Program::MAX_LENGTH as u64,
             _ => MAX_BYTES,
@@ -84,22 +84,13 @@ pub(super) fn text(path: &str) -> Result<String, Problem> {
         return Err(Problem::new(format_args!("{name} is too large: the limit is {limit} bytes")));
     }
 
-    // Windows PowerShell writes UTF-16 with a byte order mark when output is redirected.
-    match bytes.split_first_chunk() {
-        Some(([0xff, 0xfe], rest)) => return utf16(name, rest, u16::from_le_bytes),
-        Some(([0xfe, 0xff], rest)) => return utf16(name, rest, u16::from_be_bytes),
-        _ => {}
-    }
-    let text = String::from_utf8(bytes).map_err(|error| {
-        let place = error.utf8_error().valid_up_to() + 1;
-        Problem::new(format_args!(
-            "{name} is not UTF-8 text: byte {place} is invalid; save it again as UTF-8"
-        ))
-    })?;
-    // A file without any line feed may end its lines with carriage returns alone.
-    let text = if text.contains('\n') { text } else { text.replace('\r', "\n") };
-    // Some editors start a UTF-8 file with a byte order mark.
-    Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
+    Decoded::new(bytes)
+        .map_err(|error| Problem::new(format_args!("{name}: line {}: {error}", error.line)))
+}
+
+/// Like [`decoded`], but returns only the text, with LF as its line end.
+pub(super) fn text(path: &str) -> Result<String, Problem> {
+    Ok(unix_line_ends(&decoded(path)?.text).into_owned())
 }
 
 /// Like [`text`], for a reader that cleans the text and then uses it.
@@ -113,17 +104,6 @@ pub(crate) fn warn_of_ignored_lines(path: &str, text: &str) {
         && WARNED.with_borrow_mut(|warned| warned.insert(path.into()))
     {
         warn(format_args!("{}: {ignored}; move any part of the input inside it", name(path)));
-    }
-}
-
-fn utf16(name: &impl Display, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
-    let (pairs, odd) = bytes.as_chunks();
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-    match String::from_utf16(&units) {
-        Ok(text) if odd.is_empty() => Ok(text),
-        _ => Err(Problem::new(format_args!(
-            "{name} is not valid UTF-16 text: save it again as UTF-8"
-        ))),
     }
 }
 

@@ -9,7 +9,7 @@ use coordinator_input::Kind;
 use walkdir::{DirEntry, WalkDir};
 
 use super::classify::{Class, Doubt, Wanted, classify};
-use super::file;
+use super::{file, preview};
 use crate::answer::{Problem, warn};
 
 /// The maximum number of inputs in one check.
@@ -77,8 +77,8 @@ impl Search {
     pub(crate) fn finds_anything(&self, path: &Path) -> Result<bool, Problem> {
         if !path.is_dir() {
             // A file that is named is read, whatever its extension.
-            let text = path.is_file().then(|| file::text(&path.to_string_lossy()).ok()).flatten();
-            return Ok(text.is_some_and(|text| super::kind_of("", &text) != Kind::Unknown));
+            let bytes = path.is_file().then(|| file::keep(&path.to_string_lossy()).ok()).flatten();
+            return Ok(bytes.is_some_and(|it| super::kind_of("", &preview(it)) != Kind::Unknown));
         }
         let Listing { inputs, look_alikes } = self.list(path)?;
         Ok(!inputs.is_empty() || !look_alikes.is_empty())

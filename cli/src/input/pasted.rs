@@ -56,8 +56,7 @@ impl Pasted {
         [&self.original[..self.inside.start], text, &self.original[self.inside.end..]].concat()
     }
 
-    /// Applies the differences between the cleaned text and `edited` to the original. Existing
-    /// lines keep their endings.
+    /// Applies the differences between the cleaned text and `edited` to the original.
     pub(crate) fn with_edits(&self, edited: &str) -> String {
         let cleaned = self.cleaned();
         let places = self.places();
@@ -93,7 +92,6 @@ impl Pasted {
 }
 
 /// Compares two texts, which `split` divides into the parts that are kept or replaced as a whole.
-/// The two kinds of line ending count as equal.
 fn changes(old: &str, new: &str, split: fn(&str) -> Vec<&str>) -> Vec<Change> {
     let (old, new) = (split(old), split(new));
     let (old_starts, new_starts) = (starts(&old), starts(&new));
@@ -111,13 +109,7 @@ fn changes(old: &str, new: &str, split: fn(&str) -> Vec<&str>) -> Vec<Change> {
         )
     };
 
-    let keys = |parts: &[&str]| -> Vec<String> {
-        parts.iter().map(|part| part.replace("\r\n", "\n")).collect()
-    };
-    capture_diff_slices(Algorithm::Myers, &keys(&old), &keys(&new))
-        .into_iter()
-        .map(change)
-        .collect()
+    capture_diff_slices(Algorithm::Myers, &old, &new).into_iter().map(change).collect()
 }
 
 /// Returns the offset of each part of a text, followed by its length.
@@ -133,14 +125,13 @@ fn lines(text: &str) -> Vec<&str> {
     text.split_inclusive('\n').collect()
 }
 
-/// Splits a text into words, line endings and single other characters.
+/// Splits a text into words and single other characters.
 fn words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
         let length = rest.find(|letter: char| !letter.is_alphanumeric()).unwrap_or(rest.len());
-        let least = if rest.starts_with("\r\n") { 2 } else { first.len_utf8() };
-        let (word, after) = rest.split_at(length.max(least));
+        let (word, after) = rest.split_at(length.max(first.len_utf8()));
         words.push(word);
         rest = after;
     }
@@ -150,15 +141,6 @@ fn words(text: &str) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_line_keeps_its_ending_if_another_is_added_after_it() {
-        let pasted = Pasted::new("a: 1\r\nb: 2\nc: 3\n".into(), Kind::SagaDefinition, |_| true);
-        assert_eq!(
-            pasted.with_edits("a: 1\r\nb: 2\r\nx: 0\nc: 4\r\n"),
-            "a: 1\r\nb: 2\nx: 0\nc: 4\n"
-        );
-    }
 
     #[test]
     fn a_carriage_return_next_to_a_fence_hides_no_line() {

@@ -9,7 +9,7 @@ use crate::{
     answer::{Answer, Problem},
     args::program as args,
     output::create_all,
-    shell::PYTHON,
+    shell::{PYTHON, file_argument},
 };
 
 pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
@@ -43,7 +43,9 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
     let flags = task
         .map_or_else(|| "--crashes 1 --recoveries 1".into(), |it| format!("--task {}", it.number));
     let command = match rust_task {
-        Some(_) => format!("cargo test --manifest-path {}", quoted(&folder.join("Cargo.toml"))),
+        Some(_) => {
+            format!("cargo test --manifest-path {}", file_argument(folder.join("Cargo.toml")))
+        }
         None => format!("coordinator program check {flags} -- {}", command(language, folder)),
     };
     let _ = writeln!(text, "\nTo check the program:\n  {command}");
@@ -101,15 +103,9 @@ fn commands(task: &Task, language: Language) -> String {
     text
 }
 
-pub(super) fn quoted(path: &Path) -> String {
-    let path = path.display().to_string();
-    let is_plain = path.chars().all(|it| it.is_alphanumeric() || "/\\._-:".contains(it));
-    if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
-}
-
 /// Returns the command that starts the program in a folder.
 fn command(language: Language, folder: &Path) -> String {
-    let path = |name: &str| quoted(&folder.join(name));
+    let path = |name: &str| file_argument(folder.join(name));
     match language {
         Language::Python => format!("{PYTHON} {}", path("main.py")),
         Language::JavaScript => format!("node {}", path("main.mjs")),

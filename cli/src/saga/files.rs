@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, decode};
+use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents};
 
 use super::{problem, source::definition};
 use crate::{
@@ -146,10 +146,7 @@ fn no_definition(folder: &Path) -> String {
 
 fn contents_of(path: &str) -> Option<Contents> {
     let bytes = input::bytes(path, MAX_BYTES as u64).ok()?;
-    Some(match decode(&bytes) {
-        Ok(text) => contents(definition(text).cleaned().as_bytes()),
-        Err(_) => contents(&bytes),
-    })
+    Some(contents(definition(input::preview(bytes)).cleaned()))
 }
 
 /// Returns the identities of a file and of the definitions that it refers to.

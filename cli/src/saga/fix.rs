@@ -1,13 +1,11 @@
 //! `coordinator saga fix`: prints or applies the edits that remove the findings of a file.
 
-mod encoding;
 mod patch;
-mod replace;
 
 use std::io::{self, IsTerminal};
 
+use coordinator_input::unix_line_ends;
 use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_all};
-use encoding::Encoding;
 
 use super::{
     check::MEMORY_ADVICE,
@@ -18,6 +16,7 @@ use super::{
 use crate::{
     answer::{Answer, Problem, tell},
     args::saga as args,
+    output,
 };
 
 pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
@@ -26,7 +25,8 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
         return Err(Problem::new("--write needs a file, not standard input"));
     }
 
-    let (source, settings) = (Source::with_templates(&args.source)?, Settings::from(&args.bounds));
+    let source = Source::with_templates(&args.source)?.with_unix_line_ends();
+    let settings = Settings::from(&args.bounds);
     let mut checker = source.checker(settings)?;
 
     let invalid: Vec<Problem> = errors(file, checker.document()).collect();
@@ -41,11 +41,8 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let fixed = fix_all(&source.text, &source.saved, settings, selection.machine.as_deref());
     let fixed = fixed.map_err(|error| located(file, &error))?;
 
-    let original = source.pasted.original();
-    let edited = edited(&source, &fixed.source)?;
-    let encoding = Encoding::of(&source.bytes, original);
-    let encoding =
-        encoding.ok_or_else(|| problem(format_args!("cannot keep the encoding of `{file}`")))?;
+    let original = &source.decoded.text;
+    let edited = source.decoded.with_line_ends(&edited(&source, &fixed.source)?);
 
     let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
@@ -53,16 +50,17 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let status = |review: &Review| review.check_verdict(settings.strict).status();
     if args.write {
         if is_changed {
-            write(&source, &encoding.encode(&edited))?;
+            write(&source, &edited)?;
         }
         return Ok(Answer { text: report, note, status: status(&fixed.review) });
     }
 
     tell(&report);
-    let has_bare_returns = original.contains('\r') && !original.contains('\n');
+    let has_bare_returns = original.matches('\r').count() != original.matches("\r\n").count();
     let shown = |text: &str| {
-        let text = encoding.in_patch(text);
-        if has_bare_returns { text.replace('\r', "\n") } else { text }
+        // To `patch`, a byte order mark is part of the first line.
+        let text = source.decoded.with_mark(text);
+        if has_bare_returns { unix_line_ends(&text).into_owned() } else { text }
     };
     let mut text = patch::patch(file, &shown(original), &shown(&edited));
     if io::stdout().is_terminal() {
@@ -73,10 +71,10 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
         "nothing was changed: name a file, and add --write"
     } else if has_bare_returns {
         "nothing was changed: add --write to apply this diff, because `patch` needs lines that end in a line feed"
-    } else if encoding.is_utf8() {
-        "nothing was changed: add --write to apply this diff"
-    } else {
+    } else if source.decoded.is_utf16 {
         "nothing was changed: add --write to apply this diff, because `patch` cannot edit UTF-16"
+    } else {
+        "nothing was changed: add --write to apply this diff"
     };
     Ok(Answer { text, note: is_changed.then(|| advice.into()).or(note), status: status(&before) })
 }
@@ -94,13 +92,11 @@ fn edited(source: &Source<'_>, fixed: &str) -> Result<String, Problem> {
     )))
 }
 
-fn write(Source { file, bytes: before, .. }: &Source<'_>, after: &[u8]) -> Result<(), Problem> {
-    let written = if after.len() > MAX_BYTES {
-        Err(io::Error::other("it would become too large to check"))
-    } else {
-        replace::replace(file.as_ref(), before, after)
-    };
-    written.map_err(|why| problem(format_args!("cannot write `{file}`, which is unchanged: {why}")))
+fn write(Source { file, decoded, .. }: &Source<'_>, edited: &str) -> Result<(), Problem> {
+    if decoded.with_mark(edited).len() > MAX_BYTES {
+        return Err(output::unchanged(file, "it would become too large to check"));
+    }
+    output::edit(file, decoded, edited)
 }
 
 /// Describes the fixes, the steps that they leave to the user, and the check of the edited file.

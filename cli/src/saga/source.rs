@@ -3,17 +3,17 @@
 use std::path::Path;
 
 use coordinator_core::workflow::Workflow;
-use coordinator_input::{Kind, clean};
+use coordinator_input::{Kind, clean, unix_line_ends};
 use coordinator_saga::{
-    Assumptions, Checker, Contents, Document, Error, MAX_BYTES, Model, Review, Settings, contents,
-    decode,
+    Assumptions, Checker, Contents, Document, Error, MAX_BYTES, Model, Review, Settings,
+    check_size, contents,
 };
 
 use super::{files, problem, text::plain, unknown};
 use crate::{
     answer::Problem,
     args::saga as args,
-    input::{self, Pasted},
+    input::{self, Decoded, Pasted},
     progress,
 };
 
@@ -24,7 +24,7 @@ pub(super) const SLICE: u32 = 10_000;
 pub(super) struct Source<'a> {
     pub(super) file: &'a str,
     selection: &'a args::Selection,
-    pub(super) bytes: Vec<u8>,
+    pub(super) decoded: Decoded,
     /// The decoded file, which a fix must otherwise leave as it is.
     pub(super) pasted: Pasted,
     /// The cleaned text.
@@ -74,12 +74,15 @@ impl From<Failure> for Problem {
     }
 }
 
-fn read(file: &str) -> Result<(Vec<u8>, String), Failure> {
+/// Reads a file. Its text keeps its line ends, so that the diffs of fixes have them too.
+fn read(file: &str) -> Result<Decoded, Failure> {
     let bytes = input::bytes(file, MAX_BYTES as u64)?;
     let invalid = |error| Failure::Invalid { file: file.into(), text: None, error };
-    let text = decode(&bytes).map_err(invalid)?;
-    input::warn_of_ignored_lines(file, &text);
-    Ok((bytes, text))
+    check_size(bytes.len()).map_err(invalid)?;
+    let decoded = Decoded::new(bytes)
+        .map_err(|error| invalid(Error::new(error.line, 0, error.to_string())))?;
+    input::warn_of_ignored_lines(file, &decoded.text);
+    Ok(decoded)
 }
 
 /// Cleans the text of a definition or a template.
@@ -90,7 +93,7 @@ pub(super) fn definition(text: String) -> Pasted {
         };
 
         // The reader calls a state machine invalid if its definition is in another file.
-        let elsewhere = match contents(raw.as_bytes()) {
+        let elsewhere = match contents(raw) {
             Contents::Definition { references, .. } => references,
             _ => Vec::new(),
         };
@@ -112,7 +115,7 @@ impl<'a> Source<'a> {
         let mut source = Self::without_assumptions(file, selection)?;
         let exists = |path: &String| selection.assumptions.is_some() || Path::new(path).exists();
         if let Some(file) = source.assumptions_path().filter(exists) {
-            let (_, text) = read(&file)?;
+            let text = read(&file)?.text;
             let text =
                 clean(&text, Kind::Assumptions, |raw| Assumptions::parse(raw).is_ok()).into_owned();
             match Assumptions::parse(&text) {
@@ -135,7 +138,7 @@ impl<'a> Source<'a> {
     /// in it.
     pub(super) fn deploy(&mut self, express_in: &[(String, String)]) -> Result<(), Failure> {
         for (template, machine) in express_in {
-            self.saved.deploy_as_express(definition(read(template)?.1).cleaned(), machine);
+            self.saved.deploy_as_express(definition(read(template)?.text).cleaned(), machine);
             self.templates.push(template.clone());
         }
         self.templates.dedup();
@@ -147,18 +150,24 @@ impl<'a> Source<'a> {
         file: &'a str,
         selection: &'a args::Selection,
     ) -> Result<Self, Failure> {
-        let (bytes, text) = read(file)?;
-        let pasted = definition(text);
+        let decoded = read(file)?;
+        let pasted = definition(decoded.text.clone());
         Ok(Self {
             file,
             selection,
-            bytes,
+            decoded,
             text: pasted.cleaned().into(),
             pasted,
             saved: Assumptions::default(),
             saved_in: None,
             templates: Vec::new(),
         })
+    }
+
+    /// Converts the line ends to LF, for an edit that [`Decoded::with_line_ends`] then completes.
+    pub(super) fn with_unix_line_ends(self) -> Self {
+        let pasted = definition(unix_line_ends(&self.decoded.text).into_owned());
+        Self { text: pasted.cleaned().into(), pasted, ..self }
     }
 
     /// Returns the path of the assumptions file, which need not exist. Standard input has no

@@ -154,7 +154,7 @@ fn a_missing_unreadable_or_malformed_scenario_file_is_refused() {
     say(&["run", "no/such/run"]).is_refused("cannot find the file `no/such/run`.");
     say(&["run", env!("CARGO_TARGET_TMPDIR")]).is_refused_with(&["is a folder, not a file"]);
     say(&["run", &file("latin.json", b"{\"coordinator\": \"\xe9\"}")])
-        .is_refused_with(&["latin.json` is not UTF-8 text: byte 18 is invalid"]);
+        .is_refused_with(&["latin.json`: line 1: ", "save the file as UTF-8"]);
     say(&["run", &file("long.json", &vec![b' '; 1024 * 1024 + 1])])
         .is_refused_with(&["long.json` is too large: the limit is 1048576 bytes"]);
     say(&["run", "no-such-run.txt"]).is_refused("cannot find the file `no-such-run.txt`.");

@@ -10,6 +10,7 @@ mod completions;
 mod cost;
 mod design;
 mod dispatch;
+mod encodings;
 mod endless;
 mod every_order;
 mod explain;

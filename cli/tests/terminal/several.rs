@@ -1,6 +1,6 @@
 //! `coordinator check` with several inputs or a folder.
 
-use std::fs;
+use std::{fs, path::PathBuf};
 
 use tempfile::TempDir;
 
@@ -23,6 +23,10 @@ impl Project {
             fs::write(path, text).expect(name);
         }
         Self(folder)
+    }
+
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
     }
 
     pub(crate) fn run(&self, line: &str) -> Heard {

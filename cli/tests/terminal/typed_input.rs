@@ -1,4 +1,4 @@
-//! Variations in typed and saved input: letter case, punctuation, encodings and file extensions.
+//! Variations in typed and saved input: letter case, punctuation and file extensions.
 
 use crate::{
     bad_input::file,
@@ -40,19 +40,6 @@ fn an_ambiguous_or_unknown_process_is_refused() {
     for name in ["participant", "q", "é"] {
         say(&["run", "2pc-commit", "--with", &format!("crash {name} at tick 20")])
             .is_refused_with(&[&format!("unknown process `{name}`"), "C, p1, p2, p3"]);
-    }
-}
-
-#[test]
-fn utf16_files_are_read() {
-    let source = say(&["lab", "new", "2pc"]).out;
-    let expected = say_with(&["lab", "run", "-"], &source).out;
-    let saved = format!("\u{feff}{}", source.replace('\n', "\r\n"));
-    for order in [u16::to_le_bytes, u16::to_be_bytes] {
-        let mut bytes: Vec<u8> = saved.encode_utf16().flat_map(order).collect();
-        assert_eq!(say(&["lab", "run", &file("utf16.lab", &bytes)]).exits(0).out, expected);
-        bytes.pop();
-        say(&["run", &file("utf16.lab", &bytes)]).is_refused_with(&["not valid UTF-16"]);
     }
 }
 

@@ -2,6 +2,8 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use percent_encoding::percent_decode_str;
+
 /// The escapes for characters that are special in a URL.
 const ESCAPES: [(char, &str); 5] =
     [('%', "%25"), ('+', "%2B"), ('&', "%26"), ('#', "%23"), ('\n', "%0A")];
@@ -26,17 +28,7 @@ pub fn unescaped(value: &str) -> String {
 /// Decodes all percent escapes, because other software escapes more than [`escaped`] does. A `%`
 /// that begins no escape is kept.
 pub fn decoded(text: &str) -> String {
-    let mut parts = text.split('%');
-    let mut out = parts.next().unwrap_or_default().as_bytes().to_vec();
-    for part in parts {
-        let escape = part.split_at_checked(2);
-        let escape = escape.filter(|(code, _)| code.bytes().all(|it| it.is_ascii_hexdigit()));
-        let byte = escape.and_then(|(code, _)| u8::from_str_radix(code, 16).ok());
-        let rest = escape.map_or(part, |(_, rest)| rest);
-        out.push(byte.unwrap_or(b'%'));
-        out.extend(rest.bytes());
-    }
-    String::from_utf8_lossy(&out).into_owned()
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// Returns a warning about the first setting whose last value in a query string differs from an

@@ -3,6 +3,7 @@
 use alloc::string::String;
 
 use super::{address::ends_with_code, closing::is_punctuation, is_invisible, is_noise};
+use crate::unix_line_ends;
 
 /// The brackets, quotes and Markdown emphasis that may surround a link.
 const PAIRS: [(char, char); 13] = [
@@ -31,12 +32,12 @@ const ENTITIES: [(&str, &str); 4] =
 /// invisible characters.
 pub(super) fn joined(text: &str) -> String {
     let visible: String = text.chars().filter(|character| !is_invisible(*character)).collect();
-    let unfenced = unfenced(visible.trim()).replace("\r\n", "\n");
+    let unfenced = unix_line_ends(unfenced(visible.trim()));
     let text = unfenced.trim();
 
     let margin = text.chars().take_while(|character| matches!(character, '>' | ' '));
     let depth = margin.filter(|character| *character == '>').count();
-    let lines = text.split(['\n', '\r', '\u{2028}']).map(|line| unquoted(line, depth).trim());
+    let lines = text.split(['\n', '\u{2028}']).map(|line| unquoted(line, depth).trim());
     // An empty line is not a wrap.
     let joined: String = lines.map(|line| if line.is_empty() { " " } else { line }).collect();
 

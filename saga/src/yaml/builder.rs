@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use coordinator_input::unix_line_ends;
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, StrInput, Tag};
 
-use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, comments, encoding, json};
+use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, check_size, comments, json};
 use crate::{Error, error::quoted};
 
 /// The number of bytes after which a file is not parsed again with one more line indented.
@@ -19,8 +20,8 @@ struct Builder<'a> {
 }
 
 pub(super) fn documents(source: &str) -> Result<Vec<Node>, Error> {
-    encoding::check_size(source.len())?;
-    let source = source.trim_start_matches('\u{FEFF}').replace("\r\n", "\n").replace('\r', "\n");
+    check_size(source.len())?;
+    let source = unix_line_ends(source.trim_start_matches('\u{FEFF}')).into_owned();
     // The parser would take a NUL for the end of the file.
     if let Some(offset) = source.find('\0') {
         let line = number(source[..offset].split('\n').count());
@@ -51,7 +52,7 @@ fn build_with_indents(text: &mut String, language: &'static str) -> Result<Vec<N
 
 /// Indents a line inside brackets if the error is about its indentation, and returns whether it
 /// did. The specification forbids such lines, but the parsers of AWS and Python accept them, so
-/// they occur in real templates.
+/// they occur in real templates, including some of the samples that AWS publishes.
 fn indent(text: &mut String, error: &Error) -> bool {
     let problems = ["", " in flow construct"];
     let problem = error.message.strip_prefix("invalid YAML: invalid indentation");

@@ -3,6 +3,8 @@
 
 use std::{collections::BTreeSet, ops::Range};
 
+use coordinator_input::unix_line_ends;
+
 use super::{
     Node, Value, comments,
     layout::{
@@ -18,7 +20,7 @@ use super::{
 /// `new`.
 pub(crate) fn rewrite(source: &str, roots: &[Node], old: &Node, new: &Node) -> Option<String> {
     if source.contains('\r') && !source.contains('\n') {
-        return Some(rewrite(&source.replace('\r', "\n"), roots, old, new)?.replace('\n', "\r"));
+        return Some(rewrite(&unix_line_ends(source), roots, old, new)?.replace('\n', "\r"));
     }
 
     let text = source.trim_start_matches('\u{FEFF}');

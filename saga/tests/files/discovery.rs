@@ -2,7 +2,7 @@
 
 use coordinator_saga::{Contents, TEMPLATES, contents, resembles_definition};
 
-fn references(source: &[u8]) -> Option<Vec<(String, String)>> {
+fn references(source: &str) -> Option<Vec<(String, String)>> {
     let Contents::Definition { references, .. } = contents(source) else { return None };
     Some(references)
 }
@@ -11,10 +11,8 @@ fn references(source: &[u8]) -> Option<Vec<(String, String)>> {
 fn a_damaged_definition_is_still_a_definition() {
     for template in TEMPLATES {
         let source = template.source;
-        let utf16 = source.encode_utf16().flat_map(u16::to_le_bytes).chain([0]).collect();
-        let damaged = format!("{source}\n]: [").into_bytes();
-        for bytes in [source.into(), damaged, [b"\xff", source.as_bytes()].concat(), utf16] {
-            assert_eq!(references(&bytes), Some(Vec::new()), "{}", template.id);
+        for text in [source.into(), format!("{source}\n]: ["), format!("\u{fffd}{source}")] {
+            assert_eq!(references(&text), Some(Vec::new()), "{}", template.id);
         }
     }
     for source in [
@@ -25,7 +23,7 @@ fn a_damaged_definition_is_still_a_definition() {
         "startAt: A\nstates: { A: { type: Task } }",
         "Resources: { A: { Type: 'AWS::Serverless::StateMachine' } }",
     ] {
-        assert!(references(source.as_bytes()).is_some(), "{source}");
+        assert!(references(source).is_some(), "{source}");
     }
 }
 
@@ -43,7 +41,7 @@ fn other_files_are_not_definitions() {
         "service: shop\nprovider: { name: aws }",
         "{{- if .Values.enabled }}\nkind: Service\n{{- end }}",
     ] {
-        assert_eq!(contents(source.as_bytes()), Contents::Other, "{source}");
+        assert_eq!(contents(source), Contents::Other, "{source}");
     }
 }
 
@@ -56,7 +54,7 @@ fn a_definition_inside_another_file_is_recognised_by_its_keys() {
         "data: |\n  steps:\n    A: { pivot: true }",
         "{% raw %}\nsteps:\n  A: { pivot: true }",
     ] {
-        assert_eq!(contents(source.as_bytes()), Contents::Embedded, "{source}");
+        assert_eq!(contents(source), Contents::Embedded, "{source}");
         assert!(resembles_definition(source), "{source}");
     }
 
@@ -65,7 +63,7 @@ fn a_definition_inside_another_file_is_recognised_by_its_keys() {
         "properties: { steps: { type: array }, compensation: { type: string } }",
         "Offer: salary: high\ncompensation: none",
     ] {
-        assert_ne!(contents(source.as_bytes()), Contents::Embedded, "{source}");
+        assert_ne!(contents(source), Contents::Embedded, "{source}");
         assert!(!resembles_definition(source), "{source}");
     }
     assert!(TEMPLATES.iter().all(|template| resembles_definition(template.source)));
@@ -78,6 +76,6 @@ fn a_template_names_the_files_that_define_its_machines() {
         "stepFunctions: { stateMachines: { A: { definition: '${file(a.json)}' } } }",
         "stepFunctions: { stateMachines: { A: '${file(a.json)}' } }",
     ] {
-        assert_eq!(references(source.as_bytes()), Some(vec![("A".into(), "a.json".into())]));
+        assert_eq!(references(source), Some(vec![("A".into(), "a.json".into())]));
     }
 }

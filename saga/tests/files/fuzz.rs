@@ -1,6 +1,6 @@
 //! Damages valid files at random. Set `SAGA_FUZZ` to try more of them.
 
-use coordinator_saga::{Assumptions, TEMPLATES, check, decode, read, sarif, workflow::Bounds};
+use coordinator_saga::{Assumptions, TEMPLATES, check, read, sarif, workflow::Bounds};
 
 use crate::{Random, seata_errors::DIAGRAM};
 
@@ -81,7 +81,7 @@ fn no_file_causes_a_panic_or_a_control_character_in_an_error() {
     for _ in 0..cases {
         let bytes = damage(random.pick(&sources), &mut random);
         let attempt = std::panic::catch_unwind(|| {
-            let text = decode(&bytes)?;
+            let text = String::from_utf8_lossy(&bytes);
             let document = match Assumptions::parse(&text) {
                 Ok(saved) => read(crate::template("seata"), &saved)?,
                 Err(_) => read(&text, &Assumptions::default())?,

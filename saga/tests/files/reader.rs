@@ -1,8 +1,8 @@
-//! Encodings, YAML and JSON syntax, limits, and files in other formats.
+//! Line ends, YAML and JSON syntax, limits, and files in other formats.
 
 use std::fmt::Write;
 
-use coordinator_saga::{Assumptions, MAX_BYTES, TEMPLATES, Verdict, decode, read};
+use coordinator_saga::{Assumptions, MAX_BYTES, TEMPLATES, Verdict, read};
 
 use crate::{assert_error, checked, template};
 
@@ -13,19 +13,12 @@ fn task_names(source: &str) -> Vec<String> {
 }
 
 #[test]
-fn encodings_and_line_endings_change_nothing() {
+fn a_byte_order_mark_and_line_endings_change_nothing() {
     for source in TEMPLATES.iter().map(|it| it.source) {
         let expected = read(source, &Assumptions::default());
         for ending in ["\n", "\r\n", "\r"] {
             for mark in ["", "\u{FEFF}"] {
                 let text = format!("{mark}{}", source.replace('\n', ending));
-                let utf16 =
-                    |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect();
-                for bytes in
-                    [text.clone().into_bytes(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)]
-                {
-                    assert_eq!(read(&decode(&bytes).unwrap(), &Assumptions::default()), expected);
-                }
                 assert_eq!(read(&text, &Assumptions::default()), expected);
             }
         }
@@ -33,12 +26,7 @@ fn encodings_and_line_endings_change_nothing() {
 }
 
 #[test]
-fn other_encodings_are_refused_with_a_line() {
-    let error = decode(b"version: 1\nname: Caf\xE9\n").unwrap_err();
-    assert_eq!((error.line, &*error.message), (2, "the file is not valid UTF-8: save it as UTF-8"));
-    assert!(decode(b"\xFF\xFEa\0b").unwrap_err().message.contains("UTF-16"));
-    assert!(decode(b"\xFF\xFEa\0\x00\xD8").unwrap_err().message.contains("UTF-16"));
-    assert!(decode(b"\xFF\xFE\0\0a\0\0\0").unwrap_err().message.contains("UTF-32"));
+fn a_nul_is_refused_with_its_line() {
     assert_error("version: 1\nsteps: {A: {}}\n\0deadline: 1s", 3, "NUL");
 }
 
@@ -158,7 +146,6 @@ fn embedded_definitions_have_the_lines_of_the_file() {
 #[test]
 fn limits_refuse_large_deep_and_expanding_files() {
     assert_error(&" ".repeat(MAX_BYTES + 1), 0, "larger than 2 MiB");
-    assert!(decode(&vec![b' '; MAX_BYTES + 1]).is_err());
     for opening in ["[", "{\"a\":", "- ", "? "] {
         assert_error(&opening.repeat(50_000), 1, "nested more than 100 levels");
     }

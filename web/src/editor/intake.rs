@@ -158,9 +158,8 @@ pub(crate) fn open_file(file: File) {
     let Some(receiver) = MOUNTED.with_borrow(Clone::clone) else { return };
     let name = file.name();
     let done = move |read: Result<String, String>| match read {
-        Ok(text) if text.contains('\0') => receiver.say(&format!("{name} is not a text file.")),
         Ok(text) => receiver.open(&name, &text),
-        Err(why) => receiver.say(&why),
+        Err(why) => receiver.say(&format!("Could not open {name}. {why}")),
     };
     files::read(file, Callback::from(done));
 }

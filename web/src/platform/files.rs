@@ -1,5 +1,6 @@
 //! Downloads and reads files.
 
+use coordinator_input::{EncodingError, unix_line_ends};
 use js_sys::Array;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -43,7 +44,7 @@ pub async fn fetch(address: &str) -> Option<String> {
     JsFuture::from(answer.text().ok()?).await.ok()?.as_string()
 }
 
-/// Reads a file, then calls `done` with its text or an error message.
+/// Reads a file, then calls `done` with its text, whose lines end in LF, or an error message.
 pub fn read(file: File, done: Callback<Result<String, String>>) {
     if file.size() > MOST_BYTES {
         return done
@@ -53,6 +54,29 @@ pub fn read(file: File, done: Callback<Result<String, String>>) {
     spawn_local(async move {
         // Unlike `File.text()`, a `FileReader` honours the byte order mark of UTF-16.
         let text = gloo_file::futures::read_as_text(&gloo_file::File::from(file)).await.ok();
-        done.emit(text.ok_or_else(|| "The browser could not read the file.".into()));
+        let text = text.ok_or_else(|| "The browser could not read the file.".into());
+        done.emit(text.and_then(|text| checked(&text)));
     });
+}
+
+/// Converts the line ends of a decoded file, unless it was in another encoding.
+fn checked(text: &str) -> Result<String, String> {
+    match EncodingError::of(text) {
+        Some(error) => Err(format!("Line {}: {error}.", error.line)),
+        None => Ok(unix_line_ends(text).into_owned()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_gets_unix_line_ends_or_the_advice_to_save_it_as_utf_8() {
+        assert_eq!(checked("é\r\nb\rc\n").unwrap(), "é\nb\nc\n");
+        for text in ["version: 1\r\nname: S\u{fffd}jour", "a\n\0b\0"] {
+            let why = checked(text).unwrap_err();
+            assert!(why.starts_with("Line 2: ") && why.contains("save the file as UTF-8"), "{why}");
+        }
+    }
 }

@@ -1,7 +1,7 @@
 //! Reads the text that users import, and finds the page for text that belongs elsewhere.
 
 use coordinator_core::scenario::{Link, Scenario};
-use coordinator_input::{self as input, FenceError, Kind, clean, repair_link};
+use coordinator_input::{self as input, FenceError, Kind, clean, repair_link, unix_line_ends};
 use coordinator_learn::solution::Language;
 use serde::{Deserialize, Serialize};
 
@@ -54,6 +54,7 @@ impl Destination {
 
 /// Answers [`Request::Read`](crate::messages::Request::Read).
 pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
+    let text = &*unix_line_ends(text);
     let kind = Kind::of(name, text);
     let text = clean(text, kind, |text| scenario(text, kind).is_ok());
     if kind == Kind::Link {
@@ -80,7 +81,7 @@ pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
 /// Answers [`Request::CleanScript`](crate::messages::Request::CleanScript).
 pub(crate) fn clean_script(text: &str) -> Reply {
     // As in the Lab's language, a space between two words is never part of a name.
-    Reply::Written(clean(text, Kind::Lab, |_| false).trim().into())
+    Reply::Written(clean(&unix_line_ends(text), Kind::Lab, |_| false).trim().into())
 }
 
 fn scenario(text: &str, kind: Kind) -> Result<Scenario, String> {
@@ -113,6 +114,12 @@ mod tests {
         ] {
             assert_eq!(read("", text).unwrap(), expected, "{text}");
         }
+    }
+
+    #[test]
+    fn a_lone_carriage_return_ends_a_comment() {
+        let text = "protocol: 2pc\n# The coordinator stops\nat tick 25: crash C\n";
+        assert_eq!(read("", &text.replace("stops\n", "stops\r")).unwrap(), read("", text).unwrap());
     }
 
     #[test]

@@ -14,7 +14,7 @@ use coordinator_program::{Language, Task};
 use crate::{
     answer::Problem,
     args::program::{Check, LanguageName},
-    program::new::quoted,
+    shell::file_argument,
 };
 
 /// The way in which the grader was started.
@@ -60,7 +60,7 @@ impl Caller {
         let folder = self.course_folder(language).join(format!("task{number}"));
 
         let _ = writeln!(text, "\nNext is task {number}: {title}");
-        let output = quoted(&folder);
+        let output = file_argument(&folder);
         if folder.exists() {
             return format!("{text}You already have its folder, {output}.\n");
         }
@@ -73,8 +73,9 @@ impl Caller {
         if self.package.is_none() {
             return "To check harder, add --thorough before `--`.\n".into();
         }
-        let flag =
-            |folder: &Path| format!(" --manifest-path {}", quoted(&folder.join("Cargo.toml")));
+        let flag = |folder: &Path| {
+            format!(" --manifest-path {}", file_argument(folder.join("Cargo.toml")))
+        };
         let manifest = self.package_elsewhere().map(flag).unwrap_or_default();
         format!("\nTo check harder:\n  cargo test{manifest} -- --ignored\n")
     }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use coordinator_input::unix_line_ends;
 use coordinator_saga::{Checker, CodeError, MAX_BYTES, SarifLog, Settings};
 
 use super::{MEMORY_ADVICE, add_links, invalid, json};
@@ -82,5 +83,6 @@ fn source(file: &str) -> Option<String> {
     // Reading a pipe or standard input would wait for its writer.
     let is_regular = file != "-" && Path::new(file).is_file();
     let bytes = is_regular.then(|| input::bytes(file, MAX_BYTES as u64))?.ok()?;
-    Some(String::from_utf8_lossy(&bytes).into())
+    // The interpreter has accepted the file, so a line in another encoding is still worth quoting.
+    Some(unix_line_ends(&input::Decoded::lossy(bytes).text).into_owned())
 }

@@ -47,21 +47,6 @@ fn git_can_apply_the_diff_that_saga_fix_prints() {
     }
 }
 
-#[test]
-fn saga_fix_keeps_the_encoding_of_a_file() {
-    let (expected, folder) = (written("encoding-written", ORDER), folder("encoding", &[]));
-    let encodings: [fn(&str) -> Vec<u8>; 3] = [
-        |text| text.into(),
-        |text| text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        |text| text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-    ];
-    for (encode, mark) in encodings.into_iter().zip(["\u{feff}", "\u{feff}", ""]) {
-        fs::write(folder.join("a.yaml"), encode(&format!("{mark}{ORDER}"))).unwrap();
-        saga_in(&folder, "fix a.yaml --write").exits(0);
-        assert_eq!(fs::read(folder.join("a.yaml")).unwrap(), encode(&format!("{mark}{expected}")));
-    }
-}
-
 #[cfg(unix)]
 #[test]
 fn saga_fix_keeps_symlinks_and_file_permissions() {

@@ -2,8 +2,8 @@
 
 use coordinator_core::simulate::workflow_scenario;
 use coordinator_saga::{
-    Assumptions, Document, Error, Report, Settings, TEMPLATES, decode, fix_all, read, review,
-    sarif, workflow::Bounds,
+    Assumptions, Document, Error, Report, Settings, TEMPLATES, fix_all, read, review, sarif,
+    workflow::Bounds,
 };
 use serde_json::Value;
 
@@ -54,11 +54,13 @@ fn run(input: &[u8]) -> bool {
 
 fn import(input: &[u8]) -> Result<(String, Assumptions, Document), Error> {
     let (definition, saved) = match split_once(input, SEPARATOR) {
-        Some((definition, saved)) => (definition, Assumptions::parse(&decode(saved)?)?),
+        Some((definition, saved)) => {
+            (definition, Assumptions::parse(&String::from_utf8_lossy(saved))?)
+        }
         None => (input, Assumptions::default()),
     };
     check_round_trip(&saved);
-    let source = decode(definition)?;
+    let source = String::from_utf8_lossy(definition).into_owned();
     let document = read(&source, &saved)?;
     Ok((source, saved, document))
 }

@@ -47,7 +47,7 @@ struct Stored {
 
 impl Draft {
     pub(crate) fn new(name: &str, source: &str) -> Self {
-        let source = source.replace("\r\n", "\n").replace('\r', "\n").into();
+        let source = input::unix_line_ends(source).into();
         Self { name: name.into(), source, assumptions: "".into(), roles: "".into() }
     }
 

@@ -7,6 +7,7 @@ use coordinator_core::{
     scenario::{Link, Scenario},
 };
 use coordinator_design::{Bug, Pattern, find_pattern};
+use coordinator_input::unix_line_ends;
 use yew::Reducible;
 
 use super::{
@@ -369,7 +370,7 @@ fn source_of(scenario: &Scenario) -> Option<&str> {
 
 /// Returns a text as the editor and the parser see it.
 fn unix(text: &str) -> Rc<str> {
-    text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n").into()
+    unix_line_ends(text.trim_start_matches('\u{feff}')).into()
 }
 
 #[cfg(test)]

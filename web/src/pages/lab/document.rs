@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{lab::Diagnostic, protocol::Program};
+use coordinator_input::unix_line_ends;
 
 use crate::editor::{saved::SavedDocument, versions::Versions};
 
@@ -112,7 +113,7 @@ impl Document {
 }
 
 fn unix(text: &str) -> Rc<str> {
-    text.replace("\r\n", "\n").into()
+    unix_line_ends(text).into()
 }
 
 #[cfg(not(playground))]
@@ -190,7 +191,7 @@ mod tests {
     #[test]
     fn lines_end_as_in_unix() {
         let mut document = document();
-        document.type_in("lab 1\r\nprotocol", 0.0);
-        assert_eq!(&*document.text, "lab 1\nprotocol");
+        document.type_in("lab 1\r\n// A\rprotocol", 0.0);
+        assert_eq!(&*document.text, "lab 1\n// A\nprotocol");
     }
 }

@@ -6,6 +6,7 @@ use coordinator_core::{
     explore::SearchSettings, program::ProgramSource, protocol::ProtocolFamily, report::CaseReport,
     scenario::Scenario,
 };
+use coordinator_input::unix_line_ends;
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},
@@ -334,7 +335,7 @@ impl State {
             return;
         }
 
-        self.notice = document.replace(&source.replace("\r\n", "\n"), document.now()).then(|| {
+        self.notice = document.replace(&unix_line_ends(source), document.now()).then(|| {
             Rc::from(if document.status == Status::Saved {
                 "Your previous code is saved under Files, in “Earlier versions”."
             } else {

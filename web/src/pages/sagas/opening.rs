@@ -44,14 +44,6 @@ pub(super) fn open_files(all: Vec<File>, dispatch: &Callback<Action>) {
     for file in definitions.into_iter().chain(assumptions) {
         let (name, read, dispatch) = (file.name(), read.clone(), dispatch.clone());
         let done = move |text: Result<String, String>| match text {
-            Ok(text) if text.contains('\0') => {
-                say(
-                    &dispatch,
-                    &format!(
-                        "{name} is not a text file. Open a YAML, JSON, Python, JavaScript or TypeScript file."
-                    ),
-                );
-            }
             Ok(text) => {
                 // The worker cleans assumptions, since no editor shows them.
                 let is_assumptions = name.contains(ASSUMPTIONS);

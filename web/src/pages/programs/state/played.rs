@@ -9,6 +9,7 @@ use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::is_recorded,
 };
+use coordinator_input::unix_line_ends;
 use yew::Reducible;
 
 use super::State;
@@ -42,8 +43,7 @@ impl Played {
     /// Opens a recording at the link's step, or else at its violation or end.
     pub(super) fn recorded(link: &Link) -> Self {
         let source = link.scenario.program.as_ref().and_then(|program| program.source());
-        let mut played =
-            Self::new(link, source.map_or("", |it| &it.text).replace("\r\n", "\n").into());
+        let mut played = Self::new(link, unix_line_ends(source.map_or("", |it| &it.text)).into());
         if link.cursor.is_none() {
             let state = Rc::make_mut(&mut played.state);
             state.cursor = shown_at(&state.run);

@@ -33,7 +33,7 @@ pub(super) fn replace(path: &Path, before: &[u8], after: &[u8]) -> io::Result<()
     copy.as_file().sync_all()?;
 
     if fs::read(&path)? != before {
-        return Err(io::Error::other("another program has edited it since the check began"));
+        return Err(io::Error::other("another program has edited it since it was read"));
     }
     copy.persist(&path)?;
     Ok(())
@@ -48,7 +48,7 @@ fn keep_owner(copy: &File, original: &Metadata) -> io::Result<()> {
         return Ok(());
     }
     fchown(copy, Some(owner.0), Some(owner.1))
-        .map_err(|_| io::Error::other("its owner cannot be kept, so apply the diff instead"))
+        .map_err(|_| io::Error::other("its owner cannot be kept, so run the command as that user"))
 }
 
 #[cfg(not(unix))]
