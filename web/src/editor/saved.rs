@@ -82,6 +82,7 @@ pub(crate) enum Status {
 
 impl SavedDocument {
     /// Creates a document in the Lab's language that is never stored.
+    #[cfg(test)]
     pub(crate) fn in_memory(text: Option<&str>, versions: Versions) -> Self {
         let mut document = Self::load(None, Location::Lab);
         document.show(text.map(Rc::from));

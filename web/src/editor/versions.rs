@@ -1,7 +1,5 @@
 //! A bounded history of replaced programs, newest first.
 
-use std::mem;
-
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of versions.
@@ -34,13 +32,6 @@ impl Versions {
             *self =
                 Self::of([Version { text: text.into(), at }].into_iter().chain(self.0.drain(..)));
         }
-    }
-
-    /// Merges another list by time.
-    pub(crate) fn merge(&mut self, other: Self) {
-        self.0.extend(other.0);
-        self.0.sort_by(|a, b| b.at.total_cmp(&a.at));
-        *self = Self::of(mem::take(&mut self.0));
     }
 
     /// Returns the first distinct versions, up to the limit.
@@ -134,17 +125,6 @@ mod tests {
         versions.keep("  \n", 21.0);
         assert_eq!(texts(&versions)[..2], ["text 7", "text 14"]);
         assert_eq!(versions.all().len(), MAX_VERSIONS);
-    }
-
-    #[test]
-    fn another_window_loses_nothing() {
-        let (mut one, mut other) = (Versions::default(), Versions::default());
-        one.keep("a", 1.0);
-        one.keep("b", 3.0);
-        other.keep("c", 2.0);
-        other.keep("a", 4.0);
-        one.merge(other);
-        assert_eq!(texts(&one), ["a", "b", "c"]);
     }
 
     #[test]

@@ -19,14 +19,15 @@ pub struct Document {
     /// The user's own source, set aside while the editor shows a read-only program from a link.
     pub own: Option<Rc<str>>,
     /// The earlier versions.
-    pub versions: Rc<Versions>,
+    pub(crate) versions: Rc<Versions>,
     /// The user's own source and its backups. Change it only through [`Self::update`].
     pub(super) saved: SavedDocument,
 }
 
 impl Document {
     /// Creates a document from `text`, or from the first template if it is `None`.
-    pub fn new(text: Option<&str>, versions: Versions) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(text: Option<&str>, versions: Versions) -> Self {
         Self::of(SavedDocument::in_memory(text, versions))
     }
 
