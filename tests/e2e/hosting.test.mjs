@@ -45,6 +45,14 @@ const assertCleanedUp = (tab, versions) =>
     assert.deepEqual(await cachedVersions(tab), versions);
   });
 
+/** Creates a cache as the first service worker named it, and returns its name. */
+const addFormerCache = (tab) =>
+  tab.evaluate(async () => {
+    const name = `coordinator ${(await navigator.serviceWorker.ready).scope} 0123456789abcdef`;
+    await caches.open(name);
+    return name;
+  });
+
 const browser = sharedBrowser();
 
 describe('hosting', () => {
@@ -74,8 +82,7 @@ describe('hosting', () => {
     const install = async (version, { path = '', ...options } = {}) => {
       await deploy(join(folder, path), version, options);
       const tab = await open(path);
-      // The legacy page starts the download by itself.
-      if (!options.legacy) await offer(tab).click();
+      await offer(tab).click();
       await isReady(tab);
       return tab;
     };
@@ -314,35 +321,33 @@ describe('hosting', () => {
     });
   }
 
-  for (const name of ['parent', 'nested']) {
-    test(`a ${name} deployment with the legacy service worker and a current deployment keep each other’s caches`, async ({ install }) => {
-      // The parent comes last, because a worker deletes caches when it is installed.
-      await install('nested', { path: 'preview/', legacy: name === 'nested' });
-      const tab = await install('parent', { legacy: name === 'parent' });
+  test('a cache with the former prefix is deleted', async ({ install }) => {
+    const tab = await install('v1');
+    const name = await addFormerCache(tab);
+    await eventually(async () => {
       await tab.reload();
-      assert.deepEqual(await cachedVersions(tab), ['nested', 'parent']);
+      assert.equal(await tab.evaluate((it) => caches.has(it), name), false);
     });
-  }
+  });
 
-  for (const legacy of [false, true]) {
-    test(`retired.js removes the ${legacy ? 'legacy' : 'current'} worker and its caches`, async ({ install, folder }) => {
-      const tab = await install('v1', { legacy });
-      await tab.reload();
-      await retire(folder);
-      await update(tab);
-      const remains = () => tab.evaluate(async () => {
-        await fetch('./');
-        return [...(await caches.keys()), ...(await navigator.serviceWorker.getRegistrations())];
-      });
-      await eventually(async () => assert.deepEqual(await tab.evaluate(() => caches.keys()), []));
-      await eventually(async () => assert.deepEqual(await remains(), []));
-      // Registering a worker while it unregisters itself brings it back without another activation.
-      await tab.evaluate(async () => {
-        for (let times = 0; times < 5; times += 1) {
-          await navigator.serviceWorker.register('sw.js', { updateViaCache: 'none' });
-        }
-      });
-      await eventually(async () => assert.deepEqual(await remains(), []));
+  test('retired.js removes the worker and its caches', async ({ install, folder }) => {
+    const tab = await install('v1');
+    await tab.reload();
+    await addFormerCache(tab);
+    await retire(folder);
+    await update(tab);
+    const remains = () => tab.evaluate(async () => {
+      await fetch('./');
+      return [...(await caches.keys()), ...(await navigator.serviceWorker.getRegistrations())];
     });
-  }
+    await eventually(async () => assert.deepEqual(await tab.evaluate(() => caches.keys()), []));
+    await eventually(async () => assert.deepEqual(await remains(), []));
+    // Registering a worker while it unregisters itself brings it back without another activation.
+    await tab.evaluate(async () => {
+      for (let times = 0; times < 5; times += 1) {
+        await navigator.serviceWorker.register('sw.js', { updateViaCache: 'none' });
+      }
+    });
+    await eventually(async () => assert.deepEqual(await remains(), []));
+  });
 });

@@ -140,7 +140,7 @@ suite('data saved by 0.1.7', (test) => {
     return simulate(page.url()).story;
   }
 
-  // Each owner is also in a `runs.jsonl`, so `saved_data.rs` compares its trace with the released one.
+  // Each owner is also in a `runs.jsonl`, so `links.rs` compares its trace with the released one.
   test('in a comparison link of 0.1.7, the run that defines the shared faults keeps its trace', async ({ page, url }) => {
     assert.ok(comparisons.length > 0);
     for (const { link, owner } of comparisons) {
@@ -269,5 +269,24 @@ suite('data saved by 0.1.10', (test) => {
     await restoreStorage(page, { local, session: {} });
     await open('#/play/2pc-commit');
     await showsRules(page);
+  }, STILL);
+});
+
+suite('data saved by 0.1.14', (test) => {
+  const { sources, local } = JSON.parse(read('4eb60bd6/site.json'));
+
+  test('the reactions that were shown in 0.1.14 stay shown', async ({ page, open }) => {
+    await restoreStorage(page, { local, session: {} });
+    await open('lab.html#/program/task/4/javascript');
+    await button(page, 'Fold them again').waitFor();
+    assert.equal(await page.getByText('Show the reaction').count(), 0);
+  }, STILL);
+
+  test('the Lab sources, programs and designs saved by 0.1.14 are restored', async ({ page, url }) => {
+    await restoreStorage(page, { local, session: {} });
+    for (const [path, text] of Object.entries(sources).filter(([path]) => path !== SAGA)) {
+      await page.goto(url + path);
+      await showsSource(page, text);
+    }
   }, STILL);
 });

@@ -1,25 +1,20 @@
-//! Opens the recorded links, files and progress. `tests/e2e/stored-data.test.mjs` covers what needs the site.
+//! Opens the stored links and runs. `tests/e2e/stored-data.test.mjs` covers the settings that only a page reads.
 
-use std::{collections::BTreeMap, fs};
+mod published;
+
+use std::collections::BTreeMap;
 
 use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
 };
-use coordinator_design::{Design, pattern_source};
-use coordinator_learn::{
-    progress::{Change, Record},
-    task_link::TaskLink,
-};
+use coordinator_learn::task_link::TaskLink;
 use coordinator_saga::Attachment;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::{
-    fixtures::{
-        Release, V0_1_2, V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11,
-        V0_1_12, V0_1_13, parse, releases_with,
-    },
+    releases::{Release, parse, releases_with},
     subset::missing,
 };
 
@@ -42,11 +37,10 @@ struct ProgramRun {
     link: String,
 }
 
-/// The links and the local storage in `site.json`.
+/// The links in `site.json`.
 #[derive(Deserialize)]
 struct Site {
     links: BTreeMap<String, String>,
-    local: BTreeMap<String, String>,
     /// The content of each link's attachment, by the name of the link.
     #[serde(default)]
     attachments: BTreeMap<String, Value>,
@@ -56,8 +50,8 @@ fn site(release: &Release) -> Site {
     parse(&release.text("site.json"))
 }
 
-fn lecture(release: &Release) -> Scenario {
-    Scenario::from_json(&release.text("lecture.json")).expect("the file opens")
+fn lecture() -> Scenario {
+    Scenario::from_json(&Release::of("e5ffda5").text("lecture.json")).expect("the file opens")
 }
 
 /// Opens the run at the end of a URL of any page.
@@ -93,20 +87,43 @@ fn links_files_and_library_names_open_the_same_runs() {
     }
 }
 
-/// The verdicts of these runs are not frozen, because the release misjudged some of them.
 #[test]
 fn runs_of_programs_keep_their_digest_in_every_spelling() {
-    for ProgramRun { name, steps, link } in V0_1_12.rows("spellings.jsonl") {
-        let link = Link::parse(&link).expect(&name);
-        let trace = simulate(&link.scenario);
-        assert_eq!((trace.len(), Some(trace.digest())), (steps, link.check), "{name}");
+    for release in releases_with("spellings.jsonl") {
+        for ProgramRun { name, steps, link } in release.rows("spellings.jsonl") {
+            let link = Link::parse(&link).expect(&name);
+            let trace = simulate(&link.scenario);
+            assert_eq!((trace.len(), Some(trace.digest())), (steps, link.check), "{name}");
+        }
+    }
+}
+
+#[test]
+fn every_run_in_a_link_of_the_site_opens_and_keeps_its_digest() {
+    for release in releases_with("site.json") {
+        let links = site(&release).links;
+        let routes = links.values().filter_map(|url| url.split('?').next()?.split_once("#/"));
+        let lists = routes.filter_map(|(_, route)| Some(route.split_once('/')?.1));
+        // A comparison lists several runs, and may also name protocols.
+        let codes = lists.flat_map(|list| list.split(',')).filter(|code| code.starts_with('1'));
+
+        let mut digests = 0;
+        for code in codes {
+            let link = Link::parse(code).expect(code);
+            if let Some(digest) = link.check {
+                assert_eq!(simulate(&link.scenario).digest(), digest, "{code}");
+                digests += 1;
+            }
+        }
+        assert!(digests > 0, "no link of {} has a digest", release.commit);
     }
 }
 
 #[test]
 fn shared_links_keep_their_run_position_and_notes() {
-    let (links, lecture) = (site(&V0_1_2).links, lecture(&V0_1_2));
-    assert_eq!(missing(&parse(&V0_1_2.text("lecture.json")), &parse(&lecture.to_json())), None);
+    let release = Release::of("e5ffda5");
+    let (links, lecture) = (site(&release).links, lecture());
+    assert_eq!(missing(&parse(&release.text("lecture.json")), &parse(&lecture.to_json())), None);
     let play = run_in(&links["play"]);
     assert_eq!((play.cursor, play.check), (Some(9), Some(simulate(&lecture).digest())));
     assert_eq!(play.scenario, lecture);
@@ -115,14 +132,10 @@ fn shared_links_keep_their_run_position_and_notes() {
 
 #[test]
 fn shared_links_keep_their_recording_or_workflow_model() {
-    for release in
-        [V0_1_3, V0_1_4, V0_1_5, V0_1_6, V0_1_7, V0_1_8, V0_1_9, V0_1_10, V0_1_11, V0_1_12, V0_1_13]
-    {
+    let all = releases_with("site.json").into_iter().filter(|it| it.commit != "e5ffda5");
+    for release in all {
         let links = site(&release).links;
         let [recording, saga] = ["recording", "saga"].map(|name| run_in(&links[name]));
-        for link in [&recording, &saga] {
-            assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
-        }
         assert!(is_recorded(&recording.scenario));
         assert!(saga.scenario.program.as_ref().is_some_and(|it| it.workflow().is_some()));
     }
@@ -130,7 +143,7 @@ fn shared_links_keep_their_recording_or_workflow_model() {
 
 #[test]
 fn shared_links_keep_their_design_or_script() {
-    let links = site(&V0_1_5).links;
+    let links = site(&Release::of("00fc7335")).links;
     let [design, script] = ["design", "script"].map(|name| run_in(&links[name]));
     for link in [&design, &script] {
         assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
@@ -144,27 +157,9 @@ fn shared_links_keep_their_design_or_script() {
 
 #[test]
 fn a_shared_link_keeps_its_changed_rule() {
-    let link = run_in(&site(&V0_1_10).links["changedRule"]);
+    let link = run_in(&site(&Release::of("61d0cad4")).links["changedRule"]);
     assert_eq!(link.scenario.options, run_in("m4-aborts-alone").scenario.options);
     assert_eq!(Some(simulate(&link.scenario).digest()), link.check);
-}
-
-#[test]
-fn patterns_keep_their_ids_and_their_released_sources_compile() {
-    for release in releases_with("designs") {
-        for entry in fs::read_dir(release.path("designs")).expect("the folder exists") {
-            let path = entry.expect("the folder is readable").path();
-            if path.extension().is_none_or(|extension| extension != "design") {
-                continue;
-            }
-
-            let id = path.file_stem().and_then(|it| it.to_str()).expect("the name is an id");
-            assert!(pattern_source(id).is_some(), "{id}");
-
-            let source = fs::read_to_string(&path).expect(id);
-            assert_eq!(Design::parse(&source).err(), None, "{id}");
-        }
-    }
 }
 
 #[test]
@@ -185,8 +180,9 @@ fn saga_links_keep_their_run_and_attachment() {
 
 #[test]
 fn a_task_link_keeps_its_run_goal_faults_and_text() {
-    let commit = || run_in("2pc-commit").scenario;
-    for (release, run) in [(V0_1_2, lecture(&V0_1_2)), (V0_1_3, commit()), (V0_1_4, commit())] {
+    for release in releases_with("site.json") {
+        let run =
+            if release.commit == "e5ffda5" { lecture() } else { run_in("2pc-commit").scenario };
         let links = site(&release).links;
         let code = links["task"].rsplit(['#', '/']).next().expect("the link has a code");
         let task = TaskLink::parse(code).expect("the link opens");
@@ -194,17 +190,4 @@ fn a_task_link_keeps_its_run_goal_faults_and_text() {
         assert_eq!(task.may, ["crash"]);
         assert_eq!(task.block().expect("the task is valid").1, run);
     }
-}
-
-#[test]
-fn progress_keeps_every_exercise_card_answer_and_program() {
-    for release in releases_with("site.json") {
-        let local = site(&release).local;
-        for text in [&release.text("coordinator-progress.json"), &local["coordinator-learn"]] {
-            let record = Record::parse(text).expect("the progress opens");
-            assert_eq!(missing(&parse(text), &parse(&record.text())), None);
-        }
-    }
-    let undo = &site(&V0_1_2).local["coordinator-learn-change"];
-    assert_eq!(missing(&parse(undo), &json!(parse::<Change>(undo))), None);
 }

@@ -1,13 +1,12 @@
-//! Tests that programs and data from earlier releases still work. See `tests/stored_data/README.md`.
+//! Opens the data that each release has stored. See `tests/stored_data/README.md`.
 //!
 //! This is a test target of the CLI package, so that Cargo builds the executable for it.
+#![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
-mod answers;
-mod cli;
-mod fixtures;
-mod hashes;
-mod kit_files;
-mod kits;
-mod saved_data;
+mod contents;
+mod files;
+mod links;
+mod progress;
+mod releases;
 mod subset;
 mod tasks;

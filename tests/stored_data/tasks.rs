@@ -1,32 +1,58 @@
-//! Loads the recorded task files, and looks for the recorded ids of rules.
+//! Opens the stored task files, and looks for the stored ids of rules.
 
-use std::fs;
+use std::path::Path;
 
 use coordinator_program::Task;
+use serde_json::{Value, json};
 
-use crate::fixtures::{V0_1_10, V0_1_12, releases_with};
+use crate::{
+    releases::{Release, releases, releases_with},
+    subset::missing,
+};
+
+/// Returns the path and the text of every task file, either of the course or of a teacher.
+fn task_files(is_of_course: bool) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    for release in releases() {
+        for file in release.files() {
+            let is_task = Path::new(&file).extension().is_some_and(|it| it == "toml");
+            if is_task && file.starts_with("tasks/") == is_of_course {
+                found.push((format!("{}/{file}", release.commit), release.text(&file)));
+            }
+        }
+    }
+    assert!(!found.is_empty(), "no release has such a task file");
+    found
+}
 
 #[test]
-fn released_task_files_load_as_the_tasks_of_the_course() {
-    for release in releases_with("tasks") {
-        for entry in fs::read_dir(release.path("tasks")).unwrap() {
-            let path = entry.unwrap().path();
-            let number = path.file_stem().unwrap().to_str().unwrap().parse().unwrap();
-            let text = fs::read_to_string(&path).unwrap();
-            let from_windows = format!("\u{feff}{}", text.trim_end().replace('\n', "\r\n"));
+fn an_unedited_file_of_the_course_is_graded_as_the_current_task() {
+    for (path, text) in task_files(true) {
+        let number = Path::new(&path).file_stem().unwrap().to_str().unwrap().parse().unwrap();
+        let from_windows = format!("\u{feff}{}", text.trim_end().replace('\n', "\r\n"));
 
-            for text in [text, from_windows] {
-                let task = Task::parse(&text).unwrap();
-                assert!(&task == Task::numbered(number).unwrap(), "{}", path.display());
-                assert!(task.checklist().is_some() && task.thorough().is_ok());
-            }
+        for text in [text, from_windows] {
+            let task = Task::parse(&text).expect(&path);
+            assert!(&task == Task::numbered(number).unwrap(), "{path}");
+            assert!(task.checklist().is_some() && task.thorough().is_ok(), "{path}");
         }
     }
 }
 
 #[test]
+fn a_file_of_a_teacher_is_graded_by_its_own_checks_and_keeps_every_field() {
+    for (path, text) in task_files(false) {
+        let task = Task::parse(&text).expect(&path);
+        let written: Value = toml::from_str(&text).unwrap();
+
+        assert_eq!(missing(&written, &json!(task)), None, "{path}");
+        assert_eq!(task.checks.len(), written["checks"].as_array().unwrap().len(), "{path}");
+    }
+}
+
+#[test]
 fn an_edited_copy_keeps_its_specification() {
-    let text = V0_1_10.text("tasks/01.toml").replace("**Goal:**", "**Homework:**");
+    let text = Release::of("61d0cad4").text("tasks/01.toml").replace("**Goal:**", "**Homework:**");
     let task = Task::parse(&text).unwrap();
 
     assert!(task.specification.starts_with("**Homework:**"));
@@ -35,7 +61,7 @@ fn an_edited_copy_keeps_its_specification() {
 
 #[test]
 fn a_file_without_a_specification_takes_that_of_its_rules() {
-    let task = Task::parse(&V0_1_12.text("homework.toml")).unwrap();
+    let task = Task::parse(&Release::of("ce964bb0").text("homework.toml")).unwrap();
 
     assert_eq!((task.number, task.checks.len(), task.hints.len()), (21, 2, 1));
     assert_eq!(task.specification, Task::numbered(1).unwrap().specification);
@@ -43,12 +69,12 @@ fn a_file_without_a_specification_takes_that_of_its_rules() {
 }
 
 #[test]
-fn every_released_rule_id_still_exists() {
+fn every_stored_rule_id_still_exists() {
     let checklists: Vec<_> = Task::all().iter().map(|task| task.checklist().unwrap()).collect();
     for release in releases_with("rules.txt") {
         for rule in release.text("rules.txt").lines() {
             let exists = checklists.iter().any(|checklist| checklist.line_of(rule).is_some());
-            assert!(exists, "{}: no task has the rule `{rule}`", release.0);
+            assert!(exists, "{}: no task has the rule `{rule}`", release.commit);
         }
     }
 }

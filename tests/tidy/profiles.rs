@@ -7,8 +7,7 @@ const UNSTRIPPED: &str = "strip = \"none\"";
 
 /// Reports a manifest, or a use of Cargo's variables, that lets Cargo strip macro libraries.
 pub(crate) fn stripped_macros(source: &Source) -> Vec<Complaint> {
-    // The fixtures of releases are frozen.
-    if source.is_tidy() || source.path.starts_with("tests/stored_data/") {
+    if source.is_tidy() {
         return Vec::new();
     }
 

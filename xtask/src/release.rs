@@ -46,7 +46,7 @@ pub(crate) fn record(words: &[&str]) -> Result<()> {
         let mut node = environment.command("node")?;
         run(node.arg(format!("{STORED_DATA}/record/{name}.mjs")).args(inputs).arg(&folder))
     };
-    script("cli", &[&cli, &checkout, &python::TESTS.programs()?])?;
+    script("files", &[&cli, &checkout, &python::TESTS.programs()?])?;
     script("site", &[&site])?;
     println!("release: recorded {STORED_DATA}/{commit}; continue with {STORED_DATA}/README.md");
     Ok(())

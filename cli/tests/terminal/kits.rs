@@ -8,6 +8,7 @@ mod collections;
 mod compiled;
 mod go;
 mod live;
+mod released;
 mod replies;
 
 use std::{

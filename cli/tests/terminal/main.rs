@@ -19,9 +19,6 @@ mod fault_sentences;
 mod folders;
 mod heard;
 mod help;
-#[cfg(unix)]
-#[path = "../../../tests/stored_data/kit_files.rs"]
-mod kit_files;
 mod kits;
 mod lab;
 mod list;

@@ -9,15 +9,15 @@ const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
 /// The checksum of each file in `tests/stored_data/*/tasks`.
 #[rustfmt::skip]
 const CHECKSUMS: &[u32] = &[
-    // 0.1.10
+    // 61d0cad4
     0x38d2_e0c7, 0x9534_6e3a, 0x0df6_20de, 0x397a_baef, 0x36dc_b874,
     0x71b9_530e, 0xeda3_68df, 0x8405_95ac, 0xd1ae_aecf, 0xde4e_c110,
     0x440b_ff00, 0xeb70_b9d1, 0x6ea1_1241, 0x8d89_e8c9, 0xbd49_2d21,
-    // 0.1.11
+    // 1d24d1ab
     0x29e9_f75e, 0xcbb2_f4b4, 0x2b3c_a404, 0x1886_e80d, 0x0aea_d406,
     0xa129_4ff9, 0xfeb7_79d6, 0xd80c_d04c, 0x446a_15a4, 0xf24f_8948,
     0x2b86_6d8c, 0x7b61_2472, 0x11e2_7834, 0xcf22_bf57, 0xa435_ee05,
-    // 0.1.13
+    // 2e9d9141
     0x788f_2bfc,
 ];
 

@@ -10,16 +10,14 @@ const hash = (text) => createHash('sha256').update(text).digest('hex').slice(0, 
 const isHashed = (name) => /-[0-9a-f]{16}\./.test(name);
 
 /**
- * Replaces the site in `folder`. With `legacy`, it gets the worker and page script that were released in e5ffda5.
+ * Replaces the site in `folder`.
  * `replaced` maps file names to content that the host sends in place of what the manifest describes.
  */
-export async function deploy(folder, version, { legacy = false, replaced = {} } = {}) {
-  const script = legacy
-    ? `${await read('../fixtures/legacy-worker/page.js')}\ndispatchEvent(new Event('TrunkApplicationStarted'));`
-    : `${await read('../../../web/offline/page.js')}\nstart(new URL('.', import.meta.url));`;
+export async function deploy(folder, version, { replaced = {} } = {}) {
+  const script = `${await read('../../../web/offline/page.js')}\nstart(new URL('.', import.meta.url));`;
   // The mock site has no downloads for the registration to wait for.
   const files = siteFiles(version, script.replace('3_000', '0'));
-  files['sw.js'] = await (legacy ? legacyWorker(files, version) : builtWorker(files));
+  files['sw.js'] = await builtWorker(files);
   files['offline.json'] = JSON.stringify({ bytes: 1_200_000 });
   await mkdir(join(folder, 'learn'), { recursive: true });
   for (const name of (await readdir(folder)).filter(isHashed)) await rm(join(folder, name));
@@ -61,12 +59,6 @@ async function builtWorker(files) {
   const built = await readFile(join(DIST, 'sw.js'), 'utf8');
   assert.ok(built.startsWith('self.__WB_MANIFEST'), 'sw.js is not built: cargo xtask test page');
   return built.replace(/.*/, `self.__WB_MANIFEST = ${JSON.stringify(manifest)};`);
-}
-
-async function legacyWorker(files, version) {
-  const urls = Object.keys(files).map((name) => name.replace('index.html', '') || './');
-  const code = await read('../fixtures/legacy-worker/sw.js');
-  return `const BUILD = "${hash(version)}";\nconst FILES = ${JSON.stringify(urls)};\n${code}`;
 }
 
 /**

@@ -1,4 +1,4 @@
-// Helpers for the tests of released links and storage.
+// Helpers for the tests of stored links and storage.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eventually } from './patience.mjs';

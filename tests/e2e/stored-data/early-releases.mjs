@@ -174,8 +174,7 @@ suite('data saved by 0.1.3', (test) => {
 });
 
 suite('data saved by 0.1.4', (test) => {
-  const text = (name) => read(`51396db6/${name}`).toString();
-  const { links, sources, local, session } = JSON.parse(text('site.json'));
+  const { links, sources, local, session } = JSON.parse(read('51396db6/site.json'));
 
   async function showsSettings(page) {
     await button(page, 'What was checked').click();
@@ -204,7 +203,8 @@ suite('data saved by 0.1.4', (test) => {
     await showsSource(page, sources[SAGA]);
     await button(page, 'Files').click();
     await page.getByRole('button', { name: /^defect\.mjs/ }).click();
-    await showsSource(page, text('kits/saga-javascript/defect.mjs'));
+    const drafts = JSON.parse(local['coordinator-saga-versions']).map((version) => JSON.parse(version.text));
+    await showsSource(page, drafts.find(({ name }) => name === 'defect.mjs').source);
 
     for (const [path, source] of Object.entries(sources).filter(([path]) => path !== SAGA)) {
       await page.goto(url + path);

@@ -7,6 +7,7 @@ mod error_messages;
 mod exported_log_lost;
 #[path = "../../protocols/scenarios/exports/2pc-partition.rs"]
 mod exported_partition;
+mod published;
 mod scenario_file;
 mod schema;
 
@@ -28,15 +29,6 @@ fn elaborate() -> Scenario {
     draft.seed = 77;
     draft.environment.latency = coordinator_core::scenario::Latency::Exponential(12);
     draft.build().expect("it is valid")
-}
-
-#[test]
-fn every_link_ever_published_still_opens_and_plays_the_same() {
-    for line in include_str!("v1.txt").lines() {
-        let (code, digest) = line.split_once(' ').expect("a code and a digest");
-        let link = Link::parse(code).unwrap_or_else(|error| panic!("{code}: {error}"));
-        assert_eq!(format!("{:08x}", simulate(&link.scenario).digest()), digest, "{code}");
-    }
 }
 
 #[test]

@@ -1,5 +1,5 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
-// The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run cli.mjs first.
+// The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run files.mjs first.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { Buffer } from 'node:buffer';
@@ -17,8 +17,7 @@ import { DEFECTS, PASSED, SAGA, findings, pick, verdict } from '../../e2e/harnes
 import { serve } from '../../e2e/harness/server.mjs';
 import { exercises } from '../exercises.mjs';
 import { paneRun } from '../panes.mjs';
-import { releasesWith, storedPath } from '../releases.mjs';
-import { PASTED, accept, declare } from './pasted.mjs';
+import { releasesWith } from '../releases.mjs';
 
 const SCRIPT = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >= 80)\nT2: r(cash)\norder: T2 T1';
 
@@ -43,9 +42,10 @@ const sources = {};
  */
 const comparisons = [];
 
-/** Returns a fixture of this release, or else of an earlier one. */
-const read = (/** @type {string} */ name) =>
-  readFileSync(storedPath(fixtures, name) ?? join(releasesWith(name)[0].folder, name), 'utf8');
+/** Returns the text of a file that a release has stored. */
+const read = (/** @type {string} */ name) => releasesWith(name)[0].read(name);
+const beside = (/** @type {string} */ path) => readFileSync(new URL(path, import.meta.url), 'utf8');
+const input = (/** @type {string} */ name) => file(name, beside(`inputs/${name}`));
 const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
 const relative = (/** @type {string} */ url) => url.replace(server.url, '');
 const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
@@ -99,7 +99,7 @@ async function programs() {
   const own = 'lab.html#/program/javascript';
   await open(own);
   await write(own, '// An earlier program\n');
-  sources[own] = read('kits/javascript/main.mjs');
+  sources[own] = beside('../../kits/javascript/main.mjs');
   await page.getByLabel('Open a program or a recorded run').setInputFiles(file('main.mjs', sources[own]));
   await showsSource(page, sources[own]);
   await write(own, `${sources[own]}// My program\n`);
@@ -152,7 +152,7 @@ async function details() {
 /** Shares a finding in code and an open question. Leaves the code and a definition with answers as earlier versions. */
 async function saga() {
   await open(SAGA);
-  await pick(page, fixture('kits/saga-javascript/defect.mjs'));
+  await pick(page, input('defect.mjs'));
   await verdict(page, DEFECTS);
   await share('code');
 
@@ -173,7 +173,19 @@ async function saga() {
   await share('saga');
 }
 
-/** Shares an accepted defect of a definition and of a pasted function. Leaves the function open, with its roles. */
+/**
+ * Accepts the selected defect or caveat, which must be the only one.
+ * @param {string} reason
+ * @param {string} headline The verdict that follows.
+ */
+async function accept(reason, headline = 'This saga has 1 accepted defect') {
+  await button(page, 'Accept this risk…').click();
+  await page.getByLabel('Why is this risk acceptable?').fill(reason);
+  await button(page, 'Accept').click();
+  await verdict(page, headline);
+}
+
+/** Shares an accepted defect of a definition, and leaves that definition open. */
 async function acceptances() {
   await open(SAGA);
   await button(page, 'What was checked').click();
@@ -187,12 +199,9 @@ async function acceptances() {
   await pick(page, fixture('sagas/invoice.asl.json'));
   await showsSource(page, read('sagas/invoice.asl.json'));
   await page.locator('.is-stale').first().waitFor({ state: 'detached' });
-  await accept(page, 'Finance voids invoices by hand');
+  await accept('Finance voids invoices by hand');
   await share('accepted');
-
-  await declare(page, PASTED);
-  sources[SAGA] = PASTED;
-  await share('pasted');
+  sources[SAGA] = read('sagas/invoice.asl.json');
 }
 
 /** Leaves the user's design and their version of a pattern, each with a backup, and shares a broken rule. */
@@ -286,6 +295,13 @@ async function changedRule() {
   await share('changedRule');
 }
 
+/** Leaves every reaction of a task's checklist shown. */
+async function reactions() {
+  await open('lab.html#/program/task/2/javascript');
+  await button(page, 'Show all').click();
+  await page.waitForFunction(() => 'coordinator-reactions-shown' in localStorage);
+}
+
 /** Leaves a task marked as passed in a terminal. */
 async function markedTask() {
   await open('learn/tasks/orchestration.html#implement-it');
@@ -304,7 +320,7 @@ async function fastTrack() {
 /** Shares a pass with cautions. */
 async function cautions() {
   await open(SAGA);
-  await pick(page, fixture('kits/saga-javascript/cautions.mjs'));
+  await pick(page, input('cautions.mjs'));
   await findings(page).getByRole('group', { name: 'Only you can check these' }).waitFor();
   await share('cautions');
 }
@@ -334,7 +350,7 @@ async function caveats() {
 
   await pick(page, fixture('sagas/ticket.asl.json'));
   await placeholder.waitFor({ state: 'detached' });
-  await accept(page, 'The API always sets it', PASSED);
+  await accept('The API always sets it', PASSED);
 }
 
 /** Leaves text in the paste box. */
@@ -405,7 +421,7 @@ function attachments() {
 
 try {
   const steps = [
-    omittedCaveats, fastTrack, stages, programs, customTask, challenges, markedTask, progress, twins, changedRule, stores, details,
+    omittedCaveats, fastTrack, stages, reactions, programs, customTask, challenges, markedTask, progress, twins, changedRule, stores, details,
     costs, outcomeCosts, sideBySide, origins, manyRuns, cautions, caveats, saga, acceptances, designs, typing,
   ];
   for (const step of steps) await step();

@@ -52,11 +52,11 @@ const EXEMPT = [
 ];
 const GENERATED = ['target/', 'dist/', 'dist.*/', 'js/pkg/', 'js/pkg.*/'];
 /** Unmodified copies of released scripts. */
-const FROZEN = ['tests/e2e/fixtures/legacy-worker/', 'tests/stored_data/*/kits/'];
+const RELEASED_KITS = ['tests/kits/'];
 const PAGE_SCRIPT = 'web/offline/page.js';
 
 export default [
-  { ignores: [...EXEMPT, ...GENERATED, ...FROZEN] },
+  { ignores: [...EXEMPT, ...GENERATED, ...RELEASED_KITS] },
   js.configs.recommended,
   {
     files: ['web/**/*.js', 'xtask/src/**/*.js'],

@@ -44,7 +44,7 @@ pub(super) const STEPS: [Step; 38] = [
         .needs(&[Purpose::Pages, Purpose::Interpreters])
         .after(&["site-quick", "js-quick"])
         .replaces(&["journeys"]),
-    step(Gate, "regression", "every release's fixtures, and past false passes", native::regression)
+    step(Gate, "regression", "the released kits, and past false passes", native::regression)
         .needs(&[Purpose::Programs]),
     step(
         Gate,

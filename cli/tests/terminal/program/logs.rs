@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{
     Project,
-    released::{SAGA, bound},
+    minimal_kit::{SAGA, bound},
 };
 use crate::heard::say;
 
@@ -49,7 +49,7 @@ const RESTART: &str = "check --participants 1 --goal safety --timing async --tot
 const UNBOUNDED: &str = "check --participants 1 --unbounded --json";
 
 fn retrying(name: &str, log: Option<&str>, at_boot: &str) -> Project {
-    Project::released(&format!("log-{name}"), log, RETRYING, &[("pass", at_boot)])
+    Project::minimal(&format!("log-{name}"), log, RETRYING, &[("pass", at_boot)])
 }
 
 /// An orchestrator that skips a compensation after a restart if it has retried it twice.
@@ -75,7 +75,7 @@ const SKIPS_AFTER_TWO_RETRIES: [(&str, &str); 4] = [
 #[test]
 fn a_saga_bug_that_depends_on_the_number_of_retry_records_does_not_pass_unbounded() {
     let check = |name, log| {
-        Project::released(name, log, SAGA, &SKIPS_AFTER_TWO_RETRIES)
+        Project::minimal(name, log, SAGA, &SKIPS_AFTER_TWO_RETRIES)
             .run("check --participants 2 --unbounded --json")
     };
     check("log-saga-full", FULL).finds("S1");
@@ -93,9 +93,9 @@ fn a_saga_that_counts_its_log_records_passes_with_full_logs_but_not_with_compact
         ("self.force(\"executing\", step=step)", "self.force('executing')"),
     ];
     let check = "check --participants 2 --crashes 1 --recoveries 1 --losses 1 --work-failures 0 --votes yes,yes --json";
-    let heard = Project::released("log-steps", FULL, SAGA, &counts).run(check).exits(0);
+    let heard = Project::minimal("log-steps", FULL, SAGA, &counts).run(check).exits(0);
     assert_eq!(bound(&heard, "Logs"), "");
-    Project::released("log-steps-compacted", None, SAGA, &counts).run(check).finds("S1");
+    Project::minimal("log-steps-compacted", None, SAGA, &counts).run(check).finds("S1");
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn a_program_that_repeats_a_record_a_bounded_number_of_times_passes_an_unbounded
             "self.force('attempt')\n        self.force('attempt')",
         ),
     ];
-    let heard = Project::released("log-bounded", FULL, RETRYING, &edits).run(UNBOUNDED).exits(0);
+    let heard = Project::minimal("log-bounded", FULL, RETRYING, &edits).run(UNBOUNDED).exits(0);
     assert_eq!(bound(&heard, "Logs"), "");
 }
 

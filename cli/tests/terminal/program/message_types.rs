@@ -1,6 +1,6 @@
 //! Triggers and faults that name a message by its type, without its fields.
 
-use super::{Project, released::SAGA};
+use super::{Project, minimal_kit::SAGA};
 use crate::heard::{Heard, command, say, say_with};
 
 const DROP: &str = "once the 1st DO from O to s1 is in flight: drop the 1st DO from O to s1";
@@ -21,7 +21,7 @@ fn assert_runs(project: &Project, intervention: &str, text: &str) {
 
 #[test]
 fn a_fault_can_name_a_message_by_type_in_programs_lab_sources_and_built_in_protocols() {
-    let project = Project::released("type", None, SAGA, &[]);
+    let project = Project::minimal("type", None, SAGA, &[]);
     assert_runs(&project, DROP, "DO(0) from O to s1 is lost");
     assert_runs(&project, &DROP.replace("DO", "DO(0)"), "DO(0) from O to s1 is lost");
     project
@@ -48,7 +48,7 @@ fn an_old_recording_that_sends_a_type_with_and_without_fields_matches_the_exact_
         ),
         ("if body[\"step\"] != self.step:", "if body.get('step') != self.step:"),
     ];
-    let project = Project::released("both-forms", None, SAGA, &edits);
+    let project = Project::minimal("both-forms", None, SAGA, &edits);
     let copy = |nth| {
         format!(
             "once the {nth} DONE from s1 to O is in flight: duplicate the {nth} DONE from s1 to O"

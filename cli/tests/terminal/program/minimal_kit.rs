@@ -1,4 +1,4 @@
-//! Programs that use the released Python kit, which does not change when the examples and tasks do.
+//! Programs that use a minimal Python kit, whose greeting omits optional fields of the wire protocol, such as `log`.
 
 use std::fs;
 
@@ -7,16 +7,14 @@ use coordinator_program::Language;
 use super::{Project, edited};
 use crate::heard::Heard;
 
-const KIT: &str = include_str!("../../../../tests/stored_data/fe747e2b/kits/python/coordinator.py");
-pub(super) const SAGA: &str =
-    include_str!("../../../../tests/stored_data/fe747e2b/kits/python/saga.py");
-pub(super) const TWO_PHASE: &str =
-    include_str!("../../../../tests/stored_data/fe747e2b/kits/python/main.py");
+const KIT: &str = include_str!("minimal_kit/coordinator.py");
+pub(super) const SAGA: &str = include_str!("minimal_kit/saga.py");
+pub(super) const TWO_PHASE: &str = include_str!("minimal_kit/main.py");
 
 impl Project {
     /// Creates an edited program. If `log` is given, the kit sends it in the greeting.
     #[track_caller]
-    pub(super) fn released(
+    pub(super) fn minimal(
         name: &str,
         log: Option<&str>,
         source: &str,

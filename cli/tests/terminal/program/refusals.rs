@@ -2,7 +2,7 @@
 
 use super::{
     Project,
-    released::{SAGA, TWO_PHASE, bound},
+    minimal_kit::{SAGA, TWO_PHASE, bound},
 };
 use crate::heard::{command, say, say_with};
 
@@ -15,7 +15,7 @@ fn unlogged(name: &str, state: &str) -> Project {
     let reply = format!(
         "self.state = '{state}'\n            self.send(self.orchestrator, 'REFUSED', step=step)"
     );
-    Project::released(
+    Project::minimal(
         name,
         Some("full"),
         SAGA,
@@ -36,7 +36,7 @@ fn a_service_that_forgets_refusing_a_step_fails_only_if_the_step_can_succeed_lat
 fn a_service_that_does_not_log_its_refusal_of_a_step_fails_a_check_with_a_crash() {
     let check = format!("{RESTART} --refusals 1");
     unlogged("refusal-volatile", "REFUSED").run(&check).finds("S1");
-    let heard = Project::released("refusal-logged", Some("full"), SAGA, &[]).run(&check).exits(0);
+    let heard = Project::minimal("refusal-logged", Some("full"), SAGA, &[]).run(&check).exits(0);
     assert!(bound(&heard, "Refusals").starts_with("after 1 refusal,"));
 }
 
@@ -46,7 +46,7 @@ fn the_refusals_setting_makes_a_prepare_succeed_after_that_many_refusals() {
         "            self.abort()\n            self.send(self.coordinator, \"NO\")",
         "            self.perform('prepare')",
     )];
-    let project = Project::released("refusal-vote", Some("full"), TWO_PHASE, &retry);
+    let project = Project::minimal("refusal-vote", Some("full"), TWO_PHASE, &retry);
     let run = project.run_with(&[
         "run",
         "--votes",

@@ -1,6 +1,6 @@
 //! Proofs without a fault budget for programs that start work for every copy of a message.
 
-use super::{Project, released::TWO_PHASE};
+use super::{Project, minimal_kit::TWO_PHASE};
 
 const UNBOUNDED: &str = "check --participants 1 --unbounded --json";
 /// Prepares again for each VOTE-REQ that arrives before the work ends.
@@ -16,7 +16,7 @@ const LATE: &str = "        if self.state != \"PREPARING\":\n";
 fn counting(name: &str, count: &str) -> Project {
     let (boot, late) =
         (format!("        self.ended = 0\n{ON_BOOT}"), format!("        {count}\n{LATE}"));
-    Project::released(
+    Project::minimal(
         name,
         Some("full"),
         TWO_PHASE,
@@ -26,7 +26,7 @@ fn counting(name: &str, count: &str) -> Project {
 
 #[test]
 fn harmless_work_repeated_for_duplicate_messages_passes_an_unbounded_check() {
-    let project = Project::released("work-harmless", Some("full"), TWO_PHASE, &[PREPARES_AGAIN]);
+    let project = Project::minimal("work-harmless", Some("full"), TWO_PHASE, &[PREPARES_AGAIN]);
     assert_eq!(project.run(UNBOUNDED).exits(0).property("AC1")["result"], "holds");
 }
 

@@ -1,8 +1,6 @@
 //! A coding error, such as a typo, is reported once, at its own line, under the rule whose input was being
 //! handled.
 
-use std::fs;
-
 use coordinator_program::{Language, Task};
 use serde_json::Value;
 
@@ -75,16 +73,6 @@ fn a_coding_error_is_reported_at_its_line_and_breaks_only_one_rule() {
     }
     for slip in JAVASCRIPT {
         assert_is_reported(&project("javascript", Language::JavaScript, slip), slip);
-    }
-}
-
-#[test]
-fn a_coding_error_is_reported_at_its_line_with_the_kit_of_an_earlier_release() {
-    let kit = "../tests/stored_data/61d0cad4/kits/python/coordinator.py";
-    for slip in &PYTHON[..3] {
-        let project = project("released", Language::Python, *slip);
-        fs::copy(kit, project.main.with_file_name("coordinator.py")).unwrap();
-        assert_is_reported(&project, *slip);
     }
 }
 

@@ -238,36 +238,3 @@ fn the_report_of_pasted_code_is_labelled_experimental_and_names_the_stubbed_func
         }
     }
 }
-
-#[test]
-fn an_older_kit_gets_a_caveat_for_an_error_whose_name_differs_from_its_class() {
-    let kit = folder("code-released-kit", &[]);
-    crate::kit_files::assemble("d49b9469", "kits/saga-javascript", &kit);
-
-    let check = |name: &str, handler: &str, flags: &str| {
-        let program = format!(
-            "import {{ pathToFileURL }} from 'node:url';
-            const {{ Saga }} = await import(pathToFileURL({kit}));
-            class GatewayError extends Error {{ name = '{name}'; }}
-            const shop = {{ async charge() {{}} }};
-            async function checkout(id) {{
-              try {{ await shop.charge(id); }} catch (error) {{ {handler}; }}
-            }}
-            await new Saga(checkout, {{
-              args: ['order-1'], calls: {{ shop }}, steps: {{ 'shop.charge': null }},
-              errors: {{ 'shop.charge': [GatewayError] }},
-            }}).record();",
-            kit = json!(kit.join("coordinator-saga.mjs"))
-        );
-        let folder = folder("code-older-kit", &[("main.mjs", &program)]);
-        saga_in(&folder, &format!("check {flags} --exec -- node main.mjs"))
-    };
-
-    let out = check("PaymentFailure", "throw error", "").exits(0).out;
-    assert_has(&out, &["Pass, with caveats.", "main.mjs:6: caution: ", "Update the kit"]);
-    check("PaymentFailure", "throw error", "--strict").exits(1);
-
-    let out = check("GatewayError", "throw error", "").exits(0).out;
-    assert!(!out.contains("Update the kit"), "{out}");
-    check("PaymentFailure", "throw new Error(`Not charged: ${error.message}`)", "").exits(1);
-}

@@ -1,4 +1,4 @@
-// A saga with both cautions that 0.1.6 added. Frozen: do not edit.
+// A saga with two kinds of caution.
 import { Saga } from './coordinator-saga.mjs';
 
 const real = () => { throw new Error('a declared call ran'); };

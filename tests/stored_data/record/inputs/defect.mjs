@@ -1,4 +1,4 @@
-// A saga that leaves a parallel step applied when its time is up. Frozen: do not edit.
+// A saga that leaves a parallel step applied when its time is up.
 import { Saga } from './coordinator-saga.mjs';
 
 const real = () => { throw new Error('a declared call ran'); };

@@ -9,7 +9,6 @@ pub(super) type List = [(&'static str, &'static [&'static str])];
 /// The tests that run Python or Node.js.
 pub(super) const INTERPRETED: &List = &[
     ("cli --test=terminal", &["program::", "kits::", "saga::code::", "manual::sessions::"]),
-    ("cli --test=stored_data", &["answers::", "kits::", "released_program_commands"]),
     ("program --lib", &["rules::lines::tests::", "rules::probe::tests::"]),
     ("tests --test=mutation", &["live::", "programs::", "python"]),
     ("tests --test=workflows", &["designs::"]),
@@ -18,14 +17,14 @@ pub(super) const INTERPRETED: &List = &[
     ("saga --test=differential", &[""]),
 ];
 
-/// The long tests that the gate runs nevertheless: the releases' fixtures, and wrong inputs that must not pass.
+/// The long tests that the gate runs nevertheless: the released kits, and wrong inputs that must not pass.
 pub(super) const REGRESSION: &List = &[
-    ("cli --test=stored_data", &["cli::", "kits::"]),
     (
         "cli --test=terminal",
         &[
             "kits::answers::",
             "kits::collections::",
+            "kits::released::",
             "kits::replies::",
             "program::rust::gate::",
             "a_livelock_fails",

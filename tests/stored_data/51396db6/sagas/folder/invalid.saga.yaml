@@ -1,3 +1,0 @@
-version: 1
-steps:
-  Pay: { after: Nothing }

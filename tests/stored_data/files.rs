@@ -1,0 +1,157 @@
+//! Gives each of a release's files to the command line, and compares its content with the recorded one.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::{
+    contents,
+    releases::{Release, releases, releases_with},
+};
+
+const CONTENTS: &str = "contents.jsonl";
+/// The files that other modules open in every release that has them.
+const COLLECTIONS: [&str; 5] =
+    ["coordinator-progress.json", "rules.txt", "runs.jsonl", "site.json", "spellings.jsonl"];
+
+/// A line of `contents.jsonl`.
+#[derive(Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+struct Row {
+    file: String,
+    /// The assumptions file of a saga definition.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    assumptions: Option<String>,
+    /// The template that deploys a saga definition.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    template: Option<String>,
+    #[serde(default)]
+    content: Value,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    /// A scenario file or a Lab source.
+    Run,
+    Script,
+    Design,
+    SagaDefinition,
+    Recording,
+    /// `tasks.rs` opens these.
+    Task,
+}
+
+impl Kind {
+    fn of(file: &str) -> Self {
+        match Path::new(file).extension().and_then(|it| it.to_str()) {
+            _ if file.starts_with("recordings/") => Self::Recording,
+            _ if file.starts_with("sagas/") || file.contains(".saga") => Self::SagaDefinition,
+            Some("design" | "md") => Self::Design,
+            Some("script") => Self::Script,
+            Some("toml") => Self::Task,
+            _ => Self::Run,
+        }
+    }
+}
+
+impl Row {
+    fn names(&self, file: &str) -> bool {
+        let names = [Some(&self.file), self.assumptions.as_ref(), self.template.as_ref()];
+        names.into_iter().flatten().any(|name| name == file)
+    }
+
+    fn read(&self, release: &Release) -> Value {
+        let file = &*self.file;
+        match Kind::of(file) {
+            Kind::Run => contents::run(release, &[file]),
+            Kind::Script => contents::run(release, &["kv-read-committed", "--script", file]),
+            Kind::Design => contents::design(release, file),
+            Kind::SagaDefinition => {
+                let assumptions = self.assumptions.iter().flat_map(|it| ["--assumptions", it]);
+                let template = self.template.iter().flat_map(|it| ["--template", it]);
+                let input: Vec<_> = [file].into_iter().chain(assumptions).chain(template).collect();
+                contents::saga(release, &input)
+            }
+            Kind::Recording => contents::saga(release, &["--exec", "--", "cat", file]),
+            Kind::Task => panic!("{file} is a task file, which needs no line in {CONTENTS}"),
+        }
+    }
+}
+
+fn assert_contents_are_kept(kinds: &[Kind]) {
+    let mut changes = Vec::new();
+    let mut count = 0;
+    for release in releases_with(CONTENTS) {
+        let rows = release.rows::<Row>(CONTENTS);
+        for row in rows.into_iter().filter(|row| kinds.contains(&Kind::of(&row.file))) {
+            count += 1;
+            let content = row.read(&release);
+            if content != row.content {
+                let line = serde_json::to_string(&Row { content, ..row }).unwrap();
+                changes.push(format!("{}/{CONTENTS}: {line}", release.commit));
+            }
+        }
+    }
+    assert!(count > 0, "no release has such a file");
+    assert!(changes.is_empty(), "these files now read as follows:\n{}", changes.join("\n"));
+}
+
+#[test]
+fn every_file_is_opened_by_a_test() {
+    let mut unopened = Vec::new();
+    for release in releases() {
+        let has_rows = release.path(CONTENTS).exists();
+        let rows: Vec<Row> = if has_rows { release.rows(CONTENTS) } else { Vec::new() };
+        for file in release.files() {
+            let is_opened = file == CONTENTS
+                || COLLECTIONS.contains(&&*file)
+                || Kind::of(&file) == Kind::Task
+                || rows.iter().any(|row| row.names(&file));
+            if !is_opened {
+                unopened.push(format!(r#"{}/{CONTENTS}: {{"file":"{file}"}}"#, release.commit));
+            }
+        }
+    }
+    assert!(unopened.is_empty(), "add these lines:\n{}", unopened.join("\n"));
+}
+
+#[test]
+fn scenario_files_scripts_and_lab_sources_keep_their_runs() {
+    assert_contents_are_kept(&[Kind::Run, Kind::Script]);
+}
+
+#[test]
+fn designs_keep_their_runs_and_rules() {
+    assert_contents_are_kept(&[Kind::Design]);
+}
+
+#[test]
+fn saga_definitions_keep_their_roles_findings_and_acceptances() {
+    assert_contents_are_kept(&[Kind::SagaDefinition]);
+}
+
+#[test]
+fn recordings_keep_their_findings_and_acceptances() {
+    assert_contents_are_kept(&[Kind::Recording]);
+}
+
+#[test]
+fn a_recording_without_own_error_gets_advice_only_if_the_name_of_its_error_differs_from_the_class()
+{
+    for (name, has_advice) in [("renamed_error", true), ("own_error", false)] {
+        let file = format!("recordings/javascript/{name}.mjs.json");
+        let words = ["saga", "check", "--json", "--exec", "--", "cat", &file];
+        let report = contents::report(&Release::of("d49b9469"), &words);
+        assert_eq!(report.to_string().contains("Update the kit"), has_advice, "{name}");
+    }
+}
+
+#[test]
+fn design_patterns_keep_their_ids() {
+    for file in releases_with("designs").iter().flat_map(Release::files) {
+        if let Some(id) = file.strip_prefix("designs/").and_then(|it| it.strip_suffix(".design")) {
+            assert!(coordinator_design::pattern_source(id).is_some(), "{id}");
+        }
+    }
+}
