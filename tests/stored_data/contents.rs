@@ -44,7 +44,9 @@ pub(crate) fn design(release: &Release, file: &str) -> Value {
 pub(crate) fn saga(release: &Release, input: &[&str]) -> Value {
     let check = ["saga", "check", "--json", "--step-failures=1", "--compensation-failures=1"];
     let report = report(release, &[&check, input].concat());
-    unless_refused(&report, || items(&report["machines"]).map(machine).collect())
+    // The report of a folder lists its files.
+    let files = items(&report["files"]).chain([&report]);
+    unless_refused(&report, || files.flat_map(|it| items(&it["machines"])).map(machine).collect())
 }
 
 /// Returns a report's error, if it has one. A recording may hold nothing but the error of its kit.

@@ -19,13 +19,11 @@ const COLLECTIONS: [&str; 5] =
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 struct Row {
+    /// A file, or a folder that holds a saga definition and its template.
     file: String,
     /// The assumptions file of a saga definition.
     #[serde(skip_serializing_if = "Option::is_none")]
     assumptions: Option<String>,
-    /// The template that deploys a saga definition.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    template: Option<String>,
     #[serde(default)]
     content: Value,
 }
@@ -57,8 +55,7 @@ impl Kind {
 
 impl Row {
     fn names(&self, file: &str) -> bool {
-        let names = [Some(&self.file), self.assumptions.as_ref(), self.template.as_ref()];
-        names.into_iter().flatten().any(|name| name == file)
+        Path::new(file).starts_with(&self.file) || self.assumptions.as_deref() == Some(file)
     }
 
     fn read(&self, release: &Release) -> Value {
@@ -69,8 +66,7 @@ impl Row {
             Kind::Design => contents::design(release, file),
             Kind::SagaDefinition => {
                 let assumptions = self.assumptions.iter().flat_map(|it| ["--assumptions", it]);
-                let template = self.template.iter().flat_map(|it| ["--template", it]);
-                let input: Vec<_> = [file].into_iter().chain(assumptions).chain(template).collect();
+                let input: Vec<_> = [file].into_iter().chain(assumptions).collect();
                 contents::saga(release, &input)
             }
             Kind::Recording => contents::saga(release, &["--exec", "--", "cat", file]),
