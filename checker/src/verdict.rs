@@ -13,7 +13,9 @@ use alloc::{format, string::String};
 pub enum CheckVerdict {
     /// The check is complete, and has found neither a violation nor a caveat.
     Pass,
-    /// A pass that a strict check would reject.
+    /// A pass with a warning, on which a strict check would fail.
+    PassWithWarnings,
+    /// A saga's pass that a strict check would reject.
     PassWithCaveats,
     /// A pass that a strict check has rejected, although none of its caveats is shown.
     UndecidedCaveat,
@@ -84,10 +86,21 @@ impl CheckVerdict {
         }
     }
 
+    /// Returns the verdict of a strict check if the condition holds, and this one otherwise.
+    #[must_use]
+    pub const fn strict_if(self, is_strict: bool) -> Self {
+        if is_strict && matches!(self, Self::PassWithWarnings) { Self::Fail } else { self }
+    }
+
+    /// Returns whether the exit status is that of a pass.
+    pub const fn is_pass(self) -> bool {
+        matches!(self.status(), CheckStatus::Fine)
+    }
+
     /// Returns the exit status of the check.
     pub const fn status(self) -> CheckStatus {
         match self {
-            Self::Pass | Self::PassWithCaveats => CheckStatus::Fine,
+            Self::Pass | Self::PassWithWarnings | Self::PassWithCaveats => CheckStatus::Fine,
             Self::UndecidedCaveat | Self::Inconclusive => CheckStatus::Inconclusive,
             Self::RejectedCaveat | Self::Fail => CheckStatus::Failed,
             Self::Error => CheckStatus::BadInput,
@@ -104,7 +117,7 @@ impl CheckVerdict {
     /// Puts the verdict, such as `Pass, with caveats.`, before a text.
     pub fn headline(self, text: &str) -> String {
         let words = match self {
-            Self::Pass => "Pass.",
+            Self::Pass | Self::PassWithWarnings => "Pass.",
             Self::PassWithCaveats => "Pass, with caveats.",
             Self::UndecidedCaveat | Self::Inconclusive => "Inconclusive.",
             Self::RejectedCaveat | Self::Fail => "Fail.",
@@ -122,7 +135,7 @@ impl serde::Serialize for CheckVerdict {
         let mut fields = serializer.serialize_map(None)?;
         fields.serialize_entry("check_status", &self.status())?;
         if self.status() == CheckStatus::Fine {
-            fields.serialize_entry("has_caveats", &(*self == Self::PassWithCaveats))?;
+            fields.serialize_entry("has_caveats", &(*self != Self::Pass))?;
         }
         fields.end()
     }

@@ -10,7 +10,6 @@ mod given;
 mod heading;
 pub(crate) mod lab;
 mod numbers;
-mod options;
 mod participants;
 pub(crate) mod program;
 pub(crate) mod saga;

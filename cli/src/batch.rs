@@ -269,5 +269,5 @@ fn searched(
     let limits = args::search::limits(SEARCH_MEMORY);
     let query =
         Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
-    Ok(search::Report::of(&query.into(), base)?.0.without_next_step())
+    Ok(search::Report::of(&query.into(), 1, base)?.0.without_next_step())
 }

@@ -9,6 +9,7 @@ use coordinator_core::{
         Budget, Method,
         writes::{Need, Unjudged, WriteSearch},
     },
+    job::Lint,
     lab::{Diagnostic, Span, TEMPLATES, Template, format},
     protocol::Program,
     report::{SearchResult, WriteReport, WritesReport},
@@ -79,7 +80,7 @@ fn scenario(program: &Program) -> Result<Scenario, Problem> {
 /// The report of `lab check`.
 #[derive(Serialize)]
 pub(crate) struct Checked {
-    warnings: Vec<Warning>,
+    warnings: Vec<Lint>,
     #[serde(flatten)]
     search: search::Report,
     #[serde(flatten)]
@@ -91,13 +92,6 @@ pub(crate) struct Checked {
     /// The steps of the run with an early timeout, if a note has one.
     #[serde(skip)]
     early_timeout: String,
-}
-
-#[derive(Serialize)]
-struct Warning {
-    line: u32,
-    column: u32,
-    message: String,
 }
 
 /// A part of a protocol that never runs.
@@ -125,21 +119,18 @@ pub(crate) fn check(
     // A reduced search may skip a handler that has no effect, and a proof may count one that no run
     // reaches.
     let method = if args.coverage { Method::Exact } else { args.settings.method() };
-    let (search, job) = search::Report::of(&args.settings.job(&query).method(method), base)?;
+    let job = args.settings.job(&query).method(method);
+    let (mut search, job) = search::Report::of(&job, args.settings.threads(), base)?;
+    search.file = Some(file.into());
     let is_whole = search.job.check.search.result == SearchResult::None;
 
-    let warning = |it: &Diagnostic| Warning {
-        line: it.span.at.line,
-        column: it.span.at.column,
-        message: it.message.clone(),
-    };
     let unreached = |it: &Span| Unreached {
         line: it.at.line,
         column: it.at.column,
         text: program.text()[it.start as usize..it.end as usize].into(),
     };
 
-    let warnings = program.checked().warnings().iter().map(warning).collect();
+    let warnings = search.job.lints.clone();
     let story = job.witness().map(Story::of).unwrap_or_default();
     let unreached = (args.coverage && is_whole)
         .then(|| program.checked().unreached(job.reached()).iter().map(unreached).collect());
@@ -192,14 +183,9 @@ fn told(report: &WritesReport) -> String {
 
 impl Checked {
     fn details(&self, file: &str) -> Details {
-        let mut warnings = String::new();
-        for Warning { line, column, message } in &self.warnings {
-            let _ = writeln!(warnings, "{file}:{line}:{column}: warning: {message}");
-        }
-
         Details {
             steps: self.story.text(),
-            remarks: vec![self.early_timeout.clone(), warnings, self.coverage(file)],
+            remarks: vec![self.early_timeout.clone(), self.coverage(file)],
             // Each link is as long as the program, so only the JSON has all of them.
             links: self.search.main_link().map(|link| format!("Run: {link}")).unwrap_or_default(),
         }

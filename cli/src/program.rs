@@ -151,7 +151,7 @@ fn check(
 
     let session = &connection.session;
     let query = args.settings.query(&connection.scenario()?, Origin::Lab)?;
-    let (search, job) = search::Report::of(&args.settings.job(&query), base)?;
+    let (search, job) = search::Report::of(&args.settings.job(&query), 1, base)?;
     connection.confirm()?;
 
     let witness = job.witness();

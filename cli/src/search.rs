@@ -3,16 +3,18 @@
 
 mod hint;
 mod text;
+pub(crate) mod threads;
 mod with;
 
 use std::time::Instant;
 
 use coordinator_core::{
     analysis::verdict::Anomaly,
+    checker::Progress,
     explore::{Goal, Query, QueryError, QueryLimit},
-    job::{Job, JobBuilder, JobReport, Options, SearchCaveatKind},
+    job::{Job, JobBuilder, JobReport},
     protocol::Level,
-    report::{NoteKind, SearchResult},
+    report::SearchResult,
     simulate::simulate,
     story::{AdvisedExplanation, Explanation},
 };
@@ -23,7 +25,7 @@ use crate::{
     args::search::{self as args, Engine, Expect},
     base_url::BaseUrl,
     explain,
-    input::{self, Input},
+    input::{self, Input, Origin},
     progress::{self, SLICE},
     verdict::{CheckVerdict, Outcome},
 };
@@ -58,6 +60,9 @@ pub(crate) struct Report {
     /// The anomalies that a pass does not rule out.
     #[serde(skip)]
     allowed: Vec<Anomaly>,
+    /// The file of a Lab program, for the places of its lints.
+    #[serde(skip)]
+    pub(crate) file: Option<String>,
     #[serde(skip)]
     query: Query,
 }
@@ -77,11 +82,16 @@ pub(crate) fn check(
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
     let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
-    let report = match args.engine {
-        Engine::Ours => Report::of(&args.settings.job(&query), base)?.0,
+    let mut report = match args.engine {
+        Engine::Ours => Report::of(&args.settings.job(&query), args.settings.threads(), base)?.0,
+        Engine::Stateright if args.settings.is_full_check() => {
+            return Err(Problem::new(
+                "stateright runs only a single search: add a fault flag such as `--crashes 1`, or remove --engine",
+            ));
+        }
         Engine::Stateright if args.settings.strict => {
             return Err(Problem::new(
-                "stateright does not search for caveats: remove --engine or --strict",
+                "stateright does not search for warnings: remove --engine or --strict",
             ));
         }
         Engine::Stateright if query.budget.unbounded => {
@@ -89,11 +99,15 @@ pub(crate) fn check(
                 "stateright needs a fault budget: remove --engine or --unbounded",
             ));
         }
-        Engine::Stateright if args.settings.options.0 != Options::default() => {
-            let given = args.settings.options.0.added_to("").replace('&', " --");
-            return Err(Problem::new(format!(
-                "stateright does not support --{given}: remove that, or --engine"
-            )));
+        Engine::Stateright if args.settings.states.is_some() => {
+            return Err(Problem::new(
+                "stateright does not support --states: remove that, or --engine",
+            ));
+        }
+        Engine::Stateright if args.settings.refusals.is_some() => {
+            return Err(Problem::new(
+                "stateright does not support --refusals: remove that, or --engine",
+            ));
         }
         #[cfg(feature = "stateright")]
         Engine::Stateright => {
@@ -104,6 +118,7 @@ pub(crate) fn check(
         #[cfg(not(feature = "stateright"))]
         Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
     };
+    report.file = (origin == Origin::Lab).then(|| argument.into());
     let is_unreached = report.job.check.search.result == SearchResult::None;
     let verdict = match dropped_mistake {
         Some(_) if is_unreached => Some(CheckVerdict::Error),
@@ -123,7 +138,7 @@ pub(crate) fn check(
         report.job.check.search.limit,
         Some(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
     );
-    if is_too_large && !args.json {
+    if is_too_large && !args.json && !args.settings.is_full_check() {
         answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
     }
     Ok(Outcome { verdict, report, answer })
@@ -143,20 +158,33 @@ fn refusal(settings: &JobBuilder, error: &QueryError) -> Problem {
 
 impl Report {
     /// Searches to the end, and returns the finished search along with its report.
-    pub(crate) fn of(settings: &JobBuilder, base: &BaseUrl) -> Result<(Self, Job), Problem> {
+    pub(crate) fn of(
+        settings: &JobBuilder,
+        threads: usize,
+        base: &BaseUrl,
+    ) -> Result<(Self, Job), Problem> {
         let start = Instant::now();
         let mut job = settings.start().map_err(|error| refusal(settings, &error))?;
         let mut line = progress::on_terminal();
-        while !job.advance(SLICE) {
+        let mut show = |job: &Job, more_states: u64| {
+            let Progress { states, bytes, .. } = job.progress();
             let cases = || job.smaller_cases().iter().map(text::smaller_case).collect();
-            line.update("Searching", &job.progress(), cases);
+            line.show("Searching", (states + more_states, bytes), cases);
+        };
+
+        while !job.advance(SLICE) {
+            show(&job, 0);
+            let searches = if threads > 1 { job.planned_searches() } else { Vec::new() };
+            if !searches.is_empty() {
+                threads::run(&mut job, &searches, threads, &mut show);
+            }
         }
         Ok((Self::new(&job, start, base), job))
     }
 
     fn new(job: &Job, start: Instant, base: &BaseUrl) -> Self {
         let (seconds, witness) = (start.elapsed().as_secs_f64(), job.witness());
-        let mut report = job.report();
+        let report = job.report();
         let explanation = witness.map(|it| {
             let asked = report.check.search.asked_properties(&it.scenario);
             Explanation::about(&simulate(&it.scenario), &asked)
@@ -181,15 +209,6 @@ impl Report {
             job.why_inconclusive().unwrap_or_else(|| report.check.search.sentence.clone());
         let next_steps = hint::after_pass(job, &report);
 
-        if let Some(command) = hint::exposing_command(job) {
-            let notes = report.notes.iter_mut().filter(|it| it.kind == NoteKind::KnownMistake);
-            let caveats =
-                report.caveats.iter_mut().filter(|it| it.kind == SearchCaveatKind::KnownMistake);
-            let sentences =
-                notes.map(|it| &mut it.sentence).chain(caveats.map(|it| &mut it.sentence));
-            sentences.for_each(|it| it.extend([" To find that, run `", &command, "`."]));
-        }
-
         let mut job = report;
         base.apply(job.notes.iter_mut().flat_map(|note| &mut note.link));
         base.apply(job.caveats.iter_mut().flat_map(|caveat| &mut caveat.link));
@@ -208,6 +227,7 @@ impl Report {
             is_model_limit,
             level: Level::of(&query.scenario.setup()),
             allowed,
+            file: None,
             query: query.clone(),
         }
     }
@@ -233,10 +253,7 @@ impl Report {
             (None, _) | (_, SearchResult::Limit | SearchResult::Stopped) => {
                 (self.status(settings.strict), None)
             }
-            (Some(Expect::Found), SearchResult::Found) => {
-                let verdict = self.verdict(settings.strict);
-                (Status::inconclusive_if(verdict == Some(CheckVerdict::UndecidedCaveat)), None)
-            }
+            (Some(Expect::Found), SearchResult::Found) => (Status::Fine, None),
             (Some(Expect::None), SearchResult::None) => {
                 let verdict = self.job.verdict_of_unreached_goal(settings.strict);
                 (verdict.map_or(Status::Inconclusive, CheckVerdict::status), None)

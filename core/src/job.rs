@@ -6,12 +6,12 @@
 //! [`Job::assert_passes`]. A [`Grader`] runs a list of jobs against requirements.
 //!
 //! ```
-//! use coordinator_core::{job::Job, protocols::ProtocolId, report::SearchResult, scenario::Draft};
+//! use coordinator_core::{explore::Goal, job::Job, protocols::ProtocolId, report::SearchResult, scenario::Draft};
 //!
 //! // Can one crash block two-phase commit with two participants?
 //! let protocol = ProtocolId::named("2pc").expect("it is in the registry");
 //! let scenario = Draft::new(protocol, 2).build()?;
-//! let mut job = Job::check(scenario).set("crashes", 1)?.set("goal", "blocked")?.start()?;
+//! let mut job = Job::check(scenario).crashes(1).goal(Goal::Blocked).start()?;
 //! while !job.advance(10_000) {
 //!     println!("{} states", job.progress().states);
 //! }
@@ -21,37 +21,32 @@
 //! ```
 
 mod assertion;
+mod builder;
 mod caveats;
 mod client_copy;
 mod deadlock;
 mod grader;
 mod grades;
-mod known_mistake;
 mod script;
 mod verdict;
 
-use alloc::{
-    string::{String, ToString},
-    vec::Vec,
-};
-use core::fmt::Display;
+use alloc::{boxed::Box, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::explore::options::{Options, SearchOption};
 use crate::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning},
     checker::Progress,
     explore::{
-        AllowedAnomalies, Check, EarlyTimeouts, Exploration, Method, NeverCommitting, Plan, Query,
-        QueryError, QueryResult, SearchSettings, SettingsError, Witness, WrongSetting,
+        AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, NeverCommitting,
+        PlannedSearch, Query, QueryError, QueryResult, Scope, Witness, full_check::FullCheck,
     },
-    fault::BudgetInfo,
-    protocol::Reached,
+    protocol::{Program, Reached},
     report::{CaseReport, CheckReport, NoteReport},
     scenario::Scenario,
 };
-pub use caveats::{ScriptCaveat, SearchCaveatKind};
+pub use builder::JobBuilder;
+pub use caveats::{Caveat, CaveatKind};
 pub use grader::{Grader, Requirement};
 pub use grades::{Grade, Mark, hint_applies};
 use script::ScriptSearches;
@@ -59,88 +54,11 @@ use script::ScriptSearches;
 /// The number of states that [`Job::finish`] searches at a time.
 const SLICE: u32 = 100_000;
 
-/// The settings of a [`Job`] that has not started.
-#[derive(Clone, Debug)]
-#[must_use]
-pub struct JobBuilder {
-    query: Query,
-    plan: Plan,
-    has_table: bool,
-    trusts_timers: bool,
-}
-
-impl From<Query> for JobBuilder {
-    fn from(query: Query) -> Self {
-        Self { query, plan: Plan::default(), has_table: true, trusts_timers: false }
-    }
-}
-
-impl JobBuilder {
-    /// Changes one setting, named as in the URL of the Check page: a kind of fault such as `crashes`, or `timeouts`,
-    /// `goal`, `votes`, `skip`, `memory` or one of the [`Options`]. The switches `async`, `step`, `symmetry`,
-    /// `unbounded`, `total-failure` and `partial-cuts` take `true` or `false`.
-    ///
-    /// # Errors
-    /// If there is no such setting, or the value is invalid.
-    pub fn set(mut self, name: &str, value: impl Display) -> Result<Self, SettingsError> {
-        let value = value.to_string();
-        match self.plan.options.set(name, &value) {
-            Err(SettingsError { why: WrongSetting::Unknown, .. }) => {}
-            result => return result.map(|()| self),
-        }
-
-        self.query = SearchSettings::changed(self.query, name, &value)?;
-        Ok(self)
-    }
-
-    /// Replaces the values of all named options.
-    pub const fn options(mut self, options: Options) -> Self {
-        self.plan.options = options;
-        self
-    }
-
-    /// Chooses how to search. The default is [`Method::Automatic`].
-    pub const fn method(mut self, method: Method) -> Self {
-        self.plan.method = method;
-        self
-    }
-
-    /// Sets whether the search is known to be large. [`Method::Automatic`] then reduces the search of a program in
-    /// another language as early as that of a built-in protocol. Preparing the reductions calls the program far more often
-    /// than a small search does.
-    pub const fn expect_large(mut self, is_large: bool) -> Self {
-        self.plan.is_large = is_large;
-        self
-    }
-
-    /// Sets whether the user has ruled out early timeouts. A violation that needs one is then only a note, and not a
-    /// [caveat](JobReport::caveats).
-    pub const fn trust_timers(mut self, trusts_timers: bool) -> Self {
-        self.trusts_timers = trusts_timers;
-        self
-    }
-
-    /// Runs only the search for the goal, so that the report has no row for each property, no smaller cases and no notes.
-    pub const fn goal_only(mut self) -> Self {
-        self.has_table = false;
-        self
-    }
-
-    /// Validates the settings and starts the job.
-    ///
-    /// # Errors
-    /// If the run is too large to search, or the settings contradict each other or do not apply to the protocol.
-    pub fn start(&self) -> Result<Job, QueryError> {
-        let job = Job::from(Check::planned(&self.query, self.plan, self.has_table)?);
-        Ok(Job { has_notes: self.has_table, trusts_timers: self.trusts_timers, ..job })
-    }
-}
-
 /// A model check in progress. It works only during calls to [`Self::advance`], so the caller can report progress or
 /// stop at any time.
 ///
-/// If the safety properties hold under synchronous timing, the job then searches a few thousand states under
-/// asynchronous timing. A violation there becomes one of the [notes](JobReport::notes) and a caveat. Each anomaly
+/// If a single search shows the safety properties under synchronous timing, the job then searches a few thousand states under
+/// asynchronous timing. A violation there becomes one of the [notes](JobReport::notes) and a warning. Each anomaly
 /// that is found at an isolation level that allows it is only a note.
 ///
 /// A store's script is searched again without its writes with `if` after a pass, which gives the
@@ -148,6 +66,8 @@ impl JobBuilder {
 /// its transactions is a note. After a user's store has passed, the job searches for a run in which each transaction
 /// commits.
 pub struct Job {
+    full: Option<Box<FullCheck>>,
+    /// The single search, or the result of the full check so far.
     check: Check,
     progress: Progress,
     has_notes: bool,
@@ -169,15 +89,32 @@ pub struct JobReport {
     /// The overall result, a row for each property, and the bounds within which they hold.
     #[serde(flatten)]
     pub check: CheckReport,
+    /// Whether the job was the full check or a single search.
+    pub scope: Scope,
     /// Remarks on the timing that the result depends on, on the anomalies that a level allows, and on a store's script.
     /// A pass without a note may still fail under asynchronous timing.
     pub notes: Vec<NoteReport>,
-    /// The reasons to doubt a pass, starting with those of a store's script. A strict check passes only if there is none.
+    /// The findings that keep a search which found no violation from being a plain pass.
     #[serde(default)]
-    pub caveats: Vec<ScriptCaveat>,
+    pub caveats: Vec<Caveat>,
     /// The warnings about a store's script, and about the run that was found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<ScriptWarning>,
+    /// The warnings about the source of a Lab program.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lints: Vec<Lint>,
+}
+
+/// A warning about the source of a Lab program.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+pub struct Lint {
+    /// The line, counted from 1.
+    pub line: u32,
+    /// The column, counted from 1.
+    pub column: u32,
+    /// The warning in words.
+    pub message: String,
 }
 
 /// Adopts a check, such as the result of [another engine](Check::searched).
@@ -185,6 +122,7 @@ impl From<Check> for Job {
     fn from(check: Check) -> Self {
         let anomalies = AllowedAnomalies::default();
         Self {
+            full: None,
             progress: check.progress,
             check,
             has_notes: true,
@@ -200,10 +138,20 @@ impl From<Check> for Job {
 }
 
 impl Job {
-    /// Returns a builder for a check of a scenario's protocol, options and votes. By default, it looks for a violated
-    /// property in every schedule without faults.
+    /// Returns a builder for the full check of a scenario's protocol and options. That check replays
+    /// the scenario, and then looks for a violated property with every vote and each usual kind of fault.
     pub fn check(scenario: Scenario) -> JobBuilder {
-        Query::new(scenario).into()
+        let mut builder = JobBuilder::full(Query::new(scenario));
+        builder.keeps_votes = false;
+        builder
+    }
+
+    fn of_full_check(full: FullCheck) -> Result<Self, QueryError> {
+        let mut job =
+            Self::from(Check::searched(&full.query, QueryResult::Unfinished, full.progress())?);
+        job.full = Some(full.into());
+        job.follow_full_check();
+        Ok(job)
     }
 
     /// Searches about `states` more states, and returns whether the job has finished.
@@ -213,7 +161,10 @@ impl Job {
             self.has_sought_deadlock = true;
         }
 
-        if !self.script.is_finished() {
+        if let Some(full) = self.full.as_mut().filter(|full| !full.is_finished()) {
+            full.advance(states);
+            self.follow_full_check();
+        } else if !self.script.is_finished() {
             // The final statistics are those of the main search.
             let progress = self.script.advance(states).unwrap_or(self.progress);
             self.progress = if self.script.is_finished() { self.check.progress } else { progress };
@@ -227,13 +178,49 @@ impl Job {
             self.progress = self.check.advance(states);
             if self.check.is_finished() && self.has_notes {
                 self.early_timeouts = EarlyTimeouts::after(&self.check);
-                self.anomalies = AllowedAnomalies::after(&self.check);
-                self.never_committing = NeverCommitting::after(&self.check);
-                self.script = ScriptSearches::after(&self.check);
+                self.follow_up();
             }
         }
 
         self.is_finished()
+    }
+
+    /// Returns the searches that the full check will need unless one of them fails, in order. Other
+    /// threads may [run](PlannedSearch::run) them, and the job then [adopts](Self::adopt) their results.
+    ///
+    /// There are none for a program in another language, whose searches share one process.
+    pub fn planned_searches(&self) -> Vec<PlannedSearch> {
+        let is_external = self.query().scenario.program.as_ref().is_some_and(Program::is_external);
+        let full = self.full.iter().filter(|_| !is_external);
+        full.flat_map(|full| full.waiting()).cloned().collect()
+    }
+
+    /// Takes the result of the first [planned search](Self::planned_searches). Returns `false`, and
+    /// does nothing, for any other result: an earlier one may have changed the plan.
+    pub fn adopt(&mut self, search: FinishedSearch) -> bool {
+        let is_adopted = self.full.as_mut().is_some_and(|full| full.adopt(search));
+        if is_adopted {
+            self.follow_full_check();
+        }
+        is_adopted
+    }
+
+    /// Takes over the progress of the full check and, once it has finished, its result.
+    fn follow_full_check(&mut self) {
+        let Some(full) = &self.full else { return };
+        self.progress = full.progress();
+        if full.is_finished() {
+            // The searches that follow repeat a pass without its faults.
+            self.check = full.as_check(&full.query);
+            self.follow_up();
+        }
+    }
+
+    /// Starts the searches that follow a finished check of a store.
+    fn follow_up(&mut self) {
+        self.anomalies = AllowedAnomalies::after(&self.check);
+        self.never_committing = NeverCommitting::after(&self.check);
+        self.script = ScriptSearches::after(&self.check);
     }
 
     /// Searches to the end and returns the results.
@@ -243,8 +230,9 @@ impl Job {
     }
 
     /// Returns whether the results are final.
-    pub const fn is_finished(&self) -> bool {
-        self.script.is_finished()
+    pub fn is_finished(&self) -> bool {
+        self.full.as_ref().is_none_or(|full| full.is_finished())
+            && self.script.is_finished()
             && self.anomalies.is_finished()
             && self.never_committing.is_finished()
             && match &self.early_timeouts {
@@ -253,7 +241,7 @@ impl Job {
             }
     }
 
-    /// Returns the statistics of the current search. A job may run several searches, so the numbers can decrease.
+    /// Returns the statistics so far. A search may start again with another method, so the numbers can decrease.
     pub const fn progress(&self) -> Progress {
         self.progress
     }
@@ -262,39 +250,52 @@ impl Job {
     /// [`Stopped`](crate::report::SearchResult::Stopped).
     pub fn report(&self) -> JobReport {
         let mut report = JobReport {
-            check: CheckReport::stopped(&self.check),
-            notes: self.notes(),
+            check: self
+                .full
+                .as_ref()
+                .map_or_else(|| CheckReport::stopped(&self.check), |it| it.report()),
+            scope: if self.full.is_some() { Scope::Full } else { Scope::Single },
+            notes: self.full.iter().flat_map(|full| full.notes()).chain(self.notes()).collect(),
             caveats: Vec::new(),
             warnings: Vec::new(),
+            lints: self.lints(),
         };
 
         self.script.add_to(&mut report, &self.check);
         report.notes.extend(self.client_copy_note());
         report.notes.extend(self.deadlock.clone());
-        report.notes.extend(self.mistake_note());
-        report.caveats.extend(self.caveats_beyond_bounds());
-        report.caveats.extend(self.goal_caveat());
+        report.caveats.extend(self.caveats());
         report
     }
 
     /// Describes the limit that has made the search inconclusive, if there is one, in whole sentences.
     pub fn why_inconclusive(&self) -> Option<String> {
         let QueryResult::Limit(limit) = &self.check.result else { return None };
-        Some(capitalized(&limit.explained(self.query())) + ".")
+        match &self.full {
+            Some(full) => full.why_inconclusive(),
+            None => Some(capitalized(&limit.explained(self.query())) + "."),
+        }
     }
 
-    /// Returns the kinds of fault or repair of which the scenario's own run has more than the budget allows, each with
-    /// its count in that run. Unless the report has a row for each property, only the faults before that run reaches
-    /// the goal count.
-    pub fn faults_beyond_budget(&self) -> impl Iterator<Item = (&'static BudgetInfo, u8)> {
-        self.check.beyond_budget.iter().copied()
+    fn lints(&self) -> Vec<Lint> {
+        let warnings = self.query().scenario.user_program().map(|it| it.checked().warnings());
+        let lints = warnings.into_iter().flatten().map(|warning| Lint {
+            line: warning.span.at.line,
+            column: warning.span.at.column,
+            message: warning.message.clone(),
+        });
+        lints.collect()
     }
 
     fn notes(&self) -> Vec<NoteReport> {
         if self.has_notes
             && let Some(witness) = self.witness()
         {
-            return NoteReport::of_counterexample(self.query(), &witness.scenario);
+            // These notes concern the timing of a search.
+            let run = Some(&witness.scenario).filter(|_| !self.check.is_replayed);
+            return run
+                .map(|run| NoteReport::of_counterexample(self.query(), run))
+                .unwrap_or_default();
         }
 
         let found = self.early_timeouts.iter().flat_map(|search| &search.found);
@@ -324,7 +325,8 @@ impl Job {
         self.check.reached()
     }
 
-    /// Returns the query that the job answers.
+    /// Returns the query that the job answers. For the full check, that is the search which has found
+    /// a violation, or else the given scenario without faults.
     pub const fn query(&self) -> &Query {
         &self.check.query
     }

@@ -8,7 +8,7 @@
 // The layers, in order. A module imports only from its own layer and earlier ones, which
 // `tests/tidy/module_layers.rs` checks. `self` stands for the items of this file.
 //
-// - `process`, `work`, `timer`, `phase`, `script`, `level`, `story`, `options`: plain values
+// - `process`, `work`, `timer`, `phase`, `script`, `level`, `story`, `options`, `assumption`: plain values
 // - `config`, `status`, `tally`: typed options, and what observers see of a process
 // - `cost`, `family`: published costs, and the properties to check
 // - `info`: the description of a protocol
@@ -16,6 +16,7 @@
 // - `self`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
 //   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
 // - `roles`, `refusals`: helpers for protocols and for the code that runs them
+mod assumption;
 mod citation;
 mod compaction;
 mod config;
@@ -42,6 +43,7 @@ mod work;
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
+pub use assumption::Assumption;
 pub(crate) use citation::{Citation, Citations, clauses};
 pub(crate) use compaction::{compacted, recover};
 pub use config::{Configuration, Initiator, OptionValue};

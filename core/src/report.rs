@@ -6,6 +6,7 @@ mod bounds;
 mod check;
 mod comparison;
 mod fault_matrix;
+mod full_check;
 mod isolation;
 mod notes;
 mod search;
@@ -15,7 +16,6 @@ mod writes;
 use alloc::{format, string::String, vec::Vec};
 
 pub use bounds::BoundReport;
-pub(crate) use bounds::given_run;
 pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use isolation::{IsolationReport, UnpromisedProperty};

@@ -72,9 +72,8 @@ struct Simulated<'a> {
     one_shard: Option<OneShard>,
 }
 
-/// Searches every schedule within a fault budget. If `scenario` is a protocol name, every combination of votes is
-/// searched. Otherwise the scenario's votes are used. This call blocks until the search ends; use `Search` for an
-/// interruptible search.
+/// Runs the full check or, if `limits` names a fault, a timing or a goal, a single search. This call blocks until the
+/// check ends; use `Search` for one that can be interrupted.
 ///
 /// Throws an `Error` if `scenario` or `limits` is invalid.
 #[wasm_bindgen(unchecked_return_type = "Answer")]

@@ -6,7 +6,7 @@ use coordinator_core::{
     checker::Limits,
     explore::{Budget, Goal, Grain, Method, Query, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
-    job::{JobBuilder, Options},
+    job::JobBuilder,
     scenario::Scenario,
 };
 use serde::{
@@ -26,7 +26,8 @@ const MEMORY: u32 = 1024;
 /// The maximum memory limit, in MiB. Only 4096 are addressable, and growing a buffer copies it.
 const MOST_MEMORY: u32 = 2048;
 
-/// The fault budget, goal and resource limits of a search. Omitted fields are 0 or have their usual default.
+/// The settings of a check. A kind of fault, `timing`, `unbounded` or a goal other than `violated` selects a single
+/// search, in which the omitted faults are 0. Otherwise the full check runs.
 #[derive(Default, Tsify)]
 #[tsify(rename = "Limits")]
 #[serde(default)]
@@ -50,13 +51,14 @@ pub(crate) struct Asked {
     partial_cuts: bool,
     /// The number of participants. Defaults to the number in the scenario, or to 3 if only a protocol name is given.
     participants: Option<Count>,
-    /// One vote for each participant, or `"all"` for every combination, which is the default for a protocol name.
+    /// One vote for each participant, or `"all"` for every combination, which is the default of the full check
+    /// and for a protocol name.
     #[tsify(type = "\"all\" | Vote[]")]
     votes: Option<Votes>,
     /// The timing model. With `"sync"`, a timer fires only if the awaited message is missing. Otherwise an armed timer
     /// may fire at any time.
     ///
-    /// A violation that needs an early timeout is a caveat of a pass, unless `"sync"` is given.
+    /// A violation that needs an early timeout is a warning, unless `"sync"` is given.
     #[tsify(type = "Timing")]
     timing: Option<TimingName>,
     /// The crash granularity: between any two effects (`"effect"`), or only between inputs.
@@ -66,12 +68,15 @@ pub(crate) struct Asked {
     goal: Goal,
     /// The memory limit in MiB: 1024 by default, at most 2048.
     memory: Option<Count>,
-    #[serde(skip)]
-    options: Options,
+    /// The limit on the states of each search. By default, only memory limits a single search.
+    states: Option<Count>,
+    /// The number of times that a program's step or vote is refused before it succeeds. By default, a refusal is
+    /// permanent.
+    refusals: Option<Count>,
 }
 
 /// The names of the fields that come from no table of the core.
-const OTHER_FIELDS: [&str; 11] = [
+const OTHER_FIELDS: [&str; 13] = [
     "unbounded",
     "reduction",
     "timeouts",
@@ -83,21 +88,19 @@ const OTHER_FIELDS: [&str; 11] = [
     "grain",
     "goal",
     "memory",
+    "states",
+    "refusals",
 ];
 
-const FIRST_OPTION: usize = BUDGET_KINDS.len() + OTHER_FIELDS.len();
-
 /// The names of all fields.
-pub(crate) const FIELDS: [&str; FIRST_OPTION + Options::ALL.len()] = {
-    let mut fields = [""; FIRST_OPTION + Options::ALL.len()];
+pub(crate) const FIELDS: [&str; BUDGET_KINDS.len() + OTHER_FIELDS.len()] = {
+    let mut fields = [""; BUDGET_KINDS.len() + OTHER_FIELDS.len()];
     let mut place = 0;
     while place < fields.len() {
         fields[place] = if place < BUDGET_KINDS.len() {
             BUDGET_KINDS[place].key
-        } else if place < FIRST_OPTION {
-            OTHER_FIELDS[place - BUDGET_KINDS.len()]
         } else {
-            Options::ALL[place - FIRST_OPTION].id
+            OTHER_FIELDS[place - BUDGET_KINDS.len()]
         };
         place += 1;
     }
@@ -137,11 +140,8 @@ impl<'de> Visitor<'de> for AskedFields {
                 (None, "grain") => asked.grain = in_any_case(fields.next_value()?)?,
                 (None, "goal") => asked.goal = fields.next_value()?,
                 (None, "memory") => asked.memory = fields.next_value()?,
-                (None, id) if Options::ALL.iter().any(|option| option.id == id) => {
-                    let value = fields.next_value::<Option<Count>>()?;
-                    let text = value.map(|Count(it)| it.to_string()).unwrap_or_default();
-                    asked.options.set(id, &text).map_err(Error::custom)?;
-                }
+                (None, "states") => asked.states = fields.next_value()?,
+                (None, "refusals") => asked.refusals = fields.next_value()?,
                 (None, unknown) => return Err(Error::unknown_field(unknown, &FIELDS)),
             }
         }
@@ -154,6 +154,15 @@ impl<'de> Visitor<'de> for AskedFields {
 }
 
 impl Asked {
+    /// Returns whether no field selects a single search.
+    fn is_full_check(&self) -> bool {
+        self.counted.is_empty()
+            && self.budget == Budget::NONE
+            && self.timing.is_none()
+            && self.refusals.is_none()
+            && self.goal == Goal::Violated
+    }
+
     /// Explains the first setting that `unbounded` would override, if there is one.
     fn conflict(&self) -> Option<String> {
         if !self.unbounded {
@@ -257,7 +266,11 @@ pub(crate) fn job(
         let why = format!("`memory` is {memory}, but the limit in WebAssembly is {MOST_MEMORY}");
         return Err(JsError::new(&why));
     }
-    let all_votes = asked.votes.as_ref().map_or(is_protocol, |votes| matches!(votes, Votes::All));
+    let is_full_check = asked.is_full_check();
+    let all_votes = asked
+        .votes
+        .as_ref()
+        .map_or(is_protocol || is_full_check, |votes| matches!(votes, Votes::All));
     let participants = Participants { count: asked.participants, votes: asked.votes };
     let scenario = participants.for_search(scenario).map_err(|why| JsError::new(&why))?;
     let method = if asked.reduction == Some(false) { Method::Exact } else { Method::Automatic };
@@ -272,11 +285,23 @@ pub(crate) fn job(
             GrainName::Step => Grain::Step,
         },
         goal: asked.goal,
-        limits: Limits { bytes: u64::from(memory) << 20, ..Limits::default() },
+        limits: Limits {
+            states: asked.states.map_or(Limits::default().states, |states| states.0),
+            bytes: u64::from(memory) << 20,
+        },
+        method,
         ..Query::new(scenario)
     };
-    let job = JobBuilder::from(query).method(method).options(asked.options);
-    Ok(job.trust_timers(matches!(asked.timing, Some(TimingName::Sync))))
+    if is_full_check {
+        return Ok(JobBuilder::full(query));
+    }
+
+    let timing = query.timing;
+    let mut job = JobBuilder::from(query);
+    if let Some(Count(refusals)) = asked.refusals {
+        job = job.set("refusals", refusals)?;
+    }
+    Ok(if asked.timing.is_some() { job.timing(timing) } else { job })
 }
 
 fn read(limits: &JsValue) -> Result<Asked, String> {

@@ -1,6 +1,6 @@
 //! The parts of `coordinator.d.ts` that cannot be derived from a single Rust type.
 
-use coordinator_core::{fault::BUDGET_KINDS, job::Options};
+use coordinator_core::fault::BUDGET_KINDS;
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(typescript_custom_section)]
@@ -13,7 +13,7 @@ const SCENARIO: &str = r#"
 export type Scenario = string | ScenarioFile;
 "#;
 
-/// Declares one field per kind of budgeted fault and per named option. TypeScript merges declarations of the same interface.
+/// Declares one field per kind of budgeted fault. TypeScript merges declarations of the same interface.
 #[allow(dead_code, reason = "rustc does not see that it goes into the `.wasm`")]
 const FAULT_BUDGET: &str = {
     const BYTES: [u8; LENGTH] = fault_budget::<LENGTH>().0;
@@ -24,11 +24,8 @@ const FAULT_BUDGET: &str = {
         let mut text = ([0; N], 0);
         text = written(text, "export interface Limits {\n");
         let mut place = 0;
-        while place < BUDGET_KINDS.len() + Options::ALL.len() {
-            let (name, about) = match place.checked_sub(BUDGET_KINDS.len()) {
-                None => (BUDGET_KINDS[place].key, BUDGET_KINDS[place].about),
-                Some(index) => (Options::ALL[index].id, Options::ALL[index].about),
-            };
+        while place < BUDGET_KINDS.len() {
+            let (name, about) = (BUDGET_KINDS[place].key, BUDGET_KINDS[place].about);
             text = written(text, "  /** ");
             text = written(text, about);
             text = written(text, ". */\n  ");

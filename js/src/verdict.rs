@@ -21,7 +21,7 @@ impl VerdictFields {
         let pass = verdict.filter(|verdict| verdict.status() == CheckStatus::Fine);
         Self {
             check_status: verdict.map(CheckVerdict::status),
-            has_caveats: pass.map(|pass| pass == CheckVerdict::PassWithCaveats),
+            has_caveats: pass.map(|pass| pass != CheckVerdict::Pass),
         }
     }
 }
@@ -34,9 +34,9 @@ mod tests {
 
     #[test]
     fn the_fields_are_those_of_the_command_line() {
-        use CheckVerdict::{Fail, Inconclusive, Pass, PassWithCaveats};
+        use CheckVerdict::{Fail, Inconclusive, Pass, PassWithWarnings};
 
-        for verdict in [Pass, PassWithCaveats, Inconclusive, Fail] {
+        for verdict in [Pass, PassWithWarnings, Inconclusive, Fail] {
             assert_eq!(json!(VerdictFields::new(Some(verdict))), json!(verdict));
         }
         assert_eq!(json!(VerdictFields::new(None)), json!({ "check_status": null }));

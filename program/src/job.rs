@@ -11,7 +11,7 @@ mod whole_runs;
 
 use coordinator_core::{
     explore::{Query, SearchSettings},
-    job::{self, JobBuilder, ScriptCaveat},
+    job::{self, Caveat, JobBuilder},
     report::{CheckReport, NoteReport},
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
@@ -93,7 +93,7 @@ pub struct Job {
     report: Option<Box<TaskReport>>,
     /// The notes and the caveats of a finished search, for which [`Outcome`] has no room.
     notes: Vec<NoteReport>,
-    caveats: Vec<ScriptCaveat>,
+    caveats: Vec<Caveat>,
 }
 
 enum Work {

@@ -6,15 +6,15 @@ use clap::{
 };
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Method, Query, Timing},
+    explore::{Budget, Goal, Grain, Method, Query, SearchSettings, Timing},
     fault::{BUDGET_KINDS, FaultKind},
     job::JobBuilder,
     protocol::ProtocolFamily,
     scenario::Scenario,
 };
 
-use super::{Participants, StoreScript, heading, numbers, options::OptionFlags};
-use crate::{answer::Problem, input::Origin};
+use super::{Participants, StoreScript, heading, numbers};
+use crate::{answer::Problem, input::Origin, search::threads};
 
 /// The default memory limit, in MiB.
 pub(super) const MEMORY: u32 = 2048;
@@ -56,7 +56,7 @@ pub(crate) struct Settings {
     /// Searches every state within the fault budget, without reductions, proofs or smaller cases.
     #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) no_reduction: bool,
-    /// The condition to search for.
+    /// The condition to search for. Any goal but `violated` selects a single search.
     #[arg(long, default_value = "violated", help_heading = heading::SEARCH)]
     pub(crate) goal: String,
     /// Skips this many counterexamples. Each new one has its last fault in a different process state.
@@ -64,18 +64,26 @@ pub(crate) struct Settings {
     #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     #[arg(value_parser = numbers::within("counterexamples", 0..=u8::MAX))]
     pub(crate) skip: u8,
-    #[command(flatten)]
-    pub(crate) options: OptionFlags,
+    /// The limit on the states of each search.
+    ///
+    /// By default, only memory limits a single search, and the full check has a budget for each of its searches.
+    #[arg(long, value_name = "K", help_heading = heading::SEARCH, hide_short_help = true)]
+    #[arg(value_parser = numbers::within("states", 0..=u32::MAX))]
+    pub(crate) states: Option<u32>,
+    /// The number of times that a program's step or vote is refused before it succeeds; by default, a refusal is permanent.
+    #[arg(long, value_name = "K", help_heading = heading::FAULTS, hide_short_help = true)]
+    #[arg(value_parser = numbers::within("refusals", 0..=SearchSettings::MOST_REFUSALS))]
+    pub(crate) refusals: Option<u8>,
     /// Asserts the result.
     ///
     /// The exit status is 0 if the search has this result, and 1 if it has the opposite result.
     #[arg(long, value_enum, ignore_case = true, value_name = "RESULT")]
     #[arg(help_heading = heading::SEARCH)]
     pub(crate) expect: Option<Expect>,
-    /// Fails if a pass has a caveat.
+    /// Fails if a pass has a warning.
     ///
-    /// A check that would start with "Pass, with caveats" then exits with 1, or with 3 if each caveat is neither shown nor
-    /// ruled out.
+    /// A warning is a lint of a Lab program, a warning about a store's script, a harmless breach of a task's rules, or a
+    /// violation by an early timeout after a single search.
     #[arg(long)]
     pub(crate) strict: bool,
 }
@@ -94,10 +102,10 @@ pub(crate) struct Schedules {
     pub(crate) participants: Participants,
     #[command(flatten)]
     pub(crate) budget: FaultBudget,
-    /// The timing model.
+    /// The timing model of a single search.
     ///
     /// With sync, the default, a timer fires only if the expected message cannot arrive. With async, it can fire at any
-    /// time. A violation that needs an early timeout is a caveat of a pass, unless sync is given.
+    /// time. A violation that needs an early timeout is a warning, unless sync is given.
     #[arg(long, value_enum, ignore_case = true, help_heading = heading::SEARCH)]
     pub(crate) timing: Option<TimingName>,
     /// Allows a crash between any two effects (effect), or only between two inputs (step).
@@ -116,7 +124,7 @@ pub(crate) struct Schedules {
     #[arg(long, value_name = "MB")]
     #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     #[arg(value_parser = numbers::memory())]
-    memory: Option<u32>,
+    pub(crate) memory: Option<u32>,
 }
 
 impl Settings {
@@ -125,15 +133,42 @@ impl Settings {
         self.check_conflicts()?;
         let mut query = self.schedules.query(scenario, origin)?;
         query.budget.unbounded = self.unbounded;
-        Ok(Query { goal: Goal::of_text(&self.goal), skip: self.skip, ..query })
+        query.limits.states = self.states.unwrap_or(query.limits.states);
+        if self.is_full_check() {
+            query.budget.all_votes = self.schedules.participants.all_votes().unwrap_or(true);
+        }
+        let (goal, method) = (Goal::of_text(&self.goal), self.method());
+        Ok(Query { goal, method, skip: self.skip, ..query })
     }
 
-    /// Returns the job that answers a query with the selected method and options.
+    /// Returns whether no flag selects a single search.
+    pub(crate) fn is_full_check(&self) -> bool {
+        !self.schedules.budget.is_given()
+            && self.schedules.timing.is_none()
+            && self.refusals.is_none()
+            && !self.unbounded
+            && Goal::of_text(&self.goal) == Goal::Violated
+    }
+
+    /// Returns the job that answers a query with these flags.
     pub(crate) fn job(&self, query: &Query) -> JobBuilder {
-        JobBuilder::from(query.clone())
-            .method(self.method())
-            .options(self.options.0)
-            .trust_timers(matches!(self.schedules.timing, Some(TimingName::Sync)))
+        if self.is_full_check() {
+            return JobBuilder::full(query.clone());
+        }
+
+        let mut job = JobBuilder::from(query.clone());
+        if let Some(refusals) = self.refusals {
+            job = job.refusals(refusals);
+        }
+        if let Some(timing) = self.schedules.timing {
+            job = job.timing(timing.into());
+        }
+        job
+    }
+
+    /// Returns the number of searches to run at once. Each may use all of a given memory limit.
+    pub(crate) fn threads(&self) -> usize {
+        if self.schedules.memory.is_some() { 1 } else { threads::available() }
     }
 
     /// Returns the search method that the flags select.
@@ -185,6 +220,11 @@ pub(crate) struct FaultBudget {
 }
 
 impl FaultBudget {
+    /// Returns whether the command line has any of these flags, even with a count of 0.
+    fn is_given(&self) -> bool {
+        self.given != Budget::NONE || self.is_explicit.contains(&true)
+    }
+
     /// Returns the count for a kind of fault, or `None` if its flag is absent.
     pub(super) fn count(&self, kind: FaultKind) -> Option<u8> {
         self.is_explicit[kind as usize].then(|| self.given.count(kind))

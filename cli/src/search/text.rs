@@ -5,7 +5,7 @@ use std::iter::once;
 
 use coordinator_core::{
     explore::Goal,
-    job::{ScriptCaveat, SearchCaveatKind},
+    job::{Caveat, CaveatKind, Lint},
     report::{
         BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
         SearchReport, grouped, ordering,
@@ -22,7 +22,7 @@ use crate::{answer::interventions, verdict::CheckVerdict};
 pub(crate) struct Details {
     /// The steps of the run that was found.
     pub(crate) steps: String,
-    /// The paragraphs that follow the notes, such as warnings about the source.
+    /// The paragraphs that follow the notes, such as the coverage of the source.
     pub(crate) remarks: Vec<String>,
     pub(crate) links: String,
 }
@@ -59,33 +59,42 @@ impl Report {
     }
 
     fn headline(&self, verdict: Option<CheckVerdict>) -> Vec<String> {
-        let is_beyond_bounds =
-            |caveat: &ScriptCaveat| caveat.kind != SearchCaveatKind::SkippedWrite;
-        let mut beyond_bounds: Vec<_> =
-            self.job.caveats.iter().filter(|caveat| is_beyond_bounds(caveat)).collect();
-
         let sentence = if self.is_model_limit { MODEL_LIMIT } else { &self.sentence };
-        let worst = self.job.caveats.iter().min_by_key(|caveat| caveat.undecided);
-        let rejection =
-            worst.and_then(|caveat| Some((caveat, verdict?.rejection(caveat.finding())?)));
-        let mut lines = match (rejection, verdict) {
-            (Some((caveat, first)), _) if is_beyond_bounds(caveat) => {
-                beyond_bounds.retain(|other| other.kind != caveat.kind);
-                vec![first, format!("Apart from that: {}", self.sentence)]
+        let deciding = self.job.deciding_caveat();
+        let is_rejected = verdict != self.verdict(false) && verdict == Some(CheckVerdict::Fail);
+
+        let mut lines = match (verdict, deciding) {
+            (Some(verdict), Some(caveat)) if caveat.kind != CaveatKind::SkippedWrite => {
+                vec![verdict.headline(&caveat.sentence), format!("Apart from that: {sentence}")]
             }
-            // A note states the result of the script as written.
-            (Some((_, first)), _) => vec![first],
-            (None, Some(verdict)) => vec![verdict.headline(sentence)],
-            (None, None) => vec![sentence.into()],
+            (Some(verdict), None) if is_rejected => vec![
+                verdict.headline("With --strict, a warning prevents a pass."),
+                format!("Apart from that: {sentence}"),
+            ],
+            (Some(verdict), _) => vec![verdict.headline(sentence)],
+            (None, _) => vec![sentence.into()],
         };
 
         lines.extend(self.script());
-        lines.extend(beyond_bounds.iter().map(|caveat| format!("Caveat: {}", caveat.sentence)));
+        let others = self.job.caveats.iter().filter(|caveat| Some(*caveat) != deciding);
+        lines.extend(others.filter_map(|caveat| match caveat.kind {
+            CaveatKind::SkippedWrite => None,
+            CaveatKind::EarlyTimeout => Some(format!("Warning: {}", caveat.sentence)),
+            _ => Some(format!("Also: {}", caveat.sentence)),
+        }));
+        let notes = self.job.notes.iter().filter(|note| qualifies_failure(note));
+        lines.extend(notes.map(|note| note.sentence.clone()));
+        lines.extend(self.job.lints.iter().map(|lint| self.lint(lint)));
         lines.extend(self.next_steps.iter().cloned());
         lines
     }
 
-    fn caveats(&self, kind: SearchCaveatKind) -> impl Iterator<Item = &ScriptCaveat> {
+    fn lint(&self, Lint { line, column, message }: &Lint) -> String {
+        let file = self.file.as_ref().map(|file| format!("{file}:")).unwrap_or_default();
+        format!("{file}{line}:{column}: warning: {message}")
+    }
+
+    fn caveats(&self, kind: CaveatKind) -> impl Iterator<Item = &Caveat> {
         self.job.caveats.iter().filter(move |caveat| caveat.kind == kind)
     }
 
@@ -151,7 +160,7 @@ impl Report {
         };
 
         add("With the fix", self.shown_fix().map(|fix| &fix.link));
-        for (number, caveat) in (1..).zip(self.caveats(SearchCaveatKind::SkippedWrite)) {
+        for (number, caveat) in (1..).zip(self.caveats(CaveatKind::SkippedWrite)) {
             add(&format!("Caveat {number}"), caveat.link.as_ref());
         }
         for note in &self.job.notes {
@@ -174,7 +183,7 @@ impl Report {
     /// Returns the lines that qualify the headline of a store's script.
     fn script(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for (place, caveat) in self.caveats(SearchCaveatKind::SkippedWrite).enumerate() {
+        for (place, caveat) in self.caveats(CaveatKind::SkippedWrite).enumerate() {
             // The first caveat is the headline.
             lines.extend((place > 0).then(|| caveat.sentence.clone()));
             lines.extend(caveat.why.iter().map(|why| format!("  {why}")));
@@ -188,16 +197,13 @@ impl Report {
     }
 
     fn notes(&self) -> Vec<String> {
-        let has_mistake_caveat = self.caveats(SearchCaveatKind::KnownMistake).next().is_some();
-        let is_repeat =
-            |note: &NoteReport| has_mistake_caveat && note.kind == NoteKind::KnownMistake;
         let others =
-            self.job.notes.iter().filter(|note| !is_about_script(note) && !is_repeat(note));
+            self.job.notes.iter().filter(|note| !is_about_script(note) && !qualifies_failure(note));
         let is_anomaly = |note: &&NoteReport| note.kind == NoteKind::AllowedAnomaly;
         let (anomalies, notes): (Vec<_>, Vec<_>) = others.partition(is_anomaly);
         let (copies, notes): (Vec<_>, Vec<_>) =
             notes.into_iter().partition(|note| note.kind == NoteKind::ClientCopy);
-        let is_caveat = self.caveats(SearchCaveatKind::EarlyTimeout).next().is_some();
+        let is_caveat = self.caveats(CaveatKind::EarlyTimeout).next().is_some();
         let heading = |note: &NoteReport| match note.kind {
             NoteKind::EarlyTimeout if is_caveat => "If a timer fires early:".into(),
             _ => format!("Note: {}", note.sentence),
@@ -285,6 +291,11 @@ fn ordering_of(link: &str) -> Vec<String> {
 /// Returns whether a note qualifies the headline of a store's script.
 const fn is_about_script(note: &NoteReport) -> bool {
     matches!(note.kind, NoteKind::AsWritten | NoteKind::OneShard | NoteKind::Deadlock)
+}
+
+/// Returns whether a note belongs below the headline of a failure.
+const fn qualifies_failure(note: &NoteReport) -> bool {
+    matches!(note.kind, NoteKind::HealthyRun | NoteKind::Assumption)
 }
 
 /// Returns the lines of a note about a store's script.

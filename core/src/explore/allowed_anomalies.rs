@@ -7,7 +7,7 @@
 use alloc::{boxed::Box, vec::Vec};
 
 use super::{
-    Budget, Check, Exploration, Goal, Plan, Query, QueryResult, Target, Timing, Witness,
+    Budget, Check, Exploration, Goal, Method, Query, QueryResult, Target, Timing, Witness,
     strategy::Strategy,
 };
 use crate::analysis::verdict::Anomaly;
@@ -42,12 +42,13 @@ impl AllowedAnomalies {
                 timing: Timing::Synchronous,
                 goal: Goal::of_property(anomaly.id()),
                 skip: 0,
+                method: Method::Automatic,
                 ..query.clone()
             };
 
             if own.reaches(&target) {
                 all.found.push((anomaly, own, true));
-            } else if let Ok(search) = Strategy::new(&calm, target, Plan::default()) {
+            } else if let Ok(search) = Strategy::new(&calm, target) {
                 all.searches.insert(0, (anomaly, Box::new(search)));
             }
         }

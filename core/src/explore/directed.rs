@@ -30,7 +30,7 @@ impl Directed {
         self.has_occurred = self.has_occurred || simulate(&witness.scenario).refused.is_empty();
 
         if query.has_missing_reply() {
-            QueryResult::Limit(QueryLimit::Engine)
+            QueryResult::Limit(QueryLimit::NoReply)
         } else if witness.reaches(&self.target) {
             QueryResult::Found(Box::new(witness))
         } else {

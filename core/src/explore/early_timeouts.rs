@@ -71,7 +71,7 @@ impl EarlyTimeouts {
             // Two cases coincide if the query has few participants, or needs all of its votes.
             let is_new = |query: &Query| searches.iter().all(|(known, ..)| known != query);
             if let Some(query) = case.of(query).filter(is_new)
-                && let Ok(search) = Strategy::new(&query, target.clone(), Method::Exact.into())
+                && let Ok(search) = Strategy::new(&query, target.clone())
             {
                 searches.insert(0, (query, Box::new(search), case.states));
             }
@@ -134,6 +134,7 @@ impl Case {
             timing: Timing::Asynchronous,
             goal: Goal::Safety,
             symmetry: false,
+            method: Method::Exact,
             ..query.clone()
         })
     }
@@ -141,7 +142,7 @@ impl Case {
 
 /// Returns whether a timer fires while other events are pending. A run without such a timeout fails
 /// for another reason, such as a program that expects more participants.
-fn has_early_timeout(run: &Witness) -> bool {
+pub(super) fn has_early_timeout(run: &Witness) -> bool {
     let trace = simulate(&run.scenario);
     (0..).zip(&trace.steps).any(|(number, step)| {
         let fires = |event: &Event| matches!(event, Event::TimedOut { .. });

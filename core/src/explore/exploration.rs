@@ -8,10 +8,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{
-    Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy,
-    votes::has_too_many_votes,
-};
+use super::{Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
 use crate::{
     checker::{Limit, Progress},
     protocol::{Program, Reached},
@@ -78,13 +75,16 @@ pub enum QueryLimit {
     Timing,
     /// The search found a violation that the simulator does not reproduce.
     Replay,
-    /// The search found nothing, but the scenario's own run violates a property, or reaches the goal, with faults that
-    /// the budget allows.
-    Run,
-    /// The search could not cover every schedule of a user's program, because an alternative engine omits some, the
-    /// program did not reply to a request, a process of a custom protocol was stopped for violating `RUNS`, or the
-    /// votes have too many permutations.
+    /// An alternative engine omits some schedules of a user's program.
     Engine,
+    /// A program in another language did not reply to a request.
+    #[serde(rename = "no-reply")]
+    NoReply,
+    /// A process of a custom protocol was stopped for violating `RUNS`, which hides the rest of its runs.
+    #[serde(rename = "failed-process")]
+    FailedProcess,
+    /// The order of a broadcast may matter, and the votes have too many permutations.
+    Votes,
     /// An unbounded search needs the complete transition table of each process, and one is too large or infinite.
     Tables,
     /// The search found nothing, but it follows only one branch of each choice in a workflow.
@@ -94,24 +94,11 @@ pub enum QueryLimit {
 impl QueryLimit {
     /// Returns the reason why the search of `query` was inconclusive. It is more specific than the [`Display`](fmt::Display) form.
     pub(crate) fn explained(self, query: &Query) -> String {
-        if self == Self::Run && query.target().is_ok_and(|target| !target.is_about_properties()) {
-            return "the given run reaches the goal, but in a way that this search does not cover. Try asynchronous timing, or allow partial partitions or total failure".into();
-        }
         self.specific_reason(query).unwrap_or_else(|| self.to_string())
     }
 
     /// Returns a reason and a fix that concern the user's program rather than the settings, if there are any.
     pub(crate) fn specific_reason(self, query: &Query) -> Option<String> {
-        if self == Self::Engine && query.has_missing_reply() {
-            return Some("the program did not reply to a request".into());
-        }
-        if self == Self::Engine && query.scenario.protocol.is_custom() {
-            return Some("a process can fail, and the search cannot follow it from there. Use the goal `violated(RUNS)` to see why".into());
-        }
-        if self == Self::Engine && has_too_many_votes(query) {
-            return Some("the order of a broadcast may matter, and there are too many permutations of the votes to search. Use fewer participants, or set the votes".into());
-        }
-
         let external = query.scenario.program.as_ref().and_then(Program::external)?;
         match self {
             Self::Copies => external.why_counted(),
@@ -149,8 +136,10 @@ impl QueryLimit {
             Self::Replay => {
                 "the search found a possible violation, such as a livelock, but could not reproduce it in a single run"
             }
-            Self::Run => {
-                "the given run violates a property, but its faults occur in a way that this search does not cover"
+            Self::NoReply => "the program did not reply to a request",
+            Self::FailedProcess => "a process can fail, and the search cannot follow it from there",
+            Self::Votes => {
+                "the order of a broadcast may matter, and there are too many permutations of the votes to search"
             }
         })
     }
@@ -163,8 +152,14 @@ impl QueryLimit {
             Self::Choices => "Check the saga in the Lab, or use `coordinator saga check`",
             Self::Bound => "Try the goal `safety`, which does not require runs to finish",
             Self::Timing => "Use asynchronous timing",
-            Self::Run => "Try asynchronous timing, or allow partial partitions or total failure",
-            Self::States | Self::Memory | Self::Interventions | Self::Copies | Self::Replay => {
+            Self::FailedProcess => "Use the goal `violated(RUNS)` to see why",
+            Self::Votes => "Use fewer participants, or set the votes",
+            Self::States
+            | Self::Memory
+            | Self::Interventions
+            | Self::Copies
+            | Self::Replay
+            | Self::NoReply => {
                 return None;
             }
         })
@@ -188,12 +183,12 @@ impl From<Limit> for QueryLimit {
     }
 }
 
-/// Starts the search for a query. New code should use [`Job`](crate::job::Job), which also has the later settings.
+/// Starts the search for a query.
 ///
 /// # Errors
 /// If the run has too many processes, or the budget and the goal contradict each other.
 pub fn explore(query: &Query) -> Result<Box<dyn Exploration>, QueryError> {
-    explore_with(query, Method::Automatic)
+    Ok(Box::new(Strategy::new(query, query.target()?)?))
 }
 
 /// Starts the search for a query with a chosen method.
@@ -201,5 +196,5 @@ pub fn explore(query: &Query) -> Result<Box<dyn Exploration>, QueryError> {
 /// # Errors
 /// Fails in the same cases as [`explore`], and if the method cannot answer the query.
 pub fn explore_with(query: &Query, method: Method) -> Result<Box<dyn Exploration>, QueryError> {
-    Ok(Box::new(Strategy::new(query, query.target()?, method.into())?))
+    explore(&Query { method, ..query.clone() })
 }

@@ -49,6 +49,7 @@ impl NeverCommitting {
             budget: Budget::NONE,
             timing: Timing::Synchronous,
             goal: Goal::Expression(format!("decided(commit) by {}", setup.name(client)).into()),
+            method: Method::Exact,
             ..Query::new(scenario.clone())
         };
         let clients = setup.with_role(Role::Client).into_iter();
@@ -100,5 +101,5 @@ fn start(client: ProcessId, query: &Query) -> Option<Box<Strategy>> {
     if Monitor::at(&trace, trace.len()).decided(Decision::Commit).contains(client) {
         return None;
     }
-    Strategy::new(query, query.target().ok()?, Method::Exact.into()).ok().map(Box::new)
+    Strategy::new(query, query.target().ok()?).ok().map(Box::new)
 }

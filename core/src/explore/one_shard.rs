@@ -25,7 +25,11 @@ impl OneShardSearch {
         let QueryResult::Found(run) = &check.result else { return None };
         let is_anomaly = run.property.is_some_and(|id| id == "SER" || Anomaly::named(id).is_some());
         let scenario = &check.query.scenario;
-        if !is_anomaly || scenario.votes.len() < 2 || Level::of(&scenario.setup()).is_none() {
+        if !is_anomaly
+            || check.is_replayed
+            || scenario.votes.len() < 2
+            || Level::of(&scenario.setup()).is_none()
+        {
             return None;
         }
 
@@ -43,7 +47,7 @@ impl OneShardSearch {
             return None;
         }
 
-        let search = Some(Box::new(Strategy::new(&query, target, check.plan).ok()?));
+        let search = Some(Box::new(Strategy::new(&query, target).ok()?));
         Some(Self { query, search, result: QueryResult::Unfinished })
     }
 

@@ -7,7 +7,7 @@
 mod archive;
 mod walker;
 
-use alloc::{boxed::Box, format, vec::Vec};
+use alloc::{boxed::Box, vec::Vec};
 
 use archive::Archive;
 use walker::{Ending, Walk, Walker};
@@ -41,7 +41,7 @@ impl RandomRuns {
         let target = query.target()?;
         if query.budget.unbounded || query.symmetry || query.skip > 0 {
             let why = "random runs need a fault budget, and support neither symmetry nor skipping";
-            return Err(QueryError::GoalNotApplicable(why.into()));
+            return Err(QueryError::Conflict(why));
         }
 
         // Creating the search validates the query.
@@ -50,11 +50,7 @@ impl RandomRuns {
         let queries = voted_queries(query, &target, false)?;
         let others = bounded::<u32>(queries.len()) - 1;
         if runs <= others {
-            let why = format!(
-                "each combination of votes needs a random run: ask for at least {}",
-                others + 1
-            );
-            return Err(QueryError::GoalNotApplicable(why));
+            return Err(QueryError::TooFewRuns(others + 1));
         }
 
         let share = (runs / 2).checked_div(others).unwrap_or(0).max(1);
@@ -74,7 +70,7 @@ impl RandomRuns {
             let result = self.play(&mut model, &mut archive);
 
             if query.has_missing_reply() {
-                return QueryResult::Limit(QueryLimit::Engine);
+                return QueryResult::Limit(QueryLimit::NoReply);
             }
             if result != QueryResult::None {
                 return result;

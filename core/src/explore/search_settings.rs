@@ -17,17 +17,19 @@ use crate::{
     checker::Limits,
     fault::BUDGET_KINDS,
     num::bounded,
-    protocol::ProtocolInfo,
+    protocol::{MAX_REFUSALS, ProtocolInfo, REFUSALS},
     scenario::{
         Scenario,
         query::{escaped, unescaped},
     },
 };
 
-/// A [`Query`] without its scenario. The text form lists the non-default settings, as in
-/// `crashes=2&recoveries=1&goal=violated&async`.
+/// The settings of a check, without its scenario. The text form lists the non-default settings, as in
+/// `crashes=2&recoveries=1&goal=violated&async`, or `full` for the full check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchSettings {
+    /// Whether to run the full check, which ignores the faults, the timing and the goal below.
+    pub scope: Scope,
     /// The fault budget.
     pub budget: Budget,
     /// An assumption about when timers may fire.
@@ -43,6 +45,22 @@ pub struct SearchSettings {
     pub skip: u8,
     /// The memory limit, in MiB.
     pub memory: u32,
+    /// The limit on the states of each search. Without one, only memory limits a single search.
+    pub states: Option<u32>,
+    /// The number of times that a program's step or vote is refused before it succeeds. Without
+    /// one, a refusal is permanent.
+    pub refusals: Option<u8>,
+}
+
+/// The extent of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+pub enum Scope {
+    /// The searches of the full check, which together try every usual kind of fault.
+    Full,
+    /// One search, with the given faults, timing and goal.
+    Single,
 }
 
 /// An error from parsing search settings.
@@ -73,6 +91,7 @@ impl Default for SearchSettings {
     /// Returns settings that check whether a single crash can block a process.
     fn default() -> Self {
         Self {
+            scope: Scope::Single,
             budget: Budget { crashes: 1, ..Budget::default() },
             timing: Timing::Synchronous,
             grain: Grain::Effect,
@@ -80,6 +99,8 @@ impl Default for SearchSettings {
             symmetry: false,
             skip: 0,
             memory: 1_024,
+            states: None,
+            refusals: None,
         }
     }
 }
@@ -92,18 +113,45 @@ impl SearchSettings {
     /// The maximum number of witnesses to skip.
     pub const MOST_SKIPPED: u8 = 99;
 
-    /// Creates a query from these settings and a scenario.
+    /// The maximum number of refusals.
+    pub const MOST_REFUSALS: u8 = MAX_REFUSALS;
+
+    /// Returns the settings of the full check.
+    pub fn full() -> Self {
+        Self { scope: Scope::Full, ..Self::default() }
+    }
+
+    /// Creates the query of the single search that these settings describe, whatever their scope.
     pub fn of(self, scenario: Scenario) -> Query {
-        Query {
-            scenario,
-            budget: self.budget,
-            timing: self.timing,
-            grain: self.grain,
-            goal: self.goal,
-            symmetry: self.symmetry,
-            skip: self.skip,
-            limits: Limits { bytes: u64::from(self.memory) << 20, ..Limits::default() },
+        let refused = self.refusals.and_then(|refusals| with_refusals(&scenario, refusals));
+        self.applied_to(Query::new(refused.unwrap_or(scenario)))
+    }
+
+    /// Returns the settings of a job. Their memory limit is 0, which keeps that of the query.
+    pub(crate) fn of_job(query: &Query, scope: Scope, refusals: Option<u8>) -> Self {
+        let Query { budget, timing, grain, ref goal, symmetry, skip, .. } = *query;
+        let goal = goal.clone();
+        Self {
+            scope,
+            budget,
+            timing,
+            grain,
+            goal,
+            symmetry,
+            skip,
+            memory: 0,
+            states: None,
+            refusals,
         }
+    }
+
+    pub(crate) fn applied_to(self, query: Query) -> Query {
+        let Self { budget, timing, grain, goal, symmetry, skip, memory, states, .. } = self;
+        let limits = Limits {
+            states: states.unwrap_or(query.limits.states),
+            bytes: if memory == 0 { query.limits.bytes } else { u64::from(memory) << 20 },
+        };
+        Query { budget, timing, grain, goal, symmetry, skip, limits, ..query }
     }
 
     /// Adapts the settings to a protocol, replacing an inapplicable named goal with the default.
@@ -149,8 +197,11 @@ impl SearchSettings {
         if self.memory != usual.memory {
             words.push(format!("memory={}", self.memory));
         }
+        words.extend(self.states.map(|states| format!("states={states}")));
+        words.extend(self.refusals.map(|refusals| format!("refusals={refusals}")));
 
         for (is_so, word) in [
+            (self.scope == Scope::Full, "full"),
             (self.budget.total_failure, "total-failure"),
             (self.budget.partial_cuts, "partial-cuts"),
             (self.budget.unbounded, "unbounded"),
@@ -196,26 +247,37 @@ impl SearchSettings {
         Ok(settings)
     }
 
-    /// Returns a query with one setting changed.
-    pub(crate) fn changed(query: Query, name: &str, value: &str) -> Result<Query, SettingsError> {
-        let Query { scenario, budget, timing, grain, goal, symmetry, skip, mut limits } = query;
-        let mut settings = Self { budget, timing, grain, goal, symmetry, skip, memory: 0 };
-
+    /// Changes one setting. A fault, a timing or a goal other than `violated` selects a single search.
+    ///
+    /// # Errors
+    /// If there is no such setting, or the value is invalid.
+    pub fn set(&mut self, name: &str, value: &str) -> Result<(), SettingsError> {
         let word = format!("{name}={}", escaped(value));
-        let switched = value.parse().ok().and_then(|is_on| settings.switch(name, is_on).ok());
+        let switched = value.parse().ok().and_then(|is_on| self.switch(name, is_on).ok());
         if switched.is_none() {
-            settings.take(&word).map_err(|why| SettingsError { word, why })?;
+            self.take(&word).map_err(|why| SettingsError { word, why })?;
         }
 
-        if settings.memory > 0 {
-            limits.bytes = u64::from(settings.memory) << 20;
+        let is_count = BUDGET_KINDS.iter().any(|info| info.id.eq_ignore_ascii_case(name));
+        let Budget { unbounded, total_failure, partial_cuts, timeouts, .. } = self.budget;
+        if is_count
+            || name.eq_ignore_ascii_case("async")
+            || unbounded
+            || total_failure
+            || partial_cuts
+            || timeouts.is_some()
+            || self.refusals.is_some()
+            || self.goal != Goal::Violated
+        {
+            self.scope = Scope::Single;
         }
-        Ok(Query { limits, ..settings.of(scenario) })
+        Ok(())
     }
 
     /// Turns a setting without a value on or off.
     fn switch(&mut self, name: &str, is_on: bool) -> Result<(), WrongSetting> {
         match name.to_ascii_lowercase().as_str() {
+            "full" => self.scope = if is_on { Scope::Full } else { Scope::Single },
             "total-failure" => self.budget.total_failure = is_on,
             "partial-cuts" => self.budget.partial_cuts = is_on,
             "unbounded" => self.budget.unbounded = is_on,
@@ -241,6 +303,15 @@ impl SearchSettings {
             }
             ("goal", Some(text)) => self.goal = Goal::of_text(&unescaped(text)),
             ("memory", Some(number)) => return within(number, Self::MEMORY, |it| self.memory = it),
+            ("states", Some("")) => self.states = None,
+            ("states", Some(number)) => {
+                return within(number, (0, u32::MAX), |it| self.states = Some(it));
+            }
+            ("refusals", Some("")) => self.refusals = None,
+            ("refusals", Some(number)) => {
+                let most = (0, Self::MOST_REFUSALS.into());
+                return within(number, most, |it| self.refusals = Some(bounded(it)));
+            }
             ("skip", Some(number)) => {
                 let most = (0, Self::MOST_SKIPPED.into());
                 return within(number, most, |it| self.skip = bounded(it));
@@ -258,6 +329,16 @@ impl SearchSettings {
             }
         }
         Ok(())
+    }
+}
+
+/// Returns a scenario whose refusals end after this many, so that a witness replays with them.
+/// Returns `None` if the protocol's refusals cannot end.
+pub(crate) fn with_refusals(scenario: &Scenario, refusals: u8) -> Option<Scenario> {
+    let mut draft = scenario.draft();
+    match draft.set_option(REFUSALS.id, refusals) {
+        Err(_) if refusals > 0 => None,
+        _ => draft.build().ok(),
     }
 }
 
@@ -305,6 +386,9 @@ mod tests {
             symmetry: true,
             skip: 2,
             memory: 64,
+            scope: Scope::Full,
+            states: Some(7),
+            refusals: Some(2),
         };
         assert_eq!(SearchSettings::of_query(&settings.query()), settings);
         assert_eq!(SearchSettings::parse(&settings.query()), Ok(settings));

@@ -10,7 +10,7 @@ mod orders;
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::{
-    Check, Exploration, Plan, Query, QueryLimit, QueryResult, Target, Witness, strategy::Strategy,
+    Check, Exploration, Query, QueryLimit, QueryResult, Target, Witness, strategy::Strategy,
 };
 use crate::{
     analysis::{
@@ -46,7 +46,6 @@ pub(crate) enum Skipped {
 pub(crate) struct SkippedWrites {
     query: Query,
     target: Target,
-    plan: Plan,
     pub(crate) workload: Workload,
     /// The number of writes whose conditions may be false.
     candidates: usize,
@@ -79,7 +78,6 @@ impl SkippedWrites {
         Some(Self {
             query: check.query.clone(),
             target: check.target.clone(),
-            plan: check.plan,
             candidates: writes.len(),
             waiting: sets(&writes),
             workload,
@@ -128,7 +126,7 @@ impl SkippedWrites {
     fn start(&mut self, writes: &[ConditionalWrite]) -> Option<Skipped> {
         let search = self.scenario(writes, &[]).and_then(|scenario| {
             let query = Query { scenario, ..self.query.clone() };
-            Strategy::new(&query, self.target.clone(), self.plan).ok()
+            Strategy::new(&query, self.target.clone()).ok()
         });
         let Some(search) = search else { return Some(Skipped::Inconclusive(None)) };
         self.stage = Stage::Searching(Box::new(search));

@@ -4,7 +4,7 @@
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::{
-    Exploration, Method, Plan, Query, QueryResult, Target, smaller_case::FEWEST, strategy::Strategy,
+    Exploration, Method, Query, QueryResult, Target, smaller_case::FEWEST, strategy::Strategy,
 };
 use crate::{checker::Progress, num::bounded, scenario::Draft};
 
@@ -15,7 +15,6 @@ pub(super) struct SmallerSearches {
     waiting: Vec<Query>,
     current: Option<(Query, Box<Strategy>)>,
     target: Target,
-    plan: Plan,
     /// The cases that have a conclusive result, the smallest first.
     pub(super) answered: Vec<(Query, QueryResult, Progress)>,
 }
@@ -23,18 +22,17 @@ pub(super) struct SmallerSearches {
 impl SmallerSearches {
     /// Returns a list without any cases.
     pub(super) fn none(target: &Target) -> Self {
-        let (target, plan) = (target.clone(), Plan::default());
-        Self { waiting: vec![], current: None, target, plan, answered: vec![] }
+        Self { waiting: vec![], current: None, target: target.clone(), answered: vec![] }
     }
 
-    pub(super) fn new(query: &Query, target: &Target, plan: Plan) -> Self {
+    pub(super) fn new(query: &Query, target: &Target) -> Self {
         // The other goals may name the processes that a smaller case lacks.
         let is_general =
             target.is_about_properties() || matches!(target, Target::Blocked | Target::Undecided);
-        let grows = is_general && plan.method == Method::Automatic && query.skip == 0;
+        let grows = is_general && query.method == Method::Automatic && query.skip == 0;
         let mut waiting = if grows { smaller_cases(query) } else { vec![] };
         waiting.reverse();
-        Self { waiting, plan, ..Self::none(target) }
+        Self { waiting, ..Self::none(target) }
     }
 
     pub(super) const fn is_finished(&self) -> bool {
@@ -45,7 +43,7 @@ impl SmallerSearches {
     pub(super) fn advance(&mut self, states: u32) -> Option<Progress> {
         let (query, mut search) = self.current.take().or_else(|| {
             let query = self.waiting.pop()?;
-            let search = Strategy::new(&query, self.target.clone(), self.plan).ok()?;
+            let search = Strategy::new(&query, self.target.clone()).ok()?;
             Some((query, Box::new(search)))
         })?;
 

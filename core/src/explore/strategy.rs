@@ -18,7 +18,6 @@ use coordinator_workflow::Workflow;
 use super::{
     Exploration, Goal, Query, QueryError, QueryLimit, QueryResult, Target,
     monotonic::{Claim, Proof},
-    options::{self, Options},
     progress::NO_PROGRESS,
     reduction::{Tables, Tabulated, Tabulation},
     schedules::{Recipe, Reduction},
@@ -36,7 +35,7 @@ const EXACT_STATES: u64 = 5_000;
 /// which take about as long as this many states, so a smaller search cannot gain from them.
 const EXTERNAL_EXACT_STATES: u64 = 150_000;
 /// The length of a turn, in states.
-const TURN: u32 = 256;
+pub(super) const TURN: u32 = 256;
 /// The length of a tabulation's turn beside the search of a program in another language. Each of
 /// its transitions needs a reply from the program, whereas the search reuses a few replies for many
 /// states.
@@ -60,21 +59,6 @@ pub enum Method {
     Monotonic,
 }
 
-/// The settings of a search that [`Query`] has no field for.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Plan {
-    pub(crate) method: Method,
-    pub(crate) options: Options,
-    /// Whether the caller knows that the search is large enough to repay a program's tables.
-    pub(crate) is_large: bool,
-}
-
-impl From<Method> for Plan {
-    fn from(method: Method) -> Self {
-        Self { method, ..Self::default() }
-    }
-}
-
 /// The work that takes turns with the search of the fault budget.
 enum Helper {
     /// The exact search has not reached [`EXACT_STATES`].
@@ -88,7 +72,6 @@ enum Helper {
 pub(super) struct Strategy {
     query: Query,
     target: Target,
-    plan: Plan,
     method: Method,
     /// Whether the tables may cost more than they save, so that they start late and get short turns.
     defers_tables: bool,
@@ -115,13 +98,13 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    pub(super) fn new(query: &Query, target: Target, plan: Plan) -> Result<Self, QueryError> {
-        let mut query = query.clone();
-        query.limits.states = plan.options.get(&options::STATES).unwrap_or(query.limits.states);
-
-        let method = match plan.method {
+    pub(super) fn new(query: &Query, target: Target) -> Result<Self, QueryError> {
+        let query = query.clone();
+        let method = match query.method {
             Method::Exact | Method::Reduced if query.budget.unbounded => {
-                return Err(not_applicable("an unbounded search needs reductions to be enabled"));
+                return Err(QueryError::Conflict(
+                    "an unbounded search needs reductions to be enabled",
+                ));
             }
             _ if query.budget.unbounded => Method::Monotonic,
             // A skipped fault is identified by the exact state of its process.
@@ -134,7 +117,7 @@ impl Strategy {
         // `Reduced` computes the tables too, after which any claim would start a proof.
         let claim = if method == Method::Reduced { None } else { Claim::of(&query, &target) };
         if method == Method::Monotonic && claim.is_none() {
-            return Err(not_applicable(
+            return Err(QueryError::Conflict(
                 "this goal cannot be checked for any number of faults: set a fault budget, or choose another goal",
             ));
         }
@@ -145,13 +128,13 @@ impl Strategy {
         let includes_runs = target.is_about_properties() && target.covers(RUNS.id);
         let runs = if query.scenario.protocol.is_custom() && !includes_runs {
             let query = Query { goal: Goal::Safety, skip: 0, ..query.clone() };
-            Some(Box::new(Self::new(&query, Target::Properties([RUNS.id].into()), plan)?))
+            Some(Box::new(Self::new(&query, Target::Properties([RUNS.id].into()))?))
         } else {
             None
         };
 
         let mut strategy = Self {
-            defers_tables: is_external(&query) && !plan.is_large,
+            defers_tables: is_external(&query) && !query.is_large,
             query,
             search: matches!(method, Method::Automatic | Method::Exact).then_some(search),
             helper: if method == Method::Exact { Helper::Done } else { Helper::Waiting },
@@ -165,7 +148,6 @@ impl Strategy {
             progress: NO_PROGRESS,
             reached: Reached::new(),
             target,
-            plan,
             method,
             claim,
         };
@@ -182,6 +164,11 @@ impl Strategy {
         self.turns * TURN as u64
     }
 
+    /// Returns whether all the work so far is within the query's limit on states.
+    pub(super) fn is_within_states(&self) -> bool {
+        self.work() < u64::from(self.query.limits.states)
+    }
+
     /// Returns whether symmetry reduction was requested, and has not been given up.
     pub(super) const fn uses_symmetry(&self) -> bool {
         self.query.symmetry
@@ -191,7 +178,7 @@ impl Strategy {
     /// reductions.
     fn give_up_symmetry(&mut self) {
         let query = Query { symmetry: false, ..self.query.clone() };
-        let plain = Self::new(&query, self.target.clone(), self.plan);
+        let plain = Self::new(&query, self.target.clone());
         *self = Self { turns: self.turns, ..plain.expect("no query needs symmetry to be valid") };
     }
 
@@ -323,7 +310,7 @@ impl Strategy {
                 return bytes;
             }
             QueryResult::None => {}
-            QueryResult::Found(_) => self.give_up(QueryLimit::Engine),
+            QueryResult::Found(_) => self.give_up(QueryLimit::FailedProcess),
             QueryResult::Limit(limit) => self.give_up(limit),
         }
 
@@ -376,10 +363,6 @@ fn speculate<T>(query: &Query, mut work: impl FnMut() -> T) -> Option<T> {
     if is_valid { result } else { None }
 }
 
-fn not_applicable(why: &str) -> QueryError {
-    QueryError::GoalNotApplicable(why.into())
-}
-
 impl Exploration for Strategy {
     fn advance(&mut self, states: u32) -> Progress {
         let mut bytes = self.progress.bytes;
@@ -398,7 +381,7 @@ impl Exploration for Strategy {
         if self.query.has_missing_reply() {
             // A process that got no reply has halted, so nothing that was found applies to the
             // program.
-            self.give_up(QueryLimit::Engine);
+            self.give_up(QueryLimit::NoReply);
         }
 
         let workflow = self.query.scenario.program.as_ref().and_then(Program::workflow);

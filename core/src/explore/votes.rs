@@ -55,11 +55,6 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
     Some(combinations.into_iter().map(voted).collect())
 }
 
-/// Returns whether a query has too many combinations of votes to search every permutation.
-pub(super) fn has_too_many_votes(query: &Query) -> bool {
-    query.budget.all_votes && combinations(&query.scenario, false, MAX_COMBINATIONS).is_none()
-}
-
 /// Returns a query for each combination of votes that `query` covers. If `alike` is set,
 /// combinations that differ only in order are omitted.
 pub(super) fn voted_queries(
@@ -173,7 +168,7 @@ impl EveryVote {
             self.waiting = queries.into_iter().rev().collect();
             (self.answer, self.unproved, self.progress) = (QueryResult::None, 0, NO_PROGRESS);
         } else {
-            self.answer = QueryResult::Limit(QueryLimit::Engine);
+            self.answer = QueryResult::Limit(QueryLimit::Votes);
             self.unproved = PropertySet::MAX;
         }
     }

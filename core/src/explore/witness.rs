@@ -89,6 +89,17 @@ impl Witness {
 
         Self { scenario, property, why, who, steps, cursor, digest: trace.digest() }
     }
+
+    /// Describes a given run that reaches the target at this cursor. Unlike a run that a search has
+    /// found, it may go on to a repair that unblocks its processes.
+    pub(super) fn at(target: &Target, trace: &Trace, cursor: u32) -> Self {
+        let witness = Self::of(target, trace.scenario.clone(), 0);
+        let Verdict { blocked, blocked_why, .. } = Verdict::at(trace, cursor);
+        if *target == Target::Blocked && witness.who.is_empty() && !blocked.is_empty() {
+            return Self { why: blocked_why, who: blocked, cursor: Some(cursor), ..witness };
+        }
+        witness
+    }
 }
 
 fn deciders(verdict: &Verdict, decision: Decision) -> ProcessSet {

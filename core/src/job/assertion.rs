@@ -3,7 +3,11 @@
 use alloc::{format, string::String, vec::Vec};
 
 use super::Job;
-use crate::{checker::CheckVerdict, simulate::simulate, story::Explanation};
+use crate::{
+    report::{NoteKind, SearchResult},
+    simulate::simulate,
+    story::Explanation,
+};
 
 impl Job {
     /// Searches to the end, and asserts that no run reaches the goal. By default, that goal is a
@@ -14,18 +18,18 @@ impl Job {
     ///
     /// let protocol = ProtocolId::named("2pc").expect("it is in the registry");
     /// let scenario = Draft::new(protocol, 2).build()?;
-    /// Job::check(scenario).set("crashes", 1)?.start()?.assert_passes();
+    /// Job::check(scenario).start()?.assert_passes();
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     ///
     /// # Panics
-    /// If a run reaches the goal, the search is inconclusive or skips runs, or the pass has a
-    /// [caveat](super::JobReport::caveats). The message has the cause, and a link to each run. A
+    /// If a run reaches the goal, the check is inconclusive or skips runs, or a single search has a
+    /// warning about an early timeout. The message has the cause, and a link to each run. A
     /// custom protocol has no links, so its counterexample is printed as a text scenario.
     #[track_caller]
     pub fn assert_passes(&mut self) {
         let report = self.finish();
-        let is_pass = report.verdict_of_unreached_goal(true) == Some(CheckVerdict::Pass);
+        let is_pass = report.check.search.result == SearchResult::None && report.caveats.is_empty();
         if is_pass && self.query().skip == 0 {
             return;
         }
@@ -38,11 +42,13 @@ impl Job {
             paragraphs.push(Explanation::about(&simulate(&witness.scenario), &asked).summary());
             paragraphs.push(search.link.map_or_else(|| witness.scenario.to_text(), labelled));
         }
+        let advice = report.notes.into_iter().filter(|note| note.kind == NoteKind::Assumption);
+        paragraphs.extend(advice.map(|note| note.sentence));
         if self.query().skip > 0 {
             paragraphs.push("The setting `skip` leaves runs out, so remove it.".into());
         }
         for caveat in report.caveats {
-            paragraphs.push(format!("Caveat: {}", caveat.sentence));
+            paragraphs.push(caveat.sentence);
             paragraphs.extend(caveat.why);
             paragraphs.extend(caveat.link.map(labelled));
         }

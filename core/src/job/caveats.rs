@@ -1,4 +1,4 @@
-//! The reasons to doubt the pass of a search.
+//! The findings that keep a search which has found no violation from being a plain pass.
 
 use alloc::{format, string::String, vec::Vec};
 
@@ -6,118 +6,88 @@ use serde::{Deserialize, Serialize};
 
 use super::Job;
 use crate::{
-    analysis::verdict::BlindSpots,
-    explore::{QueryResult, Target, Timing},
-    protocol::Role,
-    report::{NoteReport, given_run},
-    scenario::Link,
-    story::agree,
+    analysis::verdict::BlindSpots, checker::CheckVerdict, explore::QueryResult, protocol::Role,
+    report::NoteReport, story::agree,
 };
 
-/// A way in which a protocol or a store's script may go wrong although its search has passed.
+/// A way in which a protocol or a store's script may go wrong although its search has found nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
-pub struct ScriptCaveat {
+pub struct Caveat {
     /// The subject of the caveat.
     #[serde(default)]
-    pub kind: SearchCaveatKind,
+    pub kind: CaveatKind,
     /// Whether the caveat is neither shown nor ruled out.
     pub undecided: bool,
     /// The caveat in words.
     pub sentence: String,
-    /// A sentence explaining the run, if a search has found one, or the slip in a goal.
+    /// A sentence explaining the run, if a search has found one.
     pub why: Option<String>,
     /// A link to the run, unless there is none or the link would be too long.
     pub link: Option<String>,
 }
 
-/// The words between a pass and the caveat that qualifies it.
-pub(super) const AS_WRITTEN_BUT: &str = " as written, but ";
-
-impl ScriptCaveat {
-    /// Returns the caveat in words, without the pass that it qualifies. Only for the command line.
-    pub fn finding(&self) -> &str {
-        self.sentence.split_once(AS_WRITTEN_BUT).map_or(&self.sentence, |(_, finding)| finding)
+impl Caveat {
+    /// Returns the best verdict that a check with this caveat can have.
+    pub const fn verdict(&self) -> CheckVerdict {
+        match self.kind {
+            CaveatKind::EarlyTimeout => CheckVerdict::PassWithWarnings,
+            _ if self.undecided => CheckVerdict::Inconclusive,
+            _ => CheckVerdict::Fail,
+        }
     }
 }
 
-/// The subject of a [`ScriptCaveat`].
+/// The subject of a [`Caveat`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-pub enum SearchCaveatKind {
+pub enum CaveatKind {
     /// The pass may fail if a write with a false condition is skipped, as in SQL. The script of the run lacks that write.
     #[default]
     SkippedWrite,
-    /// The scenario's own run violates a property, but lies outside the bounds of the search.
-    GivenRun,
-    /// A timer that fires early can violate a safety property.
+    /// A timer that fires early can violate a safety property. Only a single search has this caveat,
+    /// which is a warning.
     EarlyTimeout,
-    /// The options make a known mistake, which another search exposes. The caveat is undecided if
-    /// that search has other options too.
+    /// The options make a known mistake, which neither its example nor the full check has exposed.
     KnownMistake,
-    /// The goal asks a process for a state that its role lacks.
-    LackingState,
     /// A process of a user's protocol can leave the transaction without entering a decided state, so
     /// the outcome on which it acts is not checked.
     UndeclaredDecision,
     /// The orchestrator or the bus of a user's saga records the effect of a step, so a step whose reply
     /// it misses is not checked.
     SecondHandRecord,
-    /// A declared last resource can commit work that a crash would lose.
-    VolatileCommit,
     /// A transaction of a user's store commits in no run without faults.
     NeverCommits,
 }
 
 impl Job {
-    /// Returns a caveat for each known violation outside the bounds of a pass.
-    pub(super) fn caveats_beyond_bounds(&self) -> Vec<ScriptCaveat> {
-        if self.check.result != QueryResult::None || self.query().skip > 0 {
+    /// Returns the caveats of a search that has found nothing, except those of a store's script.
+    pub(super) fn caveats(&self) -> Vec<Caveat> {
+        let is_pass = self.check.result == QueryResult::None && self.query().skip == 0;
+        if !is_pass || !self.has_notes || !self.check.target.is_about_properties() {
             return Vec::new();
         }
 
-        let given = given_run(&self.check).map(|predicate| ScriptCaveat {
-            kind: SearchCaveatKind::GivenRun,
-            undecided: false,
-            sentence: format!("The given run {predicate}."),
-            why: None,
-            link: Link::new(self.query().scenario.clone()).shareable(),
-        });
-
-        let search = if self.trusts_timers { None } else { self.early_timeouts.as_ref() };
-        let early = search.and_then(|search| search.found.as_ref()).map(|(query, run)| {
-            let NoteReport { sentence, why, link, .. } = NoteReport::early_timeout(query, run);
-            ScriptCaveat {
-                kind: SearchCaveatKind::EarlyTimeout,
-                undecided: false,
-                sentence,
-                why,
-                link,
-            }
-        });
-        let beyond_bounds = [given, self.mistake_caveat(), early].into_iter().flatten();
-        beyond_bounds.chain(self.program_caveats()).collect()
-    }
-
-    /// Returns the caveats of a pass that rests on how a user's protocol is written.
-    fn program_caveats(&self) -> Vec<ScriptCaveat> {
-        if !self.has_notes || !self.check.target.is_about_properties() {
-            return Vec::new();
-        }
-
-        let BlindSpots { undeclared_decider, second_hand_recorder, has_volatile_commit, .. } =
-            self.check.blind_spots;
+        let BlindSpots { undeclared_decider, second_hand_recorder, .. } = self.check.blind_spots;
         let caveats = [
+            self.commit_caveat(),
             undeclared_decider.map(undeclared_decision),
             second_hand_recorder.map(second_hand_record),
-            has_volatile_commit.then(volatile_commit),
-            self.commit_caveat(),
+            self.mistake_caveat(),
+            self.timeout_caveat(),
         ];
         caveats.into_iter().flatten().collect()
     }
 
-    fn commit_caveat(&self) -> Option<ScriptCaveat> {
+    fn timeout_caveat(&self) -> Option<Caveat> {
+        let search = self.early_timeouts.as_ref().filter(|_| !self.trusts_timers)?;
+        let (query, run) = search.found.as_ref()?;
+        let NoteReport { sentence, why, link, .. } = NoteReport::early_timeout(query, run);
+        Some(Caveat { kind: CaveatKind::EarlyTimeout, undecided: false, sentence, why, link })
+    }
+
+    fn commit_caveat(&self) -> Option<Caveat> {
         let clients = Some(self.never_committing.found).filter(|found| !found.is_empty())?;
         let sentence = format!(
             "{} {} in no run without faults. No property requires a commit, so a store that always aborts passes. \
@@ -125,39 +95,26 @@ impl Job {
             self.query().scenario.setup().names(clients),
             agree(clients, "commits", "commit"),
         );
-        Some(undecided(SearchCaveatKind::NeverCommits, sentence))
+        Some(undecided(CaveatKind::NeverCommits, sentence))
     }
 
-    fn mistake_caveat(&self) -> Option<ScriptCaveat> {
-        let (_, exposing) = self.missed_mistake()?;
-        if self.trusts_timers && exposing.timing == Timing::Asynchronous {
-            return None;
-        }
-
-        let NoteReport { sentence, why, link, .. } = self.mistake_note()?;
-        let undecided = exposing.scenario.options != self.query().scenario.options;
-        Some(ScriptCaveat { kind: SearchCaveatKind::KnownMistake, undecided, sentence, why, link })
-    }
-
-    /// Returns a caveat if the goal may be reachable, or unreachable, only by a slip.
-    pub(super) fn goal_caveat(&self) -> Option<ScriptCaveat> {
-        let Target::Expression(goal) = &self.check.target else { return None };
-        let slips = goal.lacking_states(&self.query().scenario);
-        (self.has_notes && !slips.is_empty()).then(|| ScriptCaveat {
-            kind: SearchCaveatKind::LackingState,
-            undecided: true,
-            sentence: "The goal names a state that its process lacks. Use one of that process's own states.".into(),
-            why: Some(slips.join(" ")),
-            link: None,
-        })
+    fn mistake_caveat(&self) -> Option<Caveat> {
+        let scenario = &self.full.as_ref()?.query.scenario;
+        let mistake = scenario.protocol.mistakes(scenario.options).next()?;
+        let sentence = format!(
+            "With these options, no run was found that exposes the known mistake {}. \
+             Remove the mistake, or check its example, `{}`.",
+            mistake.id, mistake.scenario
+        );
+        Some(undecided(CaveatKind::KnownMistake, sentence))
     }
 }
 
-pub(super) const fn undecided(kind: SearchCaveatKind, sentence: String) -> ScriptCaveat {
-    ScriptCaveat { kind, undecided: true, sentence, why: None, link: None }
+pub(super) const fn undecided(kind: CaveatKind, sentence: String) -> Caveat {
+    Caveat { kind, undecided: true, sentence, why: None, link: None }
 }
 
-fn undeclared_decision(role: Role) -> ScriptCaveat {
+fn undeclared_decision(role: Role) -> Caveat {
     let subject = match role {
         Role::Participant => "A participant that has voted YES",
         Role::Client => "A client whose transaction has begun",
@@ -170,20 +127,14 @@ fn undeclared_decision(role: Role) -> ScriptCaveat {
          End the handler that decides in a state that is `decided commit` or `decided abort`, \
          and declare no earlier state `not involved`."
     );
-    undecided(SearchCaveatKind::UndeclaredDecision, sentence)
+    undecided(CaveatKind::UndeclaredDecision, sentence)
 }
 
-pub(super) fn second_hand_record(role: Role) -> ScriptCaveat {
+pub(super) fn second_hand_record(role: Role) -> Caveat {
     let leader = if role == Role::Bus { "bus" } else { "orchestrator" };
     let sentence = format!(
         "The {leader} writes a record that `applies`, `compensates`, `reserves` or `releases`, so the check cannot see a step whose \
          reply is lost or late. Let each service write those records, and declare the {leader}'s own records `progress`."
     );
-    undecided(SearchCaveatKind::SecondHandRecord, sentence)
-}
-
-fn volatile_commit() -> ScriptCaveat {
-    let sentence = "The last resource can commit without having forced a record since it prepared, \
-        so a crash can lose its committed work. Use `force` for its commit record.";
-    undecided(SearchCaveatKind::VolatileCommit, sentence.into())
+    undecided(CaveatKind::SecondHandRecord, sentence)
 }

@@ -2,10 +2,7 @@
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use super::{
-    JobReport, ScriptCaveat, SearchCaveatKind,
-    caveats::{AS_WRITTEN_BUT, undecided},
-};
+use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
 use crate::{
     analysis::{
         script_warning::{ScriptWarning, ScriptWarningKind},
@@ -24,14 +21,14 @@ impl JobReport {
     /// list. The warnings of a run that was found are left to its explanation.
     pub fn script_notes(&self) -> Vec<NoteReport> {
         let kinds = [
-            SearchCaveatKind::SkippedWrite,
-            SearchCaveatKind::UndeclaredDecision,
-            SearchCaveatKind::SecondHandRecord,
-            SearchCaveatKind::VolatileCommit,
-            SearchCaveatKind::NeverCommits,
+            CaveatKind::SkippedWrite,
+            CaveatKind::UndeclaredDecision,
+            CaveatKind::SecondHandRecord,
+            CaveatKind::KnownMistake,
+            CaveatKind::NeverCommits,
         ];
         let caveats = self.caveats.iter().filter(|caveat| kinds.contains(&caveat.kind));
-        let caveats = caveats.cloned().map(|ScriptCaveat { sentence, why, link, .. }| NoteReport {
+        let caveats = caveats.cloned().map(|Caveat { sentence, why, link, .. }| NoteReport {
             kind: NoteKind::Caveat,
             sentence,
             why,
@@ -41,18 +38,16 @@ impl JobReport {
             return caveats.collect();
         }
 
-        let warnings =
-            self.warnings.iter().map(|warning| note(NoteKind::Warning, warning.sentence.clone()));
+        let warnings = self
+            .warnings
+            .iter()
+            .map(|warning| NoteReport::plain(NoteKind::Warning, warning.sentence.clone()));
         caveats.chain(warnings).collect()
     }
 }
 
-const fn note(kind: NoteKind, sentence: String) -> NoteReport {
-    NoteReport { kind, sentence, why: None, link: None }
-}
-
-const fn open_caveat(sentence: String) -> ScriptCaveat {
-    undecided(SearchCaveatKind::SkippedWrite, sentence)
+const fn open_caveat(sentence: String) -> Caveat {
+    undecided(CaveatKind::SkippedWrite, sentence)
 }
 
 /// The searches that follow the check of a script.
@@ -114,7 +109,7 @@ impl ScriptSearches {
         if !self.is_finished() {
             let sentence =
                 "The check was stopped before it had searched every variation of the script.";
-            report.notes.push(note(NoteKind::Unfinished, sentence.into()));
+            report.notes.push(NoteReport::plain(NoteKind::Unfinished, sentence.into()));
         }
     }
 }
@@ -156,7 +151,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     let undecided = |writes: &[ConditionalWrite], reason: &str| {
         let names = names(workload, writes);
         let sentence =
-            format!("{lead}{AS_WRITTEN_BUT}the search without {names} is inconclusive: {reason}.");
+            format!("{lead} as written, but the search without {names} is inconclusive: {reason}.");
         open_caveat(sentence)
     };
 
@@ -167,11 +162,11 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
                 undecided(writes, "the script would have too many operations")
             }
             Skipped::Inconclusive(Some(limit)) => undecided(writes, &limit.explained(&check.query)),
-            Skipped::Confirmed(writes, run) => ScriptCaveat {
-                kind: SearchCaveatKind::SkippedWrite,
+            Skipped::Confirmed(writes, run) => Caveat {
+                kind: CaveatKind::SkippedWrite,
                 undecided: false,
                 sentence: format!(
-                    "{lead}{AS_WRITTEN_BUT}{} {}.",
+                    "{lead} as written, but {} {}.",
                     harm(check, run),
                     if_unmatched(workload, writes)
                 ),
@@ -189,14 +184,16 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     if let Some(warning) = unsettled(searches) {
         report.warnings.push(warning);
         report.caveats.push(open_caveat(format!(
-            "{lead}{AS_WRITTEN_BUT}the check could not decide whether that holds if a write with “if” matches no row."
+            "{lead} as written, but the check could not decide whether that holds if a write with “if” matches no row."
         )));
     }
     report.caveats.sort_by_key(|caveat| caveat.undecided);
 
     if let Some(first) = report.caveats.first() {
         let own = core::mem::replace(&mut report.check.search.sentence, first.sentence.clone());
-        report.notes.insert(0, note(NoteKind::AsWritten, format!("As written: {own}")));
+        report
+            .notes
+            .insert(0, NoteReport::plain(NoteKind::AsWritten, format!("As written: {own}")));
     }
 }
 

@@ -1,54 +1,40 @@
-//! Decides the verdict of a search.
+//! Decides the verdict of a check.
 
-use super::JobReport;
-use crate::{
-    checker::{Certainty, CheckVerdict},
-    explore::Query,
-    report::SearchResult,
-};
+use super::{Caveat, JobReport};
+use crate::{checker::CheckVerdict, explore::Query, report::SearchResult};
 
 impl JobReport {
-    /// Returns the verdict of the search for `query`, or `None` if it has finished without showing
-    /// whether the properties hold, as a search for blocking does.
+    /// Returns the verdict of the check of `query`, or `None` if it has finished without showing
+    /// whether the properties hold, as a search for blocking does. A strict check fails on a warning.
     pub fn verdict(&self, query: &Query, is_strict: bool) -> Option<CheckVerdict> {
         let is_about_properties = query.target().is_ok_and(|target| target.is_about_properties());
-        let verdict = self.verdict_of_every_run(is_about_properties, is_strict)?;
+        let search = &self.check.search;
+        let verdict = match search.result {
+            SearchResult::Limit | SearchResult::Stopped => CheckVerdict::Inconclusive,
+            SearchResult::Found => search.is_violation().then_some(CheckVerdict::Fail)?,
+            // The run of a caveat fails a check only if it violates a property.
+            SearchResult::None => self
+                .verdict_of_unreached_goal(is_strict)
+                .filter(|verdict| is_about_properties || *verdict == CheckVerdict::Inconclusive)?,
+        };
 
         // The runs that were skipped violate a property.
-        (query.skip == 0 || verdict != CheckVerdict::Pass).then_some(verdict)
-    }
-
-    /// Returns whether the [verdict](Self::verdict) is a pass that a strict check would reject.
-    pub fn has_caveats(&self) -> bool {
-        let is_about_properties = !self.check.properties.is_empty();
-        self.verdict_of_every_run(is_about_properties, false) == Some(CheckVerdict::PassWithCaveats)
+        (query.skip == 0 || !verdict.is_pass()).then_some(verdict)
     }
 
     /// Returns the verdict on the claim that no run reaches the goal, or `None` unless the search
     /// has shown that.
     pub fn verdict_of_unreached_goal(&self, is_strict: bool) -> Option<CheckVerdict> {
-        let caveats = self.caveats.iter().map(|caveat| Certainty::undecided_if(caveat.undecided));
-        (self.check.search.result == SearchResult::None)
-            .then(|| CheckVerdict::of_pass(caveats, is_strict))
+        let has_warnings = !self.warnings.is_empty() || !self.lints.is_empty();
+        let own = if has_warnings { CheckVerdict::PassWithWarnings } else { CheckVerdict::Pass };
+        let verdict = self.caveats.iter().map(Caveat::verdict).fold(own, Ord::max);
+        (self.check.search.result == SearchResult::None).then(|| verdict.strict_if(is_strict))
     }
 
-    fn verdict_of_every_run(
-        &self,
-        is_about_properties: bool,
-        is_strict: bool,
-    ) -> Option<CheckVerdict> {
-        let search = &self.check.search;
-        match search.result {
-            SearchResult::Limit | SearchResult::Stopped => Some(CheckVerdict::Inconclusive),
-            SearchResult::Found if search.is_violation() => Some(CheckVerdict::Fail),
-            // Only a doubtful goal gives a caveat to a run that was found.
-            SearchResult::Found => {
-                (is_strict && !self.caveats.is_empty()).then_some(CheckVerdict::UndecidedCaveat)
-            }
-            // The run of a caveat fails a check only if it violates a property.
-            SearchResult::None => self
-                .verdict_of_unreached_goal(is_strict)
-                .filter(|verdict| is_about_properties || *verdict == CheckVerdict::UndecidedCaveat),
-        }
+    /// Returns the caveat that keeps a search which found nothing from passing, if there is one.
+    pub fn deciding_caveat(&self) -> Option<&Caveat> {
+        // Of several maximums, `max_by_key` returns the last.
+        let worst = self.caveats.iter().rev().max_by_key(|caveat| caveat.verdict());
+        worst.filter(|caveat| !caveat.verdict().is_pass())
     }
 }

@@ -13,8 +13,7 @@ use super::check::untested;
 use crate::{
     analysis::verdict::Promise,
     explore::{
-        Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryLimit,
-        QueryResult, Timing,
+        Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing,
     },
     program::Workload,
     protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
@@ -71,7 +70,7 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
             }),
         ),
         ("Never ran", never_ran(check)),
-        ("Given run", given_run(check)),
+        ("Given run", check.is_replayed.then(|| "outside these bounds, but replayed".into())),
     ];
 
     bounds
@@ -84,28 +83,6 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
 fn transactions(scenario: &Scenario) -> Option<String> {
     let workload = Workload::of(&scenario.setup())?.with_order(&[]).ok()?;
     Some(format!("only {workload}"))
-}
-
-/// Explains why the search did not find a violation or a goal that the scenario's own run shows.
-pub(crate) fn given_run(check: &Check) -> Option<String> {
-    let shows = match &check.violated_by_run[..] {
-        _ if matches!(check.result, QueryResult::Found(_)) => return None,
-        [] if check.is_reached_by_run => "reaches the goal".into(),
-        [] => return None,
-        ids => format!("violates {}", super::search::property_labels(&check.query, ids)),
-    };
-
-    let kinds: Vec<_> = check.beyond_budget.iter().map(|(info, _)| info.many).collect();
-    let why = match check.result {
-        _ if !kinds.is_empty() => {
-            format!("it has more {} than this search allows", kinds.join(" and "))
-        }
-        QueryResult::None | QueryResult::Limit(QueryLimit::Run) => {
-            "its order of events is outside the bounds of this search".into()
-        }
-        _ => "this search ended without finding that".into(),
-    };
-    Some(format!("{shows}, but {why}"))
 }
 
 /// Returns the names of a workflow's services, which faults and goals refer to by number.

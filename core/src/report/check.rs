@@ -8,6 +8,7 @@ use super::{
     BoundReport, SearchReport, SearchResult,
     bounds::{bounds, size_and_retries},
     interventions,
+    search::property_labels,
 };
 use crate::{
     analysis::verdict::{NO_FORGETTING, PropertyKind},
@@ -113,10 +114,11 @@ impl CheckReport {
         let mut search = SearchReport::new(query, result, progress)
             .unwrap_or_else(|| SearchReport::stopped(query, progress));
 
-        // "Unreachable" must not stand alone, and a page shows no caveat of such a goal.
-        let is_condition = matches!(check.target, Target::Reached(_) | Target::Expression(_));
-        if is_condition && check.is_reached_by_run && *result == QueryResult::None {
-            search.sentence += " The given run reaches the goal outside these bounds.";
+        if let (true, QueryResult::Found(run)) = (check.is_replayed, result) {
+            search.sentence = match run.property.filter(|_| search.is_violation()) {
+                Some(id) => format!("The given run violates {}.", property_labels(query, &[id])),
+                None => "The given run reaches the goal.".into(),
+            };
         }
 
         Self {

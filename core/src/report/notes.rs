@@ -58,11 +58,18 @@ pub enum NoteKind {
     Deadlock,
     /// A script with an anomaly tests a value that it has read, and so tests the client's copy instead of the row.
     ClientCopy,
-    /// The check passed, but the options make a known mistake, which another search exposes.
-    KnownMistake,
+    /// The full check has failed, although the run that it was given violates no property.
+    HealthyRun,
+    /// A declaration in the source would exclude the counterexample.
+    Assumption,
 }
 
 impl NoteReport {
+    /// Returns a note that has no run of its own.
+    pub(crate) const fn plain(kind: NoteKind, sentence: String) -> Self {
+        Self { kind, sentence, why: None, link: None }
+    }
+
     /// Returns the id of the design pattern that the note leads to, if any.
     pub const fn pattern(&self) -> Option<&'static str> {
         match self.kind {

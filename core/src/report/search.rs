@@ -122,7 +122,7 @@ impl SearchReport {
             bytes: progress.bytes,
             goal: query.goal.clone(),
             limit,
-            sentence: slips(query) + &sentence(query, result, witness, limit),
+            sentence: sentence(query, result, witness, limit),
             covered: covered(query, result, progress),
             property: witness.and_then(|it| it.property).map(String::from),
             why: witness.map(|it| it.why.clone()),
@@ -158,12 +158,6 @@ pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
         }
         _ => query.goal.name(),
     })
-}
-
-/// Returns the sentences about states that the goal asks of the wrong role, each followed by a space.
-fn slips(query: &Query) -> String {
-    let Ok(Target::Expression(goal)) = query.target() else { return String::new() };
-    goal.lacking_states(&query.scenario).into_iter().map(|sentence| sentence + " ").collect()
 }
 
 fn sentence(

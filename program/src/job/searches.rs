@@ -4,7 +4,7 @@
 use coordinator_core::{
     checker::Limits,
     explore::{Query, QueryLimit},
-    job::{Grade, Grader, JobBuilder, Mark, Requirement},
+    job::{Grade, Grader, Mark, Requirement},
     protocols::ProtocolId,
     scenario::{Draft, Scenario},
 };
@@ -139,7 +139,6 @@ fn without_settings(grade: Grade) -> Grade {
         QueryLimit::Bound => {
             "Look for a process that needs more timeouts than the specification does"
         }
-        QueryLimit::Run => "Look for a handler that depends on the order of two inputs",
         _ => return grade,
     };
 
@@ -159,18 +158,17 @@ fn with_case(
     check: &TaskCheck,
     scenario: Scenario,
 ) -> Result<Requirement, Error> {
-    let Some(Method { runs, settings, options, is_large }) = check.method()? else {
+    let Some(Method { runs, settings, is_large }) = check.method()? else {
         return Ok(requirement.costs(scenario, check.max_messages, check.max_forced_writes));
     };
 
-    let limits = Limits { states: MAX_STATES, bytes: MAX_BYTES };
-    let query = options.applied_to(&Query { limits, ..settings.of(scenario) }).map_err(sentence)?;
-    let job = |query| JobBuilder::from(query).options(options).expect_large(is_large);
+    let limits = Limits { states: settings.states.unwrap_or(MAX_STATES), bytes: MAX_BYTES };
+    let query = Query { limits, is_large, ..settings.of(scenario) };
 
     Ok(match runs {
         Runs::Silence | Runs::Rules(_) => requirement,
-        Runs::All => requirement.search(job(query), check.finds),
-        Runs::Random(runs) => requirement.random_runs(job(query), runs, check.finds),
+        Runs::All => requirement.search(query, check.finds),
+        Runs::Random(runs) => requirement.random_runs(query, runs, check.finds),
         Runs::Directed(lines) => {
             let scenario = query.scenario.with_lines(&lines).map_err(|why| {
                 sentence(format!("the check `{}` cannot run this program: {why}", check.name))

@@ -3,7 +3,6 @@
 use coordinator_core::{
     explore::{Budget, SearchSettings, Timing},
     fault::BUDGET_KINDS,
-    job::Options,
 };
 
 use super::{Task, TaskCheck};
@@ -32,7 +31,6 @@ pub(crate) enum Runs {
 pub(crate) struct Method {
     pub(crate) runs: Runs,
     pub(crate) settings: SearchSettings,
-    pub(crate) options: Options,
     /// Whether the search of a correct solution is known to need reductions.
     pub(crate) is_large: bool,
 }
@@ -43,7 +41,7 @@ impl TaskCheck {
         let Some(query) = &self.query else { return Ok(None) };
         let invalid = |why: &str| Error(format!("The check `{}` {why}.", self.name));
 
-        let (mut runs, mut options, mut others) = (Runs::All, Options::default(), Vec::new());
+        let (mut runs, mut others) = (Runs::All, Vec::new());
         let mut is_large = false;
         for word in query.split('&') {
             match word.split_once('=') {
@@ -71,16 +69,13 @@ impl TaskCheck {
                 Some(("with", lines)) => {
                     runs = Runs::Directed(lines.split(';').map(|it| it.trim().into()).collect());
                 }
-                Some((id, value)) if Options::ALL.iter().any(|it| it.id == id) => {
-                    options.set(id, value).map_err(sentence)?;
-                }
                 _ => others.push(word),
             }
         }
 
         let mut settings = SearchSettings::parse(&others.join("&")).map_err(sentence)?;
         settings.budget.all_votes = true;
-        Ok(Some(Method { runs, settings, options, is_large }))
+        Ok(Some(Method { runs, settings, is_large }))
     }
 
     /// Returns the requirement as shown to the learner, with a label if the check is not

@@ -37,7 +37,7 @@ fn edited(source: &str, edits: &[(&str, &str)]) -> Scenario {
 
 fn check(scenario: &Scenario, settings: &str) -> JobReport {
     let mut job = Job::check(scenario.clone())
-        .trust_timers(true)
+        .timing(coordinator_core::explore::Timing::Synchronous)
         .set("votes", "all")
         .expect("the setting is valid");
     for setting in settings.split_whitespace() {

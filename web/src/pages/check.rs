@@ -14,7 +14,6 @@ use coordinator_core::{
     explore::SearchSettings,
     scenario::{Link, Scenario},
 };
-use coordinator_worker::messages::{split_options, with_options};
 use yew::prelude::*;
 
 use crate::{
@@ -97,7 +96,7 @@ pub fn Check(props: &CheckProps) -> Html {
     let smaller = use_smaller_case(worker, &check.state);
     let code = use_memo(state.run.clone(), |run| code_of(run.scenario()));
     let status = use_preset(check);
-    let advanced_open = use_advanced_open(&settings, state.options);
+    let advanced_open = use_advanced_open(&settings);
 
     // Start belongs to the advanced settings. A preset question needs the bar only for Stop.
     let has_bar = *advanced_open
@@ -142,7 +141,7 @@ pub fn Check(props: &CheckProps) -> Html {
                         if !is_searching { { allowed::allowed(state, check, &dispatch) } }
                     </section>
                     <section class="check-zone check-form" aria-label="Query">
-                        <CheckForm run={state.run.clone()} settings={settings.clone()} options={state.options} code={code.clone()}
+                        <CheckForm run={state.run.clone()} settings={settings.clone()} code={code.clone()}
                             {advanced_open} worker={worker.clone()} dispatch={dispatch.clone()} />
                     </section>
                 }
@@ -187,9 +186,7 @@ fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool
     let covers_run = matches!(&check.state.stage, Stage::Done(checked) if checked.report.link.is_none() && !checked.properties.is_empty());
 
     asked.is_some_and(|(link, settings)| {
-        let (link, options) = split_options(link);
         SearchSettings { skip: now.skip, ..settings.clone() } == *now
-            && options == state.options
             && crate::routes::link::parse(link).is_ok_and(|link| {
                 is_same_search(&link.scenario, run, now) && (!covers_run || link.scenario == *run)
             })
@@ -199,12 +196,11 @@ fn is_current(check: &SearchHandle, state: &State, now: &SearchSettings) -> bool
 fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> Html {
     let start = {
         let (check, run, settings) = (check.clone(), state.run.clone(), settings.clone());
-        let options = state.options;
         Callback::from(move |_| {
             // On a phone, the result is above the form and has scrolled out of view.
             focus::show_first(".check-outcome");
             let code = Link::new(run.scenario().clone()).code();
-            check.start(with_options(&code, options), settings.clone());
+            check.start(code, settings.clone());
         })
     };
     let stop = {

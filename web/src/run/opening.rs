@@ -4,7 +4,6 @@
 
 use coordinator_core::{
     explore::{SearchSettings, WrongSetting},
-    job::Options,
     protocols::ProtocolId,
     scenario::{Draft, Link, LinkError, Scenario, entry, query::overridden_setting},
 };
@@ -69,7 +68,6 @@ pub fn open(address: &str, received: &str) -> Opening {
 
     state.screen = route.screen;
     state.settings = route.settings().unwrap_or(state.settings);
-    state.options = Options::of_query(&route.query);
     if state.problem.is_none() {
         state.problem = misfit(received, &route, state.run.scenario());
     }
@@ -101,7 +99,6 @@ pub fn actions(received: &str) -> Vec<Action> {
     let mut actions = Vec::new();
     if let Some(settings) = route.settings() {
         actions.push(Action::Ask(settings));
-        actions.push(Action::SetOptions(Options::of_query(&route.query)));
     }
     actions.push(Action::Go(route.screen));
     actions.push(opened);
@@ -130,11 +127,10 @@ pub fn action(received: &str, play: bool) -> Action {
 /// Returns a warning about a setting in a URL that has no effect.
 fn warning(route: &Route) -> Option<String> {
     let is_unreadable = |word: &&str| {
-        let is_option = Options::of_query(word) != Options::default();
         // A number that is out of range is clamped.
         let is_wrong = SearchSettings::parse(word)
             .is_err_and(|error| !matches!(error.why, WrongSetting::OutOfBounds(..)));
-        is_wrong && !is_option && route.screen == Screen::Check
+        is_wrong && route.screen == Screen::Check
     };
 
     match route.query.split('&').find(is_unreadable) {
@@ -220,12 +216,8 @@ mod tests {
         let state = opened("#/check/3pc-commit?crashes=2");
         assert_eq!((state.screen, state.settings.query().as_str()), (Screen::Check, "crashes=2"));
         let actions = actions("#/check/3pc-commit?crashes=2");
-        let [
-            Action::Ask(settings),
-            Action::SetOptions(_),
-            Action::Go(Screen::Check),
-            Action::Open { link, play: false },
-        ] = &actions[..]
+        let [Action::Ask(settings), Action::Go(Screen::Check), Action::Open { link, play: false }] =
+            &actions[..]
         else {
             panic!("{actions:?}")
         };

@@ -24,9 +24,7 @@ use coordinator_core::{
 use crate::saga::SagaCheck;
 use crate::{
     crash_map, design, input,
-    messages::{
-        CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, split_options, with_options,
-    },
+    messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket},
     safeguard,
 };
 use check::Checking;
@@ -278,10 +276,9 @@ fn goal(link: &str, settings: SearchSettings) -> Result<Reply, String> {
 }
 
 fn smaller_case(link: &str, settings: SearchSettings) -> Result<Reply, String> {
-    let (link, options) = split_options(link);
     let case = settings.of(parse_scenario(link)?).smaller_case();
     Ok(Reply::SmallerCase(case.map(|case| SmallerCase {
-        link: with_options(&Link::new(case.scenario).code(), options),
+        link: Link::new(case.scenario).code(),
         grain: case.grain,
         changes: case.changes,
     })))

@@ -12,7 +12,6 @@ use coordinator_core::{
     checker::CheckVerdict,
     checker::{Progress, SearchOutcome},
     explore::{Change, Grain, SearchSettings},
-    job::Options,
     protocol::Convention,
     report::{
         BoundReport, CaseReport, CellReport, CheckReport, NoteReport, PropertyReport, SearchReport,
@@ -32,7 +31,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
 /// changes.
-pub const VERSION: u32 = 38;
+pub const VERSION: u32 = 40;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -65,7 +64,7 @@ pub enum Request {
     /// Searches every schedule.
     Check {
         /// The run to vary, with its interventions: if it violates a property within the budget,
-        /// the check fails. Named options may follow; see [`with_options`].
+        /// the check fails.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
@@ -165,19 +164,6 @@ pub enum Request {
         /// The failures to inject, and how to judge them.
         settings: coordinator_saga::Settings,
     },
-}
-
-/// Appends named options to the link code of a [`Request::Check`] or [`Request::SmallerCase`], as a
-/// query string.
-pub fn with_options(code: &str, options: Options) -> String {
-    let query = options.added_to("");
-    if query.is_empty() { code.into() } else { format!("{code}?{query}") }
-}
-
-/// Returns the link code and the options. The inverse of [`with_options`].
-pub fn split_options(link: &str) -> (&str, Options) {
-    let (code, query) = link.split_once('?').unwrap_or((link, ""));
-    (code, Options::of_query(query))
 }
 
 /// A reply from the worker to the page.

@@ -1,20 +1,17 @@
 //! The folded part of the form.
 
-use coordinator_core::{explore::SearchSettings, job::Options};
+use coordinator_core::explore::SearchSettings;
 use web_sys::Element;
 use yew::prelude::*;
 
 /// Returns whether the advanced settings are shown. They open when a URL or the user changes one of
 /// them.
 #[hook]
-pub(super) fn use_advanced_open(
-    settings: &SearchSettings,
-    options: Options,
-) -> UseStateHandle<bool> {
+pub(super) fn use_advanced_open(settings: &SearchSettings) -> UseStateHandle<bool> {
     let mut usual = SearchSettings::default();
     // The votes depend only on whether the URL names a protocol or a run.
     usual.budget.all_votes = settings.budget.all_votes;
-    let is_changed = *settings != usual || options != Options::default();
+    let is_changed = *settings != usual;
     let open = use_state_eq(|| is_changed);
     let setter = open.setter();
     use_effect_with(is_changed, move |is_changed| {

@@ -6,7 +6,6 @@ use coordinator_core::{
     explore::SearchSettings,
     scenario::Link,
 };
-use coordinator_worker::messages::with_options;
 use yew::prelude::*;
 
 use crate::{
@@ -20,13 +19,12 @@ use crate::{
 pub(super) fn allowed(state: &State, search: &SearchHandle, dispatch: &Dispatch) -> Html {
     let Some(promise) = Promise::of(&state.run.trace.setup) else { return html! {} };
     let button = |anomaly: Anomaly| {
-        let (run, options) = (state.run.clone(), state.options);
+        let (run, states) = (state.run.clone(), state.settings.states);
         let (search, dispatch) = (search.clone(), dispatch.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
-            let settings = SearchSettings::of_anomaly(anomaly);
+            let settings = SearchSettings { states, ..SearchSettings::of_anomaly(anomaly) };
             dispatch.dispatch(Action::Ask(settings.clone()));
-            search
-                .start(with_options(&Link::new(run.scenario().clone()).code(), options), settings);
+            search.start(Link::new(run.scenario().clone()).code(), settings);
             focus::show_first(".check-outcome");
         });
         html! { <button type="button" {onclick}>{ format!("Search for {}", anomaly.phrase()) }</button> }

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use coordinator_core::{
     explore::{Goal, Grain, SearchSettings, Timing},
     fault::{BUDGET_KINDS, Budget, BudgetInfo},
-    job::{Options, SearchOption},
     num::bounded,
     protocols::ProtocolId,
     scenario::Draft,
@@ -52,8 +51,6 @@ pub(crate) struct CheckFormProps {
     pub run: Rc<Run>,
     /// The settings.
     pub settings: SearchSettings,
-    /// The named options.
-    pub options: Options,
     /// Whether the advanced settings are shown.
     pub advanced_open: UseStateHandle<bool>,
     /// The run's link code, without interventions.
@@ -88,7 +85,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
             </section>
             <Advanced open={props.advanced_open.clone()}>
                 <section>{ searched_votes(&ask, &choices) }</section>
-                { query_section(&ask, words, props.options) }
+                { query_section(&ask, words) }
                 { faults(&ask) }
                 if !is_unbounded {
                     { schedules(&ask) }
@@ -255,11 +252,9 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     }
 }
 
-fn query_section(ask: &Asking, words: Option<GoalWords>, options: Options) -> Html {
-    // This page checks no programs. An option that a URL has set is shown anyway, so that it can be
-    // cleared.
-    let is_offered =
-        |option: &&SearchOption| option.id != "refusals" || options.get(option).is_some();
+fn query_section(ask: &Asking, words: Option<GoalWords>) -> Html {
+    let SearchSettings { states, refusals, .. } = ask.settings;
+    let is_changed = states.is_some() || refusals.is_some();
     html! {
         <section>
             <h2>{ term("goal", "Query") }</h2>
@@ -269,27 +264,36 @@ fn query_section(ask: &Asking, words: Option<GoalWords>, options: Options) -> Ht
             { ask.number(("memory", "Memory limit (MiB)", "The search stops when it reaches this limit"),
                 ask.settings.memory, SearchSettings::MEMORY, |settings, memory| settings.memory = memory) }
             <details class="more-faults">
-                <summary>{ if options == Options::default() { "More search options" } else { "More search options (changed)" } }</summary>
-                { for Options::ALL.iter().filter(is_offered).map(|option| named_option(ask, options, option)) }
+                <summary>{ if is_changed { "More search options (changed)" } else { "More search options" } }</summary>
+                { optional_number(ask, ("states", "State limit", "The maximum number of states of each search"), states) }
+                // This page checks no programs. Refusals from a URL are shown, so that they can be cleared.
+                if let Some(refusals) = refusals {
+                    { optional_number(ask, ("refusals", "Refusals", "The number of times that a program's work is refused before it succeeds"), Some(refusals.into())) }
+                }
             </details>
         </section>
     }
 }
 
-/// Renders the field of a named option, which is empty for the default.
-fn named_option(ask: &Asking, options: Options, option: &'static SearchOption) -> Html {
-    let SearchOption { id, name, about, .. } = *option;
-    let (dispatch, say) = (ask.dispatch.clone(), ask.say.clone());
+/// Renders the field of a setting that is empty by default.
+fn optional_number(
+    ask: &Asking,
+    (id, name, about): (&'static str, &'static str, &'static str),
+    value: Option<u32>,
+) -> Html {
+    let (dispatch, say, settings) = (ask.dispatch.clone(), ask.say.clone(), ask.settings.clone());
     let onchange = Callback::from(move |event: Event| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
-        let mut options = options;
+        let mut settings = settings.clone();
         let why =
-            options.set(id, &text).err().map(|error| labels::sentence(&error.why.to_string()));
+            settings.set(id, text.trim()).err().map(|it| labels::sentence(&it.why.to_string()));
+        if why.is_none() {
+            dispatch.dispatch(Action::Ask(settings));
+        }
         say.emit(why.map(|why| Wrong { control: id.into(), why: why.into(), typed: None }));
-        dispatch.dispatch(Action::SetOptions(options));
     });
 
-    let value = options.get(option).map(|value| value.to_string()).unwrap_or_default();
+    let value = value.map(|value| value.to_string()).unwrap_or_default();
     let input =
         html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> };
     field((id, name), about, ask.error_at(id), input)

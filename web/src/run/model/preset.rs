@@ -14,14 +14,13 @@ use coordinator_core::{
     analysis::verdict::{Blocking, Monitor, Promise, Ruling, Verdict},
     checker::{CheckStatus, CheckVerdict},
     explore::{Budget, Goal, SearchSettings, Timing},
-    job::Options,
     protocol::ProtocolFamily,
     report::{NoteKind, NoteReport, SearchResult},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
 };
-use coordinator_worker::messages::{Checked, with_options};
+use coordinator_worker::messages::Checked;
 
 use super::search_state::{Preset, Question};
 use stall::Stall;
@@ -31,9 +30,9 @@ use stall::Stall;
 const MEMORY: u32 = 512;
 /// The state limit of a search that decides the answer. If it is reached, the next smaller case is
 /// tried.
-const STATES: &str = "500000";
+const STATES: u32 = 500_000;
 /// The state limit of a search that only looks for a simpler counterexample.
-const FEW_STATES: &str = "20000";
+const FEW_STATES: u32 = 20_000;
 
 /// The progress of a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,7 +46,7 @@ pub(crate) enum Status {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Search {
     pub(crate) question: Question,
-    /// The link code of the case, with the search options.
+    /// The link code of the case.
     pub(crate) link: String,
     pub(crate) settings: SearchSettings,
     /// The size and the faults, as in `3 participants and a partition`.
@@ -345,10 +344,7 @@ impl<'a> Inquiry<'a, '_> {
     }
 
     /// Returns the result of searching a case with these faults, up to a limit of `states`.
-    fn search(&mut self, case: &Scenario, faults: Faults, states: &str) -> Pending<&'a Checked> {
-        let mut options = Options::default();
-        options.set("states", states).expect("the limit is a number");
-
+    fn search(&mut self, case: &Scenario, faults: Faults, states: u32) -> Pending<&'a Checked> {
         let settings = SearchSettings {
             budget: Budget { all_votes: !cases::is_concurrent(case), ..faults.budget },
             timing: faults.timing,
@@ -357,12 +353,13 @@ impl<'a> Inquiry<'a, '_> {
                 Question::Blocking => Goal::Blocked,
             },
             memory: MEMORY,
+            states: Some(states),
             ..SearchSettings::default()
         };
 
         let search = Search {
             question: self.question,
-            link: with_options(&Link::new(case.clone()).code(), options),
+            link: Link::new(case.clone()).code(),
             settings,
             description: format!("{} and {}", words::size(case), faults.name),
         };

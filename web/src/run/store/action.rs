@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use coordinator_core::{
     explore::SearchSettings,
-    job::Options,
     protocol::{Convention, ProcessId, WorkOutcome},
     rule_sheet::RuleChoice,
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
@@ -27,8 +26,6 @@ pub enum Action {
     Enable(&'static Acts),
     /// Changes the model check settings.
     Ask(SearchSettings),
-    /// Changes the named options of the model check.
-    SetOptions(Options),
     /// Opens a run.
     Open {
         /// The run and its cursor.

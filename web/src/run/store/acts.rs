@@ -58,7 +58,7 @@ fn address(state: &State) -> String {
     let run = kept.link().address_as(kept.run.entry);
     let query = if state.screen.has_query() {
         let settings = state.settings.clone().fitting(state.run.scenario().info());
-        state.options.added_to(&settings.query())
+        settings.query()
     } else {
         state.twin_place().or(state.asked_twin).map(TwinPlace::query).unwrap_or_default()
     };

@@ -118,7 +118,6 @@ impl Action {
             | Self::Enable(_)
             | Self::Ask(_)
             | Self::AskTwin(_)
-            | Self::SetOptions(_)
             | Self::CannotOpen(_)
             | Self::Select(_)
             | Self::ShowPast(_)

@@ -41,7 +41,6 @@ impl State {
             Action::Enable(acts) => self.enable(acts),
             Action::Ask(settings) => self.settings = settings,
             Action::AskTwin(place) => self.asked_twin = place,
-            Action::SetOptions(options) => self.options = options,
             Action::CannotOpen(problem) => self.problem = Some(problem),
             Action::Select(selection) => {
                 self.selection = selection;

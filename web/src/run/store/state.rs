@@ -5,7 +5,6 @@ use std::rc::Rc;
 use coordinator_core::{
     event::MessageId,
     explore::SearchSettings,
-    job::Options,
     protocol::ProcessId,
     scenario::{Intervention, Link, View},
 };
@@ -31,8 +30,6 @@ pub struct State {
     pub screen: Screen,
     /// The settings of a model check.
     pub settings: SearchSettings,
-    /// The named options of a model check.
-    pub options: Options,
     /// The run.
     pub run: Rc<Run>,
     /// The number of runs opened before this one. Each has a browser history entry.
@@ -146,7 +143,6 @@ impl State {
         Self {
             screen: Screen::default(),
             settings,
-            options: Options::default(),
             run: Rc::new(run),
             opened: 0,
             cursor,

@@ -13,7 +13,7 @@ use super::{
     minimise::{minimise, minimise_case},
     parse_scenario, programs,
 };
-use crate::messages::{Checked, Figures, Reply, split_options};
+use crate::messages::{Checked, Figures, Reply};
 
 /// A job that searches every schedule.
 pub(super) struct Checking {
@@ -24,8 +24,7 @@ pub(super) struct Checking {
 
 impl Checking {
     pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
-        let (link, options) = split_options(link);
-        let job = JobBuilder::from(settings.of(parse_scenario(link)?)).options(options).start();
+        let job = JobBuilder::new(parse_scenario(link)?, settings).start();
         Ok(Self { job: job.map_err(|error| error.to_string())?, reported_cases: 0 })
     }
 
@@ -44,7 +43,7 @@ impl Checking {
 
         let finished = job.is_finished().then(|| job.report())?;
         let mut notes = all_notes(&finished);
-        let has_caveats = finished.has_caveats();
+        let has_caveats = !finished.caveats.is_empty();
         let mut report = finished.check;
         minimise(&mut report, query);
 
@@ -94,7 +93,7 @@ impl Work for Checking {
     fn stopped(&self, latest: Figures) -> Reply {
         let partial = self.job.report();
         let notes = all_notes(&partial);
-        let has_caveats = partial.has_caveats();
+        let has_caveats = !partial.caveats.is_empty();
         let report = partial.check;
 
         let search = &report.search;

@@ -10,14 +10,13 @@ use coordinator_core::{
     scenario::{Draft, LIBRARY, entry},
     story::Ending,
 };
-use coordinator_worker::messages::{Figures, split_options};
+use coordinator_worker::messages::Figures;
 
 use super::*;
 
 pub(crate) fn searched(search: &Search) -> Checked {
-    let (code, options) = split_options(&search.link);
-    let query = search.settings.clone().of(Link::parse(code).unwrap().scenario);
-    let report = JobBuilder::from(query).options(options).goal_only().start().unwrap().finish();
+    let query = search.settings.clone().of(Link::parse(&search.link).unwrap().scenario);
+    let report = JobBuilder::from(query).goal_only().start().unwrap().finish();
     Checked::new(report.check, Figures::default(), vec![])
 }
 

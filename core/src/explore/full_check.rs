@@ -1,0 +1,294 @@
+//! The full check, which runs the searches of a [plan] until one finds a violation.
+//!
+//! The results are taken in the order of the plan, and every budget is counted in states. The
+//! verdict therefore depends neither on the machine nor on the threads that run the searches.
+
+mod cases;
+mod failure;
+mod plan;
+mod search;
+
+use alloc::{collections::VecDeque, vec::Vec};
+
+use super::{
+    Budget, Check, Grain, Method, Query, QueryError, QueryResult, Target,
+    progress::{NO_PROGRESS, together},
+    search_settings::with_refusals,
+    smaller_case::FEWEST,
+    strategy::Strategy,
+};
+use crate::{
+    analysis::verdict::{BlindSpots, RUNS},
+    checker::{Limits, Progress},
+    protocol::{Assumption, Reached},
+    scenario::Scenario,
+};
+pub(crate) use failure::{Failure, Source, is_run};
+use plan::{BRIEF, Effort, Row, Size};
+use search::RunningSearch;
+pub use search::{FinishedSearch, PlannedSearch};
+
+/// A full check in progress.
+pub(crate) struct FullCheck {
+    /// The given scenario, without faults.
+    pub(crate) query: Query,
+    pub(crate) assumptions: Vec<Assumption>,
+    /// Whether the protocol can be checked with fewer participants than were given.
+    has_small_case: bool,
+    /// The searches that have no result yet.
+    waiting: VecDeque<PlannedSearch>,
+    /// The first of them, once it has begun.
+    running: Option<RunningSearch>,
+    /// The searches that found no violation, before any did.
+    pub(crate) finished: Vec<FinishedSearch>,
+    pub(crate) failure: Option<Failure>,
+    /// The assumption under which the failure would not occur, until another violation shows that
+    /// it is not enough.
+    suggestion: Option<Assumption>,
+    blind_spots: BlindSpots,
+    reached: Reached,
+    /// The statistics of the searches that have a result.
+    progress: Progress,
+}
+
+impl FullCheck {
+    /// Starts the check of a query that allows no faults.
+    pub(crate) fn new(query: &Query, assumptions: Vec<Assumption>) -> Result<Self, QueryError> {
+        if query.skip > 0 {
+            return Err(QueryError::SkipInFullCheck);
+        }
+        // Creating the search validates the query.
+        Strategy::new(query, Target::Violated)?;
+
+        let size = |size| cases::of_size(query, size)[0].votes.len();
+        let mut check = Self {
+            query: query.clone(),
+            assumptions,
+            has_small_case: size(Size::Small) < size(Size::Given),
+            waiting: VecDeque::new(),
+            running: None,
+            finished: Vec::new(),
+            failure: Failure::of_replay(query),
+            suggestion: None,
+            blind_spots: BlindSpots::default(),
+            reached: Reached::new(),
+            progress: NO_PROGRESS,
+        };
+
+        if check.failure.is_none() {
+            let mut rows = check.rows();
+            if check.has_small_case && !query.scenario.is_built_in() {
+                rows.insert(1, plan::SMALL_CASE);
+            }
+            check.waiting = check.searches(rows);
+        }
+        Ok(check)
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
+    /// Returns the searches that will be needed unless one finds a violation, in order.
+    pub(crate) fn waiting(&self) -> impl Iterator<Item = &PlannedSearch> {
+        self.waiting.iter()
+    }
+
+    /// Returns the statistics of all searches together.
+    pub(crate) fn progress(&self) -> Progress {
+        self.running.as_ref().map_or(self.progress, |it| together(&self.progress, it.progress))
+    }
+
+    /// Returns the first required search that has reached a limit.
+    pub(crate) fn unfinished(&self) -> Option<&FinishedSearch> {
+        self.finished.iter().find(|it| it.planned.is_required && it.result != QueryResult::None)
+    }
+
+    /// Returns the assumption that would exclude the failure, once nothing has refuted it.
+    pub(crate) fn suggestion(&self) -> Option<Assumption> {
+        self.suggestion.filter(|_| self.is_finished())
+    }
+
+    /// Returns the result so far as a check of the failing search, or else of `passed`.
+    pub(crate) fn as_check(&self, passed: &Query) -> Check {
+        let (query, result) = match (&self.failure, self.unfinished()) {
+            (Some(failure), _) => (&failure.query, QueryResult::Found(failure.run.clone())),
+            (None, _) if !self.is_finished() => (passed, QueryResult::Unfinished),
+            (None, Some(search)) => (passed, search.result.clone()),
+            (None, None) => (passed, QueryResult::None),
+        };
+
+        let mut check =
+            Check::searched(query, result, self.progress()).expect("the query was searched");
+        check.is_replayed |= self.failure.as_ref().is_some_and(|it| it.source != Source::Search);
+        (check.blind_spots, check.reached) = (self.blind_spots, self.reached.clone());
+        check
+    }
+
+    /// Searches about `states` more states.
+    pub(crate) fn advance(&mut self, states: u32) {
+        let Some(next) = self.waiting.front() else { return };
+        if let Some(finished) = self.running.get_or_insert_with(|| next.start()).advance(states) {
+            self.adopt(finished);
+        }
+    }
+
+    /// Takes the result of a search. Returns `false`, and does nothing, unless it is the next one.
+    pub(crate) fn adopt(&mut self, search: FinishedSearch) -> bool {
+        if self.waiting.pop_front_if(|next| *next == search.planned).is_none() {
+            return false;
+        }
+        self.running = None;
+        self.progress = together(&self.progress, search.progress);
+
+        let PlannedSearch { row, ref query, is_required } = search.planned;
+        match search.result {
+            QueryResult::Found(run) => {
+                self.found(row, Failure { query: query.clone(), run, source: Source::Search });
+            }
+            _ if self.failure.is_some() || row == plan::SMALL_CASE => {}
+            QueryResult::Limit(_) if is_required && row.is_proof() => {
+                let bounded = self.searches([row.without_proof()]).into_iter();
+                let same_case = bounded.filter(|it| it.query.scenario == query.scenario);
+                same_case.for_each(|it| self.waiting.push_front(it));
+            }
+            _ => {
+                if is_required && search.result != QueryResult::None {
+                    self.waiting = self.waiting.drain(..).map(|it| it.shortened(BRIEF)).collect();
+                }
+                self.blind_spots.extend(search.blind_spots);
+                // A proof may count a handler that no run reaches.
+                if !row.is_proof() {
+                    self.reached.extend(&search.reached);
+                }
+                self.finished.push(search);
+            }
+        }
+        true
+    }
+
+    /// Decides what a violation means, and which searches are still needed.
+    fn found(&mut self, row: Row, failure: Failure) {
+        let is_smaller = failure.query.scenario.votes.len() < self.query.scenario.votes.len();
+        let may_lack_a_process = row == plan::SMALL_CASE || failure.run.property == Some(RUNS.id);
+        if is_smaller && may_lack_a_process {
+            return self.give_up_small_case(row);
+        }
+
+        if self.failure.is_none() {
+            self.suggestion = failure.assumption().filter(|it| !self.assumptions.contains(it));
+            self.waiting = self.after_failure(row);
+            self.failure = Some(failure);
+            return;
+        }
+
+        // A partition is a simpler cause, but does not refute a reliable network.
+        if row.faults.cuts == 0 {
+            self.suggestion = failure.assumption().filter(|it| *it == Assumption::NoCrashes);
+            self.waiting.clear();
+        }
+        // The run of a proof may mix many faults, so the run of a bounded search replaces it.
+        if self.failure.as_ref().is_some_and(|first| first.query.budget.unbounded) {
+            self.failure = Some(failure);
+        }
+    }
+
+    /// Returns the searches that follow the first violation. They look for a simpler cause than a
+    /// proof's, and for a violation that a reliable network would not prevent.
+    fn after_failure(&self, failed: Row) -> VecDeque<PlannedSearch> {
+        let tests_suggestion = self.suggestion == Some(Assumption::ReliableNetwork);
+        let mut rows = Vec::new();
+        for row in self.waiting_rows() {
+            let is_simple =
+                row.size != Size::Given && (!row.disturbs_network() || row.faults.cuts > 0);
+            if failed.is_proof() && is_simple {
+                rows.push(row);
+            } else if tests_suggestion {
+                rows.extend(row.assuming(Assumption::ReliableNetwork));
+            }
+        }
+        if tests_suggestion && !self.query.scenario.is_built_in() {
+            rows.extend(plan::DUPLICATES);
+        }
+
+        let searches = self.searches(rows).into_iter();
+        searches.map(|it| if it.is_required { it.shortened(BRIEF) } else { it }).collect()
+    }
+
+    /// Continues at the given size, because the program may need more participants than a small
+    /// case has. The row that failed is searched again, and must finish.
+    fn give_up_small_case(&mut self, failed: Row) {
+        self.has_small_case = false;
+        let mut rows = self.waiting_rows();
+        rows.retain(|row| *row != failed);
+        if failed != plan::SMALL_CASE {
+            rows.insert(0, Row { effort: Effort::Required, ..failed });
+        }
+
+        self.waiting = self.searches(rows);
+        if self.failure.is_some() || self.unfinished().is_some() {
+            self.waiting = self.waiting.drain(..).map(|it| it.shortened(BRIEF)).collect();
+        }
+    }
+
+    fn waiting_rows(&self) -> Vec<Row> {
+        let mut rows: Vec<Row> = self.waiting.iter().map(|search| search.row).collect();
+        rows.dedup();
+        rows
+    }
+
+    /// Returns the rows of the plan, without the faults that are ruled out.
+    fn rows(&self) -> Vec<Row> {
+        // A proof needs reductions, and crashes a process between any two effects.
+        let can_prove = self.query.method == Method::Automatic && self.query.grain == Grain::Effect;
+        let rows = plan::rows(&self.query.scenario).iter().filter_map(|row| {
+            let row = self.assumptions.iter().try_fold(*row, |row, it| row.assuming(*it))?;
+            Some(if row.is_proof() && !can_prove { row.without_proof() } else { row })
+        });
+        rows.collect()
+    }
+
+    /// Returns the searches of these rows, in order.
+    fn searches(&self, rows: impl IntoIterator<Item = Row>) -> VecDeque<PlannedSearch> {
+        let mut searches = VecDeque::<PlannedSearch>::new();
+        for row in rows {
+            let is_own = row.size == Size::Small && !self.has_small_case;
+            for case in cases::of_size(&self.query, if is_own { Size::Given } else { row.size }) {
+                let search = self.search(row, case);
+                // Without a small case, two rows can be the same search.
+                let is_same = |known: &PlannedSearch| {
+                    Query { limits: search.query.limits, ..known.query.clone() } == search.query
+                };
+                if !searches.iter().any(is_same) {
+                    searches.push_back(search);
+                }
+            }
+        }
+        searches
+    }
+
+    fn search(&self, row: Row, case: Scenario) -> PlannedSearch {
+        let Query { budget, limits, .. } = self.query;
+        let is_large = row.size == Size::Small && case.votes.len() > FEWEST;
+        let best_effort = match row.effort {
+            Effort::Best(states) => Some(states),
+            Effort::RequiredIfSmall if is_large => Some(plan::WITHOUT_SMALL_CASE),
+            Effort::Required | Effort::RequiredIfSmall => None,
+        };
+        let is_limit_given = limits.states != Limits::default().states;
+        let required = if is_limit_given { limits.states } else { plan::REQUIRED };
+
+        let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
+        let query = Query {
+            scenario: refused.unwrap_or(case),
+            budget: Budget { all_votes: budget.all_votes, ..row.faults },
+            timing: row.timing,
+            goal: row.goal(),
+            // Crashes and proofs rule symmetry out, and it would replace better reductions.
+            symmetry: false,
+            limits: Limits { states: required.min(best_effort.unwrap_or(u32::MAX)), ..limits },
+            ..self.query.clone()
+        };
+        PlannedSearch { row, query, is_required: best_effort.is_none() }
+    }
+}

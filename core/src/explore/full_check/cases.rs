@@ -1,0 +1,89 @@
+//! The scenarios that a row of the plan searches.
+
+use alloc::{vec, vec::Vec};
+
+use super::plan::Size;
+use crate::{
+    explore::{Query, smaller_case::FEWEST},
+    protocol::WorkOutcome,
+    scenario::{Draft, Environment, Notes, Scenario},
+};
+
+/// The option of Paxos Commit that sets F, and with it the number of acceptors.
+const TOLERATED_FAULTS: &str = "faults";
+
+/// Returns the cases of a size. There are several only if the votes are given, and differ.
+pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
+    let mut draft = undisturbed(&query.scenario);
+    if size == Size::SmallWithFewRetries {
+        for (option, least) in query.reducible_options() {
+            draft.options.set(option, least);
+        }
+        if let Some(option) = draft.info().option(TOLERATED_FAULTS) {
+            draft.options.set(option, draft.options.get(option).min(1));
+        }
+    }
+
+    let given = draft.votes.len();
+    let fewest = match size {
+        Size::Given => given,
+        Size::Small | Size::SmallWithFewRetries => FEWEST,
+        Size::One => 1,
+    };
+    // Some options need more participants, and a workflow needs all of its services.
+    for participants in fewest.min(given)..=given {
+        let selections = if query.budget.all_votes || participants == given {
+            vec![draft.votes[..participants].into()]
+        } else {
+            selections(&draft.votes, participants)
+        };
+        let cases = selections.into_iter().map(|votes| Draft { votes, ..draft.clone() }.build());
+        if let Ok(cases) = cases.collect() {
+            return cases;
+        }
+    }
+    vec![query.scenario.clone()]
+}
+
+/// Returns a scenario without the faults and notes of its own run.
+fn undisturbed(scenario: &Scenario) -> Draft {
+    Draft {
+        interventions: Vec::new(),
+        notes: Notes::default(),
+        environment: Environment { slow: None, ..scenario.environment },
+        ..scenario.draft()
+    }
+}
+
+/// Returns each distinct way to keep `count` of the votes in their order.
+fn selections(votes: &[WorkOutcome], count: usize) -> Vec<Vec<WorkOutcome>> {
+    if count == 0 {
+        return vec![Vec::new()];
+    }
+
+    let mut all = Vec::new();
+    for (place, vote) in votes.iter().enumerate() {
+        // An earlier occurrence of this vote has begun every selection that this one could.
+        if !votes[..place].contains(vote) {
+            let rests = selections(&votes[place + 1..], count - 1);
+            all.extend(rests.into_iter().map(|rest| [&[*vote], &rest[..]].concat()));
+        }
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use WorkOutcome::{Done, ReadOnly, Refused};
+
+    use super::*;
+
+    #[test]
+    fn a_small_case_takes_each_distinct_pair_of_the_given_votes() {
+        assert_eq!(selections(&[Done, Done, Done], 2), [[Done, Done]]);
+        assert_eq!(
+            selections(&[Done, Refused, Done, ReadOnly], 2),
+            [[Done, Refused], [Done, Done], [Done, ReadOnly], [Refused, Done], [Refused, ReadOnly]]
+        );
+    }
+}

@@ -1,0 +1,84 @@
+//! The violation that a full check reports, and the runs that are replayed before any search.
+
+use alloc::boxed::Box;
+
+use crate::{
+    event::Event,
+    explore::{Query, Target, Witness, early_timeouts::has_early_timeout},
+    fault::FaultKind,
+    protocol::{Assumption, MistakeInfo},
+    scenario::{Draft, Scenario, entry},
+    simulate::simulate,
+};
+
+/// A run that violates a property.
+pub(crate) struct Failure {
+    /// The search that has found the run, or else the query of the replayed scenario.
+    pub(crate) query: Query,
+    pub(crate) run: Box<Witness>,
+    pub(crate) source: Source,
+}
+
+/// The origin of a failing run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Source {
+    GivenRun,
+    /// The library's example of the mistake with this id, which the options make.
+    Example(&'static str),
+    Search,
+}
+
+impl Failure {
+    /// Replays the given run, and the example of each mistake that its options make. A search may
+    /// miss either, because it may need a disk fault or many others.
+    pub(super) fn of_replay(query: &Query) -> Option<Self> {
+        let given = &query.scenario;
+        let replay = |scenario: Scenario, source| {
+            let run = Box::new(Witness::of(&Target::Violated, scenario.clone(), 0));
+            let query = Query { scenario, ..query.clone() };
+            run.property.is_some().then_some(Self { query, run, source })
+        };
+
+        let of_example = |mistake: &'static MistakeInfo| {
+            let example =
+                Draft { options: given.options, ..entry(mistake.scenario)?.scenario().draft() };
+            let mut smaller = example.clone();
+            smaller.votes.truncate(given.votes.len());
+            [smaller, example].into_iter().find_map(|draft| {
+                let draft = Some(draft).filter(|draft| draft.protocol == given.protocol)?;
+                let failure = replay(draft.build().ok()?, Source::Example(mistake.id))?;
+                let breaks = Target::Properties([mistake.breaks].into());
+                Witness::of(&breaks, failure.run.scenario.clone(), 0).property.map(|_| failure)
+            })
+        };
+
+        let own = is_run(given).then(|| replay(given.clone(), Source::GivenRun)).flatten();
+        own.or_else(|| given.protocol.mistakes(given.options).find_map(of_example))
+    }
+
+    /// Returns the assumption that rules out this run, if it is one to suggest.
+    pub(super) fn assumption(&self) -> Option<Assumption> {
+        let scenario = &self.run.scenario;
+        let has = |kind| scenario.interventions.iter().any(|it| it.fault.kind() == kind);
+
+        if has(FaultKind::Crash) && !writes_a_log(&self.query.scenario) {
+            return Some(Assumption::NoCrashes);
+        }
+        let is_disturbed =
+            has(FaultKind::Drop) || has(FaultKind::Cut) || has_early_timeout(&self.run);
+        (is_disturbed && !has(FaultKind::Duplicate)).then_some(Assumption::ReliableNetwork)
+    }
+}
+
+/// Returns whether a scenario is a particular run, rather than just a protocol with its settings.
+pub(crate) fn is_run(scenario: &Scenario) -> bool {
+    !scenario.is_undisturbed() || !scenario.notes.title.is_empty()
+}
+
+/// Returns whether a protocol prepares for crashes at all. If it does, a failure after a crash is
+/// a bug rather than a missing assumption.
+fn writes_a_log(scenario: &Scenario) -> bool {
+    let trace = simulate(scenario);
+    let mut events = (0..trace.len()).flat_map(|step| trace.events_of(step));
+    events.any(|event| matches!(event, Event::Wrote { .. }))
+}

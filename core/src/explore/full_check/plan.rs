@@ -1,0 +1,184 @@
+//! The searches of the full check.
+//!
+//! All faults at once would make too many states, so each row combines a few, mostly in a small
+//! case. The order is that of the simplest cause: the first row that finds a violation reports it.
+
+use crate::{
+    explore::{Budget, Goal, Timing},
+    protocol::{Assumption, ProtocolFamily},
+    scenario::Scenario,
+};
+
+/// One search of the plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Row {
+    pub(super) size: Size,
+    pub(super) faults: Budget,
+    pub(super) timing: Timing,
+    /// Whether work that a program was refused succeeds when it is performed again.
+    pub(super) has_refusal: bool,
+    pub(super) effort: Effort,
+}
+
+/// The case that a row searches. None is larger than the given one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Size {
+    Given,
+    /// Two participants.
+    Small,
+    /// Two participants, with the fewest retries and acceptors that still tolerate a fault.
+    SmallWithFewRetries,
+    /// One participant or shard.
+    One,
+}
+
+/// The consequence of a search that does not finish.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Effort {
+    /// The check is inconclusive.
+    Required,
+    /// The check is inconclusive, unless the protocol has no small case. The row is then searched
+    /// for [`WITHOUT_SMALL_CASE`] states.
+    RequiredIfSmall,
+    /// The search ends after this many states, and a pass does not claim it.
+    Best(u32),
+}
+
+/// The states that a required search may take by default. Every budget here counts all the work
+/// of a search, including its reductions and each combination of votes.
+pub(super) const REQUIRED: u32 = 4_000_000;
+/// The budget of a costly row at the given size.
+pub(super) const WITHOUT_SMALL_CASE: u32 = 150_000;
+/// The budget of a search that only looks for a violation, because the check can no longer pass.
+pub(super) const BRIEF: u32 = 60_000;
+
+const NONE: Budget = Budget::NONE;
+const CRASH: Budget = Budget { crashes: 1, recoveries: 1, ..NONE };
+const TWO_CRASHES: Budget = Budget { crashes: 2, recoveries: 2, ..NONE };
+const ANY_NUMBER: Budget = Budget { unbounded: true, ..NONE };
+
+const VOTES: Row = row(Size::Given, NONE);
+const WORK: Row = row(Size::Small, Budget { work_failures: 3, rivals: 1, ..NONE });
+const PROOF: Row = row(Size::Small, Budget { work_failures: 1, ..ANY_NUMBER }).with_refusal();
+const RESTART: Row =
+    row(Size::Small, Budget { work_failures: 1, rivals: 1, ..CRASH }).with_refusal();
+const REPEATS: Row = costly(Budget { losses: 1, duplicates: 1, ..NONE });
+const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(400_000);
+
+/// The plan of every protocol that has none of its own below.
+const USUAL: [Row; 12] = [
+    VOTES,
+    WORK,
+    PROOF,
+    Row { size: Size::Given, ..PROOF }.best_effort(60_000),
+    RESTART,
+    costly(Budget { total_failure: true, ..TWO_CRASHES }),
+    costly(Budget { cuts: 1, heals: 1, ..NONE }),
+    REPEATS,
+    costly(NONE).with_early_timeouts(),
+    costly(Budget { losses: 1, ..CRASH }),
+    GIVEN_RESTART,
+    row(Size::Given, TWO_CRASHES).best_effort(60_000),
+];
+
+/// Elections multiply the states of the rows that are left out. The proof covers their safety.
+const QUORUM_COMMIT: [Row; 6] = [VOTES, WORK, PROOF, RESTART, REPEATS, GIVEN_RESTART];
+
+/// No search of competing ballots after a restart finishes, so only the proof covers restarts.
+const PAXOS_COMMIT: [Row; 3] = [
+    VOTES,
+    row(Size::SmallWithFewRetries, ANY_NUMBER),
+    row(Size::SmallWithFewRetries, Budget { crashes: 1, ..NONE }).best_effort(100_000),
+];
+
+/// A shard that restarts has no proof, and concurrent transactions allow few faults on two shards.
+const BUILT_IN_STORE: [Row; 4] = [
+    VOTES,
+    row(Size::One, CRASH),
+    row(Size::One, NONE).with_early_timeouts().best_effort(100_000),
+    row(Size::Given, CRASH).best_effort(100_000),
+];
+
+/// The search that shows whether a program means anything with two participants.
+pub(super) const SMALL_CASE: Row = row(Size::Small, NONE);
+
+/// The searches that show whether a duplicate alone breaks a protocol. Any retry makes duplicates,
+/// so such a protocol is never told to assume a reliable network.
+pub(super) const DUPLICATES: [Row; 2] = [
+    row(Size::Small, Budget { duplicates: 1, ..NONE }).best_effort(BRIEF),
+    row(Size::Given, Budget { duplicates: 1, ..NONE }).best_effort(BRIEF),
+];
+
+/// Returns the rows for a scenario's protocol, in order.
+pub(super) fn rows(scenario: &Scenario) -> &'static [Row] {
+    let info = scenario.info();
+    match (info.id, info.family) {
+        _ if !scenario.is_built_in() => &USUAL,
+        (_, ProtocolFamily::Transactions) => &BUILT_IN_STORE,
+        ("paxos-commit", _) => &PAXOS_COMMIT,
+        ("3pc-quorum", _) => &QUORUM_COMMIT,
+        _ => &USUAL,
+    }
+}
+
+const fn row(size: Size, faults: Budget) -> Row {
+    Row { size, faults, timing: Timing::Synchronous, has_refusal: false, effort: Effort::Required }
+}
+
+const fn costly(faults: Budget) -> Row {
+    Row { effort: Effort::RequiredIfSmall, ..row(Size::Small, faults) }
+}
+
+impl Row {
+    const fn with_refusal(self) -> Self {
+        Self { has_refusal: true, ..self }
+    }
+
+    const fn with_early_timeouts(self) -> Self {
+        Self { timing: Timing::Asynchronous, ..self }
+    }
+
+    const fn best_effort(self, states: u32) -> Self {
+        Self { effort: Effort::Best(states), ..self }
+    }
+
+    pub(super) const fn is_proof(&self) -> bool {
+        self.faults.unbounded
+    }
+
+    /// Returns the row that replaces a proof which cannot be made.
+    pub(super) const fn without_proof(self) -> Self {
+        let faults = Budget { losses: 1, duplicates: 1, timeouts: Some(2), ..NONE };
+        Self { faults, ..self.with_early_timeouts() }
+    }
+
+    /// Returns the goal. A run that has used up its timeouts cannot finish, so a row that limits
+    /// them checks only safety.
+    pub(super) const fn goal(&self) -> Goal {
+        if self.is_proof() || self.faults.timeouts.is_some() {
+            Goal::Safety
+        } else {
+            Goal::Violated
+        }
+    }
+
+    pub(super) fn disturbs_network(&self) -> bool {
+        let Budget { losses, duplicates, cuts, .. } = self.faults.with_counts();
+        losses > 0 || duplicates > 0 || cuts > 0 || self.timing == Timing::Asynchronous
+    }
+
+    /// Returns this row without the faults that an assumption excludes, or `None` if the other rows
+    /// then cover it.
+    pub(super) fn assuming(self, assumption: Assumption) -> Option<Self> {
+        match assumption {
+            Assumption::ReliableNetwork if self.disturbs_network() => None,
+            // No proof covers elections now, and without restarts the search gets further into them.
+            Assumption::ReliableNetwork if self.faults == TWO_CRASHES => {
+                Some(Self { faults: Budget { recoveries: 0, ..self.faults }, ..self })
+            }
+            Assumption::NoCrashes if self.is_proof() => Some(self.without_proof()),
+            Assumption::NoCrashes if self.faults.halts() => None,
+            Assumption::ReliableNetwork | Assumption::NoCrashes => Some(self),
+        }
+    }
+}

@@ -1,0 +1,224 @@
+//! The settings of a job that has not started.
+
+use alloc::{string::ToString, vec::Vec};
+use core::fmt::Display;
+
+use super::Job;
+use crate::{
+    explore::{
+        Budget, Check, Goal, Method, Query, QueryError, Scope, SearchSettings, SettingsError,
+        Target, Timing, full_check::FullCheck, with_refusals,
+    },
+    protocol::Assumption,
+    scenario::Scenario,
+};
+
+/// The settings of a [`Job`] that has not started.
+///
+/// A job from [`Job::check`] runs the full check. A fault, a timing, [`Self::unbounded`] or a goal
+/// other than a violation selects a single search instead, which has only the faults that are set.
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct JobBuilder {
+    pub(super) query: Query,
+    scope: Scope,
+    refusals: Option<u8>,
+    assumptions: Vec<Assumption>,
+    /// Whether the full check keeps the scenario's votes, as a single search does by default.
+    pub(super) keeps_votes: bool,
+    has_table: bool,
+    trusts_timers: bool,
+}
+
+/// Prepares the single search of a query.
+impl From<Query> for JobBuilder {
+    fn from(query: Query) -> Self {
+        Self {
+            query,
+            scope: Scope::Single,
+            refusals: None,
+            assumptions: Vec::new(),
+            keeps_votes: false,
+            has_table: true,
+            trusts_timers: false,
+        }
+    }
+}
+
+impl JobBuilder {
+    /// Prepares the check or the search that `settings` describe.
+    pub fn new(scenario: Scenario, settings: SearchSettings) -> Self {
+        let SearchSettings { scope, refusals, .. } = settings;
+        Self { scope, refusals, ..settings.of(scenario).into() }
+    }
+
+    /// Prepares the full check of a query's scenario, with its votes, grain, method and limits.
+    pub fn full(query: Query) -> Self {
+        Self { scope: Scope::Full, keeps_votes: !query.budget.all_votes, ..query.into() }
+    }
+
+    /// Changes one setting by its name: a kind of fault such as `crashes`, or `timeouts`, `refusals`,
+    /// `goal`, `votes`, `skip`, `states` or `memory`. The switches `async`, `step`, `symmetry`,
+    /// `unbounded`, `total-failure` and `partial-cuts` take `true` or `false`.
+    ///
+    /// # Errors
+    /// If there is no such setting, or the value is invalid.
+    pub fn set(self, name: &str, value: impl Display) -> Result<Self, SettingsError> {
+        let mut settings = SearchSettings::of_job(&self.query, self.scope, self.refusals);
+        settings.set(name, &value.to_string())?;
+
+        let SearchSettings { scope, refusals, .. } = settings;
+        Ok(Self { query: settings.applied_to(self.query), scope, refusals, ..self })
+    }
+
+    /// Allows this many crashes. A crashed process restarts only with [`Self::recoveries`].
+    pub fn crashes(self, count: u8) -> Self {
+        self.allowing(|budget| budget.crashes = count)
+    }
+
+    /// Allows this many crashed processes to restart.
+    pub fn recoveries(self, count: u8) -> Self {
+        self.allowing(|budget| budget.recoveries = count)
+    }
+
+    /// Allows this many lost messages.
+    pub fn losses(self, count: u8) -> Self {
+        self.allowing(|budget| budget.losses = count)
+    }
+
+    /// Allows this many duplicated messages.
+    pub fn duplicates(self, count: u8) -> Self {
+        self.allowing(|budget| budget.duplicates = count)
+    }
+
+    /// Allows this many partitions. A partition ends only with [`Self::heals`].
+    pub fn cuts(self, count: u8) -> Self {
+        self.allowing(|budget| budget.cuts = count)
+    }
+
+    /// Allows the network to be reconnected this many times.
+    pub fn heals(self, count: u8) -> Self {
+        self.allowing(|budget| budget.heals = count)
+    }
+
+    /// Allows this many other transactions to try to lock a participant's rows.
+    pub fn rivals(self, count: u8) -> Self {
+        self.allowing(|budget| budget.rivals = count)
+    }
+
+    /// Allows this many prepares, steps or compensations to fail.
+    pub fn work_failures(self, count: u8) -> Self {
+        self.allowing(|budget| budget.work_failures = count)
+    }
+
+    /// Lets the refused work of a program succeed after this many refusals.
+    pub fn refusals(self, count: u8) -> Self {
+        Self { scope: Scope::Single, refusals: Some(count), ..self }
+    }
+
+    /// Proves safety for any number of crashes, restarts, network faults and timeouts.
+    pub fn unbounded(self) -> Self {
+        self.allowing(|budget| budget.unbounded = true)
+    }
+
+    /// Sets when a timer may fire. Choosing synchronous timing also rules out the warning about an
+    /// early timeout.
+    pub fn timing(mut self, timing: Timing) -> Self {
+        self.query.timing = timing;
+        Self { scope: Scope::Single, trusts_timers: timing == Timing::Synchronous, ..self }
+    }
+
+    /// Sets the condition to search for.
+    pub fn goal(mut self, goal: Goal) -> Self {
+        if goal != Goal::Violated {
+            self.scope = Scope::Single;
+        }
+        self.query.goal = goal;
+        self
+    }
+
+    /// Searches every combination of votes, which only the full check does by default.
+    pub const fn all_votes(mut self) -> Self {
+        (self.query.budget.all_votes, self.keeps_votes) = (true, false);
+        self
+    }
+
+    /// Searches only the scenario's votes.
+    pub const fn given_votes(mut self) -> Self {
+        (self.query.budget.all_votes, self.keeps_votes) = (false, true);
+        self
+    }
+
+    /// Limits the states of each search.
+    pub const fn max_states(mut self, states: u32) -> Self {
+        self.query.limits.states = states;
+        self
+    }
+
+    /// Leaves faults out of the full check, as `assume` does in the source of a program.
+    pub fn assume(mut self, assumption: Assumption) -> Self {
+        self.assumptions.push(assumption);
+        self
+    }
+
+    /// Chooses how to search. The default is [`Method::Automatic`].
+    pub const fn method(mut self, method: Method) -> Self {
+        self.query.method = method;
+        self
+    }
+
+    /// Runs only the single search for the goal, so that the report has no row for each property,
+    /// no smaller cases and no notes, and ignores the scenario's own run.
+    pub const fn goal_only(mut self) -> Self {
+        (self.scope, self.has_table) = (Scope::Single, false);
+        self
+    }
+
+    /// Validates the settings and starts the job.
+    ///
+    /// # Errors
+    /// If the run is too large to search, or the settings contradict each other or do not apply to the protocol.
+    pub fn start(&self) -> Result<Job, QueryError> {
+        let mut assumptions = self.assumptions.clone();
+        assumptions.sort();
+        assumptions.dedup();
+
+        if self.scope == Scope::Full {
+            let query = Query {
+                budget: Budget { all_votes: !self.keeps_votes, ..Budget::NONE },
+                timing: Timing::Synchronous,
+                goal: Goal::Violated,
+                ..self.query.clone()
+            };
+            return Job::of_full_check(FullCheck::new(&query, assumptions)?);
+        }
+
+        let query = self.single_query()?;
+        let job = Job::from(Check::planned(&query, self.has_table)?);
+        let trusts_timers =
+            self.trusts_timers || assumptions.contains(&Assumption::ReliableNetwork);
+        Ok(Job { has_notes: self.has_table, trusts_timers, ..job })
+    }
+
+    fn single_query(&self) -> Result<Query, QueryError> {
+        let mut query = self.query.clone();
+        if let Some(refusals) = self.refusals {
+            query.scenario =
+                with_refusals(&query.scenario, refusals).ok_or(QueryError::Refusals)?;
+        }
+
+        // Such a goal would be reachable, or unreachable, only by a slip.
+        if let (Target::Expression(goal), true) = (query.target()?, self.has_table) {
+            let slips = goal.lacking_states(&query.scenario);
+            if !slips.is_empty() {
+                return Err(QueryError::LackingState(slips.join(" ")));
+            }
+        }
+        Ok(query)
+    }
+
+    fn allowing(mut self, change: impl FnOnce(&mut Budget)) -> Self {
+        change(&mut self.query.budget);
+        Self { scope: Scope::Single, ..self }
+    }
+}

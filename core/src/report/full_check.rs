@@ -1,0 +1,266 @@
+//! Describes a full check: what the protocol has survived, and which searches show it.
+
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec::Vec,
+};
+
+use super::{
+    BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
+    bounds::{protocol, size, size_and_retries},
+    grouped,
+    search::property_labels,
+};
+use crate::{
+    analysis::{narrate::capitalized, verdict::Promise},
+    explore::{
+        Budget, Goal, Query, QueryResult, Timing,
+        full_check::{Failure, FinishedSearch, FullCheck, Source, is_run},
+    },
+    fault::BUDGET_KINDS,
+    protocol::{Assumption, RefusalsLeft},
+    scenario::Scenario,
+    words::{alternatives, list},
+};
+
+/// The rows of the bounds that describe the protocol, rather than a search.
+const ABOUT_PROTOCOL: [&str; 5] = ["Protocol", "Mistake", "Isolation", "Transactions", "Size"];
+
+impl FullCheck {
+    /// Reports what the check has established so far.
+    pub(crate) fn report(&self) -> CheckReport {
+        // Whether a property was tested at all depends on the faults of all searches together.
+        let faults = largest(self.passed().filter(|query| query.goal == Goal::Violated));
+        let budget = Budget { all_votes: self.query.budget.all_votes, ..faults };
+        let together = Query { budget, symmetry: false, ..self.query.clone() };
+
+        let mut report = CheckReport::stopped(&self.as_check(&together));
+        match &self.failure {
+            Some(failure) => describe_failure(failure, &mut report),
+            None if report.search.result == SearchResult::Found => {}
+            None => self.describe_searches(&mut report),
+        }
+
+        let assumed = Some(self.assumed()).filter(|words| !words.is_empty());
+        report.bounds.extend(assumed.map(|words| bound("Assumed", words)));
+        report
+    }
+
+    /// Describes the required search that has reached a limit, in whole sentences.
+    pub(crate) fn why_inconclusive(&self) -> Option<String> {
+        let FinishedSearch { planned, result: QueryResult::Limit(limit), .. } =
+            self.unfinished()?
+        else {
+            return None;
+        };
+
+        let query = &planned.query;
+        let reason = limit.specific_reason(query).unwrap_or_else(|| limit.reason());
+        let mut sentences = Vec::from([format!(
+            "The search with {} and {} did not finish: {reason}.",
+            size(&query.scenario),
+            faults(query)
+        )]);
+        sentences.extend(self.survived());
+
+        let mut smaller = query.scenario.draft();
+        smaller.votes.pop();
+        sentences
+            .extend(smaller.build().ok().map(|it| format!("Try the check with {}.", size(&it))));
+        Some(sentences.join(" "))
+    }
+
+    /// Returns the notes on a failure that a replay or a search has found.
+    pub(crate) fn notes(&self) -> Vec<NoteReport> {
+        let Some(failure) = &self.failure else { return Vec::new() };
+        let scenario = &self.query.scenario;
+
+        let is_healthy = failure.source != Source::GivenRun && is_run(scenario);
+        let healthy = is_healthy.then(|| {
+            let sentence =
+                "The given run itself violates no property, but its protocol has a run that does.";
+            NoteReport::plain(NoteKind::HealthyRun, sentence.into())
+        });
+        let assumption = self.suggestion().map(|it| suggestion(it, scenario));
+        let assumption = assumption.map(|it| NoteReport::plain(NoteKind::Assumption, it));
+        healthy.into_iter().chain(assumption).collect()
+    }
+
+    fn describe_searches(&self, report: &mut CheckReport) {
+        let search = &mut report.search;
+        search.sentence = match (search.result, self.why_inconclusive()) {
+            (SearchResult::None, _) => self.survived().unwrap_or_default(),
+            (_, Some(why)) => format!("Inconclusive. {why}"),
+            (_, None) => {
+                let stopped = "Inconclusive: the check was stopped early.".to_string();
+                [stopped].into_iter().chain(self.survived()).collect::<Vec<_>>().join(" ")
+            }
+        };
+        search.covered = format!(
+            "{}, full check: {} states explored.",
+            protocol(&self.query.scenario),
+            grouped(search.states)
+        );
+
+        let searches = self.finished.iter().zip(1..).map(|(search, number)| {
+            let query = &search.planned.query;
+            let ending = if search.result == QueryResult::None { "" } else { " (not finished)" };
+            let words = format!("{}; {}{ending}", size_and_retries(&query.scenario), faults(query));
+            bound(&format!("Search {number}"), words)
+        });
+        // Each search has its own timing.
+        report.bounds.retain(|bound| bound.name != "Timing");
+        if let Some(place) = report.bounds.iter().position(|it| it.name == "Faults") {
+            report.bounds.splice(place..=place, searches);
+        }
+    }
+
+    /// Returns the queries of the searches that have finished without a violation.
+    fn passed(&self) -> impl Iterator<Item = &Query> {
+        let passed = self.finished.iter().filter(|search| search.result == QueryResult::None);
+        passed.map(|search| &search.planned.query)
+    }
+
+    /// Says in one sentence what the protocol has survived so far, if anything.
+    fn survived(&self) -> Option<String> {
+        let mut sizes: Vec<_> = self.passed().map(|it| size_and_retries(&it.scenario)).collect();
+        sizes.sort();
+        sizes.dedup();
+
+        let clauses = sizes.iter().rev().filter_map(|size| {
+            let is_claimed =
+                |it: &&Query| it.goal == Goal::Violated && size_and_retries(&it.scenario) == *size;
+            let queries: Vec<_> = self.passed().filter(is_claimed).collect();
+            let first = queries.first()?;
+            Some(format!("by {} with {}", survived_kinds(&queries), self::size(&first.scenario)))
+        });
+        let clauses: Vec<_> = clauses.collect();
+        if clauses.is_empty() {
+            return None;
+        }
+
+        let promise = Promise::of(&self.query.scenario.setup());
+        let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
+        let mut sentence = format!(
+            "No property{} is violated {}",
+            promised.unwrap_or_default(),
+            clauses.join(", or ")
+        );
+
+        let proofs = self.passed().filter(|query| query.budget.unbounded);
+        if let Some(proof) = proofs.max_by_key(|query| query.scenario.votes.len()) {
+            sentence += &format!(
+                ", and safety is proved for any number of faults with {}",
+                size(&proof.scenario)
+            );
+        }
+        if !self.assumptions.is_empty() {
+            sentence += &format!(", assuming {}", self.assumed());
+        }
+        if let Some(promise) = promise {
+            sentence += &format!(", but the level allows {}", promise.allowed_in_words());
+        }
+        Some(sentence + ".")
+    }
+
+    fn assumed(&self) -> String {
+        list(&self.assumptions.iter().map(|it| it.phrase()).collect::<Vec<_>>())
+    }
+}
+
+fn describe_failure(Failure { query, run, source }: &Failure, report: &mut CheckReport) {
+    let subject = match source {
+        Source::Search => return,
+        Source::GivenRun => "the given run".into(),
+        Source::Example(id) => format!("the example of the known mistake {id}"),
+    };
+
+    let violated = property_labels(query, run.property.as_slice());
+    report.search.sentence = format!("{} violates {violated}.", capitalized(&subject));
+    report.search.covered = format!("{}: a replay of {subject}.", protocol(&query.scenario));
+    report.bounds.retain(|bound| ABOUT_PROTOCOL.contains(&bound.name.as_str()));
+}
+
+fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {
+    let (needs, condition) = match assumption {
+        Assumption::ReliableNetwork => (
+            "a lost or late message",
+            "If the protocol may rely on a network that neither loses nor delays messages",
+        ),
+        Assumption::NoCrashes => {
+            ("a crash, and the protocol keeps no log", "If it need not survive crashes")
+        }
+    };
+
+    let remedy = match scenario.user_program() {
+        _ if !scenario.capabilities().has_source() => {
+            return format!(
+                "This run needs {needs}, so assuming {} would exclude it.",
+                assumption.phrase()
+            );
+        }
+        Some(_) => format!("add `assume {}`", assumption.name()),
+        None => format!("call `assume(Assumption::{assumption:?})` on the job"),
+    };
+    format!("This run needs {needs}. {condition}, {remedy}.")
+}
+
+/// Returns the largest count of each kind of fault among some bounded searches.
+fn largest<'a>(queries: impl IntoIterator<Item = &'a Query>) -> Budget {
+    let mut largest = Budget::NONE;
+    for query in queries {
+        largest.total_failure |= query.budget.total_failure;
+        for info in BUDGET_KINDS {
+            if let Some(count) = largest.count_mut(info.kind) {
+                *count = query.budget.count(info.kind).max(*count);
+            }
+        }
+    }
+    largest
+}
+
+/// Lists the kinds of fault in some searches of one size, as alternatives.
+fn survived_kinds(queries: &[&Query]) -> String {
+    let budget = largest(queries.iter().copied());
+    let has_restarts = |crashes| {
+        queries.iter().any(|it| it.budget.crashes == crashes && it.budget.recoveries == crashes)
+    };
+    let crashes = match (budget.crashes, has_restarts(budget.crashes)) {
+        (1, false) => "a crash",
+        (1, true) => "a crash and restart",
+        (_, false) => "two crashes",
+        (_, true) => "two crashes and restarts",
+    };
+
+    let kinds = [
+        (budget.crashes > 0, crashes),
+        (budget.cuts > 0, "a partition"),
+        (budget.losses > 0, "a lost message"),
+        (budget.duplicates > 0, "a duplicate"),
+        (queries.iter().any(|it| it.timing == Timing::Asynchronous), "early timeouts"),
+        (budget.work_failures > 0, "failed work"),
+    ];
+    let kinds: Vec<_> = kinds.iter().filter(|(is_tried, _)| *is_tried).map(|it| it.1).collect();
+    if kinds.is_empty() { "any order of events".into() } else { alternatives(&kinds) }
+}
+
+/// Describes the faults of one search.
+fn faults(query: &Query) -> String {
+    let Query { scenario, budget, timing, goal, .. } = query;
+    let counts = budget.to_string().replace("at most ", "");
+    let parts = [
+        (budget.has_faults(), counts.as_str()),
+        (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),
+        (budget.total_failure, "every process down"),
+        (*timing == Timing::Asynchronous, "early timeouts"),
+    ];
+
+    let parts: Vec<_> = parts.iter().filter(|(applies, _)| *applies).map(|it| it.1).collect();
+    let words = if parts.is_empty() { "no faults".into() } else { parts.join(", ") };
+    if *goal == Goal::Safety { words + " (safety only)" } else { words }
+}
+
+fn bound(name: &str, value: String) -> BoundReport {
+    BoundReport { name: name.into(), value }
+}
