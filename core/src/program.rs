@@ -10,6 +10,7 @@ mod design;
 mod external;
 mod kind;
 mod script;
+mod spelling;
 pub mod wire;
 mod workflow;
 pub mod workload;

@@ -99,6 +99,10 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// [superseded](RecordInfo::supersedes) records.
     fn boot(cx: Context<'_, Self>, log: &[Self::Record], out: &mut Outbox<Self>) -> Self::Node;
 
+    /// Follows [`Self::boot`] if the log is empty after a crash. Unlike the first start, such a
+    /// restart may have effects.
+    fn restart_empty(_cx: Context<'_, Self>, _node: &mut Self::Node, _out: &mut Outbox<Self>) {}
+
     /// Consumes one input. Pure: no clock, no randomness, no I/O.
     fn step(
         cx: Context<'_, Self>,

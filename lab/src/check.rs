@@ -227,7 +227,7 @@ impl Checker<'_> {
     }
 
     fn design(&mut self, protocol: &Protocol<'_>) -> Design {
-        let mut design = Design::default();
+        let mut design = Design { assumptions: protocol.assumptions.clone(), ..Design::default() };
         if self.judge != Judge::Saga
             && let Some(first) = protocol.steps.first()
         {
@@ -241,6 +241,7 @@ impl Checker<'_> {
             match line.clause {
                 StepClause::Independent => design.independent.push(line.steps),
                 StepClause::ReadOnly => design.read_only |= line.steps,
+                StepClause::Retriable => design.retriable |= line.steps,
             }
         }
 

@@ -45,6 +45,7 @@ pub(crate) struct Handler {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
     Boot,
+    EmptyBoot,
     Start,
     Message(u8),
     Finished(WorkKind, Outcome),

@@ -27,6 +27,9 @@ impl Program {
     pub fn reached_by_boot(&self, context: &Context, log: &[Record]) -> Reached {
         let (mut out, mut reached) = (Outbox::new(), Reached::new());
         let mut node = self.boot(context, &[], &mut out);
+        if log.is_empty() {
+            return self.reached_by_step(context, &node, Input::EmptyRestart);
+        }
         if let Some(run) = self.run(context, &mut node, log, &mut out) {
             let _ = run.watched(&mut reached).boot();
         }

@@ -14,6 +14,15 @@ pub enum Judge {
     Saga,
 }
 
+/// A kind of fault that the author of a protocol has ruled out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Assumption {
+    /// `assume reliable network`
+    ReliableNetwork,
+    /// `assume no crashes`
+    NoCrashes,
+}
+
 /// The outcome of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Decision {

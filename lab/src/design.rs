@@ -1,9 +1,11 @@
-//! Declarations that change how a protocol is judged, but not what it does: `steps { … }` and
-//! `last resource`.
+//! Declarations that change how a protocol is judged, but not what it does: `assume`,
+//! `steps { … }` and `last resource`.
 
 use alloc::vec::Vec;
 
-use crate::{Context, Diagnostic, Node, Outbox, Processes, Program, Role, Span, code::Expression};
+use crate::{
+    Assumption, Context, Diagnostic, Node, Outbox, Processes, Program, Role, Span, code::Expression,
+};
 
 /// The maximum number of participants or services in a run. A saga has one step per service.
 pub(crate) const MAX_STEPS: u8 = 64;
@@ -11,9 +13,11 @@ pub(crate) const MAX_STEPS: u8 = 64;
 /// The checked declarations. In a set of steps, bit `n` stands for step `n`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Design {
+    pub(crate) assumptions: Vec<Assumption>,
     /// One set per `independent` line.
     pub(crate) independent: Vec<u64>,
     pub(crate) read_only: u64,
+    pub(crate) retriable: u64,
     pub(crate) last_resource: Option<(Span, Expression)>,
 }
 
@@ -22,6 +26,16 @@ const fn contains(steps: u64, step: u8) -> bool {
 }
 
 impl Program {
+    /// Returns whether the program declares an assumption.
+    pub fn assumes(&self, assumption: Assumption) -> bool {
+        self.design.assumptions.contains(&assumption)
+    }
+
+    /// Returns the steps that are declared `retriable`. Bit `n` stands for step `n`.
+    pub const fn retriable_steps(&self) -> u64 {
+        self.design.retriable
+    }
+
     /// Returns whether one `independent` line lists both steps, so that they may be compensated in
     /// either order.
     pub fn are_independent(&self, a: u8, b: u8) -> bool {

@@ -66,7 +66,7 @@ impl Program {
     /// Formats an input in source syntax.
     fn input(&self, event: Event) -> String {
         match event {
-            Event::Boot => "boot".to_string(),
+            Event::Boot | Event::EmptyBoot => "boot".to_string(),
             Event::Start => "start".to_string(),
             Event::Message(message) => self.messages()[usize::from(message)].name.clone(),
             Event::Timeout(timer) => ["timeout", &self.timers()[usize::from(timer)].name].join(" "),

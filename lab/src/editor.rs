@@ -32,10 +32,14 @@ pub enum Class {
 }
 
 /// Words that join the parts of a line.
-const CONNECTIVES: [&str; 12] = [
+const CONNECTIVES: [&str; 14] = [
     "lab", "protocol", "judge", "from", "when", "awaits", "timeouts", "vote", "has", "ends",
-    "with", "doubt",
+    "with", "doubt", "is", "empty",
 ];
+
+/// Words that are keywords only outside all braces.
+const TOP_LEVEL: [&str; 7] =
+    ["steps", "resource", "assume", "reliable", "network", "no", "crashes"];
 
 /// The keywords that precede a record name.
 const BEFORE_RECORDS: [&str; 4] = ["force", "append", "has", "with"];
@@ -65,7 +69,7 @@ pub fn classes(source: &str) -> Vec<(Span, Class)> {
 
         // Anywhere else, these words are ordinary names.
         let declares_design = step_lines.contains(&token.span.start)
-            || (depth == 0 && matches!(token.text, "steps" | "resource"));
+            || (depth == 0 && TOP_LEVEL.contains(&token.text));
         let class = match token.kind {
             TokenKind::End => break,
             TokenKind::Comment => Class::Comment,
@@ -105,7 +109,7 @@ pub fn completions(source: &str, beginning: &str) -> Vec<String> {
 
     keywords().chain(STATE_CLAUSES).for_each(&mut add);
     words(PHASES).chain(words(PURPOSES)).chain(words(ROLES)).chain(words(KINDS)).for_each(&mut add);
-    words(STEP_CLAUSES).chain(["steps", "resource"]).for_each(&mut add);
+    words(STEP_CLAUSES).chain(TOP_LEVEL).for_each(&mut add);
     words(JUDGES).chain(words(DECISIONS)).for_each(&mut add);
     words(VOTE_OUTCOMES).chain(words(STEP_OUTCOMES)).for_each(&mut add);
 

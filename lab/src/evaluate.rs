@@ -95,14 +95,14 @@ impl<'a> Run<'a> {
         }
         self.node.values = values.into();
 
-        // With an empty log there is nothing to recover, so the process starts as it does on its
-        // first boot.
+        // An empty log may be that of the first boot, so `Input::EmptyRestart` follows a restart.
         if self.log.is_empty() { Ok(()) } else { self.handle(Event::Boot, &[], None) }
     }
 
     pub(crate) fn step(mut self, input: Input<'_>) -> Result {
         match input {
             Input::Start => self.handle(Event::Start, &[], None),
+            Input::EmptyRestart => self.handle(Event::EmptyBoot, &[], None),
             Input::Message { from, message } => {
                 self.handle(Event::Message(message.declaration), &message.arguments, Some(from))
             }

@@ -44,8 +44,8 @@ mod writes;
 
 pub use coverage::Reached;
 pub use declarations::{
-    Decision, Judge, MessageInfo, Outcome, Parameter, Phase, Purpose, RecordInfo, Role, RoleInfo,
-    Standing, StateInfo, TimerInfo, VariableInfo, Vote,
+    Assumption, Decision, Judge, MessageInfo, Outcome, Parameter, Phase, Purpose, RecordInfo, Role,
+    RoleInfo, Standing, StateInfo, TimerInfo, VariableInfo, Vote,
 };
 pub use diagnostic::{Diagnostic, Fix, Position, Severity, Span};
 pub use diagram::Transition;

@@ -12,7 +12,7 @@ mod steps;
 use alloc::{format, string::String, vec, vec::Vec};
 
 use crate::{
-    Decision, Diagnostic, Phase, Program, Role, RoleInfo, Span, Standing, StateInfo,
+    Assumption, Decision, Diagnostic, Phase, Program, Role, RoleInfo, Span, Standing, StateInfo,
     code::{Event, Handler, RoleCode, StatementKind},
     path::{Path, paths},
 };
@@ -60,10 +60,12 @@ fn reachable(ways: &[Path<'_>]) -> u64 {
 
 impl<'a> Lints<'a, '_> {
     fn run(mut self) {
-        self.promises();
+        if !self.program.assumes(Assumption::NoCrashes) {
+            self.promises();
+            self.records_unread();
+            self.variables_lost();
+        }
         self.steps();
-        self.records_unread();
-        self.variables_lost();
         self.counters();
         self.timers();
         self.states();
@@ -149,7 +151,7 @@ impl<'a> Lints<'a, '_> {
                     && handler.body.is_some()
                     && handler.events.iter().any(|event| matches!(event, Event::Timeout(_)))
             });
-            if !waits {
+            if !waits && !self.program.assumes(Assumption::ReliableNetwork) {
                 let message = format!(
                     "If the decision is lost, a process in state `{0}` waits forever. Arm a timer, \
                      and ask for the decision when the timer fires.",

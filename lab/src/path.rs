@@ -94,7 +94,7 @@ impl<'a> Path<'a> {
 
     /// Returns whether the path belongs to a `boot` handler.
     pub(crate) fn boots(&self) -> bool {
-        self.handler.events.contains(&Event::Boot)
+        self.handler.events.iter().any(|event| matches!(event, Event::Boot | Event::EmptyBoot))
     }
 
     /// Returns the assigned variables, as a bit set.

@@ -44,6 +44,8 @@ impl Context {
 pub enum Input<'a> {
     /// The transaction begins.
     Start,
+    /// The process has crashed, and has just [booted](crate::Program::boot) with an empty log.
+    EmptyRestart,
     /// A message has arrived.
     Message {
         /// The sender.

@@ -2,7 +2,9 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
-use crate::{Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Span, Standing, Vote};
+use crate::{
+    Assumption, Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Span, Standing, Vote,
+};
 
 /// A name and its span.
 #[derive(Clone, Copy, Debug)]
@@ -21,6 +23,7 @@ pub(crate) struct Protocol<'a> {
     pub(crate) messages: Vec<MessageDeclaration<'a>>,
     pub(crate) records: Vec<RecordDeclaration<'a>>,
     pub(crate) roles: Vec<RoleDeclaration<'a>>,
+    pub(crate) assumptions: Vec<Assumption>,
     pub(crate) steps: Vec<StepDeclaration>,
     pub(crate) last_resource: Option<Expression<'a>>,
 }
@@ -39,6 +42,7 @@ pub(crate) struct StepDeclaration {
 pub(crate) enum StepClause {
     Independent,
     ReadOnly,
+    Retriable,
 }
 
 /// `YES: voting, vote yes`
@@ -129,6 +133,8 @@ pub(crate) struct Event<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum EventKind<'a> {
     Boot,
+    /// `boot when log is empty`
+    EmptyBoot,
     Start,
     Timeout(Name<'a>),
     Finished(WorkKind, Outcome),

@@ -1,7 +1,7 @@
 //! The keywords and operators, shared by the parser, syntax highlighting and completion.
 
 use crate::{
-    Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Vote,
+    Assumption, Decision, Judge, Kind, Outcome, Phase, Purpose, Role, Vote,
     syntax::{Operator, StepClause, WorkKind},
 };
 
@@ -66,10 +66,16 @@ pub(crate) const SECTIONS: [&str; 3] = ["messages", "records", "role"];
 pub(crate) const MEMBERS: [&str; 6] = ["states", "var", "timer", "on", "ignore", "fn"];
 
 /// Optional top-level declarations. Their words are not reserved: a variable may be called `steps`.
-pub(crate) const DESIGN_SECTIONS: [&str; 2] = ["steps", "last resource"];
+pub(crate) const DESIGN_SECTIONS: [&str; 3] = ["assume", "steps", "last resource"];
 
-pub(crate) const STEP_CLAUSES: Table<StepClause> =
-    &[("independent", StepClause::Independent), ("read-only", StepClause::ReadOnly)];
+pub(crate) const ASSUMPTIONS: Table<Assumption> =
+    &[("reliable network", Assumption::ReliableNetwork), ("no crashes", Assumption::NoCrashes)];
+
+pub(crate) const STEP_CLAUSES: Table<StepClause> = &[
+    ("independent", StepClause::Independent),
+    ("read-only", StepClause::ReadOnly),
+    ("retriable", StepClause::Retriable),
+];
 
 /// Keywords that start a line only outside statement blocks. `var` is excluded because other
 /// languages use it to start a statement.

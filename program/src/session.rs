@@ -134,7 +134,7 @@ impl Session {
 
     /// Returns whether `boot` receives repeated records too.
     pub(crate) fn wants_full_logs(&self) -> bool {
-        self.declarations()["log"] == "full"
+        self.declarations()["log"] != "ignores-repeats"
     }
 
     /// Returns the types of message that the program declares.

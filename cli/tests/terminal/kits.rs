@@ -6,6 +6,7 @@
 mod answers;
 mod collections;
 mod compiled;
+mod full_check;
 mod go;
 mod live;
 mod released;

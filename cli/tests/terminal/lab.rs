@@ -190,7 +190,7 @@ fn coverage_lists_the_handlers_that_no_schedule_executes() {
     let with_a_crash = unreached(&["--crashes", "1", "--recoveries", "1"]);
     assert!(!with_a_crash.contains(&restart), "{with_a_crash:?}");
     // A NO is among the votes that are searched.
-    assert!(!unreached(&[]).contains(&"on prepare no in PREPARING".into()));
+    assert!(!unreached(&[]).contains(&"on prepare no, prepare failed in PREPARING".into()));
     let found = lab(&["check", "-", "--coverage", "--crashes", "1", "--recoveries", "1"], &hasty());
     assert!(
         found.out.contains("available only when every schedule has been searched.\n"),

@@ -2,6 +2,7 @@
 
 mod advice;
 mod answers;
+mod assumptions;
 mod bad_input;
 mod base_url;
 mod batch;

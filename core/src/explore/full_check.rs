@@ -8,7 +8,10 @@ mod failure;
 mod plan;
 mod search;
 
-use alloc::{collections::VecDeque, vec::Vec};
+use alloc::{
+    collections::{BTreeSet, VecDeque},
+    vec::Vec,
+};
 
 use super::{
     Budget, Check, Grain, Method, Query, QueryError, QueryResult, Target,
@@ -45,6 +48,8 @@ pub(crate) struct FullCheck {
     /// The assumption under which the failure would not occur, until another violation shows that
     /// it is not enough.
     suggestion: Option<Assumption>,
+    /// The steps for which `retriable` would exclude the failure.
+    pub(crate) endlessly_refused: BTreeSet<u8>,
     blind_spots: BlindSpots,
     reached: Reached,
     /// The statistics of the searches that have a result.
@@ -70,6 +75,7 @@ impl FullCheck {
             finished: Vec::new(),
             failure: Failure::of_replay(query),
             suggestion: None,
+            endlessly_refused: BTreeSet::new(),
             blind_spots: BlindSpots::default(),
             reached: Reached::new(),
             progress: NO_PROGRESS,
@@ -177,6 +183,7 @@ impl FullCheck {
 
         if self.failure.is_none() {
             self.suggestion = failure.assumption().filter(|it| !self.assumptions.contains(it));
+            self.endlessly_refused = failure.endlessly_refused_steps();
             self.waiting = self.after_failure(row);
             self.failure = Some(failure);
             return;

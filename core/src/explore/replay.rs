@@ -109,7 +109,7 @@ impl<P: Protocol> Replay<'_, P> {
                     self.begun.push((process, work, self.actions.len()));
                 }
                 Event::WorkEnded { process, work, outcome } => {
-                    self.refusals[process.index()].observe(outcome);
+                    self.refusals[process.index()].observe(work, outcome);
                     if let Some(place) =
                         self.begun.iter().position(|it| (it.0, it.1) == (process, work))
                     {
@@ -169,7 +169,8 @@ impl<P: Protocol> Replay<'_, P> {
                 }
             }
             ScheduleStep::Finish(id, work) => {
-                let outcome = self.refusals[id.index()].outcome(self.outcomes.of(*id, *work));
+                let outcome =
+                    self.refusals[id.index()].outcome(*work, self.outcomes.of(*id, *work));
                 self.take(Action::Finish(*id, *work, outcome));
             }
             ScheduleStep::Fire(id, kind) => self.take(Action::Fire(*id, *kind)),

@@ -17,7 +17,7 @@ use core::fmt;
 use thiserror::Error;
 
 use crate::{
-    protocol::{ProcessId, Program, RefusalsLeft, Role, WorkOutcome},
+    protocol::{Assumption, ProcessId, Program, RefusalsLeft, Role, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -167,12 +167,13 @@ fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule>
     }
 
     let all: Vec<String> = (1..=scenario.votes.len()).map(|place| place.to_string()).collect();
+    let crashes = if program.assumptions().contains(&Assumption::NoCrashes) { "0" } else { "1" };
     let mut constants = vec![
         ("N", all.len().to_string()),
         ("Refusing", voting(&all, scenario, &[WorkOutcome::Refused, WorkOutcome::Failed])),
         ("Reading", voting(&all, scenario, &[WorkOutcome::ReadOnly])),
-        ("Crashes", "1".into()),
-        ("Restarts", "1".into()),
+        ("Crashes", crashes.into()),
+        ("Restarts", crashes.into()),
         ("Losses", "0".into()),
         ("Synchronous", "TRUE".into()),
     ];

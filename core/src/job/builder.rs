@@ -9,7 +9,7 @@ use crate::{
         Budget, Check, Goal, Method, Query, QueryError, Scope, SearchSettings, SettingsError,
         Target, Timing, full_check::FullCheck, with_refusals,
     },
-    protocol::Assumption,
+    protocol::{Assumption, Program},
     scenario::Scenario,
 };
 
@@ -180,6 +180,8 @@ impl JobBuilder {
     /// If the run is too large to search, or the settings contradict each other or do not apply to the protocol.
     pub fn start(&self) -> Result<Job, QueryError> {
         let mut assumptions = self.assumptions.clone();
+        assumptions
+            .extend(self.query.scenario.user_program().into_iter().flat_map(Program::assumptions));
         assumptions.sort();
         assumptions.dedup();
 

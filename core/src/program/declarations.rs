@@ -9,7 +9,7 @@ use coordinator_workflow::{Task, Workflow};
 use super::{ROLES, decision_of, role_of, vote_of};
 use crate::{
     num::bounded,
-    protocol::{Decision, Note, ProcessId, Program, Role, Setup, WorkOutcome},
+    protocol::{Assumption, Decision, Note, ProcessId, Program, Role, Setup, WorkOutcome},
 };
 
 /// The queries that need the Lab's evaluator. They are called through pointers, so that a page that
@@ -40,6 +40,26 @@ impl AttemptHorizons {
     /// Returns the greatest horizon of any timer.
     pub(crate) fn greatest(&self) -> u8 {
         self.0.iter().copied().max().unwrap_or(1)
+    }
+}
+
+impl Program {
+    /// Returns the assumptions that the program declares, in its source or in its greeting.
+    pub fn assumptions(&self) -> Vec<Assumption> {
+        if let Some(external) = self.external() {
+            return external.declarations.assumptions.clone();
+        }
+        let known = [
+            (lab::Assumption::ReliableNetwork, Assumption::ReliableNetwork),
+            (lab::Assumption::NoCrashes, Assumption::NoCrashes),
+        ];
+        known.into_iter().filter(|it| self.checked().assumes(it.0)).map(|it| it.1).collect()
+    }
+
+    /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
+    pub(crate) fn retriable_steps(&self) -> u64 {
+        let of_kit = self.external().map(|it| it.declarations.retriable_steps);
+        of_kit.unwrap_or_else(|| self.checked().retriable_steps())
     }
 }
 

@@ -20,7 +20,14 @@ impl Program {
     /// # Errors
     /// If the greeting is invalid. The error is a sentence that names the field.
     pub fn connected(greeting: &Value, replies: Arc<dyn Replies>) -> Result<Self, String> {
-        let (declarations, text) = (Declarations::parse(greeting)?, canonical(greeting) + "\n");
+        // The default is written into the greeting, because a recording without `log` has compacted
+        // logs.
+        let mut greeting = greeting.clone();
+        if greeting.is_object() && greeting["log"].is_null() {
+            greeting["log"] = "full".into();
+        }
+
+        let (declarations, text) = (Declarations::parse(&greeting)?, canonical(&greeting) + "\n");
         Ok(Self::of_external(External {
             declarations,
             replies,

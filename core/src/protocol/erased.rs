@@ -36,6 +36,10 @@ impl Machine for Erased {
         cx.setup.code.0.boot(cx, log, out)
     }
 
+    fn restart_empty(cx: AnyContext<'_>, node: &mut AnyNode, out: &mut AnyOutbox) {
+        cx.setup.code.0.restart_empty(cx, node, out);
+    }
+
     fn step(cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox) {
         cx.setup.code.0.step(cx, node, input, out);
     }
@@ -124,6 +128,7 @@ type AnyInput = Input<AnyMessage, u8>;
 trait Operations: Sync {
     fn machine(&self) -> TypeId;
     fn boot(&self, cx: AnyContext<'_>, log: &[AnyRecord], out: &mut AnyOutbox) -> AnyNode;
+    fn restart_empty(&self, cx: AnyContext<'_>, node: &mut AnyNode, out: &mut AnyOutbox);
     fn step(&self, cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox);
     fn status(&self, cx: AnyContext<'_>, node: &AnyNode) -> Status;
     fn awaits(&self, cx: AnyContext<'_>, node: &AnyNode, timer: u8) -> ProcessSet;
@@ -148,6 +153,10 @@ impl<M: Machine> Operations for Of<M> {
         let node = super::recover(known_context(cx), &log, &mut own);
         out.take_over(own);
         AnyNode(Box::new(node))
+    }
+
+    fn restart_empty(&self, cx: AnyContext<'_>, node: &mut AnyNode, out: &mut AnyOutbox) {
+        node.with::<M, _>(out, |node, own| M::restart_empty(known_context(cx), node, own));
     }
 
     fn step(&self, cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox) {

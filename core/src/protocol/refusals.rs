@@ -2,7 +2,7 @@
 //! performed again, and so may a `prepare` that met a conflict. A process that forgets its refusal
 //! can then contradict it.
 
-use super::{OptionInfo, OptionKind, Setup, WorkOutcome};
+use super::{OptionInfo, OptionKind, Program, Setup, Work, WorkOutcome};
 
 /// The largest value of [`REFUSALS`].
 pub(crate) const MAX_REFUSALS: u8 = 8;
@@ -17,37 +17,77 @@ pub(crate) const REFUSALS: OptionInfo = OptionInfo {
     default: 0,
 };
 
-/// The number of times that the local work of one process can still be refused, or `None` if there
-/// is no limit. The cause of a refusal is outside the process, so a crash does not reset the
-/// number.
+/// The number of times that a retriable step is refused, unless [`REFUSALS`] is set.
+const RETRIABLE_REFUSALS: u8 = 2;
+
+/// The number of times that the local work of one process can still be refused. The cause of a
+/// refusal is outside the process, so a crash does not reset the number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct RefusalsLeft(Option<u8>);
+pub(crate) struct RefusalsLeft {
+    count: u8,
+    limited: LimitedWork,
+}
+
+/// The work whose refusals end. All other work is refused forever.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum LimitedWork {
+    All,
+    /// The retriable steps. Bit `n` stands for step `n`.
+    Steps(u64),
+}
 
 impl RefusalsLeft {
     /// Returns the number at the beginning of a run.
     pub(crate) fn new(setup: &Setup) -> Self {
-        let place = setup.program.as_ref().and_then(|program| program.info().option(REFUSALS.id));
-        Self(place.map(|place| setup.options.get(place)).filter(|limit| *limit > 0))
+        let program = setup.program.as_ref();
+        let place = program.and_then(|program| program.info().option(REFUSALS.id));
+        match place.map_or(0, |place| setup.options.get(place)) {
+            0 => Self {
+                count: RETRIABLE_REFUSALS,
+                limited: LimitedWork::Steps(program.map_or(0, Program::retriable_steps)),
+            },
+            count => Self { count, limited: LimitedWork::All },
+        }
     }
 
-    /// Returns the limit, if there is one.
+    pub(crate) const fn count(self) -> u8 {
+        self.count
+    }
+
+    /// Returns the limit that applies to all work, if there is one.
     pub(crate) const fn get(self) -> Option<u8> {
-        self.0
+        if matches!(self.limited, LimitedWork::All) { Some(self.count) } else { None }
+    }
+
+    /// Returns whether the refusals of some work end.
+    pub(crate) fn limits(self, work: Work) -> bool {
+        match (self.limited, work) {
+            (LimitedWork::All, _) => true,
+            (LimitedWork::Steps(steps), Work::Step(step)) => {
+                steps.unbounded_shr(step.into()) & 1 == 1
+            }
+            (LimitedWork::Steps(_), Work::Prepare | Work::Compensate(_)) => false,
+        }
+    }
+
+    /// Returns whether the refusals of any work end.
+    pub(crate) fn limits_any(self) -> bool {
+        self.limited != LimitedWork::Steps(0)
     }
 
     /// Returns the result of work that ends now, given the result that the votes and faults
     /// prescribe.
-    pub(crate) const fn outcome(self, prescribed: WorkOutcome) -> WorkOutcome {
-        match (self.0, prescribed) {
-            (Some(0), WorkOutcome::Refused) => WorkOutcome::Done,
+    pub(crate) fn outcome(self, work: Work, prescribed: WorkOutcome) -> WorkOutcome {
+        match (self.count, prescribed) {
+            (0, WorkOutcome::Refused) if self.limits(work) => WorkOutcome::Done,
             _ => prescribed,
         }
     }
 
     /// Counts work that has ended.
-    pub(crate) const fn observe(&mut self, outcome: WorkOutcome) {
-        if let (Some(left), WorkOutcome::Refused) = (&mut self.0, outcome) {
-            *left = left.saturating_sub(1);
+    pub(crate) fn observe(&mut self, work: Work, outcome: WorkOutcome) {
+        if outcome == WorkOutcome::Refused && self.limits(work) {
+            self.count = self.count.saturating_sub(1);
         }
     }
 }

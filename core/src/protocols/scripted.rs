@@ -119,6 +119,15 @@ impl protocol::Machine for Scripted {
         node
     }
 
+    fn restart_empty(cx: Cx<'_>, node: &mut lab::Node, out: &mut Out) {
+        if node.failure().is_none() {
+            let mut effects = lab::Outbox::new();
+            cx.program().checked().step(&cx.cast(), node, lab::Input::EmptyRestart, &mut effects);
+            cx.emit(effects, out);
+            tell_failure(node, out);
+        }
+    }
+
     fn step(cx: Cx<'_>, node: &mut lab::Node, input: Input<Message, u8>, out: &mut Out) {
         let begins = matches!(input, Input::Start);
         if node.failure().is_some() {

@@ -182,8 +182,10 @@ fn trusted(scenario: &Scenario) -> Option<String> {
 }
 
 fn refusals(scenario: &Scenario) -> Option<String> {
-    let refusals = counted(RefusalsLeft::new(&scenario.setup()).get()?.into(), "refusal");
-    Some(format!("after {refusals}, a process's local work succeeds if it is performed again"))
+    let left = RefusalsLeft::new(&scenario.setup());
+    let refusals = counted(left.count().into(), "refusal");
+    let work = if left.get().is_some() { "a process's local work" } else { "a retriable step" };
+    left.limits_any().then(|| format!("after {refusals}, {work} succeeds if it is performed again"))
 }
 
 pub(super) fn size(scenario: &Scenario) -> String {

@@ -1,6 +1,7 @@
 //! Describes a full check: what the protocol has survived, and which searches show it.
 
 use alloc::{
+    collections::BTreeSet,
     format,
     string::{String, ToString},
     vec::Vec,
@@ -83,8 +84,9 @@ impl FullCheck {
             NoteReport::plain(NoteKind::HealthyRun, sentence.into())
         });
         let assumption = self.suggestion().map(|it| suggestion(it, scenario));
-        let assumption = assumption.map(|it| NoteReport::plain(NoteKind::Assumption, it));
-        healthy.into_iter().chain(assumption).collect()
+        let advice = assumption.into_iter().chain(retriable(&self.endlessly_refused, scenario));
+        let advice = advice.map(|it| NoteReport::plain(NoteKind::Assumption, it));
+        healthy.into_iter().chain(advice).collect()
     }
 
     fn describe_searches(&self, report: &mut CheckReport) {
@@ -155,7 +157,7 @@ impl FullCheck {
                 size(&proof.scenario)
             );
         }
-        if !self.assumptions.is_empty() {
+        if !self.assumed().is_empty() {
             sentence += &format!(", assuming {}", self.assumed());
         }
         if let Some(promise) = promise {
@@ -165,7 +167,11 @@ impl FullCheck {
     }
 
     fn assumed(&self) -> String {
-        list(&self.assumptions.iter().map(|it| it.phrase()).collect::<Vec<_>>())
+        let mut phrases: Vec<_> = self.assumptions.iter().map(|it| it.phrase()).collect();
+        if self.query.scenario.user_program().is_some_and(|it| it.retriable_steps() != 0) {
+            phrases.push("that each retriable step eventually succeeds");
+        }
+        list(&phrases)
     }
 }
 
@@ -200,10 +206,19 @@ fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {
                 assumption.phrase()
             );
         }
-        Some(_) => format!("add `assume {}`", assumption.name()),
+        Some(program) => program.how_to_assume(assumption),
         None => format!("call `assume(Assumption::{assumption:?})` on the job"),
     };
     format!("This run needs {needs}. {condition}, {remedy}.")
+}
+
+/// Suggests declaring some steps retriable.
+fn retriable(steps: &BTreeSet<u8>, scenario: &Scenario) -> Option<String> {
+    let remedy = scenario.user_program().filter(|_| !steps.is_empty())?.how_to_retry(steps);
+    Some(format!(
+        "This run needs a step that is refused forever. If the step always succeeds in the end, \
+         {remedy}. A program numbers its steps from 0."
+    ))
 }
 
 /// Returns the largest count of each kind of fault among some bounded searches.

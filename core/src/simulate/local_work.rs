@@ -38,12 +38,17 @@ impl LocalWork {
         let known = under_way.iter().find(|(other, _)| *other == work);
         let planned =
             known.map_or_else(|| self.outcomes.of(process, work), |(_, outcome)| *outcome);
-        self.outcome_now(process, planned)
+        self.outcome_now(process, work, planned)
     }
 
     /// Returns the result of work that ends now, given the result that was planned when it began.
-    pub(super) fn outcome_now(&self, process: ProcessId, planned: WorkOutcome) -> WorkOutcome {
-        self.refusals[process.index()].outcome(planned)
+    pub(super) fn outcome_now(
+        &self,
+        process: ProcessId,
+        work: Work,
+        planned: WorkOutcome,
+    ) -> WorkOutcome {
+        self.refusals[process.index()].outcome(work, planned)
     }
 
     /// Returns the remaining number of failures for each process.
@@ -56,7 +61,7 @@ impl LocalWork {
         match (self.failing[process.index()], self.outcomes.of(process, work)) {
             (Some(0), _) | (_, WorkOutcome::Failed) => Some(WorkOutcome::Failed),
             (Some(_), _) => None,
-            (None, planned) => Some(self.outcome_now(process, planned)),
+            (None, planned) => Some(self.outcome_now(process, work, planned)),
         }
     }
 
@@ -79,7 +84,7 @@ impl LocalWork {
                 self.under_way[process.index()].push((*work, outcome));
             }
             Event::WorkEnded { process, work, outcome } => {
-                self.refusals[process.index()].observe(*outcome);
+                self.refusals[process.index()].observe(*work, *outcome);
                 let under_way = &mut self.under_way[process.index()];
                 if let Some(place) = under_way.iter().position(|(other, _)| other == work) {
                     under_way.remove(place);

@@ -112,8 +112,7 @@ impl Closure<'_> {
             }
             Input::Timeout(kind) => Action::Fire(id, kind),
             Input::Work(work, outcome) => {
-                if outcome == WorkOutcome::Refused && RefusalsLeft::new(self.setup).get().is_some()
-                {
+                if outcome == WorkOutcome::Refused && RefusalsLeft::new(self.setup).limits(work) {
                     add(&mut self.inputs[id.index()], Input::Work(work, WorkOutcome::Done));
                 }
                 if let Some(running) = &mut node.running {

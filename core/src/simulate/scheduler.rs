@@ -302,8 +302,13 @@ impl Scheduler {
     }
 
     /// See [`LocalWork::outcome_now`].
-    pub(super) fn outcome_now(&self, process: ProcessId, planned: WorkOutcome) -> WorkOutcome {
-        self.work.outcome_now(process, planned)
+    pub(super) fn outcome_now(
+        &self,
+        process: ProcessId,
+        work: Work,
+        planned: WorkOutcome,
+    ) -> WorkOutcome {
+        self.work.outcome_now(process, work, planned)
     }
 
     /// Returns the time at which a message is due.

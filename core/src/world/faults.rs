@@ -152,7 +152,7 @@ impl<P: Machine> World<P> {
             let node = &mut self.nodes[process.index()];
             if node.running.is_none() {
                 let cx = Context::new(setup, process);
-                node.running = Some(Running::boot(cx, node.log.records(), out));
+                node.running = Some(Running::restart(cx, node.log.records(), out));
 
                 let status = unobserved(Status::RECOVERING);
                 let was = node.status.outcome_status;

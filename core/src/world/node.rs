@@ -60,6 +60,17 @@ impl<P: Machine> Running<P> {
         Self { state, queue: outbox.drain().collect(), work: Vec::new(), timers: Vec::new() }
     }
 
+    /// Starts a process from its log after a crash.
+    pub(super) fn restart(cx: Context<'_, P>, log: &[P::Record], out: &mut dyn Observer) -> Self {
+        let mut running = Self::boot(cx, log, out);
+        if log.is_empty() {
+            let mut outbox = Outbox::default();
+            P::restart_empty(cx, &mut running.state, &mut outbox);
+            running.queue.extend(outbox.drain());
+        }
+        running
+    }
+
     /// Returns the processes whose replies a timer of this kind waits for.
     pub(crate) fn awaits(&self, setup: &Setup, me: ProcessId, kind: u8) -> ProcessSet {
         let timer = Timer::from(kind).typed();

@@ -84,7 +84,10 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
     }
 
     pub(super) fn handler(mut self, handler: &Handler<'_>) -> code::Handler {
-        self.boots = handler.events.iter().any(|event| matches!(event.kind, EventKind::Boot));
+        self.boots = handler
+            .events
+            .iter()
+            .any(|event| matches!(event.kind, EventKind::Boot | EventKind::EmptyBoot));
         let events =
             handler.events.iter().filter_map(|event| self.event(handler, event).ok()).collect();
 
@@ -125,6 +128,7 @@ impl<'b, 'e, 'r, 'a> Body<'b, 'e, 'r, 'a> {
     fn event(&mut self, handler: &Handler<'_>, event: &syntax::Event<'_>) -> Found<code::Event> {
         let (kind, carried): (_, Vec<Kind>) = match event.kind {
             EventKind::Boot => (code::Event::Boot, vec![]),
+            EventKind::EmptyBoot => (code::Event::EmptyBoot, vec![]),
             EventKind::Start => (code::Event::Start, vec![]),
             EventKind::Timeout(timer) => (code::Event::Timeout(self.timer(timer)?), vec![]),
             EventKind::Finished(WorkKind::Prepare, outcome) => {

@@ -52,7 +52,9 @@ impl Lints<'_, '_> {
 
         let mut lost = vec![];
         for boot in self.ways.iter().filter(|way| way.boots()) {
-            let missing = changed & !boot.assigned();
+            // A path that assigns nothing may be one on which the initial value is right.
+            let paths = self.ways.iter().filter(|way| core::ptr::eq(way.handler, boot.handler));
+            let missing = paths.fold(changed, |missing, way| missing & !way.assigned());
             let Some(state) = boot.entered().last() else { continue };
 
             let reader = self.ways.iter().find(|way| {
@@ -135,6 +137,10 @@ impl Lints<'_, '_> {
 /// Returns whether a path can run again at once: its input recurs, and it ends in a state that its
 /// handler covers.
 fn is_repeatable(way: &Path<'_>) -> bool {
-    let recurs = way.handler.events.iter().any(|it| !matches!(it, Event::Boot | Event::Start));
+    let recurs = way
+        .handler
+        .events
+        .iter()
+        .any(|it| !matches!(it, Event::Boot | Event::EmptyBoot | Event::Start));
     recurs && way.entered().last().is_none_or(|state| way.handler.states & 1 << state != 0)
 }

@@ -7,8 +7,9 @@ use crate::{
     Diagnostic, Fix, Judge, Kind, Phase, Program, Severity, Span, Standing,
     lexer::TokenKind,
     syntax::{
-        Event, EventKind, Function, Handler, MessageDeclaration, Name, Parameter, Protocol,
-        RecordDeclaration, RoleDeclaration, StateDeclaration, TimerDeclaration, Variable, WorkKind,
+        Event, EventKind, Expression, Function, Handler, MessageDeclaration, Name, Parameter,
+        Protocol, RecordDeclaration, RoleDeclaration, StateDeclaration, TimerDeclaration, Variable,
+        WorkKind,
     },
     vocabulary::{
         DECISIONS, DESIGN_SECTIONS, JUDGES, KINDS, MEMBERS, PHASES, PURPOSES, ROLES, SECTIONS,
@@ -86,6 +87,7 @@ impl<'a> Parser<'a> {
             }
             "messages" => self.declarations(|this| this.message(&mut protocol.messages))?,
             "records" => self.declarations(|this| this.record(&mut protocol.records))?,
+            "assume" => protocol.assumptions.extend(self.list(Self::assumption)?),
             "steps" => self.declarations(|this| this.steps(&mut protocol.steps))?,
             "last" => self.last_resource(word.span, protocol)?,
             "role" => match self.role(word.span) {
@@ -272,8 +274,8 @@ impl<'a> Parser<'a> {
                 let body = self.block()?;
                 role.functions.push(Function { name, parameters, body });
             }
-            "steps" | "last" => {
-                let section = if word.text == "last" { "last resource" } else { "steps" };
+            "assume" | "steps" | "last" => {
+                let section = if word.text == "last" { "last resource" } else { word.text };
                 let message =
                     format!("`{section}` describes the whole protocol: move it out of the role.");
                 return self.fail(Diagnostic::error(word.span, message));
@@ -361,10 +363,10 @@ impl<'a> Parser<'a> {
 
     /// Parses `on YES from p in WAIT when … { … }` after its first word.
     pub(super) fn handler(&mut self, span: Span) -> Parsed<Handler<'a>> {
-        let events = self.list(Self::event)?;
+        let mut events = self.list(Self::event)?;
         let from = if self.eat("from") { Some(self.name("a name for the sender")?) } else { None };
         let states = self.states()?;
-        let guard = if self.eat("when") { Some(self.expression()?) } else { None };
+        let guard = if self.eat("when") { self.guard(&mut events)? } else { None };
         let span = self.span_from(span);
 
         if !self.sees("{") && !self.ends_line() {
@@ -377,6 +379,20 @@ impl<'a> Parser<'a> {
 
         let body = Some(self.block()?);
         Ok(Handler { span, events, from, states, guard, body })
+    }
+
+    /// Parses the condition after `when`. A leading `log is empty` selects another input, because a
+    /// restart with an empty log runs no other `on boot` handler.
+    fn guard(&mut self, events: &mut [Event<'a>]) -> Parsed<Option<Expression<'a>>> {
+        let is_log_test = self.sees("log") && self.tokens[self.place + 1].text == "is";
+        let ([Event { kind: kind @ EventKind::Boot, .. }], true) = (events, is_log_test) else {
+            return self.expression().map(Some);
+        };
+
+        self.place += 2;
+        self.expect("empty")?;
+        *kind = EventKind::EmptyBoot;
+        self.eat("and").then(|| self.conjunction()).transpose()
     }
 
     fn states(&mut self) -> Parsed<Vec<Name<'a>>> {

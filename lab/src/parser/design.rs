@@ -1,18 +1,34 @@
-//! Parses the lines of `steps { … }` and `last resource`.
+//! Parses `assume`, the lines of `steps { … }`, and `last resource`.
 
 use alloc::{format, vec::Vec};
 
 use super::{Parsed, Parser};
 use crate::{
-    Diagnostic, Span,
+    Assumption, Diagnostic, Span,
     design::MAX_STEPS,
     lexer::TokenKind,
-    syntax::{Protocol, StepClause, StepDeclaration},
-    vocabulary::STEP_CLAUSES,
+    syntax::{Name, Protocol, StepClause, StepDeclaration},
+    vocabulary::{ASSUMPTIONS, STEP_CLAUSES, meaning},
 };
 
 impl<'a> Parser<'a> {
-    /// Parses `independent 0, 1`, `independent all` or `read-only 0`.
+    /// Parses `reliable network` or `no crashes`.
+    pub(super) fn assumption(&mut self) -> Parsed<Assumption> {
+        let (start, mut words) = (self.peek().span, Vec::new());
+        while !self.ends_item() && self.peek().kind == TokenKind::Name {
+            words.push(self.next().text);
+        }
+        if words.is_empty() {
+            return self.missing("`reliable network` or `no crashes`");
+        }
+
+        let name = Name { text: &words.join(" "), span: self.span_from(start) };
+        let known = ASSUMPTIONS.iter().map(|(known, _)| *known);
+        meaning(ASSUMPTIONS, name.text)
+            .map_or_else(|| self.fail(Diagnostic::unknown("assumption", name, known)), Ok)
+    }
+
+    /// Parses `independent 0, 1`, `independent all`, `read-only 0` or `retriable 2`.
     pub(super) fn steps(&mut self, declarations: &mut Vec<StepDeclaration>) -> Parsed<()> {
         let span = self.peek().span;
         let clause = self.choose("step declaration", STEP_CLAUSES)?;

@@ -15,6 +15,11 @@ impl<'a> Parser<'a> {
         self.nested(|this| this.operation(0))
     }
 
+    /// Parses an expression that has no `or` outside brackets.
+    pub(super) fn conjunction(&mut self) -> Parsed<Expression<'a>> {
+        self.nested(|this| this.operation(1))
+    }
+
     /// Parses an expression whose operators are in row `row` of [`OPERATORS`] or a later row.
     fn operation(&mut self, row: usize) -> Parsed<Expression<'a>> {
         let Some(operators) = OPERATORS.get(row) else {
@@ -114,6 +119,11 @@ impl<'a> Parser<'a> {
 
     /// Parses `log has commit(told)` or `log ends with end` after its first word.
     fn log(&mut self) -> Parsed<ExpressionKind<'a>> {
+        if self.sees("is") {
+            let message = "The test for an empty log must begin a handler of its own: write `on boot when log is empty`.";
+            return self.fail(Diagnostic::error(self.peek().span, message));
+        }
+
         let last = self.eat("ends");
         self.expect(if last { "with" } else { "has" })?;
         let record = self.name("a record")?;

@@ -91,6 +91,7 @@ impl<'p> RoleText<'p> {
         let mut scope = self.scope();
         let inputs = handler.events.iter().map(|event| match event.kind {
             EventKind::Boot => "boot".into(),
+            EventKind::EmptyBoot => "empty boot".into(),
             EventKind::Start => "start".into(),
             EventKind::Timeout(timer) => format!("timeout {}", timer.text),
             EventKind::Finished(work, outcome) => {

@@ -146,7 +146,7 @@ Restart(p) ==
     LET log == disk[p].log
     IN  /\ faults.restarts > 0 /\ p \in faults.down
         /\ faults' = [faults EXCEPT !.down = @ \ {p}, !.restarts = @ - 1]
-        /\ Becomes(p, IF log = <<>> THEN New(p) ELSE Answer(p, New(p), "boot", p, log), seen)
+        /\ Becomes(p, Answer(p, New(p), IF log = <<>> THEN "empty boot" ELSE "boot", p, log), seen)
         /\ UNCHANGED <<disk, msgs>>
 
 \* A process with pending effects takes no input, but others may act between any two of them.

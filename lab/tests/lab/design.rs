@@ -1,8 +1,8 @@
-//! `steps`, `last resource`, reservations and `on prepare failed`.
+//! `assume`, `steps`, `on boot when log is empty`, `last resource`, reservations and `on prepare failed`.
 
 use coordinator_lab::{
-    Class, Context, Effect, Input, Note, Outbox, Outcome, Processes, Program, Role, Work, classes,
-    completions, format,
+    Assumption, Class, Context, Effect, Input, Note, Outbox, Outcome, Processes, Program, Role,
+    Work, classes, completions, format,
 };
 
 use crate::{changed, program, template, told};
@@ -42,6 +42,51 @@ fn independence_holds_within_a_group_only() {
 }
 
 #[test]
+fn assumptions_and_retriable_steps_are_declared_at_the_top_level() {
+    let assumed = |declarations| {
+        let program = program(&saga(declarations, ""));
+        [Assumption::ReliableNetwork, Assumption::NoCrashes].map(|it| program.assumes(it))
+    };
+    assert_eq!(assumed(""), [false, false]);
+    assert_eq!(assumed("assume reliable network"), [true, false]);
+    assert_eq!(assumed("assume no crashes // why"), [false, true]);
+    assert_eq!(assumed("assume no crashes, reliable network"), [true, true]);
+    assert_eq!(program(&saga("steps { retriable 0, 2 }", "")).retriable_steps(), 0b101);
+}
+
+#[test]
+fn the_words_of_assumptions_and_of_an_empty_log_remain_available_as_names() {
+    for name in ["assume", "reliable", "network", "crashes", "retriable", "is", "empty"] {
+        let members = format!("var {name} = 0\non start when {name} == 0 {{\n{name} = 1\n}}");
+        program(&saga("", &members));
+    }
+}
+
+#[test]
+fn an_assumption_silences_only_the_warnings_about_its_faults() {
+    let count = |assumption: &str| {
+        let judge = format!("judge commit\n{assumption}");
+        let source = changed(&[("judge commit", &judge), ("force prepare", "append prepare")]);
+        program(&source).warnings().len()
+    };
+    assert_eq!(["", "assume reliable network", "assume no crashes"].map(count), [1, 1, 0]);
+}
+
+#[test]
+fn a_restart_with_an_empty_log_runs_only_the_handler_that_asks_for_it() {
+    let run = |handlers: &str, input| effects(&commit("", handlers), Role::Participant, input);
+    let bare = "on boot { perform prepare }";
+    let empty = "on boot when log is empty { perform prepare }";
+    let performs = [Effect::Perform(Work::Prepare)];
+
+    assert_eq!(run(bare, Input::EmptyRestart), []);
+    assert_eq!(run(empty, Input::Start), []);
+    assert_eq!(run(&format!("on boot {{}}\n{empty}"), Input::EmptyRestart), performs);
+    assert_eq!(run(&empty.replace('{', "and true {"), Input::EmptyRestart), performs);
+    assert_eq!(run(&empty.replace('{', "and false {"), Input::EmptyRestart), []);
+}
+
+#[test]
 fn the_last_resource_depends_on_the_size_of_the_run() {
     let named = |declaration: &str, size: u8| {
         let context = Context::new(0).play(Role::Participant, (1..=size).collect());
@@ -57,6 +102,11 @@ fn the_last_resource_depends_on_the_size_of_the_run() {
 fn a_wrong_declaration_gives_one_error_at_its_position() {
     let last = "last resource last(all)";
     for (source, expected) in [
+        (saga("assume", ""), "2:7: Expected `reliable network` or `no crashes`"),
+        (saga("assume no crash", ""), "2:8: Unknown assumption `no crash`. Did you mean"),
+        (saga("", "assume no crashes"), "4:1: `assume` describes the whole protocol"),
+        (saga("", "on boot when not log is empty {}"), "4:22: The test for an empty log"),
+        (saga("", "on start when log is empty {}"), "4:19: The test for an empty log"),
         (saga("steps { independent 0 }", ""), "2:9: `independent` needs at least two"),
         (saga("steps { independent 0, 0 }", ""), "2:24: Step 0 is listed twice"),
         (saga("steps { read-only 64 }", ""), "2:19: Steps are numbered from 0 to 63."),

@@ -181,11 +181,24 @@ fn a_message_that_nothing_answers() {
     );
     warns(
         &[
-            ("  on prepare no in PREPARING { abort(); send NO to coordinator }\n", ""),
+            (
+                "  on prepare no, prepare failed in PREPARING { abort(); send NO to coordinator }\n",
+                "",
+            ),
             ("prepare yes, prepare no", "prepare yes"),
         ],
         &["116:60: One possible result of `prepare` is not handled: add `on prepare no { … }`."],
     );
+}
+
+#[test]
+fn a_variable_counts_as_restored_if_any_path_of_the_handler_assigns_it() {
+    let tree = include_str!("../../../tests/protocols/verdicts/textbook/tree.lab");
+    let resets = |source: &str| {
+        told(program(source).warnings()).iter().filter(|it| it.contains("resets `parent`")).count()
+    };
+    assert_eq!(resets(tree), 0);
+    assert_eq!(resets(&tree.replace("place(); goto PREPARED", "goto PREPARED")), 1);
 }
 
 #[test]

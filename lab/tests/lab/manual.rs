@@ -25,13 +25,7 @@ fn its_programs_run() {
     for source in sources {
         let program = program(source);
         assert_eq!(format(source).as_deref(), Ok(source));
-        assert_eq!(
-            told(program.warnings()),
-            [
-                "59:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, \
-                 and ask for the decision when the timer fires."
-            ]
-        );
+        assert_eq!(told(program.warnings()), [""; 0]);
     }
 }
 

@@ -213,6 +213,10 @@ type Program struct {
 	Messages map[string]string
 	// Records gives the purpose of each log record type.
 	Records map[string]string
+	// Assume may have "reliable network" and "no crashes", whose faults the full check leaves out.
+	Assume []string
+	// Retriable lists the steps of a saga that are refused only finitely often.
+	Retriable []int
 }
 
 type object = map[string]any
@@ -289,6 +293,12 @@ func greet(program Program) object {
 		if greeting[key] = types; types == nil {
 			greeting[key] = object{}
 		}
+	}
+	if len(program.Assume) > 0 {
+		greeting["assume"] = program.Assume
+	}
+	if len(program.Retriable) > 0 {
+		greeting["retriable"] = program.Retriable
 	}
 	if err == nil && len(source) <= maxSourceBytes {
 		greeting["source"] = object{"name": filepath.Base(mainFile), "language": "go", "text": string(source)}

@@ -419,7 +419,29 @@ fn outlives_a_call(code: &str, field: &str) -> bool {
     may_change && first_uses.any(|rest| !rest.starts_with(" = "))
 }
 
-fn greet(program: &Program, log: &str) -> io::Result<Value> {
+/// A kind of fault that the full check leaves out.
+#[derive(Clone, Copy, Serialize)]
+pub enum Assumption {
+    /// No message is lost, duplicated or cut off, and none is so late that a timer fires first.
+    #[serde(rename = "reliable network")]
+    ReliableNetwork,
+    /// No process crashes.
+    #[serde(rename = "no crashes")]
+    NoCrashes,
+}
+
+/// The optional declarations of a program, for [`serve_with`].
+#[derive(Clone, Copy, Default)]
+pub struct Options {
+    /// The faults that the full check leaves out.
+    pub assume: &'static [Assumption],
+    /// The steps of a saga that are refused only finitely often.
+    pub retriable: &'static [usize],
+    /// See [`serve_ignoring_repeats`].
+    pub ignores_repeats: bool,
+}
+
+fn greet(program: &Program, options: Options) -> io::Result<Value> {
     if let Some((line, error)) = find_mistake(program.source) {
         return Ok(json!({ "error": error, "line": line }));
     }
@@ -433,10 +455,17 @@ fn greet(program: &Program, log: &str) -> io::Result<Value> {
             return Err(io::Error::other(text));
         }
     }
+    let log = if options.ignores_repeats { "ignores-repeats" } else { "full" };
     let mut greeting = json!({
         "wire": 1, "name": program.name, "judge": program.judge, "roles": roles, "timers": timers,
         "messages": object(program.messages), "records": object(program.records), "log": log,
     });
+    if !options.assume.is_empty() {
+        greeting["assume"] = json!(options.assume);
+    }
+    if !options.retriable.is_empty() {
+        greeting["retriable"] = json!(options.retriable);
+    }
     if program.source.len() <= MAX_SOURCE_BYTES {
         let name = MAIN.get().rsplit(['/', '\\']).next();
         greeting["source"] = json!({ "name": name, "language": "rust", "text": program.source });
@@ -450,7 +479,7 @@ fn greet(program: &Program, log: &str) -> io::Result<Value> {
 /// Fails if a timer has two durations, a request is malformed, or a pipe breaks.
 #[track_caller]
 pub fn serve(program: &Program) -> io::Result<()> {
-    serve_with_log(program, "full")
+    serve_with(program, Options::default())
 }
 
 /// Like [`serve`], and declares that [`Process::on_boot`] gives the same result if a record that
@@ -460,11 +489,15 @@ pub fn serve(program: &Program) -> io::Result<()> {
 /// Fails as [`serve`] does.
 #[track_caller]
 pub fn serve_ignoring_repeats(program: &Program) -> io::Result<()> {
-    serve_with_log(program, "ignores-repeats")
+    serve_with(program, Options { ignores_repeats: true, ..Options::default() })
 }
 
+/// Like [`serve`], with optional declarations.
+///
+/// # Errors
+/// Fails as [`serve`] does.
 #[track_caller]
-fn serve_with_log(program: &Program, log: &str) -> io::Result<()> {
+pub fn serve_with(program: &Program, options: Options) -> io::Result<()> {
     MAIN.set(Location::caller().file());
     panic::set_hook(Box::new(|panic| {
         let message = format!("Panic: {}", panic.payload_as_str().unwrap_or("no message"));
@@ -475,7 +508,7 @@ fn serve_with_log(program: &Program, log: &str) -> io::Result<()> {
     for line in io::stdin().lines() {
         let request: Value = line?.parse()?;
         let reply = match request.get("hello") {
-            Some(_) => greet(program, log)?,
+            Some(_) => greet(program, options)?,
             None => respond(program, &lines, &request)?,
         };
         io::stdout().write_all(format!("{reply}\n").as_bytes())?;
@@ -512,7 +545,7 @@ pub mod typed {
     use serde::{Deserialize, Deserializer, Serialize};
     use serde_json::{Map, Value, json};
 
-    use super::{Program, Table, catch_panic, reply, unsaved, variant_name};
+    use super::{Assumption, Options, Program, Table, catch_panic, reply, unsaved, variant_name};
 
     /// Defines the messages, each with its phase or vote. `VoteReq` is named VOTE-REQ.
     macro_rules! messages {
@@ -598,6 +631,10 @@ pub mod typed {
         /// Whether [`Process::on_boot`] gives the same result if a record that equals a later one
         /// is left out.
         const IGNORES_REPEATS: bool = false;
+        /// The faults that the full check leaves out.
+        const ASSUME: &[Assumption] = &[];
+        /// The steps of a saga that are refused only finitely often.
+        const RETRIABLE: &[usize] = &[];
 
         /// [`commit::AtomicCommit`], [`saga::Saga`] or [`store::Store`].
         type Judge: Judge;
@@ -1090,7 +1127,12 @@ pub mod typed {
             records: table::<P::Record, _>()?,
             source,
         };
-        super::serve_with_log(&program, if P::IGNORES_REPEATS { "ignores-repeats" } else { "full" })
+        let options = Options {
+            assume: P::ASSUME,
+            retriable: P::RETRIABLE,
+            ignores_repeats: P::IGNORES_REPEATS,
+        };
+        super::serve_with(&program, options)
     }
 
     /// Pairs the name of each variant with its declaration.

@@ -4,13 +4,20 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use super::{Instance, Project, check_example, compiled::run_edited};
+use super::{Instance, Project, check_example, compiled::run_edited, full_check::check_starter};
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_go_example_checks_like_the_lab_2pc_template_and_reports_a_planted_bug() {
     let bug = r#"fmt.Println("printed text"); panic("planted")"#;
     check_example("go", r#"c.Append(Body{"type": "end"})"#, bug);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn the_go_starter_passes_and_can_declare_assumptions() {
+    let fields = r#"Assume: []string{"no crashes"}, Retriable: []int{2}, Judge:"#;
+    check_starter("go", &[("Judge:", fields)]);
 }
 
 /// Changes values through one name in `OnStart`, and reads them through another.

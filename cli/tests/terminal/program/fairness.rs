@@ -205,13 +205,12 @@ fn a_passing_grade_states_how_many_consecutive_restarts_were_checked() {
 }
 
 #[test]
-fn consecutive_restarts_get_no_repeated_records_unless_the_program_asks_for_full_logs() {
+fn consecutive_restarts_get_repeated_records_if_the_greeting_has_no_log() {
     let project = crash_loop_guard(2);
     let kit = project.main.with_file_name("coordinator.py");
     let source = fs::read_to_string(&kit).unwrap();
     let greeting = ("log=\"ignores-repeats\" if ignores_repeats else \"full\", ", "");
     fs::write(kit, edited(&source, &[greeting])).unwrap();
 
-    // Without `log` in its greeting, a program gets no repeated records, so it cannot count them.
-    check_rules(&project, 15).exits(0);
+    check_rules(&project, 15).exits(1);
 }

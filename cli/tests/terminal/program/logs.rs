@@ -87,7 +87,7 @@ fn a_saga_bug_that_depends_on_the_number_of_retry_records_does_not_pass_unbounde
 }
 
 #[test]
-fn a_saga_that_counts_its_log_records_passes_with_full_logs_but_not_with_compacted_logs() {
+fn a_saga_that_counts_its_log_records_passes_with_full_logs_which_are_the_default() {
     let counts = [
         ("self.command(\"EXECUTING\", last[\"step\"])", "self.command('EXECUTING', len(log) - 1)"),
         ("self.force(\"executing\", step=step)", "self.force('executing')"),
@@ -95,11 +95,11 @@ fn a_saga_that_counts_its_log_records_passes_with_full_logs_but_not_with_compact
     let check = "check --participants 2 --crashes 1 --recoveries 1 --losses 1 --work-failures 0 --votes yes,yes --json";
     let heard = Project::minimal("log-steps", FULL, SAGA, &counts).run(check).exits(0);
     assert_eq!(bound(&heard, "Logs"), "");
-    Project::minimal("log-steps-compacted", None, SAGA, &counts).run(check).finds("S1");
+    Project::minimal("log-steps-default", None, SAGA, &counts).run(check).exits(0);
 }
 
 #[test]
-fn a_run_and_its_replay_restart_with_a_full_or_compacted_log_as_the_program_requests() {
+fn a_run_and_its_replay_restart_with_a_full_log_by_default() {
     let faults = [
         "--with",
         "work-ticks: 590",
@@ -108,8 +108,8 @@ fn a_run_and_its_replay_restart_with_a_full_or_compacted_log_as_the_program_requ
         "--with",
         "just after p1's 1st crash: recover p1",
     ];
-    for (name, log, length) in [("run-full", FULL, 8), ("run-compacted", None, 2)] {
-        let project = retrying(name, log, &format!("assert len(log) != {length}"));
+    for (name, log) in [("run-full", FULL), ("run-default", None)] {
+        let project = retrying(name, log, "assert len(log) != 8");
         let run =
             project.run_with(&[&["run", "--participants", "1", "--json"], &faults[..]].concat());
         let replay = say(&["run", run.json()["link"].as_str().unwrap(), "--json"]);
@@ -156,16 +156,8 @@ fn a_program_that_repeats_a_record_a_bounded_number_of_times_passes_an_unbounded
 }
 
 #[test]
-fn a_pass_with_compacted_logs_says_what_was_omitted() {
-    let project = retrying("compacted", None, "assert len(log) <= 2");
-    assert_eq!(bound(&project.run(CRASH).exits(0), "Logs"), "");
-    for check in [RESTART, UNBOUNDED] {
-        let bound = bound(&project.run(check).exits(0), "Logs");
-        assert!(
-            bound.contains("repeats of the record `attempt`") && bound.contains("update the kit"),
-            "{bound}"
-        );
-    }
+fn a_bug_that_needs_repeated_records_is_found_if_the_greeting_has_no_log() {
+    retrying("default", None, "assert len(log) <= 2").run(RESTART).finds("RUNS");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Local work that is refused, and then succeeds when it is performed again.
 
+use coordinator_program::{Language, Task};
+
 use super::{
-    Project,
+    Project, edited,
     minimal_kit::{SAGA, TWO_PHASE, bound},
 };
 use crate::heard::{command, say, say_with};
@@ -73,4 +75,36 @@ fn the_refusals_flag_applies_to_lab_sources_but_not_to_built_in_protocols() {
     say_with(&check, &forgets).finds("S1");
     command("check 2pc-commit --refusals 1")
         .is_refused_with(&["`refusals` applies only to programs"]);
+}
+
+#[test]
+fn a_program_is_told_in_its_own_language_to_declare_a_step_retriable() {
+    let example = Task::numbered(11).unwrap().answer(Language::Python);
+    let project = |name, declaration: &str| {
+        let edits = [
+            ("judge=", format!("{declaration}judge=")),
+            (
+                r#"self.save_and_reply("refused", "REFUSED", step)"#,
+                "self.perform(work, step)".into(),
+            ),
+        ];
+        Project::new(name, Language::Python, &edited(&example, &edits))
+    };
+
+    let out = project("retries", "").run("check --participants 1").exits(1).out;
+    assert!(out.contains("pass `retriable=[0]` to `serve`"), "{out}");
+    project("retriable", "retriable=[0], ").run("check --participants 1 --crashes 0").exits(0);
+}
+
+#[test]
+fn a_wrong_assumption_or_retriable_step_in_a_greeting_is_refused() {
+    for (field, words) in [
+        ("assume='no crashes'", "must be a list"),
+        ("assume=['no losses']", "expected one of reliable network, no crashes"),
+        ("retriable=2", "must be a list"),
+    ] {
+        let project =
+            Project::example("wrong-assumption", &[("judge=", &format!("{field}, judge="))]);
+        project.run("check").is_refused_with(&[words]);
+    }
 }

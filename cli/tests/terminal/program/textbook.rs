@@ -304,9 +304,16 @@ fn a_transaction_that_can_never_commit_is_a_caveat() {
 
 const FIRST_STATE: &str = "restarted with an empty log, and stays in its first state";
 
+fn cooperative_without_empty_boot() -> Source {
+    let source = Source::of("cooperative.lab");
+    Source { text: source.text.replace("log is empty", "log is empty and false"), ..source }
+}
+
 #[test]
 fn a_process_left_undecided_by_a_restart_gets_advice_to_change_its_initial_state() {
-    let cooperative = Source::of("cooperative.lab");
+    Source::of("cooperative.lab").passes(CRASH);
+    let cooperative = cooperative_without_empty_boot();
+    cooperative.fails_with(CRASH, "`on boot when log is empty`");
     cooperative.fails_with(CRASH, &format!("C {FIRST_STATE}, INIT. Give each role"));
     let locks = cooperative.check(CRASH).property("RELEASE").to_string();
     assert!(locks.contains(FIRST_STATE), "{locks}");
@@ -367,15 +374,14 @@ fn a_tombstone_record_declared_as_compensates_gets_advice_to_declare_it_as_settl
 
 #[test]
 fn an_explanation_names_no_state_that_the_program_lacks() {
-    for file in ["cooperative.lab", "outline.py"] {
-        let source = Source::of(file);
+    for source in [cooperative_without_empty_boot(), Source::of("outline.py")] {
         let out = source.run("check", CRASH).exits(1).out;
         assert!(out.contains("C crashed") && !out.contains("IDLE"), "{out}");
     }
 
     let again = "--participants 1 --with 'after step 3: crash C' --with 'after step 4: recover C' \
                  --with 'after step 5: crash C'";
-    let out = Source::of("cooperative.lab").run("explain", again).out;
+    let out = cooperative_without_empty_boot().run("explain", again).out;
     assert!(out.contains("C crashed") && !out.contains("RECOVERING"), "{out}");
 }
 

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     event::Event,
     program::RunKind,
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Role, Work, WorkOutcome},
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Program, Role, Work, WorkOutcome},
     trace::Trace,
 };
 
@@ -119,9 +119,11 @@ fn first_state(trace: &Trace, process: ProcessId) -> Option<String> {
     // A client that is `not involved` would hide the outcome of its transaction.
     let is_client = trace.setup.processes[process.index()].role == Role::Client;
     let meanings = if is_client { "`decided abort`" } else { "`not involved` or `decided abort`" };
+    let is_lab = trace.setup.program.as_ref().is_some_and(Program::is_lab);
+    let handler = if is_lab { " Or decide in `on boot when log is empty`." } else { "" };
     Some(format!(
         "{} restarted with an empty log, and stays in its first state, {}. \
-         Give each role a first state that is {meanings}, and leave that state in the handler for `start`.",
+         Give each role a first state that is {meanings}, and leave that state in the handler for `start`.{handler}",
         trace.setup.display_name(process),
         view.status.state,
     ))

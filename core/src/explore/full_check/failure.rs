@@ -1,12 +1,14 @@
 //! The violation that a full check reports, and the runs that are replayed before any search.
 
-use alloc::boxed::Box;
+use alloc::{boxed::Box, collections::BTreeSet};
 
 use crate::{
     event::Event,
-    explore::{Query, Target, Witness, early_timeouts::has_early_timeout},
+    explore::{Query, Target, Witness, early_timeouts::has_early_timeout, with_refusals},
     fault::FaultKind,
-    protocol::{Assumption, MistakeInfo},
+    protocol::{
+        Assumption, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work, WorkOutcome,
+    },
     scenario::{Draft, Scenario, entry},
     simulate::simulate,
 };
@@ -67,6 +69,37 @@ impl Failure {
         let is_disturbed =
             has(FaultKind::Drop) || has(FaultKind::Cut) || has_early_timeout(&self.run);
         (is_disturbed && !has(FaultKind::Duplicate)).then_some(Assumption::ReliableNetwork)
+    }
+
+    /// Returns the steps that this run retries forever, if it violates nothing once their refusals
+    /// end. Declaring them `retriable` rules out the run.
+    pub(super) fn endlessly_refused_steps(&self) -> BTreeSet<u8> {
+        if RefusalsLeft::new(&self.query.scenario.setup()).get().is_some() {
+            return BTreeSet::new();
+        }
+
+        // The run has only a recording of the program, which lacks the replies to a success.
+        let program = self.query.scenario.program.clone();
+        let scenario = Draft { program, ..self.run.scenario.draft() }.build().ok();
+        let is_saga = |it: &Scenario| it.info().family == ProtocolFamily::Saga;
+        // So many refusals end only if the program never gives up.
+        let replay = scenario.filter(is_saga).and_then(|it| with_refusals(&it, MAX_REFUSALS));
+        let replay = replay.map(|it| Witness::of(&Target::Violated, it, 0));
+        let Some(replay) = replay.filter(|it| it.property.is_none()) else {
+            return BTreeSet::new();
+        };
+
+        let trace = simulate(&replay.scenario);
+        let steps = |wanted| -> BTreeSet<u8> {
+            let steps = trace.events.iter().filter_map(|event| match *event {
+                Event::WorkEnded { work: Work::Step(step), outcome, .. } if outcome == wanted => {
+                    Some(step)
+                }
+                _ => None,
+            });
+            steps.collect()
+        };
+        &steps(WorkOutcome::Refused) & &steps(WorkOutcome::Done)
     }
 }
 

@@ -71,8 +71,8 @@ impl<P: Protocol> Local<P> {
         {
             running.work.push(work);
         }
-        let outcome = self.refusals.outcome(prescribed);
-        self.refusals.observe(outcome);
+        let outcome = self.refusals.outcome(work, prescribed);
+        self.refusals.observe(work, outcome);
         outcome
     }
 

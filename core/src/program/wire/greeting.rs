@@ -13,8 +13,8 @@ use super::{
 use crate::{
     program::{ACCEPTORS, ANY_PROGRAM, STEPS, VOTES_AND_READ},
     protocol::{
-        Costs, Decision, Note, OutcomeStatus, Phase, Process, ProtocolFamily, ProtocolInfo,
-        Purpose, Role, ScriptInfo, TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
+        Assumption, Costs, Decision, Note, OutcomeStatus, Phase, Process, ProtocolFamily,
+        ProtocolInfo, Purpose, Role, ScriptInfo, TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
     },
 };
 
@@ -135,7 +135,7 @@ const CLAUSES: Words<Clause> = &[
 /// The records that a process receives when it restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LogMode {
-    /// The greeting has no `log` field. A record that equals a later one is omitted.
+    /// The greeting of a recording has no `log` field. A record that equals a later one is omitted.
     Compacted,
     /// Every record.
     Full,
@@ -147,11 +147,19 @@ pub(crate) enum LogMode {
 const LOG_MODES: Words<LogMode> =
     &[("full", LogMode::Full), ("ignores-repeats", LogMode::IgnoresRepeats)];
 
+const ASSUMPTIONS: Words<Assumption> = &[
+    (Assumption::ReliableNetwork.name(), Assumption::ReliableNetwork),
+    (Assumption::NoCrashes.name(), Assumption::NoCrashes),
+];
+
 /// The validated content of a greeting.
 pub(crate) struct Declarations {
     pub(crate) name: String,
     pub(crate) source: Option<ProgramSource>,
     pub(crate) log: LogMode,
+    pub(crate) assumptions: Vec<Assumption>,
+    /// Bit `n` stands for step `n`.
+    pub(crate) retriable_steps: u64,
     pub(super) family: ProtocolFamily,
     pub(super) roles: Vec<RoleDeclaration>,
     pub(super) messages: Vec<(String, (Phase, Option<WorkOutcome>))>,
@@ -182,8 +190,19 @@ impl Declarations {
             ));
         }
 
-        let known =
-            ["wire", "name", "judge", "roles", "messages", "records", "timers", "log", "source"];
+        let known = [
+            "wire",
+            "name",
+            "judge",
+            "roles",
+            "messages",
+            "records",
+            "timers",
+            "log",
+            "assume",
+            "retriable",
+            "source",
+        ];
         only_fields(greeting, &known, "the greeting")?;
 
         let name = greeting["name"].as_str().map(|name| shortened(name, 80));
@@ -195,6 +214,11 @@ impl Declarations {
                 Value::Null => LogMode::Compacted,
                 mode => word(LOG_MODES, mode, "`log`")?,
             },
+            assumptions: items(&greeting["assume"], "`assume`")?
+                .iter()
+                .map(|it| word(ASSUMPTIONS, it, "An item of `assume`"))
+                .collect::<Result<_, _>>()?,
+            retriable_steps: retriable_steps(&greeting["retriable"], family)?,
             family,
             roles: declared_roles(&greeting["roles"], family, roles)?,
             messages: table(&greeting["messages"], "messages", |it, at| word(MESSAGES, it, at))?,
@@ -296,6 +320,23 @@ impl Declarations {
             ..ANY_EXTERNAL
         }
     }
+}
+
+/// Returns the items of an optional list.
+fn items<'a>(value: &'a Value, at: &str) -> Result<&'a [Value], String> {
+    match value {
+        Value::Null => Ok(&[]),
+        Value::Array(items) => Ok(items),
+        _ => Err(format!("{at} is {}, but it must be a list.", quoted(value))),
+    }
+}
+
+fn retriable_steps(value: &Value, family: ProtocolFamily) -> Result<u64, String> {
+    items(value, "`retriable`")?.iter().try_fold(0, |steps, step| match step.as_u64() {
+        _ if family != ProtocolFamily::Saga => Err("`retriable` is allowed only in a saga.".into()),
+        Some(step @ 0..64) => Ok(steps | 1 << step),
+        _ => Err(format!("`retriable` has {}, but steps are numbered from 0 to 63.", quoted(step))),
+    })
 }
 
 fn declared_roles(

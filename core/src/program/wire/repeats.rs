@@ -71,8 +71,7 @@ impl External {
     pub(crate) fn log_bound(&self) -> Option<String> {
         Some(match self.declarations.log {
             LogMode::Compacted => format!(
-                "a restart does not receive repeats of the record `{}`, so the result may be wrong if the program depends on them; \
-                 for full logs, update the kit or add `\"log\":\"full\"` to the greeting",
+                "a restart does not receive repeats of the record `{}`, because the recording omits them",
                 self.observed(Repeat::Omitted)?
             ),
             LogMode::IgnoresRepeats => format!(

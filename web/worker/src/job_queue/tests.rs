@@ -307,7 +307,7 @@ fn of_a_program_every_vote_is_searched_and_what_never_runs_is_told() {
     assert_eq!(report.result, SearchResult::None);
     let words = words(&remarks);
     assert!(words.contains(&"on boot when log has commit"), "{words:?}");
-    assert!(!words.contains(&"on prepare no in PREPARING"), "{words:?}");
+    assert!(!words.contains(&"on prepare no, prepare failed in PREPARING"), "{words:?}");
 }
 
 #[test]

@@ -24,9 +24,11 @@ pub(super) const REGRESSION: &List = &[
         &[
             "kits::answers::",
             "kits::collections::",
+            "kits::full_check::",
             "kits::released::",
             "kits::replies::",
             "program::rust::gate::",
+            "templates_and_reference_programs_pass",
             "a_livelock_fails",
             "an_effect_that_the_specification_forbids_fails",
             "cheating_solutions",
