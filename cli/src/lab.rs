@@ -183,11 +183,12 @@ fn told(report: &WritesReport) -> String {
 
 impl Checked {
     fn details(&self, file: &str) -> Details {
+        // Each link is as long as the program, so only the JSON has all of them.
+        let link = self.search.main_link().map(|link| format!("Run: {link}"));
         Details {
             steps: self.story.text(),
             remarks: vec![self.early_timeout.clone(), self.coverage(file)],
-            // Each link is as long as the program, so only the JSON has all of them.
-            links: self.search.main_link().map(|link| format!("Run: {link}")).unwrap_or_default(),
+            links: self.search.announced(Vec::from_iter(link)),
         }
     }
 

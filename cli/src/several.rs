@@ -147,7 +147,7 @@ fn reports(entries: &[Entry], skipped: &SkippedFiles, verdict: Option<CheckVerdi
     let totals = format!("Checked {} {noun}: {}.", entries.len(), totals.join(", "));
     let headline =
         verdict.map_or_else(|| format!("{totals}\n"), |verdict| headline(verdict, &totals));
-    let caveat = skipped.text();
-    let gap = if caveat.is_empty() { "" } else { "\n" };
-    [&headline, gap, &caveat, &texts.concat()].concat()
+    let uncovered = skipped.text();
+    let gap = if uncovered.is_empty() { "" } else { "\n" };
+    [&headline, gap, &uncovered, &texts.concat()].concat()
 }

@@ -1,9 +1,12 @@
 //! Writes the verdict of a check as the first fields of its JSON.
 
-pub(crate) use coordinator_core::checker::{Certainty, CheckVerdict};
+pub(crate) use coordinator_core::checker::CheckVerdict;
 use serde::{Serialize, Serializer};
 
 use crate::answer::{self, Answer};
+
+/// The reason in the headline of a check that fails only because of `--strict`.
+pub(crate) const STRICT_FAILURE: &str = "With --strict, a warning prevents a pass.";
 
 /// Writes the fields of a verdict. A search that has only answered whether a goal is reachable has
 /// none.

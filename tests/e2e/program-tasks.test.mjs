@@ -107,12 +107,13 @@ suite('programming tasks', (test) => {
     assert.equal((await check(page).innerText()).match(/COMIT/g).length, 1);
   }, STILL);
 
-  test('a solution that reads a clock passes with a caveat', async ({ page, open }) => {
+  test('a solution that reads a clock is inconclusive', async ({ page, open }) => {
     await open(task(1));
     await setSource(page, `const started = Date.now();\n${taskSource(1, 'answer')}`);
     await button(page, 'Check my solution').click();
-    await check(page).getByText('Pass, with a caveat.').waitFor();
-    assert.match(await page.getByRole('region', { name: 'Caveat' }).textContent(), /Line 1 may read a clock, and clocks were not checked\..*use a timer/);
+    await check(page).getByText('Inconclusive: part of the code was not checked.').waitFor();
+    assert.match(await page.getByRole('region', { name: 'Inconclusive' }).textContent(), /Line 1 may read a clock, and clocks were not checked\..*use a timer/);
+    assert.equal(await page.getByText('✓ Solved').count(), 0);
     await assertAccessible(page);
   }, STILL);
 

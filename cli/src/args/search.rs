@@ -82,8 +82,8 @@ pub(crate) struct Settings {
     pub(crate) expect: Option<Expect>,
     /// Fails if a pass has a warning.
     ///
-    /// A warning is a lint of a Lab program, a warning about a store's script, a harmless breach of a task's rules, or a
-    /// violation by an early timeout after a single search.
+    /// A warning is a lint of a Lab program, a warning about a store's script, a task's harmless breach or extra
+    /// timer, or a violation by an early timeout after a single search.
     #[arg(long)]
     pub(crate) strict: bool,
 }
@@ -114,8 +114,8 @@ pub(crate) struct Schedules {
     pub(crate) grain: GrainName,
     /// Merges states that differ only in the names of interchangeable participants.
     ///
-    /// This replaces the automatic reductions. No states are merged if the order of a program's
-    /// broadcast may matter.
+    /// In a single search, this replaces the automatic reductions; the full check ignores it. No states
+    /// are merged if the order of a program's broadcast may matter.
     #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) symmetry: bool,
     /// The memory limit for the search, in MiB.

@@ -99,7 +99,7 @@ impl Inputs {
 
         let script = given.value("script").map(PathBuf::from);
         let covered = files::covered(&sagas).chain(seen).chain(script);
-        let skipped = SkippedFiles::new(look_alikes, covered, given.has("strict"));
+        let skipped = SkippedFiles::new(look_alikes, covered);
         Ok(Self { sagas, others, skipped })
     }
 

@@ -3,8 +3,8 @@
 //! Detection is lenient for a file that the user has named, because that file is meant as an input.
 //! A folder has other files too, so this module asks for more evidence.
 //!
-//! No other module makes this decision for the files of a folder. The check of a folder has a caveat
-//! if it skipped a file that resembles an input.
+//! No other module makes this decision for the files of a folder. The check of a folder is
+//! inconclusive if it skipped a file that resembles an input.
 
 use std::{
     fmt::{self, Display, Formatter},
@@ -71,7 +71,7 @@ pub(crate) enum Wanted {
 pub(crate) enum Class {
     /// The file is checked, and its errors are reported.
     Input(Kind),
-    /// The file is skipped, which is a caveat.
+    /// The file is skipped, which makes the check inconclusive.
     LookAlike(Doubt),
     Unrelated,
 }

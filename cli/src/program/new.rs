@@ -40,13 +40,12 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
         let _ = writeln!(text, "Wrote {}", folder.join(name).display());
     }
 
-    let flags = task
-        .map_or_else(|| "--crashes 1 --recoveries 1".into(), |it| format!("--task {}", it.number));
+    let flags = task.map(|it| format!(" --task {}", it.number)).unwrap_or_default();
     let command = match rust_task {
         Some(_) => {
             format!("cargo test --manifest-path {}", file_argument(folder.join("Cargo.toml")))
         }
-        None => format!("coordinator program check {flags} -- {}", command(language, folder)),
+        None => format!("coordinator program check{flags} -- {}", command(language, folder)),
     };
     let _ = writeln!(text, "\nTo check the program:\n  {command}");
     Ok(Answer::fine(text))

@@ -18,7 +18,7 @@ use crate::{
     args::program as args,
     base_url::BaseUrl,
     input, output,
-    verdict::{self, Certainty, CheckVerdict},
+    verdict::{self, CheckVerdict},
 };
 use caller::Caller;
 use text::Text;
@@ -94,22 +94,13 @@ fn grade(
             add_baseline(&mut report, other);
         }
 
-        let outcome = &mut report.outcome;
-        base.apply(outcome.checks.iter_mut().flat_map(|check| &mut check.link));
+        base.apply(report.outcome.checks.iter_mut().flat_map(|check| &mut check.link));
         base.apply(report.broken_rule.iter_mut().flat_map(|rule| &mut rule.link));
         let broken = report.lines.iter_mut().flat_map(|line| &mut line.broken_rule);
         base.apply(broken.flat_map(|rule| &mut rule.link));
 
-        let verdict = if outcome.passed {
-            let warning = report.warning.as_ref().map(|_| Certainty::Shown);
-            // A clock may only be there to log the time.
-            let others = report.caveats.iter().map(|_| Certainty::Undecided);
-            CheckVerdict::of_pass(others.chain(warning), args.settings.strict)
-        } else {
-            failed_check(outcome).map_or(CheckVerdict::Inconclusive, |_| CheckVerdict::Fail)
-        };
-
-        let graded = Graded { explanation: explanation(outcome), task: report };
+        let verdict = report.verdict().strict_if(args.settings.strict);
+        let graded = Graded { explanation: explanation(&report.outcome), task: report };
         let text =
             Text { task: &task, graded: &graded, source: source.map(|source| &*source.text) };
         let mut printed = text.render(verdict);
@@ -137,7 +128,7 @@ fn add_baseline(report: &mut TaskReport, baseline: TaskReport) {
         report.error = baseline.error.map(of_baseline);
     }
     report.caveats.extend(baseline.caveats.into_iter().map(of_baseline));
-    if !report.outcome.passed {
+    if report.verdict() == CheckVerdict::Fail {
         report.caveats.clear();
     }
 }

@@ -81,7 +81,7 @@ pub(super) fn find(
     }
 
     let found = connected(found, arguments)?;
-    let skipped = SkippedFiles::new(look_alikes, covered(&found), args.flags.bounds.strict);
+    let skipped = SkippedFiles::new(look_alikes, covered(&found));
     Ok((found, skipped))
 }
 

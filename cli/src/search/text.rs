@@ -15,7 +15,10 @@ use coordinator_core::{
 };
 
 use super::Report;
-use crate::{answer::interventions, verdict::CheckVerdict};
+use crate::{
+    answer::interventions,
+    verdict::{CheckVerdict, STRICT_FAILURE},
+};
 
 /// The paragraphs that a command adds to the text of a search. Each may be empty.
 #[derive(Default)]
@@ -33,7 +36,16 @@ impl Report {
     /// Formats the report with all of its links. Each is on a line of its own that starts with `Run: `, and only that
     /// of the run found is not indented.
     pub(crate) fn text(&self, verdict: Option<CheckVerdict>) -> String {
-        self.text_with(verdict, Details { links: self.links().join("\n"), ..Details::default() })
+        let links = self.announced(self.links());
+        self.text_with(verdict, Details { links, ..Details::default() })
+    }
+
+    /// Joins the lines that have links, after a notice if the links reveal a user's program.
+    pub(crate) fn announced(&self, mut lines: Vec<String>) -> String {
+        if !lines.is_empty() && self.query.scenario.capabilities().has_source() {
+            lines.insert(0, "Each link below contains the protocol's source.".into());
+        }
+        lines.join("\n")
     }
 
     /// Formats the report with the paragraphs and the links of another command.
@@ -67,10 +79,9 @@ impl Report {
             (Some(verdict), Some(caveat)) if caveat.kind != CaveatKind::SkippedWrite => {
                 vec![verdict.headline(&caveat.sentence), format!("Apart from that: {sentence}")]
             }
-            (Some(verdict), None) if is_rejected => vec![
-                verdict.headline("With --strict, a warning prevents a pass."),
-                format!("Apart from that: {sentence}"),
-            ],
+            (Some(verdict), None) if is_rejected => {
+                vec![verdict.headline(STRICT_FAILURE), format!("Apart from that: {sentence}")]
+            }
             (Some(verdict), _) => vec![verdict.headline(sentence)],
             (None, _) => vec![sentence.into()],
         };

@@ -1,4 +1,4 @@
-//! The caveat of a check that has skipped files which may be inputs.
+//! The skipped files that may be inputs, and so make the check of a folder inconclusive.
 
 use std::{collections::BTreeSet, fs, path::PathBuf};
 
@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 
 use crate::{
     input::{classify::Doubt, folder::LookAlike},
-    verdict::{Certainty, CheckVerdict},
+    verdict::CheckVerdict,
 };
 
 /// The maximum number of files that a text lists. JSON and SARIF have all.
@@ -18,8 +18,6 @@ const ADVICE: &str = "Name a file to check it, or leave it out with --exclude PA
 pub(crate) struct SkippedFiles {
     #[serde(rename = "skipped_files", skip_serializing_if = "Vec::is_empty")]
     files: Vec<SkippedFile>,
-    #[serde(skip)]
-    is_strict: bool,
 }
 
 #[derive(Serialize)]
@@ -37,11 +35,7 @@ fn serialize_doubt<S: Serializer>(doubt: &Doubt, serializer: S) -> Result<S::Ok,
 impl SkippedFiles {
     /// Lists each look-alike once, unless it is among the `covered` files, which the check reads or
     /// reports in another way.
-    pub(crate) fn new(
-        look_alikes: Vec<LookAlike>,
-        covered: impl Iterator<Item = PathBuf>,
-        is_strict: bool,
-    ) -> Self {
+    pub(crate) fn new(look_alikes: Vec<LookAlike>, covered: impl Iterator<Item = PathBuf>) -> Self {
         if look_alikes.is_empty() {
             return Self::default();
         }
@@ -53,12 +47,12 @@ impl SkippedFiles {
         let skipped = look_alikes.into_iter().filter(|it| seen.insert(target(it.path.clone())));
         let files =
             skipped.map(|it| SkippedFile { file: it.path.display().to_string(), reason: it.doubt });
-        Self { files: files.collect(), is_strict }
+        Self { files: files.collect() }
     }
 
     /// Returns the best verdict that the check can have.
-    pub(crate) fn verdict(&self) -> CheckVerdict {
-        CheckVerdict::of_pass(self.files.iter().map(|_| Certainty::Shown), self.is_strict)
+    pub(crate) const fn verdict(&self) -> CheckVerdict {
+        if self.files.is_empty() { CheckVerdict::Pass } else { CheckVerdict::Inconclusive }
     }
 
     /// Returns the path of each file, and a sentence about it.
@@ -77,7 +71,7 @@ impl SkippedFiles {
         listed.chain(self.unlisted().map(|count| format!("skipped {count} more")))
     }
 
-    /// Returns the paragraph that states the caveat, which is empty if there is none.
+    /// Returns the paragraph that lists the files, which is empty if there are none.
     pub(crate) fn text(&self) -> String {
         let files = match self.files.len() {
             0 => return String::new(),
@@ -85,8 +79,7 @@ impl SkippedFiles {
             count => format!("{count} files"),
         };
 
-        let mut lines =
-            vec![format!("Caveat: The result does not cover {files} that may hold an input:")];
+        let mut lines = vec![format!("The result does not cover {files} that may hold an input:")];
         for SkippedFile { file, reason } in self.files.iter().take(MAX_LISTED) {
             lines.push(format!("  {}: {reason}", file.replace(char::is_control, "?")));
         }

@@ -42,7 +42,7 @@ pub(super) struct HandlerChecks {
     /// A sentence for each kind of input that the rules were not checked on.
     pub(super) exclusions: Vec<String>,
     /// A sentence about a timer whose handler no rule has judged.
-    pub(super) timer_caveat: Option<String>,
+    pub(super) timer_warning: Option<String>,
     /// The coverage of the probe, and whether it has ended without finding a broken rule.
     pub(super) coverage: Coverage,
     pub(super) has_passed_probe: bool,
@@ -200,7 +200,7 @@ impl HandlerChecks {
     ) -> Result<ControlFlow<Grade, Work>, Error> {
         self.coverage = std::mem::take(&mut probe.coverage);
         self.has_passed_probe = probe.finding.is_none();
-        self.timer_caveat = probe.unjudged_timer.as_deref().map(timer_caveat);
+        self.timer_warning = probe.unjudged_timer.as_deref().map(timer_warning);
         self.warning = probe.warning.as_ref().and_then(|it| it.report(session, None));
         if let Some(finding) = probe.finding.take() {
             let search = RunSearch::new(session, &finding);
@@ -219,7 +219,7 @@ impl HandlerChecks {
         Ok(Continue(Work::Runs(number, runs, searches.collect())))
     }
 
-    /// Returns the caveat of a pass in which a rule has stayed untried or undecided.
+    /// Returns the caveat of a program for which a rule has stayed untried or undecided.
     pub(super) fn coverage_caveat(&self, lines: &[MarkedLine]) -> Option<String> {
         let open = lines.iter().filter(|marked| marked.status != LineStatus::Holds);
         let open: Vec<_> = open.map(|marked| format!("“{}”", marked.line.when)).collect();
@@ -271,13 +271,14 @@ fn graded(failure: Option<(&str, String, Option<Link>)>) -> Grade {
     grade
 }
 
-fn timer_caveat(timer: &str) -> String {
+fn timer_warning(timer: &str) -> String {
     format!(
         "The program arms the timer `{timer}`, but this task has no faults and no rule about timeouts, so what happens when it fires was not checked. Remove the timer until a later task asks for one."
     )
 }
 
-/// Explains why a probe has left inputs out or breaches undecided. Each sentence follows a space.
+/// Explains why a probe has left inputs out or breaches undecided, and what to change. Each
+/// sentence follows a space.
 fn gaps(probe: &Probe) -> Vec<String> {
     let messages = |kinds: &BTreeSet<&str>| {
         let message = |kind: &&str| format!("{kind} with {}", probe.field_names(kind));
@@ -297,6 +298,9 @@ fn gaps(probe: &Probe) -> Vec<String> {
             messages(&probe.untried)
         ));
     }
+    if !gaps.is_empty() {
+        gaps.push(" Send only the fields that the specification names.".into());
+    }
     if probe.is_cut_off {
         gaps.push(" The program has too many states for every sequence of inputs. Give each variable a maximum.".into());
     }
@@ -304,7 +308,7 @@ fn gaps(probe: &Probe) -> Vec<String> {
 }
 
 /// Returns the parts of [`bounds`] that this program has caused, apart from a timer, which has a
-/// caveat.
+/// warning.
 fn exclusions(probe: &Probe) -> Vec<String> {
     let mut exclusions = Vec::new();
     if probe.is_cut_off {

@@ -1,6 +1,7 @@
 //! Grades a program against the checks of a task.
 
 use coordinator_core::{
+    checker::CheckVerdict,
     job::{Grade, Mark},
     scenario::Link,
 };
@@ -29,7 +30,8 @@ const DEPARTURE: &str = "This task requires the behaviour that the rule describe
 pub struct TaskOutcome {
     /// The number of the task.
     pub number: u8,
-    /// Whether every check that applies to this program has passed.
+    /// Whether every check that applies to this program has passed, without a
+    /// [caveat](TaskReport::caveats).
     pub passed: bool,
     /// The result of each of the task's checks, in order.
     pub checks: Vec<CheckOutcome>,
@@ -61,7 +63,11 @@ pub struct TaskReport {
     /// specification. It does not prevent a pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<BrokenRule>,
-    /// The reasons to doubt a pass apart from `warning`, such as a clock in the source.
+    /// The warning of a pass about a timer that the task does not ask for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timer_warning: Option<String>,
+    /// What the checks could not see, such as a clock in the source, with the change that settles
+    /// it. Each makes the result inconclusive. There are none if a check has not passed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub caveats: Vec<String>,
     /// The lines of the task's [checklist](Task::checklist) in order, followed by its closing line
@@ -71,6 +77,19 @@ pub struct TaskReport {
 }
 
 impl TaskReport {
+    /// Returns the verdict of a check that is not strict.
+    pub fn verdict(&self) -> CheckVerdict {
+        if self.outcome.checks.iter().any(|check| check.result == CheckResult::Failed) {
+            CheckVerdict::Fail
+        } else if !self.outcome.passed {
+            CheckVerdict::Inconclusive
+        } else if self.warning.is_some() || self.timer_warning.is_some() {
+            CheckVerdict::PassWithWarnings
+        } else {
+            CheckVerdict::Pass
+        }
+    }
+
     /// Rewrites each text that comes from the course: its lines, their quotations and its hints. A
     /// teacher's own hint stays as it is, because its code need not be Python.
     pub fn respell(&mut self, respell: impl Fn(&str) -> String) {
@@ -274,7 +293,9 @@ impl TaskRun {
         }
 
         let has = |mark| grades.iter().any(|it| it.mark == mark);
-        let passed = has(Mark::Passed) && !has(Mark::Failed) && !has(Mark::Inconclusive);
+        let meets_checks = has(Mark::Passed) && !has(Mark::Failed) && !has(Mark::Inconclusive);
+        let caveats = Vec::from_iter(session.clock_caveat.clone().filter(|_| meets_checks));
+        let passed = meets_checks && caveats.is_empty();
         let checks = self.task.checks.iter().zip(&grades);
         let checks: Vec<_> =
             checks.map(|(check, grade)| self.outcome(check, grade, session)).collect();
@@ -301,11 +322,8 @@ impl TaskRun {
             error,
             broken_rule,
             warning: self.handlers.warning.clone(),
-            caveats: if passed {
-                session.clock_caveat.iter().chain(&self.handlers.timer_caveat).cloned().collect()
-            } else {
-                Vec::new()
-            },
+            timer_warning: self.handlers.timer_warning.clone().filter(|_| meets_checks),
+            caveats,
             lines: Vec::new(),
         }))
     }
@@ -325,6 +343,7 @@ impl TaskRun {
         report.lines = marking.lines();
         if report.outcome.passed {
             report.caveats.extend(self.handlers.coverage_caveat(&report.lines));
+            report.outcome.passed = report.caveats.is_empty();
         }
         needs_sweep.then_some(marking)
     }

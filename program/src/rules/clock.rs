@@ -1,7 +1,7 @@
 //! Looks for a clock in a program's source.
 //!
 //! Simulated time does not move a real clock, so no check reaches the code behind a deadline. A
-//! program may only be logging the time, so this is a caveat and not an error.
+//! program may only be logging the time, so the result is inconclusive and not a failure.
 
 use coordinator_core::program::ProgramSource;
 
@@ -45,12 +45,13 @@ const OWNERS: [&str; 11] = [
 /// The keywords that define a function.
 const DEFINITIONS: [&str; 4] = ["def", "fn", "func", "function"];
 
-/// Returns the caveat of a pass, if the source reads a clock.
+/// Returns the caveat that prevents a pass, if the source reads a clock.
 pub(crate) fn caveat(source: &ProgramSource) -> Option<String> {
     let line = first_reading(&source.text, &source.language)?;
     Some(format!(
         "Line {line} may read a clock, and clocks were not checked. If the time affects what a process \
-         does, use a timer instead, because the checks can make a timer fire but cannot advance a clock."
+         does, use a timer instead, because the checks can make a timer fire but cannot advance a clock. \
+         Otherwise remove the clock."
     ))
 }
 

@@ -10,7 +10,12 @@ use coordinator_core::{
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Hint, Task};
 
 use super::{Graded, checklist::Checklist, failed_check};
-use crate::{answer::wrapped, explain, lab::story::Story, verdict::CheckVerdict};
+use crate::{
+    answer::wrapped,
+    explain,
+    lab::story::Story,
+    verdict::{CheckVerdict, STRICT_FAILURE},
+};
 
 /// The number of columns of the rule and the excerpt.
 pub(super) const WIDTH: usize = 80;
@@ -30,12 +35,11 @@ impl Text<'_> {
             .map_or_else(|| self.all_checks(), |failed| self.failure(failed));
         let text = format!("Task {}: {}\n{body}", self.task.number, self.task.title);
 
-        let caveat = match report.caveats.first() {
-            Some(caveat) if report.warning.is_none() => caveat,
-            _ => "The program has a warning about the rule below.",
-        };
-        match verdict.rejection(caveat) {
-            Some(headline) => format!("{headline}\n{text}"),
+        match report.caveats.first() {
+            Some(caveat) => format!("{}\n{text}", verdict.headline(caveat)),
+            None if verdict != report.verdict() => {
+                format!("{}\n{text}", verdict.headline(STRICT_FAILURE))
+            }
             None => verdict.headline(&text),
         }
     }
@@ -45,11 +49,13 @@ impl Text<'_> {
         self.graded.task.broken_rule.as_ref().is_some_and(|rule| rule.is_error)
     }
 
-    /// Returns the heading and the text of each caveat, and of an error that breaks no rule.
+    /// Returns the heading and the text of an error that breaks no rule, of each caveat that the
+    /// headline does not state, and of the warning about a timer.
     pub(super) fn notices(&self) -> impl Iterator<Item = (&'static str, &String)> {
         let report = &self.graded.task;
         let error = report.error.iter().filter(|_| !self.has_slip()).map(|error| ("Error", error));
-        error.chain(report.caveats.iter().map(|caveat| ("Caveat", caveat)))
+        let caveats = report.caveats.iter().skip(1).map(|caveat| ("Also", caveat));
+        error.chain(caveats).chain(report.timer_warning.iter().map(|warning| ("Warning", warning)))
     }
 
     fn printed_notices(&self) -> String {

@@ -39,7 +39,8 @@ pub(super) struct TaskReport {
     /// The lines of the checklist, and whether all of them have their marks yet.
     pub(super) lines: Vec<MarkedLine>,
     pub(super) is_marked: bool,
-    /// The other reasons to doubt a pass.
+    pub(super) timer_warning: Option<String>,
+    /// What the checks could not see. Each makes the result inconclusive.
     pub(super) caveats: Vec<String>,
     /// A sentence that names the program on which the baseline checks ran.
     pub(super) baseline: Option<String>,
@@ -58,6 +59,7 @@ impl TaskReport {
             warning: reply.warning,
             lines: reply.lines,
             is_marked: true,
+            timer_warning: reply.timer_warning,
             caveats: reply.caveats,
             baseline: None,
             comparison: None,
@@ -80,7 +82,8 @@ impl TaskReport {
     }
 
     pub(super) fn passed(&self) -> bool {
-        !self.checks.is_empty() && self.checks.iter().all(|check| check.result == Ruling::Passed)
+        let all_passed = self.checks.iter().all(|check| check.result == Ruling::Passed);
+        !self.checks.is_empty() && all_passed && self.caveats.is_empty()
     }
 
     /// Returns the check that failed, or else one that was inconclusive.
@@ -245,6 +248,7 @@ pub(super) async fn judge(
                 *built_in = check;
             }
         }
+        report.caveats.extend(repeated.caveats.iter().map(|caveat| format!("In {name}: {caveat}")));
         report.baseline = Some(format!("The baseline checks ran on {name}."));
     }
 

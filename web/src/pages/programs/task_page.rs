@@ -42,7 +42,7 @@ pub(super) fn header(state: &Store, jobs: &Jobs, menu: Html) -> Html {
                 <h2>{ state.title() }</h2>
                 { lesson.map(lesson_link) }
                 if solution.is_some_and(|it| it.metadata.passed) {
-                    <span class="task-passed" title="A version of your solution has passed every check. Check it again to see any caveats">
+                    <span class="task-passed" title="A version of your solution has passed every check. Check it again to see any warnings">
                         { "✓ Solved" }
                     </span>
                 }

@@ -124,10 +124,9 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                 <Completion {lesson} />
             }
             for caveat in &report.caveats {
-                <section class="broken-rule is-warning" aria-label="Caveat">
-                    <p><strong>{ "Caveat: " }</strong>{ with_code(caveat) }</p>
-                </section>
+                { notice("Inconclusive", caveat) }
             }
+            { for report.timer_warning.iter().map(|warning| notice("Warning", warning)) }
             { for report.warning.iter().map(|rule| broken_rule::note(state, rule, true, html! {})) }
             if has_passed {
                 for exclusion in &report.exclusions {
@@ -150,6 +149,14 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                 </p>
             }
         </>
+    }
+}
+
+fn notice(heading: &'static str, text: &str) -> Html {
+    html! {
+        <section class="broken-rule is-warning" aria-label={heading}>
+            <p><strong>{ heading }{ ": " }</strong>{ with_code(text) }</p>
+        </section>
     }
 }
 
@@ -248,8 +255,13 @@ fn failure_run(state: &Store, report: &TaskReport) -> Option<Html> {
 }
 
 fn headline(report: &TaskReport, is_answer: bool, is_running: bool) -> Html {
-    if report.passed() && !report.caveats.is_empty() {
-        return answer("limit", Icon::Open, "Pass, with a caveat.", None);
+    if report.failure().is_none() && !report.caveats.is_empty() {
+        return answer(
+            "limit",
+            Icon::Open,
+            "Inconclusive: part of the code was not checked.",
+            None,
+        );
     }
     if report.passed() {
         let subject = if is_answer { "the model answer" } else { "your solution" };

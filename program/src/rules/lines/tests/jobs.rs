@@ -1,5 +1,7 @@
 //! The marks in the report of a job.
 
+use coordinator_core::checker::CheckVerdict;
+
 use super::*;
 use crate::{CheckResult, Job, TaskReport, Transport, WholeRuns};
 
@@ -54,13 +56,17 @@ fn a_pass_ticks_every_line_even_if_it_skips_a_case() {
 }
 
 #[test]
-fn a_pass_with_an_untried_message_leaves_its_line_unreached() {
+fn an_untried_message_leaves_its_line_unreached_and_the_result_inconclusive() {
     let edits =
         [("\"RECEIPT\")\n        self.state", "\"RECEIPT\", record=record)\n        self.state")];
-    let TaskReport { lines, caveats, .. } = pass(12, &edited(answer(12), &edits));
+    let (report, _) = reports(&only_rules(12), &edited(answer(12), &edits));
+    assert_eq!((report.verdict(), report.outcome.passed), (CheckVerdict::Inconclusive, false));
+
+    let TaskReport { lines, caveats, .. } = report;
     assert_eq!(status(&lines, "resend-until-receipt"), Some(LineStatus::NotReached));
     assert_eq!(status(&lines, "run-step"), Some(LineStatus::Holds));
     assert!(caveats[0].contains("sends RECEIPT with `record`"), "{caveats:?}");
+    assert!(caveats[0].ends_with("only the fields that the specification names."), "{caveats:?}");
 }
 
 #[test]
@@ -103,7 +109,7 @@ fn a_program_that_misbehaves_only_during_marking_keeps_its_verdict() {
 }
 
 #[test]
-fn a_timer_that_no_rule_judges_gets_a_caveat() {
+fn a_timer_that_no_rule_judges_gets_a_warning() {
     let timer = "    timers = {\"patience\": 1}
     def awaits(self, timer): return []
     def on_timeout(self, timer, again): pass
@@ -111,7 +117,8 @@ fn a_timer_that_no_rule_judges_gets_a_caveat() {
     def begin(";
     for number in [1, 4] {
         let report = pass(number, &answer(number).replacen("    def on_start(", timer, 1));
-        assert!(report.caveats[0].contains("the timer `patience`"), "{:?}", report.caveats);
+        assert_eq!(report.verdict(), CheckVerdict::PassWithWarnings);
+        assert!(report.timer_warning.unwrap().contains("the timer `patience`"));
         assert!(report.bounds.contains("excludes timeouts"), "{}", report.bounds);
     }
 }
