@@ -67,7 +67,10 @@ suite(
         `check_design('design 1 "T" role A { saved n = 0 once "go" { n = 1 } } always "R": ${rule}')`;
       for (const [expression, expected] of [
         ["check('2pc', { participants: 1 })", ['pass', false]],
-        ["check('3pc', { participants: 2 })", ['pass', true]],
+        ["check('3pc', { participants: 2 })", ['fail', undefined]],
+        ["check('m6')", ['fail', undefined]],
+        ["check('2pc', { states: 10 })", ['inconclusive', undefined]],
+        ["check('3pc', { participants: 2, crashes: 0 })", ['pass', true]],
         ["check('3pc', { participants: 2, timing: 'sync' })", ['pass', false]],
         ["check('2pc-unilateral', { participants: 2, crashes: 1 })", ['fail', undefined]],
         ["check('2pc', { crashes: 1, states: 10 })", ['inconclusive', undefined]],
@@ -78,6 +81,24 @@ suite(
         const { check_status: status, has_caveats: hasCaveats } = await evaluate(page, expression);
         assert.deepEqual([status, hasCaveats], expected, expression);
       }
+    });
+
+    test('runs the full check unless an option asks one question', async ({ page, open }) => {
+      await ready(page, open);
+      const scope = (/** @type {string} */ options) => evaluate(page, `check('2pc', { participants: 1, ${options} }).scope`);
+      for (const options of ['', "votes: ['yes']", "goal: 'violated'", 'states: 100000', 'memory: 64', 'unbounded: false']) {
+        assert.equal(await scope(options), 'full', options);
+      }
+      for (const options of ['crashes: 0', 'losses: 1', 'timeouts: 1', "timing: 'sync'", 'unbounded: true', "goal: 'safety'"]) {
+        assert.equal(await scope(options), 'single', options);
+      }
+
+      const program = readFileSync(new URL('../protocols/full_check/bugs/prepare-not-forced.lab', import.meta.url), 'utf8');
+      const file = JSON.stringify({ coordinator: 1, protocol: 'lab', program, participants: 3 });
+      const { check_status: status, link } = await evaluate(page, `check(${file})`);
+      assert.equal(status, 'fail');
+      const { properties } = await evaluate(page, `simulate(${JSON.stringify(link)})`);
+      assert.ok(properties.some(({ ruling }) => ruling === 'violated'));
     });
 
     test('plays a run on a plain page, and says what is wrong with another', async ({ page, open }) => {
@@ -146,9 +167,14 @@ suite(
         const before = search.answer;
         while (!search.advance(500).done);
         return [before, search.answer.result, search.answer.states, search.progress.frontier];
-      })(new Search(${file}))`);
-      const whole = await evaluate(page, `check(${file})`);
+      })(new Search(${file}, { crashes: 0 }))`);
+      const whole = await evaluate(page, `check(${file}, { crashes: 0 })`);
       assert.deepEqual(slices, [undefined, whole.result, whole.states, 0]);
+      const full = await evaluate(page, `((search) => {
+        while (!search.advance(500).done);
+        return search.answer;
+      })(new Search(${file}))`);
+      assert.deepEqual(full, await evaluate(page, `check(${file})`));
     });
 
     test('gives a verdict for each property, with its run and the bounds', async ({ page, open }) => {

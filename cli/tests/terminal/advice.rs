@@ -99,7 +99,7 @@ fn a_lab_pass_mentions_a_condition_only_if_another_participant_count_reverses_it
         ("if count(yes) == count(participants)", None),
     ] {
         let (source, line) = two_phase_with(&format!("{test} {{ force commit }}"));
-        let text = say_with(&["lab", "check", "-"], &source).exits(0).out;
+        let text = say_with(&["lab", "check", "-", "--crashes", "0"], &source).exits(0).out;
         assert_eq!(text.matches("size alone").count(), size.iter().count(), "{test}: {text}");
         assert!(size.is_none_or(|size| text.contains(&advice(line, size))), "{test}: {text}");
     }
@@ -113,7 +113,7 @@ fn a_lab_pass_mentions_a_guard_on_the_participant_count_unless_both_branches_ran
         let handler = "on timeout request in INITIAL";
         let guarded = format!("{handler} when {guard} {{ abort() }}\n{handler}");
         let source = say(&["lab", "new", "2pc"]).out.replace(handler, &guarded);
-        let text = say_with(&["lab", "check", "-"], &source).exits(0).out;
+        let text = say_with(&["lab", "check", "-", "--crashes", "0"], &source).exits(0).out;
         assert_eq!(text.contains("use --participants 1"), is_named, "{text}");
     }
 }

@@ -70,7 +70,7 @@ fn check_accepts_the_flags_of_the_checker_that_matches_its_input() {
     }
 
     let lab = command("lab new 2pc").out;
-    let report = piped("check - --coverage --participants 1", &lab).exits(0).out;
+    let report = piped("check - --coverage --crashes 0 --participants 1", &lab).exits(0).out;
     assert!(report.contains("Never executed in any schedule"), "{report}");
     piped("check - --judge saga", &lab).is_refused_with(&["add `role service`"]);
 }

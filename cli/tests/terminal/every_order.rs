@@ -1,4 +1,4 @@
-//! A passing check covers every order of events, or has a caveat about the runs that it left out.
+//! A passing check covers every order of events, and never contradicts the run that it was given.
 #![cfg(test)]
 
 use coordinator_core::{
@@ -8,7 +8,7 @@ use coordinator_core::{
 
 use crate::{
     heard::{Heard, command, say, say_with},
-    strict::{CAVEAT, assert_verdicts},
+    strict::{BROKEN, assert_verdicts},
 };
 
 const START_RACE: &str = include_str!("../../../tests/protocols/verdicts/wrong/start-race.lab");
@@ -115,38 +115,29 @@ fn quorum_3pc_violates_termination_on_a_tie_but_not_when_it_runs_out_of_election
 }
 
 #[test]
-fn an_enabled_mistake_that_the_check_misses_is_a_caveat_with_the_flags_that_expose_it() {
+fn an_enabled_mistake_fails_the_full_check_but_not_a_single_search_that_cannot_expose_it() {
     let with = |flags: &str| {
         let words = ["check", "2pc", "--participants", "2", "--with", "mistake: m7"];
-        let flags =
-            ["--crashes", "1", "--recoveries", "1"].into_iter().chain(flags.split_whitespace());
-        say(&words.into_iter().chain(flags).collect::<Vec<_>>())
+        say(&words.into_iter().chain(flags.split_whitespace()).collect::<Vec<_>>())
     };
-    assert_verdicts("m7", CAVEAT, with);
-    assert_verdicts("m7, synchronous", CAVEAT, |flags| with(&format!("--timing sync {flags}")));
+    assert_verdicts("m7", BROKEN, with);
+    with("--crashes 1 --recoveries 1 --rivals 1 --json").finds("ISO");
 
-    // An early timeout exposes this mistake too, but a crash is enough.
-    check("protocol: 2pc\nparticipants: 2\nmistake: m4", "--timing sync --strict").exits(1);
-
-    let text = with("").out;
-    assert_eq!(text.matches("--crashes 1 --recoveries 1 --rivals 1`").count(), 1, "{text}");
-    assert_eq!(with("--goal violated(AC1) --json").json()["has_caveats"], false);
+    let out = with("--crashes 1 --recoveries 1").exits(0).out;
+    assert!(out.contains("This was a single search"), "{out}");
 }
 
 #[test]
-fn synchronous_timing_turns_the_caveat_for_a_mistake_needing_an_early_timeout_into_a_note() {
+fn a_mistake_that_needs_an_early_timeout_fails_the_full_check_but_not_a_synchronous_search() {
     for mistake in ["m14", "m17"] {
         let run = format!("protocol: saga-orchestrated\nparticipants: 2\nmistake: {mistake}");
-        let report = check(&run, "--strict --timing sync").exits(0).json();
-        assert!(report["notes"].as_array().unwrap().iter().any(|it| it["kind"] == "known-mistake"));
-        assert_eq!(check(&run, "").json()["caveats"][0]["kind"], "known-mistake");
+        check(&run, "").exits(1);
+        check(&run, "--strict --timing sync").exits(0);
     }
 }
 
-/// A search without faults passes most mistakes. The others need no advice.
 #[test]
-#[ignore = "long: `cargo xtask test --all` runs it"]
-fn the_suggested_command_exposes_each_mistake() {
+fn the_full_check_exposes_each_mistake() {
     let mut exposed = 0;
     let unnamed = ProtocolId::variant("3pc-course-abort").unwrap();
     let unnamed = unnamed.0.mistakes(unnamed.0.info().options_of(unnamed.1));
@@ -154,23 +145,14 @@ fn the_suggested_command_exposes_each_mistake() {
         let example = entry(mistake.scenario).unwrap().scenario();
         let calm =
             Draft { interventions: vec![], environment: Environment::default(), ..example.draft() };
-        let report = check(&calm.build().unwrap().to_json(), "").json();
-        if report["check_status"] == "fail" {
-            continue;
-        }
-
-        let mut caveats = report["caveats"].as_array().unwrap().iter();
-        let caveat = caveats.find(|it| it["kind"] == "known-mistake").expect(mistake.scenario);
-        let (_, line) = caveat["sentence"].as_str().unwrap().split_once("`coordinator ").unwrap();
-        let heard = command(&format!("{} --json", line.trim_end_matches("`.")));
-        assert_eq!(heard.property(mistake.breaks)["result"], "violated", "{line}");
+        check(&calm.build().unwrap().to_json(), "").finds(mistake.breaks);
         exposed += 1;
     }
     assert!(exposed > 25, "{exposed}");
 }
 
 #[test]
-fn a_goal_that_names_a_state_of_another_role_is_inconclusive_in_a_strict_check() {
+fn a_goal_that_names_a_state_of_another_role_is_an_error() {
     for (input, slip, own) in [
         ("protocol: 3pc\nparticipants: 1", "state(p1) = END", "down(p1) and state(C) = END"),
         (EARLY_FLUSH, "state(p1) = WAIT", "down(p1) and state(C) = WAIT"),
@@ -178,13 +160,11 @@ fn a_goal_that_names_a_state_of_another_role_is_inconclusive_in_a_strict_check()
         let unreached = |goal, flags: &[&str]| {
             say_with(&[&["check", "-", "--expect", "none", "--goal", goal], flags].concat(), input)
         };
-        assert!(unreached(slip, &[]).exits(0).out.starts_with("p1 has no state "));
-        unreached(slip, &["--strict"]).exits(3);
+        unreached(slip, &[]).is_refused_with(&["p1 has no state "]);
         unreached(own, &["--strict"]).exits(0);
 
         let negated = format!("not {slip}");
-        say_with(&["check", "-", "--expect", "found", "--strict", "--goal", &negated], input)
-            .exits(3);
+        say_with(&["check", "-", "--expect", "found", "--goal", &negated], input).exits(2);
     }
 }
 
@@ -212,24 +192,24 @@ fn a_report_claims_every_order_of_events_only_if_the_search_covered_every_order(
 }
 
 #[test]
-fn a_search_is_inconclusive_if_it_misses_a_goal_that_the_input_run_reaches_within_bounds() {
+fn a_search_that_misses_a_goal_reports_the_input_run_if_that_reaches_it() {
     let run = "protocol: saga-orchestrated\nvotes: fail\nsagas: 2\nretries: 0";
     let goal = "state(O1) = COMPENSATING and state(O2) = COMPENSATING";
 
     // A fault after the goal has been reached is no excuse.
     for run in [run, &format!("{run}\nat tick 500: crash s1")] {
         say_with(&["run", "-", "--assert", &format!("ever ({goal})")], run).exits(0);
-        let out = say_with(&["check", "-", "--goal", goal, "--expect", "none"], run).exits(3).out;
-        assert!(out.starts_with("Inconclusive. The given run reaches the goal"), "{out}");
+        let out = say_with(&["check", "-", "--goal", goal, "--expect", "none"], run).exits(1).out;
+        assert!(out.starts_with("The given run reaches the goal"), "{out}");
     }
 
     let early = "protocol: 2pc\nparticipants: 1\nwork-ticks: 100";
-    assert_eq!(check(early, "--goal abort").exits(3).json()["limit"], "run");
+    assert_eq!(check(early, "--goal abort").exits(0).json()["result"], "found");
     assert_eq!(check(early, "--goal abort --timing async").json()["result"], "found");
 }
 
 #[test]
-fn an_unreached_goal_has_a_caveat_if_the_input_run_reaches_it_with_more_faults() {
+fn a_goal_is_found_if_the_input_run_reaches_it_with_more_faults_than_the_search_allows() {
     for (run, goal) in [
         ("2pc-coordinator-crash", "blocked"),
         ("2pc-coordinator-crash", "locks-orphaned"),
@@ -238,22 +218,16 @@ fn an_unreached_goal_has_a_caveat_if_the_input_run_reaches_it_with_more_faults()
         ("m30", "blocked"),
     ] {
         let words = ["check", run, "--goal", goal, "--expect", "none"];
-        let out = say(&words).exits(0).out;
-        assert!(out.contains("Caveat: The given run reaches the goal, but it has more"), "{out}");
-        say(&[&words[..], &["--strict"]].concat()).exits(1);
-
-        let (_, suggested) = out.split_once("given run, run `coordinator ").unwrap();
-        command(&suggested.split_once('`').unwrap().0.replace('\'', "")).exits(1);
+        let out = say(&words).exits(1).out;
+        assert!(out.starts_with("The given run reaches the goal."), "{out}");
     }
 
-    let report = command("check 2pc-coordinator-crash --goal down(C) --json").json();
-    assert!(report["sentence"].as_str().unwrap().ends_with("outside these bounds."), "{report}");
     command("check 2pc-coordinator-crash --goal down(p1) --expect none --strict").exits(0);
 }
 
 #[test]
 fn the_input_run_counts_as_reaching_undecided_or_blocked_only_if_it_cannot_finish() {
-    assert_eq!(check(TIE, "--goal undecided").json()["caveats"][0]["kind"], "given-run");
+    assert_eq!(check(TIE, "--goal undecided").json()["result"], "found");
     check(OUT_OF_ELECTIONS, "--goal undecided --expect none --strict").exits(0);
 
     // This saga ends, although it keeps a reservation forever.

@@ -76,7 +76,9 @@ fn check_prints_the_cause_of_a_counterexample_before_the_details_of_the_violatio
     assert_eq!(json["explanation"], explained);
     let position = |field: &serde_json::Value| text.find(field.as_str().unwrap()).unwrap();
     assert!(position(&explained["cause"][0]["sentence"]) < position(&json["why"]), "{text}");
-    assert!(say(&["check", "2pc-commit", "--json"]).json()["explanation"].is_null());
+    assert!(
+        say(&["check", "2pc-commit", "--crashes", "0", "--json"]).json()["explanation"].is_null()
+    );
 }
 
 #[test]

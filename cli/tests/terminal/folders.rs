@@ -1,4 +1,4 @@
-//! Checking a folder: which files are skipped, and when a skipped file is a caveat.
+//! Checking a folder: which files are skipped, and when a skipped file makes the result inconclusive.
 
 use crate::{
     dispatch::{SAGA, design, piped},
@@ -31,7 +31,7 @@ fn skipped(heard: &Heard) -> Vec<String> {
 }
 
 #[test]
-fn a_skipped_file_that_looks_like_a_saga_is_a_caveat_in_text_json_and_sarif() {
+fn a_skipped_file_that_looks_like_a_saga_is_inconclusive_in_text_json_and_sarif() {
     let files = [
         ("config.yaml", "data:\n  saga: |\n    steps:\n      A: { compensation: B }\n"),
         ("fragment.yaml", &format!("Locker:\n  DefinitionString: |\n    {MACHINE}\n")),
@@ -45,22 +45,17 @@ fn a_skipped_file_that_looks_like_a_saga_is_a_caveat_in_text_json_and_sarif() {
     let project = beside_a_saga(&files);
 
     for check in COMMANDS {
-        let text = project.run(&format!("{check} .")).exits(0).out;
-        assert!(text.starts_with("Pass, with caveats. Checked 1 file"), "{text}");
+        let text = project.run(&format!("{check} .")).exits(3).out;
+        assert!(text.starts_with("Inconclusive. Checked 1 file"), "{text}");
         assert!(files.iter().all(|(name, _)| text.contains(&format!("\n  {name}: "))), "{text}");
-        assert!(
-            project
-                .run(&format!("{check} . --strict"))
-                .exits(1)
-                .out
-                .starts_with("Fail. With --strict")
-        );
+        assert!(text.contains("leave it out with --exclude"), "{text}");
+        project.run(&format!("{check} . --strict")).exits(3);
 
-        let heard = project.run(&format!("{check} . --json")).exits(0);
-        assert_eq!(heard.json()["has_caveats"], true);
+        let heard = project.run(&format!("{check} . --json")).exits(3);
+        assert_eq!(heard.json()["check_status"], "inconclusive");
         assert_eq!(skipped(&heard), files.map(|(name, _)| name));
 
-        let log = project.run(&format!("{check} . --sarif --strict")).exits(1).json();
+        let log = project.run(&format!("{check} . --sarif")).exits(3).json();
         let results = log["runs"][0]["results"].as_array().unwrap().iter();
         assert_eq!(results.filter(|it| it["ruleId"] == "skipped-file").count(), files.len());
         assert_eq!(log["runs"][0]["invocations"][0]["executionSuccessful"], true);
@@ -85,16 +80,16 @@ fn a_file_is_listed_as_skipped_if_its_name_or_any_part_of_its_text_suggests_an_i
         ("a.tf", &format!("# @@ -1\ndefinition = <<EOF\n{MACHINE}\nEOF")),
         ("a.template.json", &large),
     ] {
-        assert_eq!(skipped(&beside_a_saga(&[file]).run("check . --json").exits(0)), [file.0]);
+        assert_eq!(skipped(&beside_a_saga(&[file]).run("check . --json").exits(3)), [file.0]);
     }
 }
 
 #[test]
-fn a_saga_file_name_with_an_extra_suffix_is_a_caveat_unless_it_is_a_backup_or_code() {
+fn a_saga_file_name_with_an_extra_suffix_is_listed_unless_it_is_a_backup_or_code() {
     let templates = ["order.saga.yaml.dist", "trip.asl.json.gotmpl"];
     let others = ["a.asl.json.bak", "a.asl.json~", "a.asl.json.d.ts", "a.saga.yaml.gotmpl~"];
     let files: Vec<_> = templates.into_iter().chain(others).map(|name| (name, MACHINE)).collect();
-    assert_eq!(skipped(&beside_a_saga(&files).run("check . --json --strict").exits(1)), templates);
+    assert_eq!(skipped(&beside_a_saga(&files).run("check . --json").exits(3)), templates);
 }
 
 #[test]
@@ -109,18 +104,16 @@ fn check_lists_skipped_files_of_every_kind_but_saga_check_lists_only_skipped_sag
         ("script.txt", "T1: r(x)\nT2: w(x)\n"),
     ]);
 
-    let heard = project.run("check . --json").exits(0);
+    let heard = project.run("check . --json").exits(3);
     let expected = ["capital.txt", "mine.design.j2", "misspelt.txt", "run.scenario", "script.txt"];
     assert_eq!(skipped(&heard), expected);
-    assert_eq!(heard.json()["has_caveats"], true);
-    assert!(project.run("check .").out.starts_with("Pass, with caveats. Checked 3 files"));
-    assert_eq!(project.run("check . --strict --json").exits(1).json()["check_status"], "fail");
+    assert!(project.run("check .").out.starts_with("Inconclusive. Checked 3 files: 3 passed"));
 
-    assert_eq!(skipped(&project.run("saga check . --json").exits(0)), ["saga.txt"]);
+    assert_eq!(skipped(&project.run("saga check . --json").exits(3)), ["saga.txt"]);
 }
 
 #[test]
-fn documents_code_and_notes_in_a_checked_folder_are_neither_errors_nor_caveats() {
+fn documents_code_and_notes_in_a_checked_folder_are_neither_errors_nor_listed() {
     let outdated = SOUND.replace("steps:", "compensate: completed\nsteps:");
     let project = beside_a_saga(&[
         ("README.MD", &format!("```\n{SAGA}```\n")),
@@ -190,7 +183,7 @@ fn exclude_leaves_out_files_and_folders() {
     for check in COMMANDS {
         let run = |flags: &str| project.run(&format!("{check} {flags}"));
         run(". --strict --exclude ./a.saga --exclude old/ --exclude old/../older").exits(0);
-        assert_eq!(skipped(&run(". --json --exclude old").exits(0)), ["a.saga", "older/c.saga"]);
+        assert_eq!(skipped(&run(". --json --exclude old").exits(3)), ["a.saga", "older/c.saga"]);
         run(". old/b.yaml --exclude old").exits(1);
 
         assert!(run(". --exclude *.saga").err.contains("`*.saga` does not exist"));
@@ -227,9 +220,10 @@ fn a_name_that_is_both_built_in_and_on_disk_is_refused() {
     for line in ["check ./checkout", "check ./2pc-abort", "saga check checkout"] {
         project.run(line).exits(1);
     }
-    for line in ["check builtin:checkout", "check 3pc --participants 1", "run checkout"] {
-        project.run(line).exits(0);
+    for input in ["builtin:checkout", "3pc --participants 1"] {
+        project.run(&format!("check {input} --crashes 0")).exits(0);
     }
+    project.run("run checkout").exits(0);
 
     let bounds = |heard: Heard| heard.exits(0).json()["bounds"].clone();
     assert_eq!(

@@ -186,11 +186,13 @@ fn coverage_lists_the_handlers_that_no_schedule_executes() {
         listed.map(|it| it["text"].as_str().unwrap_or_default().to_owned()).collect()
     };
     let restart = "on boot when log has commit".to_owned();
-    assert!(unreached(&[]).contains(&restart));
+    let without_faults = unreached(&["--crashes", "0"]);
+    assert!(without_faults.contains(&restart));
+    assert!(!unreached(&[]).contains(&restart));
     let with_a_crash = unreached(&["--crashes", "1", "--recoveries", "1"]);
     assert!(!with_a_crash.contains(&restart), "{with_a_crash:?}");
     // A NO is among the votes that are searched.
-    assert!(!unreached(&[]).contains(&"on prepare no, prepare failed in PREPARING".into()));
+    assert!(!without_faults.iter().any(|text| text.starts_with("on prepare no")));
     let found = lab(&["check", "-", "--coverage", "--crashes", "1", "--recoveries", "1"], &hasty());
     assert!(
         found.out.contains("available only when every schedule has been searched.\n"),

@@ -18,6 +18,7 @@ mod explain;
 mod export;
 mod fault_sentences;
 mod folders;
+mod full_check;
 mod heard;
 mod help;
 mod kits;

@@ -21,11 +21,11 @@ fn a_library_run_keeps_its_votes_and_faults_when_the_participant_count_changes()
     assert_eq!(run["decisions"]["p4"], "abort");
     command("run 2pc-coordinator-crash --participants 4 --assert down(C)").exits(0);
     command("run m16 --participants 1").is_refused_with(&["s2"]);
-    command("check m16 --participants 1").exits(0);
+    command("check m16 --participants 1 --crashes 0").exits(0);
 }
 
 #[test]
-fn check_tries_all_votes_for_a_protocol_name_but_only_the_given_votes_for_a_run() {
+fn a_single_search_tries_all_votes_for_a_protocol_name_but_only_the_given_votes_for_a_run() {
     for (scenario, result) in [
         ("2pc", "found"),
         ("2pc --votes yes,yes", "none"),
@@ -42,9 +42,9 @@ fn check_tries_all_votes_for_a_protocol_name_but_only_the_given_votes_for_a_run(
 #[test]
 fn a_saga_bug_that_needs_a_refused_step_is_found_only_when_all_votes_are_searched() {
     let file = "protocol: saga-orchestrated\nmistake: m15\n";
-    let own = say_with(&["check", "-"], file).exits(0).out;
+    let own = say_with(&["check", "-", "--crashes", "0"], file).exits(0).out;
     assert!(own.lines().next().is_some_and(|it| it.contains(", with ")), "{own}");
-    say_with(&["check", "-", "--votes", "all", "--json"], file).finds("S1");
+    say_with(&["check", "-", "--crashes", "0", "--votes", "all", "--json"], file).finds("S1");
 }
 
 #[test]

@@ -85,8 +85,9 @@ fn rule_choices_are_printed_as_differences_in_text_and_as_whole_rules_in_json() 
 
 #[test]
 fn check_applies_a_mistake_and_votes_given_in_with_flags() {
-    let check = |flags| shell(&format!("check 2pc --participants 2 --json {flags}"));
-    check("--with 'mistake: m4' --crashes 1").finds("AC1");
+    shell("check 2pc --participants 2 --json --with 'mistake: m4' --crashes 1").finds("AC1");
+
+    let check = |flags| shell(&format!("check 2pc --participants 2 --crashes 0 --json {flags}"));
     check("--with 'mistake: m27' --with 'p2 votes read'").finds("FORGET");
 
     // Every vote is searched unless one is set, even if that one is the default.
@@ -129,6 +130,6 @@ fn check_refuses_with_flags_that_the_search_would_ignore() {
 
 #[test]
 fn check_warns_when_a_with_flag_removes_the_mistake_of_its_input() {
-    let heard = shell("check m4 --with 'mistake: none'").exits(0);
+    let heard = shell("check m4 --crashes 0 --with 'mistake: none'").exits(0);
     assert!(heard.err.contains("removes the mistake “Abort alone”"), "{}", heard.err);
 }

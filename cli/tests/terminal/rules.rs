@@ -83,7 +83,10 @@ fn rules_explain_and_check_agree_on_the_mistake_of_a_variant() {
         ("3pc-course-abort", "3pc-recovering-coordinator-aborts", "X10"),
     ] {
         assert_eq!(words(&format!("rules {variant}")).matches('✗').count(), 1, "{variant}");
-        assert!(words(&format!("check {variant}")).contains(&format!("{id}: ")), "{variant}");
+        assert!(
+            words(&format!("check {variant} --crashes 0")).contains(&format!("{id}: ")),
+            "{variant}"
+        );
 
         let trace = simulate(&entry(run).expect(run).scenario());
         assert_eq!(Fix::of(&trace).expect(run).safeguard().expect(run).mistake, id);

@@ -42,7 +42,7 @@ fn a_saga_is_searched_with_one_work_failure_by_default() {
 
 #[test]
 fn the_last_resource_protocol_passes_without_crashes_and_violates_agreement_with_a_crash() {
-    lab_check("last-resource", "").exits(0);
+    lab_check("last-resource", "--crashes 0").exits(0);
     lab_check("last-resource", "--crashes 1").finds("AC1");
 }
 
@@ -65,7 +65,7 @@ fn check_and_lab_check_both_find_a_protocol_that_never_decides() {
 
 #[test]
 fn independent_steps_may_be_compensated_in_any_order() {
-    lab_check("parallel-saga-right", "").exits(0);
+    lab_check("parallel-saga-right", "--crashes 0").exits(0);
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn a_saga_that_never_completes_fails() {
 
 #[test]
 fn a_saga_whose_read_only_step_logs_no_effect_passes() {
-    lab_check("saga-read-only-step", "").exits(0);
+    lab_check("saga-read-only-step", "--crashes 0").exits(0);
 }
 
 #[test]

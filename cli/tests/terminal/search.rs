@@ -186,7 +186,7 @@ fn a_fault_matrix_cell_whose_search_ran_out_of_memory_is_not_reported_as_safe() 
 #[test]
 #[cfg(not(feature = "stateright"))]
 fn a_build_without_stateright_refuses_that_engine_and_names_the_cargo_feature() {
-    say(&["check", "2pc-commit", "--engine", "stateright"])
+    say(&["check", "2pc-commit", "--crashes", "0", "--engine", "stateright"])
         .is_refused_with(&["does not include stateright", "`--features stateright`"]);
 }
 
@@ -196,7 +196,7 @@ fn stateright_and_the_built_in_checker_give_the_same_results() {
     for (line, status) in [
         ("check 2pc-commit --participants 2 --crashes 1 --recoveries 1", 0),
         ("check m4 --crashes 1", 1),
-        ("check m33", 1),
+        ("check m33 --crashes 0", 1),
     ] {
         let (ours, theirs) = (
             found(&format!("{line} --goal safety --no-reduction"), status),
@@ -210,13 +210,14 @@ fn stateright_and_the_built_in_checker_give_the_same_results() {
 }
 
 #[test]
-fn a_report_starts_with_a_warning_if_the_goal_names_a_state_of_another_role() {
+fn a_goal_may_name_a_state_in_any_form_but_not_a_state_of_another_role() {
     let check =
         |goal| say(&["check", "3pc", "--participants", "1", "--crashes", "1", "--goal", goal]);
 
-    let slip = check("state(p1) = END").out;
-    assert!(slip.starts_with("p1 has no state END: its states are INITIAL, "), "{slip}");
-    assert!(slip.contains("Unreachable") && slip.contains("a broadcast has a fixed order"));
+    check("state(p1) = END").is_refused_with(&["p1 has no state END: its states are INITIAL, "]);
+    assert!(
+        check("decided(commit) and decided(abort)").out.contains("a broadcast has a fixed order")
+    );
     for own in ["state(p1) = PRECOMMITTED", "state(p1) = PRECOMMIT", "state(p1) = Pre-committed"] {
         assert!(check(own).out.starts_with("Reachable: p1 is in state PRECOMMITTED."), "{own}");
     }

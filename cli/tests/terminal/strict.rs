@@ -21,8 +21,8 @@ const OPEN: Verdict = ("Inconclusive. ", 3, "inconclusive");
 pub(crate) type Expected = [Verdict; 2];
 
 pub(crate) const SOUND: Expected = [PASS, PASS];
-pub(crate) const CAVEAT: Expected = [CAVEATS, FAIL];
-const UNDECIDED_CAVEAT: Expected = [CAVEATS, OPEN];
+pub(crate) const WARNING: Expected = [PASS, FAIL];
+const SAGA_CAVEAT: Expected = [CAVEATS, FAIL];
 pub(crate) const BROKEN: Expected = [FAIL, FAIL];
 pub(crate) const INCONCLUSIVE: Expected = [OPEN, OPEN];
 
@@ -62,17 +62,14 @@ accepted:
 /// Asserts both verdicts, as text and as JSON. `check` runs the command with some more flags.
 #[track_caller]
 pub(crate) fn assert_verdicts(name: &str, expected: Expected, check: impl Fn(&str) -> Heard) {
-    for (flag, verdict @ (words, status, check_status)) in
-        ["", "--strict"].into_iter().zip(expected)
-    {
+    let is_rejected = expected[0] != expected[1];
+    for (flag, (words, status, check_status)) in ["", "--strict"].into_iter().zip(expected) {
         let text = check(flag);
         assert!(text.out.starts_with(words), "{name} {flag}: {}{}", text.out, text.err);
         let headline = text.out.lines().next().unwrap();
         let claims = ["No property", "Passes", "No run", "No defect"];
         assert!(
-            status == 0
-                || expected[0] != CAVEATS
-                || !claims.iter().any(|claim| headline.contains(claim)),
+            status == 0 || !is_rejected || !claims.iter().any(|claim| headline.contains(claim)),
             "{headline}"
         );
         text.exits(status);
@@ -81,11 +78,12 @@ pub(crate) fn assert_verdicts(name: &str, expected: Expected, check: impl Fn(&st
         assert_eq!(report["check_status"], check_status, "{name} {flag}");
         assert_eq!(
             report["has_caveats"],
-            json!((status == 0).then_some(verdict == CAVEATS)),
+            json!((status == 0).then_some(is_rejected)),
             "{name} {flag}"
         );
-        if let Some(caveats) = report["caveats"].as_array() {
-            assert_eq!(!caveats.is_empty(), expected[0] == CAVEATS, "{name} {flag}");
+        if status == 0 && report["caveats"].is_array() {
+            let reasons = ["caveats", "warnings", "lints"].map(|field| &report[field][0]);
+            assert_eq!(reasons.iter().any(|it| !it.is_null()), is_rejected, "{name} {flag}");
         }
     }
 }
@@ -97,7 +95,10 @@ fn inputs() -> TempDir {
         ("violating-run.json", include_str!("sources/violating-run.json")),
         ("skipped-write.txt", &released("caveat.txt")),
         ("sound.lab", &lab),
-        ("lazy.lab", &lab.replace("force prepare", "append prepare")),
+        (
+            "lint.lab",
+            &lab.replace("  timer request", "  timer spare awaits coordinator\n  timer request"),
+        ),
         ("hasty.lab", &lab.replace("in READY { inquire() }", "in READY { abort() }")),
         ("sound.design", pattern_source("outbox").unwrap()),
         ("broken.design", pattern_source("outbox-dual-write").unwrap()),
@@ -135,44 +136,50 @@ fn unsettled_script() -> String {
 
 /// The rows of `program check` need Python, and are in `program/timing.rs`.
 #[test]
-fn a_check_passes_with_caveats_exactly_if_strict_mode_rejects_the_pass() {
+fn strict_mode_rejects_exactly_the_passes_with_a_warning_or_a_sagas_caveat() {
     let table = [
         ("check", "2pc --participants 1", SOUND),
-        ("check", "3pc --participants 2", CAVEAT),
+        ("check", "3pc --participants 2", BROKEN),
+        ("check", "3pc --participants 2 --crashes 0", WARNING),
         ("check", "3pc --participants 2 --timing sync", SOUND),
-        ("check", "3pc --participants 2 --expect none", CAVEAT),
-        ("check", "2pc-unilateral", CAVEAT),
-        ("check", "m6", CAVEAT),
-        ("check", "m6 --timing sync", CAVEAT),
+        ("check", "3pc --participants 2 --crashes 0 --expect none", WARNING),
+        ("check", "2pc-unilateral", BROKEN),
+        ("check", "m6", BROKEN),
+        ("check", "m6 --timing sync", BROKEN),
         ("check", "m6 --crashes 1 --recoveries 1", BROKEN),
-        ("check", "violating-run.json", CAVEAT),
-        ("check", &format!("'{}' --timing sync", LINK.trim()), CAVEAT),
+        ("check", "violating-run.json", BROKEN),
+        ("check", &format!("'{}'", LINK.trim()), BROKEN),
+        ("check", "2pc --states 10", INCONCLUSIVE),
         ("check", "2pc --crashes 1 --states 10", INCONCLUSIVE),
-        ("check", "skipped-write.txt --goal 'violated(WRITE-SKEW)'", CAVEAT),
-        ("check", &unsettled_script(), UNDECIDED_CAVEAT),
-        ("check", "vacuous.design", CAVEAT),
-        ("check", "outage.yaml", CAVEAT),
+        ("check", "skipped-write.txt --goal 'violated(WRITE-SKEW)'", BROKEN),
+        ("check", &unsettled_script(), INCONCLUSIVE),
+        ("check", "lint.lab --participants 1", WARNING),
+        ("check", "vacuous.design", INCONCLUSIVE),
+        ("check", "outage.yaml", SAGA_CAVEAT),
+        ("check", "sound.lab lint.lab --participants 1", WARNING),
         ("lab check", "sound.lab --participants 1", SOUND),
-        ("lab check", "hasty.lab --participants 1", CAVEAT),
+        ("lab check", "lint.lab --participants 1", WARNING),
+        ("lab check", "hasty.lab --participants 1", BROKEN),
+        ("lab check", "hasty.lab --participants 1 --crashes 0", WARNING),
         ("lab check", "hasty.lab --participants 1 --timing sync", SOUND),
         ("lab check", "hasty.lab --participants 1 --timing async", BROKEN),
         ("lab check", "sound.lab --participants 1 --states 2", INCONCLUSIVE),
         ("design check", "sound.design", SOUND),
-        ("design check", "vacuous.design", CAVEAT),
+        ("design check", "vacuous.design", INCONCLUSIVE),
         ("design check", "broken.design", BROKEN),
         ("design check", "sound.design --states 5", INCONCLUSIVE),
-        ("design check", "sound.design vacuous.design", CAVEAT),
+        ("design check", "sound.design vacuous.design", INCONCLUSIVE),
         ("saga check", "sound.yaml", SOUND),
-        ("saga check", "outage.yaml", CAVEAT),
+        ("saga check", "outage.yaml", SAGA_CAVEAT),
         ("saga check", "outage.yaml --no-outage", SOUND),
         ("saga check", "outage.yaml --assumptions accepted.yaml", SOUND),
-        ("saga check", "constant.yaml --no-outage", CAVEAT),
+        ("saga check", "constant.yaml --no-outage", SAGA_CAVEAT),
         ("saga check", "constant.yaml --no-outage --assumptions accepted-field.yaml", SOUND),
         ("saga check", "broken.yaml", BROKEN),
         ("saga check", "broken.yaml --assumptions accepted.yaml", SOUND),
-        ("saga check", "sound.yaml outage.yaml", CAVEAT),
+        ("saga check", "sound.yaml outage.yaml", SAGA_CAVEAT),
         ("saga check", "--exec -- cat starter.json", SOUND),
-        ("saga check", "--exec -- cat cautions.json", CAVEAT),
+        ("saga check", "--exec -- cat cautions.json", SAGA_CAVEAT),
         ("saga check", "--exec -- cat pasted.json", SOUND),
     ];
 
@@ -218,32 +225,14 @@ fn strict_gives_no_verdict_to_a_reachability_goal() {
 }
 
 #[test]
-fn a_pass_starts_with_a_caveat_and_the_needed_flags_if_the_input_run_has_a_violation() {
-    let out = command(&format!("check {LINK}")).out;
-    let (start, _) = out.split_once("\n\n").unwrap();
-    assert!(start.contains("\nCaveat: The given run violates “all steps or none” (S1)"), "{out}");
-    assert!(start.ends_with("repeat the command with `--losses 1`."), "{out}");
-}
-
-#[test]
-fn a_pass_of_a_faulty_protocol_suggests_a_command_that_finds_the_violation() {
+fn check_prints_the_lints_of_a_lab_program_as_lab_check_does() {
     let folder = inputs();
-    for line in [
-        "check m6",
-        "check m6 --crashes 1",
-        "check violating-run.json",
-        "lab check lazy.lab --participants 2 --crashes 1 --strict",
-        "check lazy.lab --votes yes --strict",
-        "lab check --crashes 0 lazy.lab --recoveries=0 --votes yes",
-    ] {
-        let out = run(&folder, line).exits(0).out;
-        let (start, _) = out.split_once("\n\n").unwrap();
-        let (_, next) = start.split_once("run `coordinator ").expect(start);
-        let report =
-            run(&folder, &next.lines().next().unwrap().replace("`.", " --json")).exits(1).json();
-        assert_eq!(report["result"], "found", "{next}");
-    }
-    assert!(!command("check 2pc --participants 1 --losses 1").out.contains("To try"));
+    let [general, own] = ["check", "lab check"].map(|check| {
+        let out = run(&folder, &format!("{check} lint.lab --participants 1 --crashes 0")).out;
+        out.lines().filter(|line| line.contains(": warning: ")).collect::<Vec<_>>().join("\n")
+    });
+    assert!(general.starts_with("lint.lab:") && general.contains("`spare`"), "{general}");
+    assert_eq!(general, own);
 }
 
 #[test]
@@ -260,9 +249,9 @@ fn the_headline_does_not_claim_safety_for_a_script_with_undecided_write_conditio
 }
 
 #[test]
-fn a_pass_that_strict_mode_rejects_has_its_caveat_in_the_first_line() {
-    let out = command("check 3pc --participants 2 --strict").exits(1).out;
-    assert!(out.lines().next().unwrap().contains("no timer fires early"), "{out}");
+fn a_pass_that_strict_mode_rejects_says_so_in_the_first_line() {
+    let out = command("check 3pc --participants 2 --crashes 0 --strict").exits(1).out;
+    assert!(out.starts_with("Fail. With --strict, a warning prevents a pass.\n"), "{out}");
     assert_eq!(out.matches("no timer fires early").count(), 1, "{out}");
     assert!(out.contains("\nApart from that: No property can be violated"), "{out}");
 }
@@ -272,8 +261,6 @@ fn a_pass_that_did_not_check_blocking_names_the_flags_that_find_it() {
     for faults in ["", "--crashes 1", "--crashes 1 --recoveries 1", "--cuts 1", "--losses 1"] {
         let line = format!("check 2pc --participants 1 --strict {faults}");
         let out = command(&line).exits(0).out;
-        assert_eq!(out.contains("No restart was tried"), faults == "--crashes 1", "{out}");
-
         let (_, advice) = out.split_once("Blocking was not checked").expect(&out);
         command(&format!("{line} {} --expect found", advice.split('`').nth(1).unwrap())).exits(0);
     }

@@ -63,7 +63,7 @@ fn a_bug_that_needs_an_early_timeout_passes_with_a_note_whose_run_shows_it() {
 }
 
 #[test]
-fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_caveat() {
+fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_warning() {
     let small = include_str!("sources/peers-commit.lab");
     let asks_later = small.replace("var peers = {}", "var peers = {}\n  var has_waited = false").replace(
         "{ send ASK to participants - me }",
@@ -83,7 +83,7 @@ fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_caveat() {
         .replace("  timer request", "  var peers = {}\n  timer request");
 
     for source in [small, &asks_later, &in_template] {
-        let heard = lab_check(source, "--participants 2 --strict --json").exits(1);
+        let heard = lab_check(source, "--participants 2 --crashes 0 --strict --json").exits(1);
         assert_eq!(kinds(&heard), ["early-timeout"], "{source}");
         let report = heard.json();
         let run = say(&["run", report["notes"][0]["link"].as_str().unwrap(), "--json"]).exits(1);
@@ -94,13 +94,14 @@ fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_caveat() {
 }
 
 #[test]
-fn the_early_timeout_caveat_prints_the_steps_and_the_link_of_its_run() {
-    let out = lab_check(&edited("2pc", UNANIMOUS, "if no == {} {"), "").exits(0).out;
-    assert!(out.contains("\nCaveat: This result assumes that no timer fires early."), "{out}");
+fn the_early_timeout_warning_prints_the_steps_and_the_link_of_its_run() {
+    let out = lab_check(&edited("2pc", UNANIMOUS, "if no == {} {"), "--crashes 0").exits(0).out;
+    assert!(out.contains("\nWarning: This result assumes that no timer fires early."), "{out}");
     let (_, steps) = out.split_once("The run with an early timeout:").unwrap();
     assert!(steps.contains("C times out waiting for votes"), "{steps}");
 
-    let out = command("check 3pc --participants 2 --base-url http://localhost/").exits(0).out;
+    let out =
+        command("check 3pc --participants 2 --crashes 0 --base-url http://localhost/").exits(0).out;
     assert!(out.contains("\n  Run: http://localhost/#/play/"), "{out}");
     assert!(out.contains("timer lengths are ignored"), "{out}");
     assert!(out.contains("a live leader times out before the processes that wait"), "{out}");
@@ -112,7 +113,7 @@ fn the_search_for_early_timeout_bugs_also_uses_the_faults_of_the_check() {
     let source = edited("2pc", WAITS, "on timeout decision in READY { goto UNLOCKED }")
         .replace("    COMMITTED:", "    UNLOCKED: in doubt\n    COMMITTED:");
     let check = |faults| lab_check(&source, &format!("--participants 1 --json {faults}")).exits(0);
-    assert_eq!(kinds(&check("")), [""; 0]);
+    assert_eq!(kinds(&check("--rivals 0")), [""; 0]);
     let report = check("--rivals 1").json();
     assert!(report["notes"][0]["sentence"].as_str().unwrap().contains("the same faults"));
 }
@@ -120,8 +121,8 @@ fn the_search_for_early_timeout_bugs_also_uses_the_faults_of_the_check() {
 #[test]
 fn a_check_has_no_timing_note_unless_an_early_timeout_causes_a_violation() {
     for line in [
-        "check 2pc --participants 2",
-        "check saga-orchestrated --participants 2",
+        "check 2pc --participants 2 --crashes 0",
+        "check saga-orchestrated --participants 2 --crashes 0",
         "check 3pc --participants 2 --timeouts 0 --goal safety",
         "check 3pc --participants 2 --goal blocked",
         "check 2pc --crashes 1 --goal blocked",
@@ -131,7 +132,7 @@ fn a_check_has_no_timing_note_unless_an_early_timeout_causes_a_violation() {
     }
     // With fewer than three participants, this aborts needlessly without any timeout.
     let source = edited("2pc", UNANIMOUS, "if count(yes) == 3 {");
-    assert_eq!(kinds(&lab_check(&source, "--json").exits(0)), [""; 0]);
+    assert_eq!(kinds(&lab_check(&source, "--crashes 0 --json").exits(0)), [""; 0]);
 }
 
 #[test]
@@ -161,9 +162,9 @@ fn the_early_timeout_search_changes_only_the_notes_and_is_skipped_in_goal_only_j
         while !job.advance(slice) {}
         job.report()
     };
-    let report = finished(Job::check(scenario.clone()), 100_000);
+    let report = finished(Job::check(scenario.clone()).crashes(0), 100_000);
     assert_eq!(report.notes.len(), 1);
-    assert_eq!(finished(Job::check(scenario.clone()), 1), report);
+    assert_eq!(finished(Job::check(scenario.clone()).crashes(0), 1), report);
     let alone = finished(Job::check(scenario).goal_only(), 100_000);
     assert_eq!((alone.check.search, alone.notes), (report.check.search, vec![]));
 }

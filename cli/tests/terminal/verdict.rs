@@ -4,10 +4,10 @@ use crate::heard::{command, say, say_with};
 
 #[test]
 fn the_verdict_lists_properties_by_name_and_id_and_then_the_bounds() {
-    let text = command("check 2pc --participants 2").exits(0).out;
+    let text = command("check 2pc --participants 2 --crashes 0").exits(0).out;
     assert!(text.starts_with("Pass. No property can be violated without faults.\n"), "{text}");
     let (table, bounds) = text.split_once("\nBounds:\n").expect("bounds follow the table");
-    let report = command("check 2pc --participants 2 --json");
+    let report = command("check 2pc --participants 2 --crashes 0 --json");
     for id in ["AC1", "AC5", "FORGET", "RELEASE"] {
         let row = report.property(id);
         let name = row["name"].as_str().expect("it has a name");
@@ -73,8 +73,10 @@ fn the_partial_cuts_flag_increases_the_number_of_states_searched() {
 #[test]
 #[cfg(feature = "stateright")]
 fn the_stateright_engine_reports_unsearched_properties_as_not_checked() {
-    let check =
-        |more| command(&format!("check 2pc --participants 2 --engine stateright --json {more}"));
+    let line = "check 2pc --participants 2 --engine stateright --json";
+    command(line).is_refused_with(&["only a single search", "`--crashes 1`"]);
+
+    let check = |more| command(&format!("{line} --crashes 0 {more}"));
     let heard = check("").exits(0);
     assert_eq!(heard.json()["goal"], "safety");
     assert!(heard.json()["sentence"].to_string().contains("YES, YES"), "{}", heard.out);
@@ -84,7 +86,8 @@ fn the_stateright_engine_reports_unsearched_properties_as_not_checked() {
         check(more).is_refused_with(&["stateright", "--engine"]);
     }
     let source = command("lab new 2pc").out;
-    let heard = say_with(&["check", "-", "--engine", "stateright", "--json"], &source).exits(3);
+    let heard =
+        say_with(&["check", "-", "--crashes=0", "--engine=stateright", "--json"], &source).exits(3);
     assert_eq!(heard.property("AC1")["result"], "not checked");
 }
 

@@ -40,7 +40,7 @@ fn a_store_that_reports_reading_a_transactions_own_later_write_fails() {
 }
 
 #[test]
-fn a_client_that_ends_without_a_decision_is_a_caveat() {
+fn a_client_that_ends_without_a_decision_is_inconclusive() {
     check_store("drops", "T1: w(x)").finds("AC1");
     for mistakes in ["drops client-over", "drops client-over late-report"] {
         assert_caveat(check_store(mistakes, "T1: w(x)"), "A client");
@@ -48,41 +48,37 @@ fn a_client_that_ends_without_a_decision_is_a_caveat() {
 }
 
 #[test]
-fn a_participant_that_ends_without_a_decision_is_a_caveat() {
+fn a_participant_that_ends_without_a_decision_is_inconclusive() {
     let edits = [
         ("\"READY\":\n            self.ask()", "\"READY\":\n            self.finish(\"ABORT\")"),
         ("\"in doubt, locks\",", "\"in doubt, locks\", \"CLEAN\": \"not involved\","),
         ("else \"ABORTED\"\n", "else \"CLEAN\"\n"),
     ];
     let project = solution("aborts-unseen", 2, &edits);
-    let check =
-        "check --json --strict --timing sync --participants 2 --losses 1 --goal violated(AC1)";
+    let check = "check --json --timing sync --participants 2 --losses 1 --goal violated(AC1)";
     assert_caveat(project.run(check), "A participant");
 }
 
 #[test]
-fn a_coordinator_that_ends_without_a_decision_is_a_caveat() {
+fn a_coordinator_that_ends_without_a_decision_is_inconclusive() {
     let forgets = "        self.send(self.participants, outcome)
         self.disarm(\"replies\")
         self.append(\"end\")
         self.state = \"END\"";
     let project =
         solution("forgets-unseen", 2, &[("        self.begin_round(outcome, outcome)", forgets)]);
-    assert_caveat(
-        project.run("check --json --strict --timing sync --participants 2"),
-        "The coordinator",
-    );
+    assert_caveat(project.run("check --json --timing sync --participants 2"), "The coordinator");
 }
 
 #[test]
-fn an_orchestrator_that_ends_without_a_decision_is_a_caveat() {
+fn an_orchestrator_that_ends_without_a_decision_is_inconclusive() {
     let edits = [
         ("        if step < 0:", "        if True:"),
         ("\"PENDING\": \"undecided\",", "\"PENDING\": \"undecided\", \"OVER\": \"not involved\","),
         ("\"COMPLETED\" if last[\"type\"] == \"completed\" else \"COMPENSATED\"", "\"OVER\""),
         ("self.state = state\n        self.disarm", "self.state = \"OVER\"\n        self.disarm"),
     ];
-    let check = "check --json --strict --goal safety";
+    let check = "check --json --goal safety";
     solution("gives-up", 15, &edits[..1]).run(check).finds("S1");
     for flags in ["--timing sync", "--unbounded --participants 2"] {
         let project = solution("gives-up-unseen", 15, &edits);
@@ -91,7 +87,7 @@ fn an_orchestrator_that_ends_without_a_decision_is_a_caveat() {
 }
 
 #[test]
-fn an_orchestrator_that_leaves_before_its_saga_begins_is_a_caveat() {
+fn an_orchestrator_that_leaves_before_its_saga_begins_is_inconclusive() {
     let leaves = "for step, service in enumerate(self.services):
             self.send(service, \"DO\", step=step)
         self.state = \"OVER\"";
@@ -99,7 +95,7 @@ fn an_orchestrator_that_leaves_before_its_saga_begins_is_a_caveat() {
         ("\"PENDING\": \"undecided\",", "\"PENDING\": \"undecided\", \"OVER\": \"not involved\","),
         ("self.execute(0)", leaves),
     ];
-    let check = "check --json --strict --participants 2 --goal safety --timing sync";
+    let check = "check --json --participants 2 --goal safety --timing sync";
     assert_caveat(solution("leaves-at-once", 15, &edits).run(check), "The orchestrator");
 }
 
@@ -111,6 +107,6 @@ fn a_service_that_confirms_a_reservation_after_releasing_it_fails() {
         "{reserved}            self.force(\"released\", step=step)\n            self.save_and_reply(\"did\""
     );
     solution("expires", 15, &[(&confirms, &releases)])
-        .run("check --json --participants 2")
+        .run("check --json --participants 2 --crashes 0")
         .finds("S4");
 }

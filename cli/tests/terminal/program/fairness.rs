@@ -78,11 +78,6 @@ fn recheck(project: &Project, flags: &[&str]) -> Heard {
     project.run_with(&[&["check", "--task", task.to_str().unwrap()], flags].concat())
 }
 
-/// Joins the lines of a report, which is wrapped.
-fn unwrapped(report: &str) -> String {
-    report.split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
 #[test]
 fn solutions_with_redundant_resends_or_an_extra_tombstone_break_no_rule() {
     for (name, task, edits) in THOROUGH {
@@ -167,24 +162,21 @@ fn an_exception_that_only_the_rule_check_triggers_is_reported_with_its_line() {
 }
 
 #[test]
-fn a_solution_that_reads_a_clock_passes_only_with_a_caveat() {
+fn a_solution_that_reads_a_clock_is_inconclusive() {
     let project = solution("wall-clock", 2, WALL_CLOCK);
-    let report = check_rules(&project, 2).exits(0).json();
+    let report = check_rules(&project, 2).exits(3).json();
     let caveat = report["task"]["caveats"][0].as_str().unwrap();
     let start = format!(
         "Line {} may read a clock, and clocks were not checked.",
         project.line("monotonic")
     );
     assert!(caveat.starts_with(&start) && caveat.contains("use a timer"), "{caveat}");
-    assert_eq!(report["has_caveats"], true);
+    assert_eq!(report["task"]["passed"], false);
 
     let page = project.main.with_extension("html");
-    let out = recheck(&project, &["--no-source", "--report", page.to_str().unwrap()]).exits(0).out;
-    assert!(out.starts_with("Pass, with caveats. ") && unwrapped(&out).contains(caveat), "{out}");
-    assert!(fs::read_to_string(page).unwrap().contains(&format!("<h2>Caveat</h2><p>{caveat}")));
-
-    let out = recheck(&project, &["--strict"]).exits(3).out;
-    assert!(out.lines().next().unwrap().ends_with(caveat), "{out}");
+    let out = recheck(&project, &["--no-source", "--report", page.to_str().unwrap()]).exits(3).out;
+    assert!(out.starts_with(&format!("Inconclusive. {caveat}\n")), "{out}");
+    assert!(fs::read_to_string(page).unwrap().contains(&format!("<h1>Inconclusive. {caveat}")));
 }
 
 #[test]

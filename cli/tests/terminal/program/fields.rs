@@ -33,9 +33,9 @@ fn an_added_field_neither_leaves_a_rule_unchecked_nor_hides_a_mistake() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_rule_violation_that_needs_a_message_that_no_run_sends_is_only_a_caveat() {
+fn a_rule_violation_that_needs_a_message_that_no_run_sends_is_inconclusive() {
     let asserts = (ACK, &*[ACK, ASSERTION].concat());
-    let report = grade("field-asserts", &[WITH_STATE, asserts], 0);
+    let report = grade("field-asserts", &[WITH_STATE, asserts], 3);
     assert_eq!(unticked(&report), ["end-after-acks"]);
     let caveat = report["caveats"][0].as_str().unwrap();
     assert!(

@@ -73,10 +73,10 @@ impl Source {
         assert!(why.contains(words), "{why}");
     }
 
-    /// Asserts that a strict check is inconclusive only because of a caveat, and returns its sentence.
+    /// Asserts that a single search is inconclusive only because of a caveat, and returns its sentence.
     #[track_caller]
     fn caveat(&self, flags: &str, kind: &str) -> String {
-        let report = self.run("check", &format!("--json --strict {flags}")).exits(3).json();
+        let report = self.check(flags).exits(3).json();
         let caveats = report["caveats"].as_array().unwrap();
         assert_eq!((&report["result"], caveats.len()), (&"none".into(), 1), "{report}");
         assert_eq!(caveats[0]["kind"], kind);
@@ -133,16 +133,13 @@ fn a_read_only_participants_commit_counts_as_its_vote_without_a_log_record() {
 }
 
 #[test]
-fn a_last_resource_whose_commit_a_crash_can_lose_is_a_caveat() {
+fn a_last_resource_whose_commit_a_crash_can_lose_fails_the_full_check() {
     let declared = "judge commit\nlast resource last(participants)";
     let unlogged = Source::of("commits-without-a-record.lab").with("judge commit", declared);
     let lazy = unlogged.with("{ goto COMMITTED; send", "{ append commit; goto COMMITTED; send");
     for source in [&unlogged, &lazy] {
-        for flags in ["--participants 2", "--participants 2 --unbounded"] {
-            assert!(source.caveat(flags, "volatile-commit").starts_with("The last resource"));
-        }
+        source.run("check", "--participants 2").exits(1);
     }
-    unlogged.caveat(&format!("{CRASH} --losses 1 --timing sync"), "volatile-commit");
     lazy.with("append commit", "force commit").passes(&format!("{CRASH} --losses 1"));
 }
 
@@ -197,7 +194,7 @@ fn a_read_only_participant_that_logs_commit_and_crashes_before_voting_violates_a
 }
 
 #[test]
-fn an_orchestrator_that_logs_a_step_in_place_of_its_service_gets_a_caveat() {
+fn an_orchestrator_that_logs_a_step_in_place_of_its_service_is_inconclusive() {
     for (file, flags) in [
         ("saga-log.lab", "--participants 2 --crashes 1 --recoveries 1 --losses 1"),
         ("saga-log.lab", "--participants 2 --unbounded --work-failures 0"),
@@ -224,7 +221,7 @@ fn moving_step_records_to_the_services_as_the_caveat_advises_exposes_the_sagas_b
 }
 
 #[test]
-fn an_orchestrator_that_logs_a_reservation_in_place_of_its_service_gets_a_caveat() {
+fn an_orchestrator_that_logs_a_reservation_in_place_of_its_service_is_inconclusive() {
     let start = "on start in FORWARD { force started;";
     Source::of("saga-log.lab")
         .with(

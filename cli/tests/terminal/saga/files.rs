@@ -84,7 +84,7 @@ fn a_folder_without_a_definition_does_not_pass() {
         &[("a/order.yaml", &fixed), ("b/nested.yaml", "a: { StartAt: A, States: {} }")],
     );
     assert_has(&saga_in(&folder, "check a b").exits(2).err, &["no definition in `b`"]);
-    assert_has(&saga_in(&folder, "check .").exits(0).out, &["Caveat: ", "nested.yaml"]);
+    assert_has(&saga_in(&folder, "check .").exits(3).out, &["does not cover", "nested.yaml"]);
 }
 
 #[test]
