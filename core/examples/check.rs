@@ -1,18 +1,19 @@
-//! Checks every schedule of two-phase commit with one crash: it is safe, but it can block.
+//! Checks two-phase commit: it passes the full check, but one crash can block it.
 //!
 //! Run it with `cargo run -p coordinator-core --example check`.
 
 use std::error::Error;
 
-use coordinator_core::{job::Job, protocols::ProtocolId, scenario::Draft, simulate::simulate};
+use coordinator_core::{
+    explore::Goal, job::Job, protocols::ProtocolId, scenario::Draft, simulate::simulate,
+};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let protocol = ProtocolId::named("2pc").ok_or("no such protocol")?;
     let scenario = Draft::new(protocol, 2).build()?;
-    let one_crash = Job::check(scenario).set("crashes", 1)?.set("votes", "all")?;
 
-    // By default, a job looks for a violated property.
-    let mut job = one_crash.start()?;
+    // By default, a job looks for a violated property under many kinds of fault.
+    let mut job = Job::check(scenario.clone()).start()?;
     job.assert_passes();
 
     let report = job.report().check;
@@ -21,8 +22,10 @@ fn main() -> Result<(), Box<dyn Error>> {
         println!("  {:<8}{}", property.id, property.result.name());
     }
 
+    // A fault or a goal selects a single search.
+    let mut job = Job::check(scenario).crashes(1).goal(Goal::Blocked).start()?;
+
     // A job can also work in slices, so that its caller can show progress or stop it.
-    let mut job = one_crash.set("goal", "blocked")?.start()?;
     while !job.advance(10_000) {
         println!("{} states so far", job.progress().states);
     }

@@ -26,13 +26,12 @@ fn main() -> Result<(), Box<dyn Error>> {
         assert_eq!(Explanation::of(&simulate(scenario)).result, Ending::Committed);
     }
 
-    let check = |scenario| Job::check(scenario).set("crashes", 1)?.set("recoveries", 1);
-    check(correct)?.set("votes", "all")?.start()?.assert_passes();
+    Job::check(correct).start()?.assert_passes();
     println!("The correct version passes.");
 
-    let mut job = check(wrong)?.set("goal", "violated(AC1)")?.start()?;
+    let mut job = Job::check(wrong).start()?;
     job.finish();
-    let witness = job.witness().ok_or("no run violates agreement")?;
+    let witness = job.witness().ok_or("no run violates a property")?;
     println!("\nWrong version: {}", Explanation::of(&simulate(&witness.scenario)).summary());
     assert_eq!(witness.property, Some("AC1"));
     Ok(())
