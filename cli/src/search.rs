@@ -84,30 +84,8 @@ pub(crate) fn check(
     let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
     let mut report = match args.engine {
         Engine::Ours => Report::of(&args.settings.job(&query), args.settings.threads(), base)?.0,
-        Engine::Stateright if args.settings.is_full_check() => {
-            return Err(Problem::new(
-                "stateright runs only a single search: add a fault flag such as `--crashes 1`, or remove --engine",
-            ));
-        }
-        Engine::Stateright if args.settings.strict => {
-            return Err(Problem::new(
-                "stateright does not search for warnings: remove --engine or --strict",
-            ));
-        }
-        Engine::Stateright if query.budget.unbounded => {
-            return Err(Problem::new(
-                "stateright needs a fault budget: remove --engine or --unbounded",
-            ));
-        }
-        Engine::Stateright if args.settings.states.is_some() => {
-            return Err(Problem::new(
-                "stateright does not support --states: remove that, or --engine",
-            ));
-        }
-        Engine::Stateright if args.settings.refusals.is_some() => {
-            return Err(Problem::new(
-                "stateright does not support --refusals: remove that, or --engine",
-            ));
+        Engine::Stateright if let Some(why) = beyond_stateright(&args.settings) => {
+            return Err(Problem::new(format_args!("stateright {why}")));
         }
         #[cfg(feature = "stateright")]
         Engine::Stateright => {
@@ -142,6 +120,21 @@ pub(crate) fn check(
         answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
     }
     Ok(Outcome { verdict, report, answer })
+}
+
+/// Describes the first setting that stateright cannot follow, and the remedy.
+fn beyond_stateright(settings: &args::Settings) -> Option<&'static str> {
+    let reasons = [
+        (
+            settings.is_full_check(),
+            "runs only a single search: add a fault flag such as `--crashes 1`, or remove --engine",
+        ),
+        (settings.strict, "does not search for warnings: remove --engine or --strict"),
+        (settings.unbounded, "needs a fault budget: remove --engine or --unbounded"),
+        (settings.states.is_some(), "does not support --states: remove that, or --engine"),
+        (settings.refusals.is_some(), "does not support --refusals: remove that, or --engine"),
+    ];
+    reasons.into_iter().find_map(|(applies, why)| applies.then_some(why))
 }
 
 /// Explains why a search cannot start. A coarser grain is advised only if the search would then start.
