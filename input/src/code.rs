@@ -26,7 +26,8 @@ impl Display for Language {
 /// because it may have been pasted over a file of another kind.
 pub(crate) fn language(name: &str, source: &str) -> Option<Language> {
     // The importers explain what to do with CDK code.
-    let is_cdk = ["aws-stepfunctions", "aws_stepfunctions"].iter().any(|it| source.contains(it));
+    let is_cdk = statements(source)
+        .any(|line| line.contains("aws-stepfunctions") || line.contains("aws_stepfunctions"));
     if after_opening_brace(source).is_some() || is_cdk && !source.contains("Saga(") {
         return None;
     }

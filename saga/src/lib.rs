@@ -40,7 +40,6 @@ mod markdown;
 mod model;
 mod names;
 mod native;
-pub mod paste;
 mod privacy;
 mod readings;
 mod report;

@@ -132,15 +132,6 @@ impl Name {
         self.words.iter().any(|word| is_in(list, word))
     }
 
-    pub(crate) fn starts_with(&self, list: &str) -> bool {
-        self.words.first().is_some_and(|word| is_in(list, word))
-    }
-
-    /// Returns whether the name has only numbers and the words of a list.
-    pub(crate) fn is_only(&self, list: &str) -> bool {
-        self.words.iter().all(|word| is_in(list, word) || word.starts_with(char::is_numeric))
-    }
-
     fn verb_in(&self, list: &str) -> bool {
         self.verb.as_ref().is_some_and(|verb| is_in(list, verb))
     }

@@ -130,6 +130,9 @@ pub struct MachineReview {
     /// Whether an answer contradicts the model.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) contradicted: bool,
+    /// Whether the findings rest on unconfirmed roles of pasted code, so that none fails the check.
+    #[serde(skip)]
+    pub(crate) has_guessed_roles: bool,
     /// The name of the state that each defect and then each requirement is about, or an empty
     /// string.
     #[serde(skip)]

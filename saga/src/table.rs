@@ -165,6 +165,11 @@ pub struct ManualCheck {
 }
 
 impl FailureTable {
+    /// The warning about a result that [is of pasted code](Self::is_pasted), without a final full
+    /// stop.
+    pub const PASTED: &str = "This result is for pasted code without a declaration, so it can report \
+                              a false defect or miss a real one";
+
     /// The maximum number of failures that are tried, apart from the runs of findings.
     pub const MAX_TRIED: usize = 2_000;
     /// The maximum number of rows. The least harmful ones are dropped first.

@@ -21,7 +21,9 @@ impl MachineReview {
             Verdict::Defects => CheckVerdict::Fail,
             Verdict::Invalid => CheckVerdict::Error,
             // The caution would remain if the check were complete.
-            _ if is_strict && !self.cautions.is_empty() => CheckVerdict::RejectedCaveat,
+            _ if is_strict && !self.cautions.is_empty() && !self.has_guessed_roles => {
+                CheckVerdict::RejectedCaveat
+            }
             Verdict::Inconclusive | Verdict::NotASaga => CheckVerdict::Inconclusive,
         }
     }

@@ -6,7 +6,7 @@ import { recordFrames } from '../../xtask/bench/frames.mjs';
 import { runParts } from '../../xtask/bench/parts.mjs';
 import { modelAnswer } from '../../xtask/bench/programs.mjs';
 import { BLOCKED, FAMILIES, LONG } from '../../xtask/bench/runs.mjs';
-import { FUNCTIONS, source } from '../../xtask/bench/sagas.mjs';
+import { source } from '../../xtask/bench/sagas.mjs';
 import { MOTION } from './harness/clock.mjs';
 import * as measure from './harness/measure.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -186,17 +186,8 @@ suite('the benchmarks', (test) => {
     assertAnswer(await editDesign('final'), /Both rules hold/);
   });
 
-  test('the benchmark helpers time the checks of a pasted function and a file in Check my saga', async ({ page, context, url }) => {
-    await measure.openSagaCode(page, url, 'javascript');
-    const paste = await measure.pasteTimer(page);
-    assertAnswer(await paste(FUNCTIONS.TypeScript(['flights']), 'flights'), /reserve/);
-
+  test('the benchmark helpers time the check of a file in Check my saga', async ({ page, url }) => {
     const open = await measure.sagaFileTimer(page, url);
     assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^Pass, with caveats\. No defect/);
-
-    // Starting Python takes seconds, and what follows its download is the same as for JavaScript.
-    const isPython = (response) => /pyodide.*\.wasm$/.test(response.url());
-    const [response] = await Promise.all([context.waitForEvent('response', isPython), measure.openSagaCode(page, url, 'python')]);
-    assert.ok(response.ok());
   });
 });

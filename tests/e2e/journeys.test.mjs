@@ -7,13 +7,12 @@ import { startSearch } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { block } from './harness/learn.mjs';
-import { PASTED } from './harness/pasted.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
   button, card, cardsShow, choose, counters, endsAs, lastStep, library, link, onStage, revealFault, seek, showSteps, stage, step,
 } from './harness/play.mjs';
 import { check, download, file } from './harness/programs.mjs';
-import { DEFECTS, SAGA, calls, cards, openRow, pick, template, verdict } from './harness/saga.mjs';
+import { DEFECTS, SAGA, UNDECLARED, cards, openRow, pick, template, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -182,16 +181,16 @@ if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
     await cards(page).getByText(/Withdraw stays applied: the refusal of Deposit is ignored/).waitFor();
   });
 
-  test('Check my saga finds a call that is never compensated in a pasted TypeScript function', async ({ page, open }) => {
-    await open(SAGA);
-    await page.getByLabel(/^Paste a Step Functions/).fill(PASTED['checkout.ts']);
-    await button(page, 'Check').click();
-
+  test('Check my saga finds a call that stays applied in TypeScript, and asks for a missing declaration', async ({ page, open }) => {
+    await open(`${SAGA}/javascript`);
     await verdict(page, DEFECTS);
-    await page.getByText(', TypeScript. Its calls are replaced').waitFor();
-    await openRow(page).locator('td .violation').first().waitFor();
-    await button(page, 'Review the roles').click();
-    await calls(page).getByLabel(/^payments\.refund/).first().waitFor();
+    const declared = await source(page);
+
+    await setSource(page, 'async function checkout(orderId: string) {\n  await charge(orderId);\n}\n');
+    await verdict(page, UNDECLARED);
+    await setSource(page, declared.replace('checkout(orderId)', 'checkout(orderId: string)'));
+    await verdict(page, DEFECTS);
+    await openRow(page).locator('td .violation', { hasText: 'charge' }).waitFor();
   });
 
   test('Learn grades a prediction, and the manual links to the source archive if the site has the archive', async ({ page, open }) => {

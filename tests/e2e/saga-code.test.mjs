@@ -1,12 +1,13 @@
 // Check my saga with Python and JavaScript functions, and the exercise of task 11.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { editor, markedLines, setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { eventually, setTimeLimits } from './harness/patience.mjs';
 import { button, stage } from './harness/play.mjs';
 import { STILL, file, showsSource } from './harness/programs.mjs';
-import { DEFECTS, GUESSED, SAGA, findings, openRow, pick, verdict } from './harness/saga.mjs';
+import { DEFECTS, SAGA, failures, findings, openRow, pick, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 const SURVIVES_FAILURES = /^(Pass, with caveats\. )?No .*crash/;
@@ -17,6 +18,19 @@ const solved = (text) => text.replace(/^(.*charge\(order\);?\n)(.*undo\.\w+\(ref
 
 /** Waits until the open row shows that the charge is left behind. */
 const chargeStays = (page) => openRow(page).locator('td .violation', { hasText: 'charge' }).waitFor();
+
+/** Waits until the failure table has the rows that the manual quotes. */
+function showsTableOfManual(page) {
+  const manual = readFileSync(new URL('../../docs/sagas.md', import.meta.url), 'utf8');
+  const [table] = manual.match(/\| If this happens .*?(?=\n\n)/s);
+  const quoted = table.split('\n').slice(2).flatMap((row) => row.slice(2, -2).split(' | '));
+
+  return eventually(async () => {
+    const cells = await failures(page).locator('.saga-case > *').allTextContents();
+    // A cell starts with the name of its column, for the layout in which the rows are stacked.
+    assert.deepEqual(cells.map((cell) => cell.replace(/^(\S+: |The caller gets )/, '')), quoted);
+  });
+}
 
 /** Opens the exercise from its lesson, and returns its source. */
 async function openExercise(page, url, language) {
@@ -67,9 +81,12 @@ suite('a saga that is written as code', (test) => {
     await eventually(async () => assert.deepEqual(await markedLines(page, 'has-error'), [1]));
     await button(page, 'Files').click();
     await button(page, /^A checkout function in Python/).click();
-    await verdict(page, GUESSED);
-    await button(page, 'Keep these roles').click();
-    await verdict(page, DEFECTS);
+    await showsTableOfManual(page);
+
+    await button(failures(page), /^Nothing fails/).click();
+    await button(openRow(page), /^Nothing fails/).waitFor();
+    await button(page, 'Watch it').click();
+    await stage(page).waitFor();
   }, STILL);
 
   test('code that cannot be checked replaces the previous verdict with an error or instructions', async ({ page, open }) => {

@@ -10,7 +10,7 @@ import { source } from './harness/editor.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, cardsShow, endsAs, faultChips, process, seek, showPanel } from './harness/play.mjs';
 import { file, showsSource } from './harness/programs.mjs';
-import { SAGA, calls, verdict } from './harness/saga.mjs';
+import { SAGA, UNDECLARED, verdict } from './harness/saga.mjs';
 import { DIST, suite } from './harness/suite.mjs';
 import { test as nodeTest } from './harness/test.mjs';
 import './stored-data/early-releases.mjs';
@@ -29,6 +29,29 @@ nodeTest('every released page, exercise and interview question still exists', ()
   const current = exercises(DIST);
   assert.deepEqual([...progress.solved, ...sites.flatMap((it) => it.exercises ?? [])].filter((id) => !current.includes(id)), []);
 });
+
+/** Waits for the pasted function that the releases left open, which is followed by its roles and the reason for its defect. */
+async function showsPastedDraft(page, text) {
+  await verdict(page, UNDECLARED);
+  await showsSource(page, `${text}
+// Your saved roles and accepted defects.
+// They apply once you declare them.
+// In checkout:
+// - pricing.total cannot fail, and has no effect
+// - stock.hold has an effect
+// - payments.charge has an effect
+// - payments.refund undoes payments.charge
+// - operators.alert alerts a person
+// - loyalty.reward has an optional effect
+// - mail.send leaves nothing to undo
+// - \`if (receipt.declined) {\` finds a refusal
+// - \`return false;\` reports a failure
+// - \`return true;\` reports success
+// - payments.refund may have another amount
+// - Accepted no-compensation (stock.hold):
+//   A hold expires
+`);
+}
 
 suite('data saved by 0.1.5', (test) => {
   const text = (name) => read(`00fc7335/${name}`).toString();
@@ -70,14 +93,8 @@ suite('data saved by 0.1.5', (test) => {
       await eventually(async () => assert.match(await source(page), /^design 1 "Earlier"/));
     }
 
-    // Only a function whose every row is confirmed gets this verdict.
     await page.goto(url + SAGA);
-    await verdict(page, ACCEPTED);
-    await showsSource(page, sources[SAGA]);
-    await accepted(page).getByText('A hold expires').waitFor();
-    await button(page, 'Review the roles').click();
-    const role = (call) => calls(page).getByLabel(call).last().inputValue();
-    await becomes(() => Promise.all(['loyalty.reward', 'payments.refund'].map(role)), ['Has an optional effect', 'May have another amount']);
+    await showsPastedDraft(page, sources[SAGA]);
 
     await button(page, 'Files').click();
     await page.getByRole('button', { name: /^invoice\.asl\.json/ }).click();
@@ -101,6 +118,12 @@ suite('data saved by 0.1.6', (test) => {
     for (const { message } of attachments.cautions.cautions) await shows(page, message.replaceAll('`', ''));
   }, STILL);
 
+  test('a link to pasted code from 0.1.6 opens with a warning', async ({ page, url }) => {
+    await page.goto(url + links.pasted);
+    await verdict(page, 'This saga has 1 accepted defect');
+    await shows(page, 'This result is for pasted code');
+  }, STILL);
+
   test('the text of the paste box, the saga and the fast-track choice saved by 0.1.6 are restored', async ({ page, url }) => {
     await restoreStorage(page, { local, session });
     await page.goto(url + SAGA);
@@ -108,8 +131,7 @@ suite('data saved by 0.1.6', (test) => {
     await becomes(() => box.inputValue(), session['coordinator-saga-typed']);
     await box.fill('');
     await page.reload();
-    await verdict(page, 'This saga has 1 accepted defect');
-    await showsSource(page, sources[SAGA]);
+    await showsPastedDraft(page, sources[SAGA]);
 
     await page.goto(`${url}learn/index.html`);
     await page.getByRole('link', { name: /^Continue: / }).click();
@@ -280,6 +302,12 @@ suite('data saved by 0.1.14', (test) => {
     await open('lab.html#/program/task/4/javascript');
     await button(page, 'Fold them again').waitFor();
     assert.equal(await page.getByText('Show the reaction').count(), 0);
+  }, STILL);
+
+  test('the pasted function saved by 0.1.14 is restored with its roles and its reason', async ({ page, url }) => {
+    await restoreStorage(page, { local, session: {} });
+    await page.goto(url + SAGA);
+    await showsPastedDraft(page, sources[SAGA]);
   }, STILL);
 
   test('the Lab sources, programs and designs saved by 0.1.14 are restored', async ({ page, url }) => {

@@ -9,7 +9,7 @@ const STAGES: [(&str, &str); 7] = [
         "model",
         "account caution caveat_kind table assumptions caveat model readings skips lasting single_write import edit importer",
     ),
-    ("import", "native step_functions seata paste code formats discovery"),
+    ("import", "native step_functions seata code formats discovery"),
     ("search and conclusion", "report review verdict"),
     ("fix", "fix"),
     ("output", "shared markdown sarif"),

@@ -4,7 +4,7 @@
 // program the same questions again, and there is no outcome unless the replies are equal. A saga is recorded by both.
 import { Engine } from './engine.js';
 import { FILE_NAMES, RunError, unreadable } from './errors.js';
-import { parser, sagaKits } from './files.js';
+import { sagaKits, typescript } from './files.js';
 
 export { downloadPython, pythonStatus } from './python-cache.js';
 
@@ -27,9 +27,6 @@ export { downloadPython, pythonStatus } from './python-cache.js';
  */
 
 const MAX_SOURCE_BYTES = 64 * 1024;
-/** The program for pasted code holds its prepared source, which is several times as long. */
-const MAX_PASTED_BYTES = 1024 * 1024;
-const PASTED = /^(import .* from ['"]\.\/coordinator-saga\/pasted\.mjs['"]|from coordinator_saga\.pasted import)/m;
 const MAX_OUTCOME_LENGTH = 32 * 1024 * 1024;
 const MAX_PRINTED = { lines: 1_000, characters: 100_000 };
 /** WebAssembly memory never shrinks, so an engine that has grown beyond this is replaced. */
@@ -99,17 +96,6 @@ export const execute = (options) => enqueue(options, () => run(options));
 export const record = (options) => enqueue(options, () => recordTwice(options));
 
 /**
- * Lists the functions of pasted code, and the calls of the chosen one, as JSON. Queues and rejects as `execute` does.
- * @param {Program & { function?: string | null }} options
- * @returns {Promise<string>}
- */
-export const survey = (options) =>
-  enqueue(options, async () => {
-    const kit = await (options.language === 'python' ? sagaKits.python() : parser());
-    return (await runSaga(options, 'survey', [0], { kit, function: options.function ?? null }))[0];
-  });
-
-/**
  * Starts a job once the engines of its language are free.
  * @template T
  * @param {Program} program
@@ -119,7 +105,7 @@ export const survey = (options) =>
 async function enqueue(program, job) {
   const { language, source, signal } = program;
   if (!Object.hasOwn(pools, language)) throw new RunError('Only Python and JavaScript programs run in the browser.');
-  if (new TextEncoder().encode(source).length > (PASTED.test(source) ? MAX_PASTED_BYTES : MAX_SOURCE_BYTES)) {
+  if (new TextEncoder().encode(source).length > MAX_SOURCE_BYTES) {
     throw new RunError(`${FILE_NAMES[language]} is larger than ${MAX_SOURCE_BYTES / 1024} KiB. Shorten it.`);
   }
   signal?.throwIfAborted();
@@ -147,30 +133,17 @@ function runUntilAborted({ language, signal }, job) {
 }
 
 /** @param {Program & { request: Bounds }} options */
-async function recordTwice(options) {
-  const { language, source, request: bounds } = options;
-  const kind = language === 'javascript' && PASTED.test(source) ? 'pasted' : language;
-  const [kit, types] = await Promise.all([sagaKits[kind](), kind === 'javascript' ? parser() : undefined]);
-  return runSaga(options, 'record', [0, 1], { kit, bounds, parser: types });
-}
-
-/**
- * Gives a job to the engines with these indices, and returns their outputs.
- * @param {Program} program
- * @param {'record' | 'survey'} method
- * @param {number[]} indices
- * @param {object} job
- */
-async function runSaga({ language, source, owner, signal }, method, indices, job) {
+async function recordTwice({ language, source, owner, signal, request: bounds }) {
+  const [kit, parser] = await Promise.all([sagaKits[language](), language === 'javascript' ? typescript() : undefined]);
   signal?.throwIfAborted();
-  const engines = await Promise.all(indices.map((index) => responsiveEngine(language, index, owner)));
+  const engines = await Promise.all(HASH_SEEDS.map((_, index) => responsiveEngine(language, index, owner)));
   await Promise.all(engines.map((engine) => engine.started));
   signal?.throwIfAborted();
   // A recording is a single call, so only the end of its engine can stop it.
   let timer = 0;
   const endSoon = () => (timer = setTimeout(() => engines.forEach((engine) => engine.end()), ABORTED_RECORDING_MS));
   signal?.addEventListener('abort', endSoon);
-  const results = await Promise.allSettled(engines.map((engine) => engine.runSaga(method, { source, ...job })));
+  const results = await Promise.allSettled(engines.map((engine) => engine.record({ source, kit, bounds, parser })));
   signal?.removeEventListener('abort', endSoon);
   clearTimeout(timer);
   return results.map((result) => {

@@ -28,7 +28,6 @@ const LIMIT_OF = /** @type {const} */ ({
   answer: 'search',
   finish: 'search',
   record: 'record',
-  survey: 'record',
   release: 'release',
 });
 /** Time is counted in ticks, so that a suspended computer or a busy page does not count against the program. */
@@ -109,12 +108,11 @@ export class Engine {
   }
 
   /**
-   * Runs a program that records a saga or surveys pasted code, and returns its output.
-   * @param {'record' | 'survey'} method
-   * @param {object} job A `SagaJob` or a `SurveyJob`, without its time limit.
+   * Runs a program that records a saga, and returns its output.
+   * @param {object} job A `SagaJob`, without its time limit.
    */
-  runSaga(method, job) {
-    return this.call(method, { ...job, seconds: timeLimits().record });
+  record(job) {
+    return this.call('record', { ...job, seconds: timeLimits().record });
   }
 
   /**

@@ -58,7 +58,7 @@ export const searchModule = once(async () => {
 const sagaKit = (path) => once(() => download(path, (response) => response.text()));
 
 /** The kits that record sagas. Python's is a JSON object with the text of each file, by its path. */
-export const sagaKits = { python: sagaKit('saga-kit.json'), javascript: sagaKit('saga-kit.js'), pasted: sagaKit('pasted-kit.js') };
+export const sagaKits = { python: sagaKit('saga-kit.json'), javascript: sagaKit('saga-kit.js') };
 
-/** The bundle of `paste/`, which parses JavaScript and TypeScript. */
-export const parser = sagaKit('paste.js');
+/** The bundle of `typescript.js`. */
+export const typescript = sagaKit('typescript.js');

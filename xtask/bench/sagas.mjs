@@ -1,5 +1,5 @@
-// The time from opening a saga file or pasting a function to its verdict, and the memory that the check takes.
-import { openSagaCode, pasteTimer, sagaFileTimer } from '../../tests/e2e/harness/measure.mjs';
+// The time from opening a saga file to its verdict, and the memory that the check takes.
+import { sagaFileTimer } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 import { median } from './parts.mjs';
 import { peakMegabytes } from './programs.mjs';
@@ -10,57 +10,17 @@ const CASES = [
   { what: '10 steps, three of them in parallel', steps: 10, parallel: [4, 5, 6], milliseconds: 1_000 },
   { what: '100 sequential steps', steps: 100, parallel: [], milliseconds: 10_000, megabytes: 512 },
 ];
-const PASTE_GOAL_MS = 3_000;
-/** Each returns a function that registers a compensation only after its step, which is a defect. */
-export const FUNCTIONS = {
-  Python: (services) => `def checkout(order):
-    undo = []
-    try:
-${services.map((it) => `        ${it}.reserve(order.id)\n        undo.append(lambda: ${it}.release(order.id))`).join('\n')}
-    except Exception:
-        for step in reversed(undo):
-            step()
-        raise
-`,
-  TypeScript: (services) => `async function checkout(order: Order) {
-  const undo = [];
-  try {
-${services.map((it) => `    await ${it}.reserve(order.id);\n    undo.push(() => ${it}.release(order.id));`).join('\n')}
-  } catch (error) {
-    for (const step of undo.reverse()) await step();
-    throw error;
-  }
-}
-`,
-};
 
 export async function* measureSagas(launch, url) {
-  const files = CASES.map((saga) => (browser) => measureSaga(browser, url, saga));
-  const functions = Object.keys(FUNCTIONS).map((language) => (browser) => measurePaste(browser, url, language));
-  for (const measure of [...files, ...functions]) {
+  for (const saga of CASES) {
     // A new browser, so that the peak memory belongs to one case.
     const browser = await launch();
     try {
-      yield* measure(browser);
+      yield* measureSaga(browser, url, saga);
     } finally {
       await browser.close();
     }
   }
-}
-
-async function* measurePaste(browser, url, language) {
-  const page = await browser.newPage({ viewport: VIEWPORT, serviceWorkers: 'block' });
-  page.setDefaultTimeout(PATIENCE_MS);
-  await openSagaCode(page, url, language === 'Python' ? 'python' : 'javascript');
-  const paste = await pasteTimer(page);
-  const times = [];
-  for (let round = 1; round <= ROUNDS; round += 1) {
-    const services = ['flights', 'hotels', 'cars', 'tables', 'seats'].map((it) => it + round);
-    times.push((await paste(FUNCTIONS[language](services), services[0])).ms);
-  }
-  const ms = median(times);
-  const what = `a ${language} function of 5 steps: from pasting it to its findings`;
-  yield { what, goal: `under ${PASTE_GOAL_MS} ms`, measured: `${ms.toFixed(0)} ms`, ok: ms < PASTE_GOAL_MS };
 }
 
 async function* measureSaga(browser, url, saga) {

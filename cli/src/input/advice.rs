@@ -56,8 +56,10 @@ pub(crate) fn advice(path: &str, kind: Kind) -> Option<String> {
         Kind::SagaCode(language) => {
             format!("`coordinator saga check --exec -- {}` runs and checks it", launch(path, language))
         }
-        Kind::Code(_) => format!(
-            "it imports no kit, so the command line cannot check it. To check a function as a saga, paste it into {SAGA_PAGE}"
+        Kind::Code(language) => format!(
+            "it imports no kit, so it cannot be checked. To check a function as a saga, declare its calls, \
+             as in the example that `coordinator saga new {} --output mine` writes",
+            language.to_string().to_lowercase()
         ),
         Kind::OtherCode => "check a protocol with `coordinator program check -- COMMAND`, where COMMAND starts it, \
             or describe a saga in a saga file, which `coordinator saga new` starts"

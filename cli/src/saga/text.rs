@@ -10,7 +10,7 @@ pub(super) mod summary;
 use coordinator_core::report::grouped;
 use coordinator_saga::{
     AssumptionRow, FindingReport, Fix, MachineReport, MachineReview, Review, Verdict,
-    table::ManualCheck,
+    table::{FailureTable, ManualCheck},
 };
 use serde_json::Value;
 
@@ -329,12 +329,7 @@ fn conditions(review: &MachineReview) -> Paragraph {
     }
 
     let is_pasted = review.table.as_ref().is_some_and(|table| table.is_pasted);
-    lines.extend(is_pasted.then(|| code::EXPERIMENTAL.into()));
-    if is_pasted && review.report.verdict == Verdict::Passed {
-        lines.push(
-            "  This result relies on the roles that you confirmed for the pasted code.".into(),
-        );
-    }
+    lines.extend(is_pasted.then(|| format!("  {}.", FailureTable::PASTED)));
     lines
 }
 

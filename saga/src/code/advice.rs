@@ -10,18 +10,12 @@ use super::{
     recording::Kit,
 };
 
+const HANDOVER: &str = "list that call in `handovers`";
+
 /// The parts of the advice that depend on the kit.
 pub(super) struct Words {
-    /// The instructions for giving a call each role.
+    /// The instruction for declaring a call without an effect.
     no_effect: &'static str,
-    optional: &'static str,
-    handover: &'static str,
-    /// The instruction for marking a result as a failure.
-    failure: &'static str,
-    /// Additions to the advice that need a declaration.
-    idempotent: &'static str,
-    lookup: &'static str,
-    refusal: &'static str,
     /// The means of retrying a compensation.
     retry: &'static str,
     /// A handler for every error.
@@ -33,12 +27,6 @@ impl Words {
     pub(super) const fn of(kit: Option<Kit>) -> Self {
         let python = Self {
             no_effect: "list it in `no_effect`",
-            optional: "list it in `optional`",
-            handover: "list that call in `handovers`",
-            failure: "declare `succeeded`",
-            idempotent: ". Then list it in `idempotent`",
-            lookup: ", or find it with a query that is declared as a `lookup`",
-            refusal: ". If its service refuses every copy of a refused request, list `remembers-refusal` in `intended`",
             retry: "in a loop",
             catch: "`except Exception`",
             determinism: "pass ids and times in `args`, get them from a declared call, and sort sets",
@@ -60,36 +48,17 @@ impl Words {
         }
     }
 
-    /// Returns the words for a workflow. Pasted code has roles in place of a declaration.
     fn of_workflow(workflow: &Workflow) -> Option<Self> {
-        let words = Self::of(Kit::named(&workflow.reactions()?.kit));
-        let pasted = Self {
-            no_effect: "change its role",
-            optional: "change its role",
-            handover: "give that call the role “Alerts a person”",
-            failure: "give that line the role “Reports a failure”",
-            idempotent: "",
-            lookup: "",
-            refusal: "",
-            ..words
-        };
-        let is_pasted = workflow.task_ids().any(|it| origin(workflow, it).is_stand_in);
-        Some(if is_pasted { pasted } else { words })
+        Some(Self::of(Kit::named(&workflow.reactions()?.kit)))
     }
 }
 
 /// Returns the changes that remove the caution about a step's lost reply, given the acceptance that
 /// would cover it.
-pub(crate) fn lost_reply_fix(
-    workflow: &Workflow,
-    step: &str,
-    acceptance: Option<crate::Acceptance>,
-) -> String {
-    let is_pasted = workflow.task_ids().any(|task| origin(workflow, task).is_stand_in);
-    let place = if is_pasted { " in a copied test" } else { "" };
+pub(crate) fn lost_reply_fix(step: &str, acceptance: Option<crate::Acceptance>) -> String {
     let accept = acceptance.map(|acceptance| {
         let identity = acceptance.identity();
-        format!(". If the caller checks the outcome, list this finding in `accepted`{place}: `{identity}`")
+        format!(". If the caller checks the outcome, list this finding in `accepted`: `{identity}`")
     });
     format!("Alert a person when {step} fails{}", accept.unwrap_or_default())
 }
@@ -107,7 +76,6 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
         return Some(advice);
     }
 
-    let Words { handover, idempotent, refusal, .. } = words;
     let is_late = task.is_some_and(|it| outlives_refusal(workflow, finding, it));
     Some(match finding.kind {
         _ if outlives_fallback(workflow, finding) => format!(
@@ -115,7 +83,7 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
             declared_names(workflow, finding.applied.iter())
         ),
         FindingKind::MustBeIdempotent | FindingKind::NotIdempotent => format!(
-            "Send an idempotency key with {name}, and return the first result for a repeated key{idempotent}"
+            "Send an idempotency key with {name}, and return the first result for a repeated key. Then list it in `idempotent`"
         ),
         FindingKind::MustNotCrash => {
             "Run the saga on a durable engine such as Temporal, or save its \
@@ -124,18 +92,19 @@ pub(crate) fn fix(workflow: &Workflow, finding: &Finding) -> Option<String> {
         }
         FindingKind::MustCheckOutcome => format!(
             "Make the caller look up the outcome, or repeat the request with the same id. Or alert a person \
-             when {name} fails, and {handover}"
+             when {name} fails, and {HANDOVER}"
         ),
         FindingKind::LostInput => format!(
             "Give {name} and its compensation an id that exists before the call. A call that fails can \
              still take effect, but returns no result. If the compensation needs that result, alert a person \
-             instead of calling it, and {handover}"
+             instead of calling it, and {HANDOVER}"
         ),
         FindingKind::NoCompensation | FindingKind::SkippedCompensation if is_late => format!(
-            "Undo {name} after a refusal too, because an earlier attempt may still take effect{refusal}"
+            "Undo {name} after a refusal too, because an earlier attempt may still take effect. If its \
+             service refuses every copy of a refused request, list `remembers-refusal` in `intended`"
         ),
         FindingKind::NoCompensation => uncompensated(workflow, finding, name, &words),
-        FindingKind::IgnoredFailure => false_success(workflow, finding, &words),
+        FindingKind::IgnoredFailure => false_success(workflow, finding),
         FindingKind::AppliedTwice => format!(
             "Repeat {name} with the same arguments and idempotency key, or undo the failed attempt before the next"
         ),
@@ -163,7 +132,7 @@ fn about_alert(
     workflow: &Workflow,
     finding: &Finding,
     task: TaskId,
-    Words { handover, retry, .. }: &Words,
+    Words { retry, .. }: &Words,
 ) -> Option<String> {
     let name = declared_name(workflow, task);
     let is_alert = workflow.task(task).role == Role::Handover;
@@ -180,10 +149,10 @@ fn about_alert(
             )
         }
         FindingKind::FailedCompensation if !is_retried(workflow, finding, task) => format!(
-            "Retry {name} {retry}. If it still fails, go on with the rollback, alert a person, and {handover}"
+            "Retry {name} {retry}. If it still fails, go on with the rollback, alert a person, and {HANDOVER}"
         ),
         FindingKind::FailedCompensation | FindingKind::MustAlert | FindingKind::SilentOutage => {
-            format!("When {name} has used up its attempts, alert a person, and {handover}")
+            format!("When {name} has used up its attempts, alert a person, and {HANDOVER}")
         }
         _ => return None,
     })
@@ -224,7 +193,7 @@ fn past_final_step(workflow: &Workflow, finding: &Finding, words: &Words) -> Opt
     }
 
     let name = declared_name(workflow, last);
-    let Words { handover, no_effect, .. } = words;
+    let Words { no_effect, .. } = words;
     let failed =
         attempts.iter().find(|attempt| attempt.failure.is_some()).map(|attempt| attempt.task);
     let forward = match failed.map(|task| (task, declared_name(workflow, task))) {
@@ -240,7 +209,7 @@ fn past_final_step(workflow: &Workflow, finding: &Finding, words: &Words) -> Opt
         None => "Alert a person on this path".into(),
     };
     Some(format!(
-        "{name} has completed and has no compensation, so keep the steps before it. {forward}, and {handover}. \
+        "{name} has completed and has no compensation, so keep the steps before it. {forward}, and {HANDOVER}. \
          To roll back instead, first add a compensation for {name}. If it leaves nothing to undo, {no_effect}"
     ))
 }
@@ -287,8 +256,9 @@ fn skipped(
     } else if finding.applied.iter().eq([failed]) {
         format!(
             "Call {undo} when {name} itself fails, in {}. A failed call has no result, so identify it by an id \
-             that you send with it{}. If {undo} needs the result, alert a person instead, and {}",
-            words.catch, words.lookup, words.handover
+             that you send with it, or find it with a query that is declared as a `lookup`. If {undo} needs \
+             the result, alert a person instead, and {HANDOVER}",
+            words.catch
         )
     } else if finding.applied.iter().any(|it| it != failed && overlaps(finding, it, failed)) {
         format!(
@@ -318,11 +288,7 @@ fn outlives_refusal(workflow: &Workflow, finding: &Finding, step: TaskId) -> boo
 }
 
 /// Returns the advice for a run that reports success although a step is not in effect.
-fn false_success(
-    workflow: &Workflow,
-    finding: &Finding,
-    Words { optional, failure, .. }: &Words,
-) -> String {
+fn false_success(workflow: &Workflow, finding: &Finding) -> String {
     let missing = declared_names(workflow, finding.missing.iter());
     let attempts = Attempt::all(workflow, finding);
     let is_repeated_after_undo = |step: TaskId| {
@@ -337,14 +303,14 @@ fn false_success(
         )
     } else if finding.failures == 0 {
         format!(
-            "The run compensates {missing} and still returns. Compensate only after a failure, and raise, or {failure}"
+            "The run compensates {missing} and still returns. Compensate only after a failure, and raise, or declare `succeeded`"
         )
     } else if finding.run.outcome(workflow).is_handed_over {
-        format!("Report a failure after the alert. If the result already does, {failure}")
+        "Report a failure after the alert. If the result already does, declare `succeeded`".into()
     } else {
         format!(
-            "Roll back and report a failure. If the function already reports it in its result, {failure}. \
-             If the saga is complete without {missing}, {optional}"
+            "Roll back and report a failure. If the function already reports it in its result, declare `succeeded`. \
+             If the saga is complete without {missing}, list it in `optional`"
         )
     }
 }
@@ -354,8 +320,7 @@ fn uncompensated(workflow: &Workflow, finding: &Finding, name: &str, words: &Wor
     let failed = Attempt::all(workflow, finding).into_iter().find(|it| it.failure.is_some());
     let advice = match failed.map(|it| (it.task, declared_name(workflow, it.task))) {
         Some((task, other)) if other == name && is_retried(workflow, finding, task) => format!(
-            "When {name} has used up its attempts, undo it by an id that you send with it. Or alert a person, and {}",
-            words.handover
+            "When {name} has used up its attempts, undo it by an id that you send with it. Or alert a person, and {HANDOVER}"
         ),
         Some((_, other)) if other == name => format!(
             "Undo {name} when it fails, by an id that you send with it. Or retry it with the same id, \

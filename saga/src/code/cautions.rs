@@ -38,7 +38,7 @@ struct Runs<'a> {
 /// Returns the cautions that follow from a recording without a search.
 pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
     let runs = Runs::new(tree);
-    let reuses = runs.reuses().into_iter().map(|(line, step)| reuse(recording, line, step));
+    let reuses = runs.reuses().into_iter().map(|(line, step)| reuse(line, step));
 
     let skipped = Vec::from_iter(runs.skipped_by_alerts());
     let alerts = skipped.chunk_by(|one, next| one.0 == next.0).map(|group| {
@@ -62,19 +62,15 @@ fn renamed_error(line: u32) -> Caution {
     }
 }
 
-fn reuse(recording: &Recording, line: u32, step: &str) -> Caution {
+fn reuse(line: u32, step: &str) -> Caution {
     let step = quoted(step);
-    let separate = if recording.pasted {
-        "call a separate function for the second"
-    } else {
-        "declare two calls with `where`"
-    };
     Caution {
         line,
         message: format!(
             "{step} can be applied twice, because this request and an earlier one both stay in effect"
         ),
-        fix: format!("Undo the earlier request first. If you want both, {separate}"),
+        fix: "Undo the earlier request first. If you want both, declare two calls with `where`"
+            .into(),
     }
 }
 

@@ -12,6 +12,8 @@ use crate::error::printable;
 #[derive(Default)]
 pub(crate) struct Provenance {
     pub(crate) is_pasted: bool,
+    /// Whether the roles of pasted code were guesses that nobody confirmed.
+    pub(crate) is_unconfirmed: bool,
     pub(crate) endings: Endings,
     /// The names of the calls whose promises the code drops.
     pub(crate) unawaited: Vec<String>,
@@ -24,7 +26,13 @@ impl Provenance {
         let unawaited = recording.declared.iter().filter(|call| call.unawaited);
         let unawaited = unawaited.map(|call| call.name.clone()).collect();
         let replaced = recording.replaced.iter().map(|name| printable(name)).collect();
-        Self { is_pasted: recording.pasted, endings: Endings::new(tree), unawaited, replaced }
+        Self {
+            is_pasted: recording.pasted,
+            is_unconfirmed: recording.unconfirmed,
+            endings: Endings::new(tree),
+            unawaited,
+            replaced,
+        }
     }
 }
 

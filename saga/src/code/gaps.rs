@@ -52,7 +52,7 @@ pub(super) fn find(
         gaps.extend(without_success(recording, tree));
         gaps.extend(early_return(recording, tree));
         gaps.extend(routine_handover(tree));
-        gaps.extend(further_request(recording, tree));
+        gaps.extend(further_request(tree));
     }
 
     // The calls of pasted code are not the user's claims, and the bounds list the lines that no run
@@ -65,9 +65,11 @@ pub(super) fn find(
         gaps.extend(without_failure(recording, tree, bounds));
     }
 
+    // It comes first, because every other result rests on the roles.
     if recording.unconfirmed {
-        let message = "the roles of the calls are only proposed: correct or confirm them";
-        gaps.push(Error::new(0, 0, message));
+        let message = "the roles of the calls were only guessed, so no finding is certain: declare \
+                       the calls, and record the function again";
+        gaps.insert(0, Error::new(0, 0, message));
     }
     gaps
 }
@@ -86,7 +88,7 @@ fn without_failure(recording: &Recording, tree: &Tree<'_>, bounds: Bounds) -> Op
     let has_fault = tree.nodes.iter().flat_map(|it| &it.edges).any(|it| it.is_fault);
 
     let message = if recording.pasted && tree.nodes.iter().all(|it| it.called.is_empty()) {
-        "no call has an effect, so nothing was checked: say which calls have one"
+        "no call has an effect, so nothing was checked: declare the calls that have one"
     } else if has_fault || is_excluded || recording.infallible {
         return None;
     } else if recording.kit == Kit::Temporal {
@@ -125,11 +127,7 @@ fn without_success(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
         return None;
     }
 
-    let declare = if recording.pasted {
-        "check which lines report a failure or a refusal"
-    } else {
-        "check the declared `args`, `results` and `succeeded`"
-    };
+    let declare = "check the declared `args`, `results` and `succeeded`";
     let (line, ending) = match tree.usual_run(0).last().and_then(|it| it.end) {
         Some(End::Failed { line, detail, .. }) if !detail.0.is_empty() => {
             (*line, format!(" ({}): {declare}", detail.0))
@@ -186,16 +184,13 @@ fn routine_handover(tree: &Tree<'_>) -> Option<Error> {
 
 /// Finds a request that only a fault or a result leads to, while an earlier one of its step stays
 /// in effect.
-fn further_request(recording: &Recording, tree: &Tree<'_>) -> Option<Error> {
+fn further_request(tree: &Tree<'_>) -> Option<Error> {
     let retried = tree.retried_by_test();
     let (node, task) = tree.nodes.iter().find_map(|it| Some((it, tree.surplus(it, retried)?)))?;
     let request = tree.tasks.get(task);
 
-    let refusal = match (node.has_fault, recording.pasted) {
-        (true, _) => "",
-        (false, true) => ", mark the test that finds a refusal",
-        (false, false) => ", list a result that has no effect in `refusals`",
-    };
+    let refusal =
+        if node.has_fault { "" } else { ", list a result that has no effect in `refusals`" };
     let message = format!(
         "{} is called again while an earlier request is in effect, so it may apply twice: undo that one \
          first{refusal} or, if both are wanted, call a separate function for the second",

@@ -15,7 +15,7 @@ pub(super) fn all(recording: &Recording) -> Vec<String> {
     notes.extend(recording.notes.iter().map(|it| printable(it.trim_end_matches('.'))));
     notes.extend(waivers(recording).map(|it| format!("The declaration says that {it}")));
     let calls = if recording.pasted {
-        "Everything that the source does not define was a stand-in, so nothing real was called. For the mistakes that stand-ins hide, see docs/saga-paste.md#stand-ins"
+        "Everything that the source does not define was a stand-in, so nothing real was called. A stand-in accepts any call and has every field, which can hide a mistake"
     } else {
         "The function was run, and so was every call in it that is not declared. Only the declared calls were made to fail"
     };

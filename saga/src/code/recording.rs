@@ -36,7 +36,7 @@ pub(super) struct Recording {
     /// The functions that the source defines, but that were stand-ins too.
     #[serde(default)]
     pub(super) replaced: Vec<String>,
-    /// Whether the roles are only proposed.
+    /// Whether the roles of pasted code were guesses that nobody confirmed.
     #[serde(default)]
     pub(super) unconfirmed: bool,
     /// The lines of the function that no run reached.

@@ -222,6 +222,7 @@ impl Checker {
         let mut review =
             conclusion::conclude(origin, self.settings, results, &self.decisions[index]);
         review.cautions.extend_from_slice(&self.cautions);
+        review.has_guessed_roles = self.provenance.is_unconfirmed;
         conclusion::add_gaps(&mut review, &self.gaps);
 
         table::manual::add_cautions(&mut review);

@@ -192,6 +192,7 @@ pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
     review.gaps = gaps.into();
     let conclusion = match review.report.defects.len() {
         0 => Conclusion::Gap(first),
+        _ if review.has_guessed_roles => Conclusion::Gap(first),
         defects => Conclusion::Defects { defects, coverage: Coverage::Gaps },
     };
     conclusion.write(review);
@@ -236,6 +237,7 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         source_warnings: decisions.source_warnings.clone(),
         defect_tasks: Vec::new(),
         contradicted: decisions.contradiction.is_some(),
+        has_guessed_roles: false,
         readings: 0,
         accounts: Vec::new(),
         table: None,

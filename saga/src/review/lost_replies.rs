@@ -59,6 +59,6 @@ fn caution(
     Some(Caution {
         line: reply.line,
         message: format!("{name} can stay applied while the caller gets its error"),
-        fix: lost_reply_fix(workflow, &name, acceptance.filter(Acceptance::is_specific)),
+        fix: lost_reply_fix(&name, acceptance.filter(Acceptance::is_specific)),
     })
 }

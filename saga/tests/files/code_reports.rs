@@ -1,6 +1,7 @@
 //! The sentences, advice and bounds in the report on recorded code.
 
-use coordinator_saga::{Checker, Fate, MachineReview, Settings, Verdict};
+use coordinator_saga::{CheckVerdict, Checker, Fate, MachineReview, Settings, Verdict};
+use serde_json::json;
 
 /// `commit` and then `publish`, without a handler.
 const DUAL_WRITE: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"main.py","line":1,
@@ -41,9 +42,7 @@ fn the_advice_fits_the_code() {
     let receipt =
         review(DUAL_WRITE, r#""publish","role":"step""#, r#""publish","role":"no-effect""#);
     assert!(receipt.report.defects[0].fix.contains("catch its error and go on"));
-    assert!(
-        with(DUAL_WRITE, r#""pasted":true"#).report.defects[0].fix.ends_with("change its role")
-    );
+    assert!(review(DUAL_WRITE, "", "").report.defects[0].fix.ends_with("list it in `no_effect`"));
 }
 
 #[test]
@@ -58,6 +57,34 @@ fn a_pass_needs_confirmed_roles_and_an_effect() {
     assert_eq!(with(RETRIED, r#""unconfirmed":true"#).report.verdict, Verdict::Inconclusive);
     let idle = with(&RETRIED.replace("step", "no-effect"), r#""pasted":true"#);
     assert!(idle.gaps[0].message.starts_with("no call has an effect"));
+}
+
+#[test]
+fn unconfirmed_roles_make_a_recording_inconclusive_whatever_it_shows() {
+    let stored =
+        include_str!("../../../tests/stored_data/4eb60bd6/recordings/python/unconfirmed.py.json");
+    let confirmed = review(stored, r#""unconfirmed":true"#, r#""unconfirmed":false"#);
+    assert_eq!((confirmed.report.verdict, confirmed.report.defects.len()), (Verdict::Defects, 3));
+
+    let problems: Vec<_> = (1..=30).map(|line| json!({"line": line, "message": "odd"})).collect();
+    for problems in [json!([]), json!(problems)] {
+        let unconfirmed = review(stored, r#""problems":[]"#, &format!(r#""problems":{problems}"#));
+        assert_eq!(unconfirmed.report.defects.len(), 3);
+        assert!(unconfirmed.report.summary.contains("declare the calls"));
+        for is_strict in [false, true] {
+            assert_eq!(unconfirmed.check_verdict(is_strict), CheckVerdict::Inconclusive);
+        }
+    }
+}
+
+#[test]
+fn a_caution_about_unconfirmed_roles_does_not_fail_a_strict_check() {
+    let lost_reply = RETRIED
+        .replace(r#""retry""#, "2")
+        .replace("}}]}", r#"}},{"end":{"kind":"failed","label":"","own_error":true}}]}"#);
+    let verdict = |fields| with(&lost_reply, fields).check_verdict(true);
+    assert_eq!(verdict(r#""unconfirmed":false"#), CheckVerdict::RejectedCaveat);
+    assert_eq!(verdict(r#""unconfirmed":true"#), CheckVerdict::Inconclusive);
 }
 
 #[test]

@@ -13,7 +13,6 @@ mod native;
 mod native_errors;
 mod native_fixes;
 mod origins;
-mod paste;
 mod privacy;
 mod reader;
 mod recordings;

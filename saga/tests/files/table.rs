@@ -2,7 +2,6 @@
 
 use coordinator_saga::{
     Assumptions, Attachment, Checker, Format, MachineReview, Review, Settings, Verdict, markdown,
-    paste::{Roles, Survey},
     table::{CellKind, FailureClass, FindingIndex, Harm},
 };
 use serde_json::{Value, json};
@@ -181,31 +180,5 @@ fn unfinished_work_precedes_a_failed_final_read() {
     for names in [&["charge", "issue", "find"][..], &["hold", "charge", "issue", "find"]] {
         let table = with_query(names).finish().machines.remove(0).table.unwrap();
         assert_eq!(table.rows[0].title, "issue raises an error");
-    }
-}
-
-#[test]
-fn a_guess_is_asked_about_while_a_harmful_row_rests_on_it() {
-    for (names, expected) in [
-        (&["seek", "charge", "ship"][..], &["seek"][..]),
-        (&["charge", "tell"], &["tell"]),
-        (&["charge", "ship"], &[]),
-    ] {
-        let checker = with_query(names);
-        let workflow = checker.document().machines[0].workflow().unwrap().clone();
-        let table = checker.finish().machines.remove(0).table.unwrap();
-        // No run makes the last call, so its role does not matter.
-        let calls =
-            names.iter().chain(&["frob"]).map(|name| json!({"name": name, "forward": true}));
-        let survey =
-            Survey::parse(&json!({"calls": calls.collect::<Vec<_>>()}).to_string()).unwrap();
-
-        let mut roles = Roles::default();
-        let rows = survey.rows("", &roles);
-        let doubts = survey.doubts(&rows, &workflow, &table);
-        assert_eq!(doubts.iter().map(|row| &*row.label).collect::<Vec<_>>(), expected);
-
-        roles.confirm(&rows);
-        assert!(survey.doubts(&survey.rows("", &roles), &workflow, &table).is_empty());
     }
 }

@@ -6,7 +6,7 @@ import { block } from './learn.mjs';
 import { PATIENCE_MS, settled } from './patience.mjs';
 import { button, family, lastStep, link, outcome, process as processCard, showCrashMap, showPanel, slider, stage, step, tab } from './play.mjs';
 import { downloadInPage, executeInPage } from './runner.mjs';
-import { SAGA, openRow, paste, pick } from './saga.mjs';
+import { SAGA, pick } from './saga.mjs';
 
 export { timeFaultMenus } from './fault-menus.mjs';
 
@@ -512,30 +512,6 @@ export async function sagaFileTimer(page, url) {
     const text = await verdict(name);
     if (!/^(Pass, with caveats\. )?No (defect|run)/.test(text)) throw new Error(`${name}: ${text}`);
     return { ms: performance.now() - start, text };
-  };
-}
-
-/**
- * Opens an example of a saga as code, which starts to load its interpreter.
- * @param {Page} page
- * @param {string} url
- * @param {'python' | 'javascript'} language
- */
-export async function openSagaCode(page, url, language) {
-  await page.goto(`${url}${SAGA}/${language}`);
-  if (language === 'python') await page.getByRole('button', { name: /^Download Python/ }).click();
-}
-
-/** Waits for the open example's findings. Returns a function that pastes code, and times a failure table that mentions `word`. */
-export async function pasteTimer(/** @type {Page} */ page) {
-  await openRow(page).waitFor();
-
-  return async (/** @type {string} */ source, /** @type {string} */ word) => {
-    const find = (word) => [document.querySelector('.saga-failures')?.textContent].find((text) => text?.includes(word));
-    const start = performance.now();
-    await paste(page, source);
-    const finding = await page.waitForFunction(find, word);
-    return { ms: performance.now() - start, text: await finding.jsonValue() };
   };
 }
 

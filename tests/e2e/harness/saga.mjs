@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 
 export const SAGA = 'lab.html#/saga';
 export const DEFECTS = /^This saga can end half done/;
-export const GUESSED = 'Which of these calls change something?';
+export const UNDECLARED = 'Declare the steps to check this code';
 export const PASSED = 'No run within the bounds ends half done';
 
 /** @param {string} name */
@@ -39,9 +39,6 @@ export const verdict = (page, name) => page.getByRole('heading', { level: 1, nam
  * @param {...{name: string, mimeType: string, buffer: Buffer}} files
  */
 export const pick = (page, ...files) => page.getByLabel(/^Open (a|another) file/).setInputFiles(files);
-
-/** @param {Page} page */
-export const calls = (page) => page.getByRole('region', { name: 'What its calls do' });
 
 /**
  * Pastes text outside any field, which opens it as a new file.

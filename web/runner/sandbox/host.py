@@ -137,20 +137,6 @@ class Host:
             Path(name).parent.mkdir(exist_ok=True)
             Path(name).write_text(text, encoding="utf-8")
 
-    def survey(self, job_json: str) -> str | None:
-        """Returns the survey of pasted code as JSON. The kit stops that code's endless loops itself."""
-        job = json.loads(job_json)
-        self.install(job["kit"])
-
-        def run(source: str) -> str | None:
-            try:
-                return str(importlib.import_module("coordinator_saga.pasted").survey(source, job.get("function")))
-            except SyntaxError as error:
-                self.report("error", f"This is not valid Python: {error.msg}", error.lineno)
-                return None
-
-        return self.guard(job["seconds"], run, job["source"])
-
     def record(self, job_json: str) -> str | None:
         """Runs the program of a `SagaJob`, and returns its output if that has a recording."""
         job = json.loads(job_json)

@@ -8,7 +8,6 @@ import { moduleUrl } from './modules.js';
 const MAIN = 'main.mjs';
 const KIT = 'coordinator.mjs';
 const SAGA_KIT = 'coordinator-saga.mjs';
-const PASTED_KIT = 'coordinator-saga/pasted.mjs';
 /** The start of an import, and its specifier. */
 const IMPORT = /(\bfrom\s*|\bimport\s*(?:\(\s*)?)(['"])([^'"\n]+)\2/g;
 
@@ -114,23 +113,13 @@ async function importMain(source, kit, kitUrl) {
   await import(namedModule(MAIN, linked)).catch((error) => Promise.reject(describe(error, source, kit)));
 }
 
-/** @type {Host['survey']} */
-async function survey(job) {
-  const paste = await import(namedModule('paste.js', job.kit));
-  return paste.survey(job.source, job.function).catch((/** @type {any} */ error) => {
-    if (error?.name === 'PasteError') throw new Failure('error', error.message, error.line);
-    throw new Failure('error', 'This code cannot run with stand-ins. Paste only the function and its helpers.');
-  });
-}
-
 /** @type {Host['record']} */
 async function record({ source: given, kit, bounds, parser }) {
-  const source = parser ? (await import(namedModule('paste.js', parser))).withoutTypes(given) : given;
-  const name = parser ? SAGA_KIT : PASTED_KIT;
+  const source = parser ? (await import(namedModule('typescript.js', parser))).withoutTypes(given) : given;
   let hasStarted = false;
-  const kitUrl = namedModule(name, kit);
+  const kitUrl = namedModule(SAGA_KIT, kit);
   /** @param {string} text */
-  const load = (text) => importMain(text, name, kitUrl);
+  const load = (text) => importMain(text, SAGA_KIT, kitUrl);
   const started = () => void (hasStarted = true);
   // The program may be in an endless loop when the kit prints, so the result cannot wait for a promise.
   const print = (/** @type {string} */ value) => port.postMessage({ kind: 'result', value });
@@ -171,7 +160,6 @@ export async function javascriptHost(kit) {
       };
     },
     record,
-    survey,
     memoryBytes: () => 0,
   };
 }

@@ -74,7 +74,6 @@ export async function pythonHost(kit, setup) {
   return {
     load: async (source, { load, reply }) => (checked(host.load(source, load, reply)) ? (request) => checked(ask(request)) : undefined),
     record: async (job) => checked(host.record(stringify(job))),
-    survey: async (job) => checked(host.survey(stringify(job))),
     memoryBytes: () => pyodide._module.HEAPU8.length,
   };
 }

@@ -21,16 +21,11 @@ export interface SagaJob {
   source: string;
   /** The kit, as `sagaKits` in `files.js` describes it. */
   kit: string;
-  /** The bundle of `paste/`, for a declared saga in JavaScript or TypeScript. Without it, a JavaScript `kit` is the one for pasted code. */
+  /** The bundle of `typescript.js`, unless the program is in Python. */
   parser?: string;
   bounds: { stepFailures: number; compensationFailures: number };
   /** The time limit. */
   seconds: number;
-}
-
-/** Pasted code. For JavaScript, `kit` is the bundle of `paste/`. */
-export interface SurveyJob extends Pick<SagaJob, 'source' | 'kit' | 'seconds'> {
-  function: string | null;
 }
 
 /** Replies to one line of the wire protocol. */
@@ -42,8 +37,6 @@ export interface Host {
   load(source: string, limits: Limits): Promise<Respond | undefined>;
   /** Runs a program, and returns the output that has its recording, unless it made none. A host may post that result itself. */
   record(job: SagaJob): Promise<string | undefined>;
-  /** Returns the survey of pasted code as JSON. */
-  survey(job: SurveyJob): Promise<string>;
   /** Returns the size of the host's WebAssembly memory. */
   memoryBytes(): number;
 }

@@ -9,7 +9,7 @@ import { javascriptHost } from './javascript.js';
 import { flush, resetOutput } from './output.js';
 import { pythonHost } from './python.js';
 
-/** @import { Host, Limits, Respond, SagaJob, Setup, SurveyJob } from './types.d.ts' */
+/** @import { Host, Limits, Respond, SagaJob, Setup } from './types.d.ts' */
 
 /** How long the search runs between reports of progress. */
 const SLICE_MS = 100;
@@ -122,12 +122,6 @@ const methods = {
     if (output !== undefined) return output;
     const call = engine.language === 'python' ? 'saga.record()' : 'await saga.record();';
     throw new Failure('error', `The code did not record a saga. If yours is called \`saga\`, add \`${call}\` at the end of the file.`);
-  },
-
-  /** @param {SurveyJob} job */
-  survey(job) {
-    resetOutput();
-    return engine.host.survey(job);
   },
 
   /** Forgets the program, and returns the size of the engine's memory. */

@@ -12,6 +12,7 @@ mod deletions;
 mod draft;
 mod examples;
 mod location;
+mod roles;
 mod storage;
 #[cfg(test)]
 mod tests;

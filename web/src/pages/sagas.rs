@@ -4,11 +4,11 @@
 mod acceptance;
 mod annotations;
 mod assumptions;
-mod calls;
 mod card;
 mod caveats;
 mod check;
 mod code;
+mod declaration;
 mod details;
 mod findings;
 mod graph;
@@ -18,14 +18,12 @@ mod keys;
 mod languages;
 mod manual_checks;
 mod opening;
-mod pasted;
 mod played;
 mod repair;
 mod run_pane;
 mod start;
 mod state;
 mod table;
-mod test_file;
 mod toolbar;
 
 use coordinator_learn::solution::Language as Code;
@@ -46,7 +44,6 @@ use crate::{
     routes::{self, lab::Opened},
 };
 use annotations::Annotations;
-use calls::Calls;
 use findings::Findings;
 use opening::DropZone;
 use played::Played;
@@ -92,7 +89,6 @@ pub(crate) fn Sagas() -> Html {
     let layout = classes!(
         "saga-parts",
         (!has_source).then_some("is-shared"),
-        state.is_pasted().then_some("is-pasted"),
         state.language().is_some().then_some("is-code"),
         state.check.is_stale().then_some("is-stale"),
     );
@@ -121,9 +117,6 @@ pub(crate) fn Sagas() -> Html {
                 if has_source {
                     { source_pane(&state, &annotations, on_change) }
                 }
-                if let Some(pasted) = state.calls() {
-                    <Calls {pasted} is_stale={!pasted.describes(&state.draft)} dispatch={&dispatch} />
-                }
                 if state.front == Pane::Run {
                     { run_pane::run(&state, player.as_ref()) }
                 }
@@ -146,8 +139,7 @@ fn intake(state: &Store, send: &Callback<Command>) -> Html {
 /// Returns the tabs of a narrow screen.
 fn tabs(state: &Store) -> Vec<(&'static str, bool, Callback<MouseEvent>)> {
     let source = state.shared.is_none().then_some(Pane::Source);
-    let panes =
-        [Some(Pane::Findings), source, state.calls().map(|_| Pane::Calls), Some(Pane::Steps)];
+    let panes = [Some(Pane::Findings), source, Some(Pane::Steps)];
     let tab = |it: Pane| (it.name(), it == state.front, on(state, Action::Front(it)));
     panes.into_iter().flatten().map(tab).collect()
 }

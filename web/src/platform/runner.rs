@@ -157,18 +157,6 @@ pub(crate) async fn record(
     decode(&call("record", &[options]).await?)
 }
 
-/// Runs a function against stand-ins, and returns its survey as JSON.
-pub(crate) async fn survey(
-    language: Language,
-    source: &str,
-    function: Option<&str>,
-    monitor: &Monitor,
-) -> Result<String, Error> {
-    let options = options(language, Owner::SAGAS, source, "null", monitor)?;
-    Reflect::set(&options, &"function".into(), &function.map_or(JsValue::NULL, JsValue::from))?;
-    decode(&call("survey", &[options]).await?)
-}
-
 fn options(
     language: Language,
     owner: Owner,

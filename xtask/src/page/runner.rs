@@ -23,7 +23,7 @@ pub(super) const FOLDER: &str = "runner";
 /// The folder of the scripts and their npm packages.
 pub(super) const SOURCES: &str = "web/runner";
 
-/// The packages and scopes in `paste.js`. Only Sucrase's command line needs its other dependencies.
+/// The packages and scopes in `typescript.js`. Only Sucrase's command line needs its other dependencies.
 const PARSER_PACKAGES: [&str; 5] =
     ["acorn", "sucrase", "@jridgewell/", "lines-and-columns", "ts-interface-checker"];
 
@@ -43,10 +43,10 @@ pub(super) fn write(environment: &Environment, bindings: &Path, site: &Path) -> 
     pyodide::write(environment, &folder)
 }
 
-/// Writes the module that parses and surveys pasted JavaScript and TypeScript.
+/// Writes the module that removes the types from TypeScript.
 fn write_parser(environment: &Environment, folder: &Path) -> Result<()> {
     let mut command = esbuild(environment, folder)?;
-    command.args(["--format=esm", "paste=web/runner/paste/survey.js"]);
+    command.args(["--format=esm", "web/runner/typescript.js"]);
     run(command.arg("--banner:js=/*! Includes Acorn and Sucrase: see LICENSES.txt */"))?;
     let is_bundled = |name: &str| PARSER_PACKAGES.iter().any(|it| name.starts_with(it));
     Ok(fs::write(folder.join("LICENSES.txt"), licences(SOURCES, is_bundled)?)?)
@@ -56,7 +56,6 @@ fn write_parser(environment: &Environment, folder: &Path) -> Result<()> {
 fn write_saga_kits(environment: &Environment, folder: &Path) -> Result<()> {
     let mut command = esbuild(environment, folder)?;
     command.args(["--format=esm", "--keep-names", "--external:*/node.mjs"]);
-    command.arg("pasted-kit=program/kits/javascript/coordinator-saga/pasted.mjs");
     run(command.arg("saga-kit=program/kits/javascript/coordinator-saga.mjs"))?;
     // Sorted, so that equal sources give an equal site.
     let mut files = BTreeMap::new();

@@ -4,10 +4,6 @@ use coordinator_saga::{Error, FindingReport, MachineReview, workflow::FindingKin
 
 use super::{Paragraph, Text, bounds, conditions, failures, links, section, shortened};
 
-/// The line below the verdict on pasted code.
-pub(super) const EXPERIMENTAL: &str =
-    "  The check of pasted code is experimental: it can report a false defect or miss a real one.";
-
 impl<'a> Text<'a> {
     /// Refers to a file of code. `source` is its text, or empty if it cannot be read.
     pub(in crate::saga) fn of_code(file: &'a str, source: &'a str) -> Self {

@@ -220,20 +220,29 @@ fn a_pass_of_saga_code_links_to_the_manual_section_on_false_passes() {
     let sound = refund_then(failed());
     let out = check("mistakes", "", &sound).exits(0).out;
     assert_has(&out, &["docs/saga-code.md#passing-by-mistake"]);
-    assert!(!out.contains("experimental") && !out.contains("saga-paste.md"), "{out}");
-
-    let pasted = sound.replacen(',', r#","pasted":true,"#, 1);
-    assert_has(&check("mistakes", "", &pasted).exits(0).out, &["docs/saga-paste.md#stand-ins"]);
+    assert!(!out.contains("pasted"), "{out}");
 }
 
 #[test]
-fn the_report_of_pasted_code_is_labelled_experimental_and_names_the_stubbed_functions() {
+fn a_recording_with_unconfirmed_roles_lists_its_defects_but_is_inconclusive() {
+    let stored = include_str!(
+        "../../../../tests/stored_data/4eb60bd6/recordings/python/unconfirmed.py.json"
+    );
+    for flags in ["", "--verbose", "--strict"] {
+        let out = check("unconfirmed", flags, stored.trim()).exits(3).out;
+        assert!(out.starts_with("Inconclusive."), "{out}");
+        assert_has(&out, &["only guessed", "declare the calls", "defect 1: "]);
+    }
+}
+
+#[test]
+fn the_report_of_pasted_code_has_a_warning_and_names_the_stubbed_functions() {
     for (recording, status) in [(refund_then(failed()), 0), (recording(&[failed()]), 1)] {
         let pasted = recording.replacen(',', r#","pasted":true,"replaced":["refund"],"#, 1);
         for flags in ["", "--verbose"] {
-            let out = check("experimental", flags, &pasted).exits(status).out;
+            let out = check("pasted", flags, &pasted).exits(status).out;
             let (verdict, _) = out.split_once("\n\n").unwrap();
-            assert_has(verdict, &["experimental"]);
+            assert_has(verdict, &["can report a false defect or miss a real one"]);
             assert_has(&out, &["taken to work whatever their pasted code does: refund."]);
         }
     }

@@ -10,7 +10,7 @@ import { Trace } from './variations.mjs';
 /** @import { Leaves } from './values.mjs' */
 
 /** @typedef {{ kind: string, line?: number, [field: string]: unknown }} Ending */
-/** @typedef {{ on: string, call: number, index: number, to?: number | string, timer?: Timer, value?: unknown }} Edge */
+/** @typedef {{ on: string, call: number, index: number, to?: number | string, timer?: Timer }} Edge */
 
 /**
  * A call in progress.
@@ -69,7 +69,7 @@ export class Execution {
   #timerCount = 0;
   #lastLine = 0;
 
-  /** @param {Recorder} recorder @param {{ choose: (execution: Execution, only?: Call) => Edge | undefined, pick?: (execution: Execution, line: number, values: unknown[]) => unknown, end: (execution: Execution, ending: Ending) => void }} driver */
+  /** @param {Recorder} recorder @param {{ choose: (execution: Execution, only?: Call) => Edge | undefined, end: (execution: Execution, ending: Ending) => void }} driver */
   constructor(recorder, driver) {
     this.recorder = recorder;
     this.driver = driver;

@@ -83,13 +83,6 @@ class Walk {
     return { ...edge, timer };
   }
 
-  /** Returns one of the answers to a test of pasted code. @param {Execution} execution @param {number} line @param {unknown[]} values */
-  pick(execution, line, values) {
-    const edges = /** @type {any[]} */ (values.map((value) => ({ on: 'choice', line, value })));
-    const timers = [...execution.timers].filter((timer) => this.#started.has(timer));
-    return this.#take(execution, { ...this.#changes(execution.calls, timers), edges })?.value;
-  }
-
   /** Visits a node, and returns the edge to follow. @param {Execution} execution @param {Node} reached */
   #take(execution, reached) {
     const node = this.#visit(execution, reached);

@@ -45,14 +45,14 @@ class Setup:
     watchdog: Watchdog
     hooks: dict[FunctionType, Hook]
     failures: dict[Declared, tuple[Failure, ...]]
-    branches: Branches | None = None
+    branches: Branches
 
 
 class Execution:
     def __init__(self, setup: Setup, respond: Respond) -> None:
         self._setup = setup
         self._file = setup.code.co_filename
-        self._respond = setup.branches.watching(respond) if setup.branches else respond
+        self._respond = setup.branches.watching(respond)
         self.loop = Loop(self._file, self.reject, self._start_in_thread)  # type: ignore[abstract]
         self._copies: dict[int, Any] = {}
         self._starts: list[Call] = []
@@ -67,8 +67,7 @@ class Execution:
     def run(self) -> None:
         saga = self._setup.saga
         self._setup.watchdog.restart()
-        if self._setup.branches:
-            self._setup.branches.restart()
+        self._setup.branches.restart()
         random.seed(0)
         args = [fresh(it, self._copies) for it in saga.args]
         function = fresh(saga.function, self._copies)
@@ -97,8 +96,7 @@ class Execution:
             else:
                 if not self.loop.is_stopped:
                     self._end = self._setup.saga.ending(result, self._setup.watchdog.return_line)
-                    if setup.branches:
-                        setup.branches.judge(setup.saga.succeeded, result, setup.watchdog.return_line)
+                    setup.branches.judge(setup.saga.succeeded, result, setup.watchdog.return_line)
         except BaseException as error:
             self._abort(error)
 

@@ -169,8 +169,6 @@ class Run:
 
     def edges(self, reaction: Reaction) -> list[Edge]:
         """Returns the inputs that can come next. The first one that is not skipped is not a fault."""
-        if reaction.blocking and reaction.blocking.choices:
-            return [Edge("choice", index=it, line=reaction.blocking.line) for it in reaction.blocking.choices]
         results: list[Edge] = []
         failures: list[Edge] = []
         for pending in self._calls():
@@ -230,8 +228,6 @@ class Run:
     def take(self, edge: Edge) -> Input:
         """Applies the input of an edge, and returns it for the runtime."""
         self.result = None
-        if edge.on == "choice":
-            return Input(edge.on, value=edge.index)
         pending = self.find(edge)
         self.follows_failure = edge.on == "failure"
         if pending is None:
@@ -275,8 +271,8 @@ class Run:
 
     def result_input(self, call: Call, index: int, instance: int | str) -> Input:
         declared = call.declared
-        if declared is None or call.result:
-            return Input("result", call, call.result)
+        if declared is None:
+            return Input("result", call)
         if declared.results:
             return Input("result", call, declared.sample(declared.results[index], call.args, call.kwargs))
         message = untried(declared.name)

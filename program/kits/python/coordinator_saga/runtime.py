@@ -36,10 +36,6 @@ class Call:
     handle: Any = None
     parameters: Mapping[str, Any] | None = None
     """The arguments by the names of their parameters, if the runtime knows them."""
-    choices: tuple[int, ...] = ()
-    """For a test or a loop of pasted code, which blocks like a call, its outcomes. The first is the usual one."""
-    result: str | None = None
-    """The text of the result, if the runtime makes its own stand-in."""
     repeats: bool = False
     """Whether the engine can repeat the call even if it has one attempt."""
 

@@ -37,8 +37,6 @@ class Edge:
     index: int = 0
     signal: Signal | None = None
     to: int | str | None = None
-    line: int = 0
-    """The line of a choice, whose outcome is `index`."""
 
 
 @dataclass(eq=False)
@@ -59,8 +57,6 @@ def to_json(nodes: list[Node]) -> dict[str, object]:
         return calls.setdefault(entry, len(calls))
 
     def edge_json(edge: Edge) -> dict[str, object]:
-        if edge.on == "choice":
-            return {"on": edge.on, "line": edge.line, "value": edge.index, "to": edge.to}
         if edge.call:
             return {"on": edge.on, "call": number(edge.call), "index": edge.index, "to": edge.to}
         return {"on": edge.on, **(edge.signal._asdict() if edge.signal else {}), "to": edge.to}

@@ -19,7 +19,7 @@ pub(crate) enum Conclusion<'a> {
     Unsearched,
     /// The search stopped early, and has found no certain defect other than the accepted ones.
     Unfinished { importer: &'a dyn Importer, accepted: usize },
-    /// The recorded runs have no defect, but do not cover the code.
+    /// The recorded runs have no certain defect, but do not cover the code.
     Gap(&'a Error),
     /// No defect is common to all readings.
     Undecided { reason: Undecided, questions: usize },

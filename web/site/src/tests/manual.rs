@@ -192,7 +192,10 @@ fn the_address_of_a_removed_page_leads_to_its_replacement() {
     Manual::read(&project(), &course(), &mut Vec::new()).write(learn.path(), "").unwrap();
     let read = |name: &str| fs::read_to_string(learn.path().join("manual").join(name)).unwrap();
 
-    for (former, current, title) in [("upgrading.html", "changelog.html", "Changelog")] {
+    for (former, current, title) in [
+        ("upgrading.html", "changelog.html", "Changelog"),
+        ("saga-paste.html", "saga-code.html", "Sagas as code"),
+    ] {
         let refresh = format!(r#"http-equiv="refresh" content="0; url=../manual/{current}""#);
         assert!(read(former).contains(&refresh), "{former}");
         assert!(read(current).contains(&format!(">{title}</h1>")), "{current}");

@@ -8,7 +8,7 @@ use coordinator_learn::solution::Language;
 use coordinator_saga::{Assumptions, Settings, Template};
 use serde::{Deserialize, Serialize};
 
-use super::{EXERCISES, examples};
+use super::{EXERCISES, examples, roles};
 
 /// The largest number of failures that a bound can be set to.
 pub(crate) const MAX_FAILURES: u8 = 3;
@@ -22,9 +22,6 @@ pub(crate) struct Draft {
     pub(crate) source: Rc<str>,
     /// The text of the assumptions file. Empty if every assumption is inferred.
     pub(crate) assumptions: Rc<str>,
-    /// The roles and acceptances of code without a declaration, as JSON. Empty until the user
-    /// chooses one.
-    pub(crate) roles: Rc<str>,
 }
 
 /// The stored form of a [`Draft`].
@@ -33,7 +30,8 @@ struct Stored {
     name: String,
     source: String,
     assumptions: String,
-    #[serde(default, skip_serializing_if = "String::is_empty")]
+    /// The user's choices about pasted code, as JSON. Reading moves them into the source.
+    #[serde(default, skip_serializing)]
     roles: String,
     /// The bounds on failing steps and compensations. Earlier versions have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -48,7 +46,7 @@ struct Stored {
 impl Draft {
     pub(crate) fn new(name: &str, source: &str) -> Self {
         let source = input::unix_line_ends(source).into();
-        Self { name: name.into(), source, assumptions: "".into(), roles: "".into() }
+        Self { name: name.into(), source, assumptions: "".into() }
     }
 
     /// Creates a draft from text that has no file name.
@@ -86,19 +84,17 @@ impl Draft {
             settings
         });
 
-        (
-            Self {
-                assumptions: assumptions.into(),
-                roles: roles.into(),
-                ..Self::new(&name, &source)
-            },
-            settings,
-        )
+        let mut draft = Self { assumptions: assumptions.into(), ..Self::new(&name, &source) };
+        if !roles.is_empty() {
+            draft.source = roles::append(&draft.source, draft.language(), &roles).into();
+        }
+        (draft, settings)
     }
 
     pub(super) fn encode(&self, settings: Option<Settings>) -> String {
-        let [name, source, assumptions, roles] =
-            [&self.name, &self.source, &self.assumptions, &self.roles].map(ToString::to_string);
+        let [name, source, assumptions] =
+            [&self.name, &self.source, &self.assumptions].map(ToString::to_string);
+        let roles = String::new();
         let bounds = settings.map(|it| [it.bounds.steps, it.bounds.compensations]);
         let outage = settings.map(|it| it.outage).filter(|it| !it);
         let strict = settings.map(|it| it.strict).filter(|it| *it);
@@ -154,8 +150,7 @@ impl Draft {
 
     /// Returns whether the draft contains nothing of the user's.
     pub(super) fn is_disposable(&self) -> bool {
-        self.assumptions.is_empty()
-            && (self.is_blank() || self.is_example() && self.roles.is_empty())
+        self.assumptions.is_empty() && (self.is_blank() || self.is_example())
     }
 }
 

@@ -13,40 +13,82 @@ macro_rules! code {
     };
 }
 
-/// Functions as a user would paste them. Each has a defect.
+/// Declared functions. Each has a defect.
 const FUNCTIONS: &[Template] = &[
     Template {
         id: "python",
         name: "A checkout function in Python",
         file_name: "checkout.py",
-        source: r#"def checkout(order: Order) -> None:
-    inventory.reserve(order.id, order.items)
+        source: r#"from coordinator_saga import Saga
+
+
+def checkout(order_id):
+    reserve(order_id)
     try:
-        payments.charge(order.id, order.total)
+        charge(order_id)
     except Exception:
-        inventory.release(order.id)
+        release(order_id)
         raise
-    shipping.ship(order.id)
-    emails.send(order.customer, "confirmed")
+
+
+# The check replaces these calls to the services.
+def reserve(order_id): ...
+def release(order_id): ...
+def charge(order_id): ...
+
+
+saga = Saga(
+    checkout,
+    args=["order-1"],
+    steps={reserve: release, charge: None},
+)
+
+if __name__ == "__main__":
+    saga.record()
 "#,
     },
     Template {
         id: "javascript",
         name: "A checkout function in JavaScript",
         file_name: "checkout.mjs",
-        source: "async function checkout(order) {
-  let charge;
+        source: "import { Saga } from './coordinator-saga.mjs';
+
+async function checkout(orderId) {
+  let payment;
   try {
-    await inventory.reserve(order.id, order.items);
-    charge = await payments.charge(order.id, order.total);
-    await shipping.ship(order.id);
+    await reserve(orderId);
+    payment = await charge(orderId);
+    await ship(orderId);
   } catch (error) {
-    await shipping.cancel(order.id);
-    if (charge) await payments.refund(charge.id);
-    await inventory.release(order.id);
+    await recall(orderId);
+    if (payment) await refund(payment);
+    await release(orderId);
     throw error;
   }
 }
+
+// The check replaces these calls to the services.
+async function reserve(orderId) {}
+async function release(orderId) {}
+async function charge(orderId) {}
+async function refund(payment) {}
+async function ship(orderId) {}
+async function recall(orderId) {}
+
+const saga = new Saga(checkout, {
+  args: ['order-1'],
+  calls: {
+    reserve, release, charge, refund,
+    ship, recall,
+  },
+  steps: {
+    reserve: 'release',
+    charge: 'refund',
+    ship: 'recall',
+  },
+});
+
+await saga.record();
 ",
     },
 ];

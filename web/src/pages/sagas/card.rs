@@ -59,7 +59,7 @@ fn cause(finding: &FindingReport) -> Html {
 
 /// Renders the edit or the advice for a finding, and its buttons.
 fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Option<&Fix>) -> Html {
-    let can_accept = props.can_accept()
+    let can_accept = props.has_assumptions()
         && props.check.machine().is_some_and(|it| it.review.acceptance(index, "").is_some());
     let accept = can_accept.then(|| {
         html! { <Accept key={finding.message.as_str()} id="saga-reason" onaccept={props.on_accept(index)} /> }

@@ -32,7 +32,7 @@ fn open(props: &FindingsProps, index: usize, caveat: &Caveat) -> Html {
             props.dispatch.reform(move |reason| Action::AcceptCaveat(acceptance.clone(), reason));
         html! { <Accept id={format!("saga-caveat-{index}")} {onaccept} /> }
     };
-    let acceptance = if props.can_accept() { caveat.acceptance.clone() } else { None };
+    let acceptance = if props.has_assumptions() { caveat.acceptance.clone() } else { None };
     html! {
         // The key closes an open form when its caveat goes, instead of handing it to the next.
         <li class="saga-card" key={format!("{}:{}", caveat.line, caveat.message)}>
@@ -53,7 +53,7 @@ fn accepted(props: &FindingsProps, caveat: &Caveat) -> Html {
             <p><span class="tag doubt">{ "Accepted" }</span>{ " " }<b>{ prose(&caveat.message) }</b></p>
             <p><b>{ "Reason: " }</b>{ &acceptance.reason }</p>
             <div class="saga-actions">
-                if props.can_accept() {
+                if props.has_assumptions() {
                     { props.button("Withdraw", "", Action::Withdraw(acceptance.clone())) }
                 }
                 { props.line(caveat.line) }

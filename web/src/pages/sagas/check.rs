@@ -13,7 +13,7 @@ use coordinator_worker::{
     saga::{Answer, MachineResult},
 };
 
-use super::{code::Obstacle, pasted::Pasted, repair::Repaired};
+use super::{code::Obstacle, repair::Repaired};
 use crate::platform::worker;
 
 /// A state machine and its result.
@@ -176,8 +176,6 @@ pub(super) struct Check {
     pub(super) is_fixing: bool,
     /// The parsed assumptions of the open draft, if they are known.
     pub(super) saved: Option<Rc<Assumptions>>,
-    /// The latest survey of code without a declaration. It outlasts a syntax error.
-    pub(super) pasted: Option<Rc<Pasted>>,
     pub(super) machines: Vec<Rc<Machine>>,
     /// The name of the selected machine. It outlasts a syntax error.
     selected: Option<String>,

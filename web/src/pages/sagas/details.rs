@@ -10,8 +10,7 @@ use super::{
     check::Machine,
     emit,
     findings::{FindingsProps, prose},
-    state::{Action, Detail, Pane},
-    test_file,
+    state::{Action, Detail},
 };
 use crate::{
     editor::{files_menu::download, saved::MAX_FAILURES},
@@ -35,10 +34,6 @@ pub(super) fn view(props: &FindingsProps) -> Html {
                 if machine.is_some() {
                     { link("What was checked", Some(Detail::Scope)) }
                 }
-                // Until the roles are confirmed, the note above a result leads to them.
-                if props.pasted().is_some_and(|pasted| !pasted.rows.is_empty() && (pasted.is_confirmed() || machine.is_none())) {
-                    { props.button("Review the roles", "plain", Action::Front(Pane::Calls)) }
-                }
             </p>
         };
     };
@@ -49,7 +44,6 @@ pub(super) fn view(props: &FindingsProps) -> Html {
             { machine.map(|machine| match detail {
                 Detail::Requirements => requirements(props, machine),
                 Detail::Scope => scope(props, machine),
-                Detail::Test => test_file::instructions(props).unwrap_or_default(),
             }) }
         </>
     }

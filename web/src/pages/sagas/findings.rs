@@ -6,13 +6,11 @@ use coordinator_saga::{FindingReport, MachineReview, Question, Settings, Verdict
 use yew::prelude::*;
 
 use super::{
-    acceptance, calls,
+    acceptance,
     card::card,
     caveats,
     check::{Check, Machine, Problem},
-    code, details, emit, languages, manual_checks,
-    pasted::Pasted,
-    played,
+    code, details, emit, languages, manual_checks, played,
     state::{Action, Detail, Pane},
     table,
 };
@@ -41,17 +39,6 @@ impl FindingsProps {
     /// link is read-only.
     pub(super) fn has_assumptions(&self) -> bool {
         self.draft.as_ref().is_some_and(|it| it.language().is_none())
-    }
-
-    /// Returns the survey of the source, if that is code without a declaration.
-    pub(super) fn pasted(&self) -> Option<&Pasted> {
-        let pasted = self.check.pasted.as_deref()?;
-        if self.draft.as_ref()?.is_undeclared() { Some(pasted) } else { None }
-    }
-
-    /// Returns whether the page has somewhere to save an acceptance.
-    pub(super) fn can_accept(&self) -> bool {
-        self.has_assumptions() || self.pasted().is_some()
     }
 
     /// Returns the callback that accepts the defect at a position, for a reason.
@@ -85,7 +72,6 @@ pub(super) fn Findings(props: &FindingsProps) -> Html {
     html! {
         <section class="saga-findings" aria-label="Findings" tabindex="0">
             { machines(check, dispatch) }
-            { calls::functions(props) }
             if !check.is_stale() && check.is_searching() {
                 <p class="saga-card saga-progress">
                     <span>{ format!("Searching: {} states", labels::grouped(check.states.into())) }</span>
@@ -222,9 +208,8 @@ fn other_run(props: &FindingsProps) -> Html {
     message("", &text, &props.button("Watch that run", "", Action::Front(Pane::Run)))
 }
 
-/// Renders the explanation of the verdict that the headline omits. `has_gap` says whether a gap
-/// already explains it.
-fn summary(props: &FindingsProps, machine: &Machine, has_gap: bool) -> Html {
+/// Renders the explanation of the verdict that the headline omits.
+fn summary(props: &FindingsProps, machine: &Machine) -> Html {
     let report = machine.report();
     match report.verdict {
         Verdict::Invalid => message("is-error", &report.summary, &props.line(report.line)),
@@ -234,7 +219,7 @@ fn summary(props: &FindingsProps, machine: &Machine, has_gap: bool) -> Html {
             message("", &report.summary, &edit)
         }
         // The summary repeats the first gap.
-        Verdict::Inconclusive | Verdict::Defects if has_gap => html! {},
+        Verdict::Inconclusive if !machine.review.gaps.is_empty() => html! {},
         Verdict::Inconclusive if machine.review.questions.is_empty() => {
             message("", &report.summary, &props.button("Check again", "", Action::Retry))
         }
@@ -263,20 +248,8 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     // A finding that no row covers keeps its card, so that none is hidden.
     cards.retain(|findings| findings.iter().any(|finding| machine.row_of(*finding).is_none()));
 
-    let caveat = calls::caveat(props);
-    // The last gap repeats the caveat, so it appears only if there is nothing else to say.
-    let is_repeated = caveat.is_some() && gaps.last().is_some_and(|gap| gap.line == 0);
-    let shown =
-        gaps.len() - usize::from(is_repeated && (has_findings || !machine.rows().is_empty()));
-    let has_gap = if report.verdict == Verdict::Defects {
-        is_repeated && shown == 0
-    } else {
-        !gaps.is_empty()
-    };
-
-    let gaps = gaps.iter().take(shown);
     let gaps: Html =
-        gaps.map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
+        gaps.iter().map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
 
     let crashed = if report.verdict == Verdict::Passed { machine.crash() } else { None };
     let checks = manual_checks::view(props, machine, crashed);
@@ -290,11 +263,8 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
         <>
             { props.has_other_run.then(|| other_run(props)) }
             { repaired(props, has_findings) }
-            { calls::question(props, machine) }
-            { caveat }
-            { calls::guesses(props) }
-            { table.and_then(table::replaced) }
-            { summary(props, machine, has_gap) }
+            { machine.review.table.as_ref().and_then(table::guessed_roles) }
+            { summary(props, machine) }
             { above }
             { table.map(|table| table::view(props, machine, table)) }
             if !cards.is_empty() {

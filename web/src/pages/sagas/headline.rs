@@ -17,7 +17,7 @@ const REJECTED: &str = "A strict check does not pass while a caveat remains";
 pub(super) enum Tone {
     Pending,
     Passed,
-    /// The best result of pasted code, whose roles are guesses.
+    /// The best result of a link to pasted code, whose roles are guesses.
     NothingFound,
     /// Neither a plain pass nor a failure.
     Open,
@@ -35,25 +35,9 @@ pub(super) fn of(state: &State) -> (Tone, String) {
         (Some(Problem::Worker(_)), _) => (Tone::Failed, "The check failed"),
         (Some(Problem::Obstacle(obstacle)), _) => (Tone::Open, obstacle.headline()),
         (None, None) => (Tone::Pending, "Checking…"),
-        (None, Some(machine)) => match question(state, machine) {
-            Some(question) => (Tone::Open, question),
-            None => return of_verdict(state, machine),
-        },
+        (None, Some(machine)) => return of_verdict(state, machine),
     };
     (tone, text.into())
-}
-
-/// Returns the question about the roles of pasted code that takes the place of its verdict.
-fn question(state: &State, machine: &Machine) -> Option<&'static str> {
-    let pasted = state.calls()?;
-    if !pasted.doubts(machine).is_empty() {
-        return Some("Which of these calls change something?");
-    }
-
-    let review = &machine.review;
-    let is_only_gap =
-        review.check_verdict(false) == CheckVerdict::Inconclusive && review.gaps.len() == 1;
-    (is_only_gap && !pasted.is_confirmed()).then_some("Confirm the roles to finish the check")
 }
 
 fn of_verdict(state: &State, machine: &Machine) -> (Tone, String) {
@@ -82,7 +66,7 @@ fn tone_of_pass(state: &State, machine: &Machine) -> Tone {
     }
 
     let mut harms = machine.rows().iter().map(|row| row.harm);
-    if state.is_pasted() || review.table.as_ref().is_some_and(|table| table.is_pasted) {
+    if review.table.as_ref().is_some_and(|table| table.is_pasted) {
         let is_clean = harms.all(|harm| harm == Harm::Clean);
         return if is_clean { Tone::NothingFound } else { Tone::Open };
     }

@@ -120,7 +120,6 @@ pub(super) fn use_refocus(state: &Store) {
     let selector = match state.front {
         Pane::Start => "#saga-paste",
         Pane::Run => ".saga-back",
-        Pane::Calls => ".saga-calls",
         Pane::Source | Pane::Findings | Pane::Steps => ".saga-findings",
     };
     use_effect_with(state.refocus, move |count| {

@@ -12,12 +12,11 @@ const SAGA_FILE: &str = "order";
 /// one of them.
 pub(super) fn offer(props: &FindingsProps) -> Option<Html> {
     let draft = props.draft.as_ref()?;
-    // Java and C# can resemble TypeScript, so only a survey shows that code is supported.
-    let is_unread = draft.is_undeclared() && props.pasted().is_none();
     let template = examples().find(|template| template.id == SAGA_FILE)?;
-    (is_unread || draft.is_foreign()).then(|| html! {
+    // Java and C# can resemble TypeScript, so undeclared code may be in another language too.
+    (draft.is_undeclared() || draft.is_foreign()).then(|| html! {
         <div class="saga-card" role="group" aria-label="Supported languages">
-            <p>{ "This page checks definitions for AWS Step Functions and Seata. Its check of functions in Python, JavaScript and TypeScript is experimental." }</p>
+            <p>{ "This page checks definitions for AWS Step Functions and Seata, and functions in Python, JavaScript and TypeScript." }</p>
             <p>{ "For any other language, or for a design in words, list the steps and their compensations in a saga file." }</p>
             <div class="saga-actions">
                 { props.button("Start a saga file", "", Action::Replace(Draft::of_template(template))) }

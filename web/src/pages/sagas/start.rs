@@ -92,7 +92,7 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
                 <label for={PASTE_BOX}>{ "Paste a Step Functions or Seata definition, or a saga file" }</label>
                 <textarea id={PASTE_BOX} ref={field} {oninput} spellcheck="false" autocapitalize="off"
                     placeholder="Paste JSON or YAML here, or drop a file anywhere on the page." />
-                <p class="about">{ "Experimental: you can also paste a Python, JavaScript or TypeScript function. The check guesses what its calls do." }</p>
+                <p class="about">{ "You can also paste a Python, JavaScript or TypeScript function, and then declare its steps." }</p>
                 <div class="saga-actions">
                     <button class="primary">{ "Check" }</button>
                     { toolbar::file_picker("Open a file", dispatch) }

@@ -4,7 +4,6 @@ mod action;
 mod editing;
 mod opening;
 mod recording;
-mod roles;
 mod selection;
 #[cfg(test)]
 mod tests;
@@ -44,8 +43,6 @@ pub(super) enum Pane {
     /// The paste box and the examples, which fill the page.
     Start,
     Source,
-    /// The roles of the calls of a pasted function.
-    Calls,
     Findings,
     Steps,
     Run,
@@ -56,7 +53,6 @@ impl Pane {
         match self {
             Self::Start => "Start",
             Self::Source => "Source",
-            Self::Calls => "Calls",
             Self::Findings => "Findings",
             Self::Steps => "Steps",
             Self::Run => "Run",
@@ -70,8 +66,6 @@ pub(super) enum Detail {
     Requirements,
     /// The assumptions, the answers and the bounds.
     Scope,
-    /// The commands that run the copied test.
-    Test,
 }
 
 /// A link that is shown instead of the user's draft.
@@ -232,8 +226,7 @@ impl State {
 
         let is_tab = |it| matches!(it, Pane::Source | Pane::Findings | Pane::Steps);
         let before = mem::replace(&mut self.front, pane);
-        // The calls take the focus, because a button among the findings also leads to them.
-        if !(is_tab(before) || before == Pane::Calls) || !is_tab(pane) {
+        if !is_tab(before) || !is_tab(pane) {
             self.refocus();
         }
 
@@ -297,13 +290,7 @@ impl State {
             Action::Unrecorded(revision, problem) if revision == self.check.revision => {
                 self.fail(problem);
             }
-            Action::Surveyed(revision, pasted) if revision == self.check.revision => {
-                Rc::make_mut(&mut self.check).pasted = Some(pasted);
-            }
-            Action::Heard(..) | Action::Unrecorded(..) | Action::Surveyed(..) => {}
-            Action::SelectFunction(name) => self.select_function(&name),
-            Action::ChooseRole(row, option) => self.choose_role(&row, option),
-            Action::ConfirmRoles => self.confirm_roles(),
+            Action::Heard(..) | Action::Unrecorded(..) => {}
             Action::Python(python) => self.set_python(python),
             Action::SelectMachine(index) => self.select_machine(index),
             Action::SelectRow(row) => self.select_row(row),

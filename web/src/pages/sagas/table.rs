@@ -4,8 +4,6 @@ use coordinator_saga::table::{Cell, CellKind, Column, FailureClass, FailureTable
 use yew::prelude::*;
 
 use super::{
-    acceptance::Accept,
-    calls,
     check::Machine,
     emit,
     findings::{FindingsProps, prose},
@@ -22,9 +20,7 @@ const STYLE: &str = include_str!("table.css");
 /// Renders the table. Its roles are explicit, because a browser may drop them when the rows are
 /// stacked.
 pub(super) fn view(props: &FindingsProps, machine: &Machine, table: &FailureTable) -> Html {
-    let columns: Vec<Column> =
-        table.columns.iter().map(|column| with_path(props, column)).collect();
-
+    let columns = &table.columns;
     let folded = folded(table);
     let is_shown = |index: &usize| {
         props.check.is_unfolded || props.check.row == Some(*index) || !folded.contains(index)
@@ -42,11 +38,11 @@ pub(super) fn view(props: &FindingsProps, machine: &Machine, table: &FailureTabl
                     <thead role="rowgroup">
                         <tr role="row">
                             <th role="columnheader" scope="col">{ "If this happens" }</th>
-                            { for columns.iter().enumerate().map(|(index, column)| head(props, index, column)) }
+                            { for columns.iter().map(head) }
                             <th role="columnheader" scope="col">{ "The caller gets" }</th>
                         </tr>
                     </thead>
-                    { for rows.map(|(index, row)| case(props, machine, &columns, index, row)) }
+                    { for rows.map(|(index, row)| case(props, machine, columns, index, row)) }
                 </table>
             </div>
             if !hidden.is_empty() || props.check.is_unfolded && !folded.is_empty() {
@@ -56,16 +52,6 @@ pub(super) fn view(props: &FindingsProps, machine: &Machine, table: &FailureTabl
             <p class="saga-harmless">{ footnote(table) }</p>
         </div>
     }
-}
-
-/// Adds the requested path to a title. The model lacks it, because a link must not carry an
-/// argument.
-fn with_path(props: &FindingsProps, column: &Column) -> Column {
-    let mut column = column.clone();
-    if let Some(path) = props.pasted().and_then(|pasted| pasted.path(&column.step)) {
-        column.title = format!("{} {path}", column.title);
-    }
-    column
 }
 
 /// Returns the positions of the rows in the fold. The run without failures stays visible, and one
@@ -91,10 +77,9 @@ fn fold(hidden: &[Harm]) -> String {
     format!("{}: {}", labels::count(hidden.len(), "more case", "more cases"), parts.join(", "))
 }
 
-/// Names the pasted functions that did not run, because the table shows their calls as working.
-pub(super) fn replaced(table: &FailureTable) -> Option<Html> {
-    let sentence = table.note_on_replaced()?;
-    Some(html! { <p class="saga-caveat"><span>{ prose(&sentence) }</span></p> })
+/// Renders the warning about a link to pasted code.
+pub(super) fn guessed_roles(table: &FailureTable) -> Option<Html> {
+    table.is_pasted.then(|| html! { <p class="saga-caveat">{ prose(FailureTable::PASTED) }</p> })
 }
 
 fn footnote(table: &FailureTable) -> String {
@@ -117,7 +102,7 @@ const fn is_wrong(cell: &Cell) -> bool {
     matches!(cell.kind, CellKind::LeftBehind | CellKind::Missing)
 }
 
-fn head(props: &FindingsProps, index: usize, column: &Column) -> Html {
+fn head(column: &Column) -> Html {
     let undo = column.undo.as_deref().map_or_else(
         || "no undo".into(),
         |name| {
@@ -126,13 +111,17 @@ fn head(props: &FindingsProps, index: usize, column: &Column) -> Html {
             format!("undo: {}", name.strip_prefix(object).unwrap_or(name))
         },
     );
-    let choice = calls::of_step(props, index, &column.step);
     html! {
         <th role="columnheader" scope="col" class="saga-effect" aria-label={format!("{}, {undo}", column.title)}>
-            <span>{ calls::breakable(&column.title) }</span>
-            <small class={classes!(choice.is_some().then_some("saga-role"))}>{ calls::breakable(&undo) }{ choice }</small>
+            <span>{ breakable(&column.title) }</span>
+            <small>{ breakable(&undo) }</small>
         </th>
     }
+}
+
+/// Renders a name that can wrap after each of its parts.
+fn breakable(name: &str) -> Html {
+    name.split_inclusive(['.', '/']).map(|part| html! { <>{ part }<wbr /></> }).collect()
 }
 
 /// Renders a row, and its details if it is open.
@@ -154,7 +143,7 @@ fn case(
                 <th role="rowheader" scope="row">
                     <button type="button" aria-expanded={is_open.to_string()} {onclick}>
                         <span>
-                            { calls::breakable(&row.title.replace('`', "")) }
+                            { breakable(&row.title.replace('`', "")) }
                             if !is_evident {
                                 { " " }<span class={classes!("tag", if is_harmful { "violation" } else { "doubt" })}>{ judgement(row.harm) }</span>
                             }
@@ -192,9 +181,6 @@ fn cell(column: &Column, place: usize, cell: &Cell, is_harmful: bool) -> Html {
 
 /// Renders the advice for a row, its buttons, and the failures that were merged into it.
 fn details(props: &FindingsProps, machine: &Machine, index: usize, row: &Row) -> Html {
-    let defect = machine
-        .finding_of(row)
-        .filter(|finding| props.can_accept() && machine.review.acceptance(*finding, "").is_some());
     let own = machine.finding_of(row).filter(|finding| machine.is_defect(*finding));
     let own = own.and_then(|finding| machine.findings().nth(finding));
     // The cells show any other harm.
@@ -210,9 +196,6 @@ fn details(props: &FindingsProps, machine: &Machine, index: usize, row: &Row) ->
             }
             <div class="saga-actions">
                 { props.button("Watch it", "primary", Action::WatchRow(index)) }
-                if let Some(finding) = defect {
-                    <Accept id="saga-reason" onaccept={props.on_accept(finding)} />
-                }
                 { props.line(if row.line > 0 { row.line } else { row.caller.line }) }
             </div>
             if row.failures.len() > 1 {

@@ -13,7 +13,6 @@ use super::{
     on,
     opening::open_files,
     state::{Action, Offer, Pane, State},
-    test_file,
 };
 use crate::{
     editor::{
@@ -44,7 +43,7 @@ pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
                     <p>{ "Try every failure of its steps, and get a fix for each defect. The file stays in your browser." }</p>
                 } else {
                     <div role="status">{ answer(state) }</div>
-                    <p>{ experimental(state) }{ origin(state) }</p>
+                    <p>{ origin(state) }</p>
                 }
                 if state.shared.is_none() && let Some(failure) = files_menu::failure(&state.saved) {
                     <p class="error" role="alert">{ failure }</p>
@@ -56,7 +55,6 @@ pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
                     <Menu {versions} {open} dispatch={dispatch.clone()} />
                     if !is_starting {
                         { file_picker("Open another file", dispatch) }
-                        { test_file::button(state, dispatch) }
                         <button type="button" disabled={!is_ready} onclick={copy_report(state, dispatch)}>{ "Copy report" }</button>
                     }
                 </div>
@@ -77,13 +75,6 @@ fn answer(state: &State) -> Html {
     html! { <h1 class={classes!("answer", class)}>{ icon(shape) }<span>{ text }</span></h1> }
 }
 
-/// Renders the Experimental label of pasted code. A link to its result shows the label too.
-fn experimental(state: &State) -> Option<Html> {
-    let table = state.check.machine().and_then(|machine| machine.review.table.as_ref());
-    let is_pasted = state.is_pasted() || table.is_some_and(|table| table.is_pasted);
-    is_pasted.then(|| html! { <span class="tag doubt">{ "Experimental" }</span> })
-}
-
 /// Names the file or the link, and its format.
 fn origin(state: &State) -> Html {
     let format = state.check.review.as_ref().and_then(|review| match &state.shared {
@@ -93,8 +84,6 @@ fn origin(state: &State) -> Html {
     });
 
     let format = state.language().and_then(|_| state.draft.language_name()).or(format);
-    let stand_ins =
-        state.is_pasted().then_some("Its calls are replaced by stand-ins, so nothing real runs. ");
     let format = format.map(|it| format!(", {it}")).unwrap_or_default();
     let name = format!("{}{format}. ", state.title());
 
@@ -103,9 +92,9 @@ fn origin(state: &State) -> Html {
             <span class="tag">{ "Shared link" }</span>{ name }{ "The link has no source. " }
             <a href={routes::saga::home()}>{ "Back to my saga" }</a>
         } else if state.draft.is_example() {
-            <span class="tag doubt">{ "Example" }</span>{ name }{ stand_ins }
+            <span class="tag doubt">{ "Example" }</span>{ name }
         } else {
-            { name }{ stand_ins.unwrap_or("The file stays in your browser.") }
+            { name }{ "The file stays in your browser." }
         }
     }
 }
@@ -173,9 +162,6 @@ fn Menu(props: &MenuProps) -> Html {
     });
 
     let command_line = match open.as_ref().and_then(Draft::language) {
-        _ if open.as_ref().is_some_and(Draft::is_undeclared) => {
-            "To check it in a terminal or in CI, choose “Copy as a test”"
-        }
         Some(Language::Python) => {
             "To check it in a terminal or in CI, start with `coordinator saga new python`"
         }

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use coordinator_core::workflow::StateId;
-use coordinator_saga::{Acceptance, Assumption, Settings, paste::Row};
+use coordinator_saga::{Acceptance, Assumption, Settings};
 
 use super::{Detail, Pane};
 use crate::{
     editor::{frame::Command, python::Python, saved::Draft},
-    pages::sagas::{check::Problem, pasted::Pasted},
+    pages::sagas::check::Problem,
     platform::worker::Answer,
     routes::saga::Content,
 };
@@ -50,12 +50,6 @@ pub(in super::super) enum Action {
     Heard(u32, Box<Answer>),
     /// Takes the reason why the code of a revision could not be recorded.
     Unrecorded(u32, Problem),
-    /// Takes the survey of a revision.
-    Surveyed(u32, Rc<Pasted>),
-    SelectFunction(String),
-    /// Selects the option at this position in a row.
-    ChooseRole(Rc<Row>, usize),
-    ConfirmRoles,
     Python(Python),
     SelectMachine(usize),
     SelectFinding(usize),

@@ -10,11 +10,6 @@ use crate::{
     pages::sagas::{check::Check, repair::Repair},
 };
 
-/// Compares two acceptances without their reasons, which a report may have made printable.
-fn is_same_defect(one: &Acceptance, other: &Acceptance) -> bool {
-    one.kind == other.kind && one.tasks == other.tasks
-}
-
 impl State {
     /// Applies an edit in the editor.
     pub(super) fn edit(&mut self, source: &str) {
@@ -89,12 +84,7 @@ impl State {
         let Some(machine) = self.check.current() else { return };
         let Some(acceptance) = machine.review.acceptance(finding, reason) else { return };
 
-        if self.is_pasted() {
-            self.change_roles(|roles, _| roles.accepted.push(acceptance));
-        } else {
-            self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
-        }
-
+        self.assume(|check| check.save(|saved, name| saved.accept(name, acceptance)));
         self.followed = None;
         self.refocus();
     }
@@ -109,13 +99,7 @@ impl State {
     }
 
     pub(super) fn withdraw(&mut self, acceptance: &Acceptance) {
-        if self.is_pasted() {
-            self.change_roles(|roles, _| {
-                roles.accepted.retain(|it| !is_same_defect(it, acceptance));
-            });
-        } else {
-            self.assume(|check| check.save(|saved, name| saved.revoke(name, acceptance)));
-        }
+        self.assume(|check| check.save(|saved, name| saved.revoke(name, acceptance)));
         self.followed = None;
         self.refocus();
     }

@@ -82,9 +82,8 @@ impl State {
         let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
         let assumptions =
             if keeps { open.assumptions.clone() } else { assumptions.unwrap_or_default() };
-        let roles = if is_own { open.roles.clone() } else { "".into() };
 
-        self.replace(&Draft { assumptions, roles, ..draft });
+        self.replace(&Draft { assumptions, ..draft });
         self.detail = detail;
         if keeps {
             let replaced = self.notice.as_deref().unwrap_or_default();
