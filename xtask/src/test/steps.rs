@@ -57,7 +57,7 @@ pub(super) const STEPS: [Step; 38] = [
         .needs(&[Purpose::Interpreters]),
     step(Gate, "go", "the Go kit", native::go).needs(&[Purpose::Go, Purpose::Programs]),
     step(Gate, "clippy", "Clippy reports no warnings", clippy).needs(&[Purpose::Clippy]),
-    step(Gate, "scripts", "the linters and type checkers of the other languages", scripts)
+    step(Gate, "scripts", "the format, lints and types of the other languages", scripts)
         .needs(&[Purpose::Lint, Purpose::Rustfmt, Purpose::Clippy])
         .after(&["js-quick"]),
     step(Gate, "deny", "the licences and sources of the dependencies", deny)
