@@ -15,7 +15,8 @@ let loading;
 export default function init(source) {
   if (source !== undefined) return instantiate(source);
   // Concurrent calls share one instance; a second one would invalidate existing searches.
-  loading ??= readFile(new URL('pkg/coordinator_bg.wasm', import.meta.url))
-    .then((bytes) => instantiate({ module_or_path: bytes }));
+  loading ??= readFile(new URL('pkg/coordinator_bg.wasm', import.meta.url)).then((bytes) =>
+    instantiate({ module_or_path: bytes }),
+  );
   return loading;
 }

@@ -2,7 +2,10 @@
 // loader use this.
 
 /** `start.js` and `precompile.js` are bundled separately and run in either order, so they share this through a global. */
-const shared = /** @type {{ coordinatorModules?: Map<string, Promise<WebAssembly.Module>>, coordinatorRetry?: Promise<boolean> }} */ (globalThis);
+const shared =
+  /** @type {{ coordinatorModules?: Map<string, Promise<WebAssembly.Module>>, coordinatorRetry?: Promise<boolean> }} */ (
+    globalThis
+  );
 const modules = (shared.coordinatorModules ??= new Map());
 
 /**
@@ -20,7 +23,11 @@ function askToRetry() {
       };
       return Object.assign(document.createElement('button'), { type: 'button', textContent, onclick });
     };
-    note.append('Part of the page failed to download. Check your connection.', button('Try again', true), button('Close', false));
+    note.append(
+      'Part of the page failed to download. Check your connection.',
+      button('Try again', true),
+      button('Close', false),
+    );
     // A lesson starts its downloads before it has a body.
     (document.body ?? document.documentElement).append(note);
   });

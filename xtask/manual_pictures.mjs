@@ -34,11 +34,17 @@ const MARGIN = 6;
 /** The footer states the size of the site, which changes with every build. */
 const HIDE_FOOTER = '.site-footer { visibility: hidden; }';
 /** Keeps slivers of the neighbouring controls out of the margin around the network view. */
-const HIDE_SURROUNDINGS = 'html, body { background: var(--surface); } body { visibility: hidden; } .scene { visibility: visible; }';
+const HIDE_SURROUNDINGS =
+  'html, body { background: var(--surface); } body { visibility: hidden; } .scene { visibility: visible; }';
 
 /** The settings for a picture of the network view alone. */
 const NETWORK_VIEW = { viewport: { width: 1200, height: 720 }, crop: '.scene', style: HIDE_SURROUNDINGS };
-const WHOLE_PLAY = { document: GUIDE, viewport: { width: 1280, height: 720 }, scale: 1.25, crop: 'button.share, .story, .side-column' };
+const WHOLE_PLAY = {
+  document: GUIDE,
+  viewport: { width: 1280, height: 720 },
+  scale: 1.25,
+  crop: 'button.share, .story, .side-column',
+};
 const IN_TUTORIAL = { ...NETWORK_VIEW, document: TUTORIAL, route: '#/play/2pc-commit' };
 
 /** @type {Scene[]} */
@@ -73,7 +79,12 @@ const SCENES = [
     crop: '#break-it, #break-1',
   },
   { ...WHOLE_PLAY, name: 'play', route: '#/play/2pc-lost-vote@22', prepare: (page) => faultChips(page).waitFor() },
-  { ...WHOLE_PLAY, name: 'twins', route: '#/play/2pc-coordinator-crash', prepare: inOrder(skipToConclusion, showTwins) },
+  {
+    ...WHOLE_PLAY,
+    name: 'twins',
+    route: '#/play/2pc-coordinator-crash',
+    prepare: inOrder(skipToConclusion, showTwins),
+  },
   { ...WHOLE_PLAY, name: 'rules', route: '#/play/2pc-coordinator-crash@50/10', prepare: abortAlone },
   {
     name: 'check',
@@ -184,7 +195,9 @@ async function awaitCrashMap(page) {
  * @param {string} selector
  */
 async function bounds(page, selector) {
-  const boxes = await page.locator(selector).evaluateAll((elements) => elements.map((element) => element.getBoundingClientRect().toJSON()));
+  const boxes = await page
+    .locator(selector)
+    .evaluateAll((elements) => elements.map((element) => element.getBoundingClientRect().toJSON()));
   if (boxes.length !== selector.split(',').length) throw new Error(`each part of "${selector}" must match one element`);
 
   const x = Math.min(...boxes.map((box) => box.left)) - MARGIN;
@@ -221,7 +234,8 @@ async function take(page, scene) {
   await settled(page);
 
   const picture = compactPng(await page.screenshot({ clip: await bounds(page, crop), style }));
-  if (picture.length > MAX_BYTES) throw new Error(`${name}.png has ${picture.length} bytes, but may have only ${MAX_BYTES}`);
+  if (picture.length > MAX_BYTES)
+    throw new Error(`${name}.png has ${picture.length} bytes, but may have only ${MAX_BYTES}`);
   return picture;
 }
 
@@ -235,7 +249,12 @@ try {
   mkdirSync(new URL('pictures', DOCS), { recursive: true });
   for (const scene of SCENES.filter(({ name }) => names.length === 0 || names.includes(name))) {
     const { viewport, scale = 1.5 } = scene;
-    const page = await browser.newPage({ viewport, deviceScaleFactor: scale, colorScheme: 'light', reducedMotion: 'reduce' });
+    const page = await browser.newPage({
+      viewport,
+      deviceScaleFactor: scale,
+      colorScheme: 'light',
+      reducedMotion: 'reduce',
+    });
     page.setDefaultTimeout(PATIENCE_MS);
     await page.goto(server.url + scene.route);
 

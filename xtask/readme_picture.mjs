@@ -45,11 +45,16 @@ if (!file) throw new Error('name the file to write, such as docs/screenshot.png'
 const server = await serve(DIST, '/coordinator/');
 const browser = await launch();
 try {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, colorScheme: 'light', reducedMotion: 'reduce' });
+  const page = await browser.newPage({
+    viewport: { width: 1280, height: 720 },
+    colorScheme: 'light',
+    reducedMotion: 'reduce',
+  });
   await page.goto(server.url + RUN);
 
   const picture = animatedPng(await record(page));
-  if (picture.length > MAX_BYTES) throw new Error(`the animation has ${picture.length} bytes, but may have only ${MAX_BYTES}`);
+  if (picture.length > MAX_BYTES)
+    throw new Error(`the animation has ${picture.length} bytes, but may have only ${MAX_BYTES}`);
   writeFileSync(file, picture);
   process.stdout.write(`${file}: ${picture.length} bytes\n`);
 } finally {

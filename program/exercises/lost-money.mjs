@@ -36,8 +36,13 @@ async function openTicket(order) {}
 const saga = new Saga(checkout, {
   args: ['order-42'],
   calls: {
-    reserve, release, charge, refund,
-    ship, recall, openTicket,
+    reserve,
+    release,
+    charge,
+    refund,
+    ship,
+    recall,
+    openTicket,
   },
   steps: {
     reserve: 'release',

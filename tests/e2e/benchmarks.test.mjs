@@ -18,7 +18,8 @@ import { test } from './harness/test.mjs';
 const BENCH = new URL('../../xtask/bench/', import.meta.url);
 
 /** Asserts that each value is a duration, without judging its length. */
-const assertTimes = (...values) => assert.ok(values.length > 0 && values.every((ms) => ms >= 0), `not durations: ${values}`);
+const assertTimes = (...values) =>
+  assert.ok(values.length > 0 && values.every((ms) => ms >= 0), `not durations: ${values}`);
 
 function assertAnswer({ ms, text }, expected) {
   assertTimes(ms);
@@ -56,14 +57,20 @@ describe('the runner of the benchmarks', () => {
   });
 
   test('benchmarks drive pages only through functions of measure.mjs, and this file calls each function', () => {
-    const direct = /\.(goto|locator|getBy\w+|querySelector\w*|waitForSelector|keyboard|mouse)\b|harness\/(play|header|learn|editor|check)\./;
+    const direct =
+      /\.(goto|locator|getBy\w+|querySelector\w*|waitForSelector|keyboard|mouse)\b|harness\/(play|header|learn|editor|check)\./;
     for (const name of readdirSync(BENCH).filter((name) => name.endsWith('.mjs'))) {
       const [found] = direct.exec(readFileSync(new URL(name, BENCH), 'utf8')) ?? [];
-      assert.equal(found, undefined, `xtask/bench/${name} uses "${found}": move that interaction to harness/measure.mjs`);
+      assert.equal(
+        found,
+        undefined,
+        `xtask/bench/${name} uses "${found}": move that interaction to harness/measure.mjs`,
+      );
     }
 
     const tests = readFileSync(new URL(import.meta.url), 'utf8');
-    for (const name of Object.keys(measure)) assert.ok(tests.includes(`measure.${name}(`), `add a test that calls ${name}`);
+    for (const name of Object.keys(measure))
+      assert.ok(tests.includes(`measure.${name}(`), `add a test that calls ${name}`);
   });
 });
 
@@ -105,12 +112,17 @@ suite('the benchmarks', (test) => {
     assertTimes(await crashInAll(), await crashInAll());
     await page.getByRole('slider', { name: 'Position in' }).fill('0');
     await measure.play(page);
-    await eventually(async () => assert.notEqual(await page.getByRole('slider', { name: 'Position in all runs' }).inputValue(), '0'));
+    await eventually(async () =>
+      assert.notEqual(await page.getByRole('slider', { name: 'Position in all runs' }).inputValue(), '0'),
+    );
 
     assert.match(await measure.simulateMany(page, url, 1_000), /^1,000 of 1,000 runs, [\d,]+ per second$/);
   });
 
-  test('the benchmark helpers time the crash map, and changes of the protocol and the number of participants', async ({ page, url }) => {
+  test('the benchmark helpers time the crash map, and changes of the protocol and the number of participants', async ({
+    page,
+    url,
+  }) => {
     assertTimes((await measure.timeLoad(page, url, 'map')).mapped);
 
     const { protocol, add, remove } = await measure.systemTimers(page, url);
@@ -135,22 +147,35 @@ suite('the benchmarks', (test) => {
     assert.equal(await card(page, 'L', 'Crashed').count(), 0);
   });
 
-  test('the benchmark helpers time how long each action of the fault menus blocks the main thread', async ({ page, url }) => {
+  test('the benchmark helpers time how long each action of the fault menus blocks the main thread', async ({
+    page,
+    url,
+  }) => {
     const stalls = [];
     for await (const stall of measure.timeFaultMenus(page, url, '2PC', 4)) stalls.push(stall);
 
     assertTimes(...stalls.map(({ ms }) => ms));
     const actions = stalls.map(({ action }) => action).join('\n');
-    for (const action of [/^Process C, crash, then End$/m, /its crash, recover$/m, /^Message .*, drop$/m, /^Link .*, partition$/m, /^Button .*, vote$/m]) {
+    for (const action of [
+      /^Process C, crash, then End$/m,
+      /its crash, recover$/m,
+      /^Message .*, drop$/m,
+      /^Link .*, partition$/m,
+      /^Button .*, vote$/m,
+    ]) {
       assert.match(actions, action);
     }
     assert.equal(await card(page, 'p4', '.*').count(), 1);
   });
 
-  test('the benchmark helpers play a visit without input to its end', async ({ page, url }) => {
-    await measure.visitIdly(page, url, () => playToEnd(page));
-    assert.ok(await measure.hasEnded(page));
-  }, MOTION);
+  test(
+    'the benchmark helpers play a visit without input to its end',
+    async ({ page, url }) => {
+      await measure.visitIdly(page, url, () => playToEnd(page));
+      assert.ok(await measure.hasEnded(page));
+    },
+    MOTION,
+  );
 
   test('the benchmark helpers time each cell of the table of isolation levels', async ({ page, url }) => {
     const { cells, total } = await measure.timeIsolationTable(page, url, 1);
@@ -165,7 +190,10 @@ suite('the benchmarks', (test) => {
 
     const lessons = await measure.taskLessons(page, url);
     assert.equal(new Set(lessons).size, lessons.length);
-    const [id] = await measure.openClaims(page, lessons.find((it) => it.endsWith('/two-phase-commit.html')));
+    const [id] = await measure.openClaims(
+      page,
+      lessons.find((it) => it.endsWith('/two-phase-commit.html')),
+    );
     assertAnswer(await measure.timeProof(page, id), /states explored/);
   });
 
@@ -188,6 +216,9 @@ suite('the benchmarks', (test) => {
 
   test('the benchmark helpers time the check of a file in Check my saga', async ({ page, url }) => {
     const open = await measure.sagaFileTimer(page, url);
-    assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^Pass, with caveats\. No defect/);
+    assertAnswer(
+      await open('Small', source('Small', { steps: 3, parallel: [2, 3] })),
+      /^Pass, with caveats\. No defect/,
+    );
   });
 });

@@ -27,35 +27,47 @@ async function enter(page, name, text) {
 
 suite('the costs in Compare', (test) => {
   for (const [device, options] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
-    test(`the message counts for 10 databases are at most four actions from the home page on a ${device}`, async ({ page, open }) => {
-      await open();
-      // On a phone this is two actions, because the header's entries are in a list.
-      await goTo(page, 'Compare');
-      await link(page, 'Cost').click();
-      await page.getByRole('slider', { name: 'Databases' }).fill('10');
+    test(
+      `the message counts for 10 databases are at most four actions from the home page on a ${device}`,
+      async ({ page, open }) => {
+        await open();
+        // On a phone this is two actions, because the header's entries are in a list.
+        await goTo(page, 'Compare');
+        await link(page, 'Cost').click();
+        await page.getByRole('slider', { name: 'Databases' }).fill('10');
 
-      await shows(messages(page, 'Two-phase commit'), '30 + 10 ACKs = 40 (4N)');
-      await shows(messages(page, 'Three-phase commit'), '50 + 10 DONEs = 60 (6N)');
-      await button(page, 'Messages').first().click();
-      await page.getByText(/^These formulas are ours.*Three-phase commit/).waitFor();
-      await page.keyboard.press('Escape');
-      const box = await messages(page, 'Three-phase commit').boundingBox();
-      assert.ok(box.y + box.height <= options.viewport.height, 'both are in view without scrolling');
-      assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));
-      await assertAccessible(page);
-    }, options);
+        await shows(messages(page, 'Two-phase commit'), '30 + 10 ACKs = 40 (4N)');
+        await shows(messages(page, 'Three-phase commit'), '50 + 10 DONEs = 60 (6N)');
+        await button(page, 'Messages').first().click();
+        await page.getByText(/^These formulas are ours.*Three-phase commit/).waitFor();
+        await page.keyboard.press('Escape');
+        const box = await messages(page, 'Three-phase commit').boundingBox();
+        assert.ok(box.y + box.height <= options.viewport.height, 'both are in view without scrolling');
+        assert.ok(await page.getByRole('main').evaluate((main) => main.scrollWidth <= main.clientWidth));
+        await assertAccessible(page);
+      },
+      options,
+    );
   }
 
   for (const n of [3, 5]) {
-    test(`the cost view, Play and the side-by-side view agree on the costs for ${n} participants`, async ({ page, open }) => {
+    test(`the cost view, Play and the side-by-side view agree on the costs for ${n} participants`, async ({
+      page,
+      open,
+    }) => {
       const table = { '2PC': [3 * n, 3, n + 1], '3PC': [5 * n, 5, 2 * n + 1], 'Paxos Commit': [4 * n + 1, 4, n + 2] };
       const rows = Object.values(table);
-      const leads = (locator, expected, pattern = /^\d+/) => eventually(async () => {
-        const texts = await locator.allTextContents();
-        assert.deepEqual(texts.slice(0, 3).map((text) => Number(text.match(pattern))), expected);
-      });
+      const leads = (locator, expected, pattern = /^\d+/) =>
+        eventually(async () => {
+          const texts = await locator.allTextContents();
+          assert.deepEqual(
+            texts.slice(0, 3).map((text) => Number(text.match(pattern))),
+            expected,
+          );
+        });
       const resize = async () => {
-        for (let size = 3; size < n; size += 1) await page.getByRole('button', { name: /^Add a (database|participant)/ }).click();
+        for (let size = 3; size < n; size += 1)
+          await page.getByRole('button', { name: /^Add a (database|participant)/ }).click();
       };
 
       await open('#/play/2pc-commit');
@@ -70,14 +82,18 @@ suite('the costs in Compare', (test) => {
 
       await button(page, 'About costs').click();
       await link(page, 'Compare costs').click();
-      for (const [nth, figures] of rows.entries()) await leads(page.locator('.cost-table tbody tr').nth(nth).locator('td'), figures);
+      for (const [nth, figures] of rows.entries())
+        await leads(page.locator('.cost-table tbody tr').nth(nth).locator('td'), figures);
 
       await open('compare.html#/compare/2pc-commit,3pc,paxos-commit-replicated');
       await resize();
       await page.getByText('sends no final ACKs').waitFor();
       await button(page, 'All measures').click();
       for (const [nth, name] of ['Messages', 'Hops in a row', 'Forced writes'].entries()) {
-        await leads(page.locator(`.measures td[data-of="${name}"]`), rows.map((figures) => figures[nth]));
+        await leads(
+          page.locator(`.measures td[data-of="${name}"]`),
+          rows.map((figures) => figures[nth]),
+        );
       }
     });
   }
@@ -89,10 +105,15 @@ suite('the costs in Compare', (test) => {
 
   test('a Play link that is opened on compare.html redirects to Play', async ({ page, url }) => {
     await page.goto(`${url}compare.html#/play/saga-events-completed`);
-    await page.waitForURL((address) => !address.pathname.endsWith('compare.html') && address.hash.includes('saga-events-completed'));
+    await page.waitForURL(
+      (address) => !address.pathname.endsWith('compare.html') && address.hash.includes('saga-events-completed'),
+    );
   });
 
-  test('the cost view keeps an edited latency in the URL, rejects an invalid latency, and opens a row in Play', async ({ page, open }) => {
+  test('the cost view keeps an edited latency in the URL, rejects an invalid latency, and opens a row in Play', async ({
+    page,
+    open,
+  }) => {
     await open(COST);
     const time = page.getByRole('definition').first();
     await shows(time, '163 ms');
@@ -106,12 +127,18 @@ suite('the costs in Compare', (test) => {
 
     await link(page, 'Watch Paxos Commit').click();
     await page.waitForURL(/#\/play\//);
-    await page.getByRole('button', { name: /^Process p5, / }).first().waitFor();
+    await page
+      .getByRole('button', { name: /^Process p5, / })
+      .first()
+      .waitFor();
     await page.goBack();
     await shows(time, '13 ms');
   });
 
-  test('adding presumed abort makes the cost view count acknowledgements, and mark Paxos Commit as not comparable', async ({ page, open }) => {
+  test('adding presumed abort makes the cost view count acknowledgements, and mark Paxos Commit as not comparable', async ({
+    page,
+    open,
+  }) => {
     await open(COST);
     const chart = page.getByRole('img', { name: /^Messages, as databases are added/ });
     await chart.getByText('Paxos Commit').waitFor();
@@ -125,15 +152,25 @@ suite('the costs in Compare', (test) => {
     await assertAccessible(page);
   });
 
-  test('the latency chart names the process at which the customer’s wait ends, and follows a change of the counting convention', async ({ page, open }) => {
+  test('the latency chart names the process at which the customer’s wait ends, and follows a change of the counting convention', async ({
+    page,
+    open,
+  }) => {
     const query = `${COST}&n=2&regions=20,16&add=faster-paxos-commit,saga-choreographed`;
     const chart = page.getByRole('region', { name: 'How long does this customer wait?' });
-    const blocks = () => chart.locator('.cost-hops').evaluateAll((bars) => bars.map((bar) => Number(bar.style.getPropertyValue('--hops'))));
+    const blocks = () =>
+      chart
+        .locator('.cost-hops')
+        .evaluateAll((bars) => bars.map((bar) => Number(bar.style.getPropertyValue('--hops'))));
 
     await open(`${query}&count=outcome`);
     await shows(chart.getByRole('definition').first(), '72 ms');
     assert.deepEqual(await blocks(), [2, 4, 3, 3, 4, 2]);
-    await chart.getByText(/^Until Checkout knows .* Faster Paxos Commit, until the first database does; .* until the order log does\./).waitFor();
+    await chart
+      .getByText(
+        /^Until Checkout knows .* Faster Paxos Commit, until the first database does; .* until the order log does\./,
+      )
+      .waitFor();
     await chart.getByText('saved hop does not show').waitFor();
 
     await button(page, 'Count as Gray and Lamport do').click();
@@ -148,7 +185,10 @@ suite('the costs in Compare', (test) => {
     await page.getByText('presumed commit commits with 5 fewer messages than 2PC, and 1 ms later.').waitFor();
   });
 
-  test('the cost view shows the throughput limit of a long lock and the drawback of a short lock, and links to a run with a queue', async ({ page, open }) => {
+  test('the cost view shows the throughput limit of a long lock and the drawback of a short lock, and links to a run with a queue', async ({
+    page,
+    open,
+  }) => {
     await open(`${COST}&n=3`);
     const locks = page.getByRole('region', { name: /^How long is the item locked/ }).getByRole('definition');
     await shows(locks.first(), '164 ms: at most 6.1 orders a second');
@@ -157,11 +197,21 @@ suite('the costs in Compare', (test) => {
     await link(page, 'Watch a queue').click();
     await page.getByRole('heading', { name: 'Three customers queue behind a crashed coordinator' }).waitFor();
     await page.keyboard.press('End');
-    await page.getByText(/Clients 2, 3 and 4 gave up waiting for stock\.$/).first().waitFor();
+    await page
+      .getByText(/Clients 2, 3 and 4 gave up waiting for stock\.$/)
+      .first()
+      .waitFor();
   });
 
-  for (const [valid, damaged] of [['table=cost', 'n=8…'], ['table=isolation', 'cell=kv-snapshot.WRITE-SK…'], ['cell=2pc.F1', 'ref=news']]) {
-    test(`Compare shows a notice that names the invalid URL setting ${damaged} after ${valid}`, async ({ page, open }) => {
+  for (const [valid, damaged] of [
+    ['table=cost', 'n=8…'],
+    ['table=isolation', 'cell=kv-snapshot.WRITE-SK…'],
+    ['cell=2pc.F1', 'ref=news'],
+  ]) {
+    test(`Compare shows a notice that names the invalid URL setting ${damaged} after ${valid}`, async ({
+      page,
+      open,
+    }) => {
       await open(`compare.html#/compare?${valid}&${damaged}`);
       const notice = page.getByRole('alert');
       await notice.getByText(`The setting “${damaged}” in this link is not valid`).waitFor();
@@ -169,7 +219,9 @@ suite('the costs in Compare', (test) => {
       await button(notice, 'Close this message').click();
       await notice.waitFor({ state: 'detached' });
 
-      await page.evaluate((hash) => { location.hash = hash; }, `#/compare?${valid}&other`);
+      await page.evaluate((hash) => {
+        location.hash = hash;
+      }, `#/compare?${valid}&other`);
       await notice.getByText('“other”').waitFor();
     });
   }

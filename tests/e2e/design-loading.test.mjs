@@ -41,7 +41,12 @@ suite('the code for designs', (test) => {
       await endsAs(page, 'Blocked');
       assert.equal(await hasCompiler(), false);
 
-      await page.evaluate((hash) => { location.hash = hash; }, route.slice(route.indexOf('#')) + DESIGN);
+      await page.evaluate(
+        (hash) => {
+          location.hash = hash;
+        },
+        route.slice(route.indexOf('#')) + DESIGN,
+      );
       await showsDesign(page);
       assert.equal(await hasCompiler(), true);
     });
@@ -50,7 +55,9 @@ suite('the code for designs', (test) => {
   test('Undo returns to a design after the page was reloaded on a protocol run', async ({ page, open }) => {
     await open(`#/play/${DESIGN}`);
     await showsDesign(page);
-    await page.evaluate(() => { location.hash = '#/play/2pc-coordinator-crash@999'; });
+    await page.evaluate(() => {
+      location.hash = '#/play/2pc-coordinator-crash@999';
+    });
     await endsAs(page, 'Blocked');
 
     await page.reload();
@@ -62,7 +69,12 @@ suite('the code for designs', (test) => {
     });
   });
 
-  test('a design that is saved as a single HTML file opens offline', async ({ page, open, browserContext, expectProblem }) => {
+  test('a design that is saved as a single HTML file opens offline', async ({
+    page,
+    open,
+    browserContext,
+    expectProblem,
+  }) => {
     expectProblem(/request to another origin: file:/);
     await open(`#/play/${DESIGN}`);
     await openShare(page, 'Embed');

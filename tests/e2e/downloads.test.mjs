@@ -53,7 +53,9 @@ async function visit(t, host, options) {
 /** Returns the option that stops the worker's module halfway, and the function that sends the rest. */
 function heldModule() {
   let release;
-  const released = new Promise((resolve) => { release = resolve; });
+  const released = new Promise((resolve) => {
+    release = resolve;
+  });
   return { release, onHalfSent: (/** @type {string} */ path) => isModule(path) && released };
 }
 
@@ -102,7 +104,10 @@ describe('the worker', () => {
     await tab(page, 'Is it safe?').click();
     await page.locator('.safety-question.is-final').nth(1).waitFor();
 
-    assert.deepEqual(paths.filter((path) => path.includes('saga_worker')), []);
+    assert.deepEqual(
+      paths.filter((path) => path.includes('saga_worker')),
+      [],
+    );
     assert.deepEqual(problems, []);
     assertWithin(t, FIRST_SEARCH_GZIP, paths.filter(isOfWorker));
   });
@@ -136,10 +141,16 @@ describe('the worker', () => {
     await assertAccessible(page);
     release();
     await progress(page).waitFor({ state: 'detached' });
-    await page.getByRole('region', { name: 'Result' }).getByText(/states/).first().waitFor();
+    await page
+      .getByRole('region', { name: 'Result' })
+      .getByText(/states/)
+      .first()
+      .waitFor();
 
     // Exports have another worker.
-    await page.evaluate(() => { location.hash = '#/play/2pc-commit'; });
+    await page.evaluate(() => {
+      location.hash = '#/play/2pc-commit';
+    });
     await button(page, 'Crash map').waitFor();
     await downloadAs(page, JSON_FILE);
     assert.ok(paths.filter((path) => path.endsWith('worker_loader.js')).length > 1);
@@ -170,7 +181,9 @@ describe('the worker', () => {
 
   test('the worker starts even if the host serves its WebAssembly module with the wrong media type', async (t) => {
     const { page, url, problems } = await visit(t);
-    await page.route('**/*worker_bg.wasm', async (route) => route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }));
+    await page.route('**/*worker_bg.wasm', async (route) =>
+      route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }),
+    );
     await page.goto(`${url}#/play/2pc-commit`);
     await button(page, 'Crash map').waitFor();
     assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);

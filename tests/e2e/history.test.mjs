@@ -6,7 +6,8 @@ import { addressAfter, button, faultChips, fragment, seek, stage, step } from '.
 import { suite } from './harness/suite.mjs';
 
 const entries = (page) => page.evaluate(() => history.length);
-const shows = (page, chips) => eventually(async () => assert.deepEqual(await faultChips(page).allTextContents(), chips));
+const shows = (page, chips) =>
+  eventually(async () => assert.deepEqual(await faultChips(page).allTextContents(), chips));
 const isAt = (page, url) => eventually(async () => assert.match(await fragment(page), url));
 const crash = (scope, name) => button(scope, `Crash ${name}`).first().click();
 
@@ -70,32 +71,42 @@ suite('Back', (test) => {
     await open('#/resume');
     await isAt(page, /^#\/play\/2pc-commit/);
     await edit(page, () => crash(stage(page), 'Payment'));
-    await page.evaluate(() => { location.hash = '#/play/3pc-commit@9'; });
+    await page.evaluate(() => {
+      location.hash = '#/play/3pc-commit@9';
+    });
     await shows(page, []);
     await edit(page, () => crash(stage(page), 'Inventory'));
 
-    for (const [chips, url] of [[[], /3pc-commit@9$/], [['Payment crashes'], /play\/1/], [[], /2pc-commit$/]]) {
+    for (const [chips, url] of [
+      [[], /3pc-commit@9$/],
+      [['Payment crashes'], /play\/1/],
+      [[], /2pc-commit$/],
+    ]) {
       await page.goBack();
       await shows(page, chips);
       await isAt(page, url);
     }
   });
 
-  test('Back undoes the edits of a comparison, even during playback', async ({ page, open }) => {
-    const restarts = page.getByRole('button', { name: /^Restart / });
-    await open('compare.html#/compare/2pc-commit,3pc?at=5');
-    const before = await entries(page);
-    await edit(page, () => crash(page, 'Payment'));
-    await edit(page, () => crash(page, 'Shipping'));
-    assert.equal(await entries(page), before + 1);
+  test(
+    'Back undoes the edits of a comparison, even during playback',
+    async ({ page, open }) => {
+      const restarts = page.getByRole('button', { name: /^Restart / });
+      await open('compare.html#/compare/2pc-commit,3pc?at=5');
+      const before = await entries(page);
+      await edit(page, () => crash(page, 'Payment'));
+      await edit(page, () => crash(page, 'Shipping'));
+      assert.equal(await entries(page), before + 1);
 
-    await page.goBack();
-    await isAt(page, /2pc-commit,3pc\?at=5$/);
-    await restarts.first().waitFor({ state: 'detached' });
-    await page.goForward();
-    await button(page, 'Restart Payment').first().waitFor();
-    assert.equal(await entries(page), before + 1);
-  }, MOTION);
+      await page.goBack();
+      await isAt(page, /2pc-commit,3pc\?at=5$/);
+      await restarts.first().waitFor({ state: 'detached' });
+      await page.goForward();
+      await button(page, 'Restart Payment').first().waitFor();
+      assert.equal(await entries(page), before + 1);
+    },
+    MOTION,
+  );
 
   test('Back undoes the edits of the cost view', async ({ page, open }) => {
     const network = (name) => page.getByRole('radio', { name });

@@ -57,43 +57,49 @@ const browser = sharedBrowser();
 
 describe('hosting', () => {
   /** Declares a test with its own empty host and browser profile. `host` holds options for `serve`. */
-  const test = (name, run, host = {}) => nodeTest(name, async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
-    const requests = [];
-    const held = new Map();
-    /** Delays the responses for a file until the returned function is called. */
-    const hold = (file) => {
-      let release;
-      held.set(`/a/${file}`, new Promise((resolve) => { release = resolve; }));
-      return release;
-    };
-    const onRequest = (path) => {
-      requests.push(path);
-      return held.get(path);
-    };
-    const server = await serve(folder, '/a/', { onRequest, ...host });
-    const context = await browser.newContext();
-    const open = async (path = '') => {
-      const tab = await context.newPage();
-      await tab.goto(server.url + path);
-      return tab;
-    };
-    /** Deploys a version, and returns the tab of a first visit once the site is cached. */
-    const install = async (version, { path = '', ...options } = {}) => {
-      await deploy(join(folder, path), version, options);
-      const tab = await open(path);
-      await offer(tab).click();
-      await isReady(tab);
-      return tab;
-    };
-    try {
-      await run({ folder, server, context, requests, hold, open, install });
-    } finally {
-      await context.close();
-      await server.close();
-      await rm(folder, { recursive: true });
-    }
-  });
+  const test = (name, run, host = {}) =>
+    nodeTest(name, async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'coordinator-'));
+      const requests = [];
+      const held = new Map();
+      /** Delays the responses for a file until the returned function is called. */
+      const hold = (file) => {
+        let release;
+        held.set(
+          `/a/${file}`,
+          new Promise((resolve) => {
+            release = resolve;
+          }),
+        );
+        return release;
+      };
+      const onRequest = (path) => {
+        requests.push(path);
+        return held.get(path);
+      };
+      const server = await serve(folder, '/a/', { onRequest, ...host });
+      const context = await browser.newContext();
+      const open = async (path = '') => {
+        const tab = await context.newPage();
+        await tab.goto(server.url + path);
+        return tab;
+      };
+      /** Deploys a version, and returns the tab of a first visit once the site is cached. */
+      const install = async (version, { path = '', ...options } = {}) => {
+        await deploy(join(folder, path), version, options);
+        const tab = await open(path);
+        await offer(tab).click();
+        await isReady(tab);
+        return tab;
+      };
+      try {
+        await run({ folder, server, context, requests, hold, open, install });
+      } finally {
+        await context.close();
+        await server.close();
+        await rm(folder, { recursive: true });
+      }
+    });
 
   test('the offline download starts only on request, and still shows its progress after a navigation', async (site) => {
     await deploy(site.folder, 'v1');
@@ -115,7 +121,11 @@ describe('hosting', () => {
   });
 
   for (const missing of ['sw.js', 'lab.html']) {
-    test(`an offline download that fails on ${missing} is reported, and succeeds on a retry`, async ({ folder, open, server }) => {
+    test(`an offline download that fails on ${missing} is reported, and succeeds on a retry`, async ({
+      folder,
+      open,
+      server,
+    }) => {
       await deploy(folder, 'v1');
       await rm(join(folder, missing));
       const tab = await open();
@@ -142,11 +152,16 @@ describe('hosting', () => {
   test('opening the installed app starts the offline download', async ({ folder, open, context }) => {
     await deploy(folder, 'v1');
     // Playwright cannot emulate a display mode.
-    await context.addInitScript(() => { window.matchMedia = (query) => ({ matches: query === '(display-mode: standalone)' }); });
+    await context.addInitScript(() => {
+      window.matchMedia = (query) => ({ matches: query === '(display-mode: standalone)' });
+    });
     await isReady(await open());
   });
 
-  test('the site is not reported as saved offline if the host has retired the service worker', async ({ folder, open }) => {
+  test('the site is not reported as saved offline if the host has retired the service worker', async ({
+    folder,
+    open,
+  }) => {
     await deploy(folder, 'v1');
     await retire(folder);
     const tab = await open();
@@ -154,27 +169,31 @@ describe('hosting', () => {
     await button(tab, 'Not saved offline. Try again').waitFor();
   });
 
-  test('URLs with and without .html open on a host that redirects between them, online and offline', async ({ install, server }) => {
-    const tab = await install('v1');
-    const pages = {
-      lab: ['lab.html', 'lab', 'lab.html?from=mail#text', 'lab?from=mail#text'],
-      play: ['index.html', '', '?from=mail#/play/run'],
-      learn: ['learn/index.html', 'learn/'],
-      task: ['learn/task.html', 'learn/task'],
-    };
-    const visitAll = async () => {
-      for (const [title, paths] of Object.entries(pages)) {
-        for (const path of paths) {
-          await tab.goto(server.url + path);
-          assert.deepEqual([await tab.title(), tab.url()], [title, server.url + path]);
+  test(
+    'URLs with and without .html open on a host that redirects between them, online and offline',
+    async ({ install, server }) => {
+      const tab = await install('v1');
+      const pages = {
+        lab: ['lab.html', 'lab', 'lab.html?from=mail#text', 'lab?from=mail#text'],
+        play: ['index.html', '', '?from=mail#/play/run'],
+        learn: ['learn/index.html', 'learn/'],
+        task: ['learn/task.html', 'learn/task'],
+      };
+      const visitAll = async () => {
+        for (const [title, paths] of Object.entries(pages)) {
+          for (const path of paths) {
+            await tab.goto(server.url + path);
+            assert.deepEqual([await tab.title(), tab.url()], [title, server.url + path]);
+          }
         }
-      }
-    };
-    await visitAll();
-    assert.equal((await tab.goto(`${server.url}missing.html`)).status(), 404);
-    await server.close();
-    await visitAll();
-  }, { cleanUrls: true });
+      };
+      await visitAll();
+      assert.equal((await tab.goto(`${server.url}missing.html`)).status(), 404);
+      await server.close();
+      await visitAll();
+    },
+    { cleanUrls: true },
+  );
 
   test('the tab of the first visit works offline without a reload', async ({ install, server }) => {
     const tab = await install('v1');
@@ -182,37 +201,48 @@ describe('hosting', () => {
     await assertVersion(tab, 'v1');
   });
 
-  for (const [name, host] of [['redirects', { cleanUrls: true }], ['sends max-age=600', { maxAge: 600 }]]) {
-    test(`each tab keeps its version until it is reloaded, on a host that ${name}`, async (site) => {
-      const { install, open, folder, server, context } = site;
-      const others = [await install('v1'), await open('lab.html'), await open('learn/task.html')];
-      const [first, embed] = [await open(), await open('embed.html')];
-      for (const tab of [...others, embed]) {
-        await tab.getByRole('textbox').fill('unsaved');
-        await assertVersion(tab, 'v1');
-      }
-      await deploy(folder, 'v2');
-      await update(first);
-      await first.reload();
-      await assertVersion(first, 'v1');
-      await clickReload(first);
-      await assertVersion(first, 'v2');
-      // Browsers stop an idle worker, which then loses its variables.
-      const devtools = await context.newCDPSession(first);
-      await devtools.send('ServiceWorker.enable');
-      await devtools.send('ServiceWorker.stopAllWorkers');
-      await server.close();
-      for (const tab of [embed, ...others]) {
-        await assertVersion(tab, 'v1');
-        assert.equal(await tab.getByRole('textbox').inputValue(), 'unsaved');
-        await (tab === embed ? tab.reload() : clickReload(tab));
-        await assertVersion(tab, 'v2');
-      }
-      await assertCleanedUp(first, ['v2']);
-    }, host);
+  for (const [name, host] of [
+    ['redirects', { cleanUrls: true }],
+    ['sends max-age=600', { maxAge: 600 }],
+  ]) {
+    test(
+      `each tab keeps its version until it is reloaded, on a host that ${name}`,
+      async (site) => {
+        const { install, open, folder, server, context } = site;
+        const others = [await install('v1'), await open('lab.html'), await open('learn/task.html')];
+        const [first, embed] = [await open(), await open('embed.html')];
+        for (const tab of [...others, embed]) {
+          await tab.getByRole('textbox').fill('unsaved');
+          await assertVersion(tab, 'v1');
+        }
+        await deploy(folder, 'v2');
+        await update(first);
+        await first.reload();
+        await assertVersion(first, 'v1');
+        await clickReload(first);
+        await assertVersion(first, 'v2');
+        // Browsers stop an idle worker, which then loses its variables.
+        const devtools = await context.newCDPSession(first);
+        await devtools.send('ServiceWorker.enable');
+        await devtools.send('ServiceWorker.stopAllWorkers');
+        await server.close();
+        for (const tab of [embed, ...others]) {
+          await assertVersion(tab, 'v1');
+          assert.equal(await tab.getByRole('textbox').inputValue(), 'unsaved');
+          await (tab === embed ? tab.reload() : clickReload(tab));
+          await assertVersion(tab, 'v2');
+        }
+        await assertCleanedUp(first, ['v2']);
+      },
+      host,
+    );
   }
 
-  test('only the site versions that open tabs use stay cached, across updates and a rollback', async ({ install, open, folder }) => {
+  test('only the site versions that open tabs use stay cached, across updates and a rollback', async ({
+    install,
+    open,
+    folder,
+  }) => {
     const [oldest, tab] = [await install('v1'), await open('lab.html')];
     for (const versions of [['v2'], ['v1'], ['v3', 'v4', 'v5']]) {
       for (const version of versions) {
@@ -263,7 +293,10 @@ describe('hosting', () => {
     });
   }
 
-  test('a cached file that the host has altered is downloaded again for the next version', async ({ install, folder }) => {
+  test('a cached file that the host has altered is downloaded again for the next version', async ({
+    install,
+    folder,
+  }) => {
     const tab = await install('v1', { replaced: { 'unchanged.txt': 'rewritten' } });
     assert.equal(await textOf(tab, 'unchanged.txt'), 'rewritten');
     await deploy(folder, 'v2');
@@ -301,7 +334,11 @@ describe('hosting', () => {
   });
 
   // One sibling's name starts with the other's.
-  for (const [name, path, otherPath] of [['parent', '', 'preview/'], ['nested', 'preview/', ''], ['sibling', 'b/', 'beta/']]) {
+  for (const [name, path, otherPath] of [
+    ['parent', '', 'preview/'],
+    ['nested', 'preview/', ''],
+    ['sibling', 'b/', 'beta/'],
+  ]) {
     test(`installing, updating and retiring a ${name} deployment does not affect a second deployment on the same origin`, async (site) => {
       const other = await site.install('other', { path: otherPath });
       const tab = await site.install('v1', { path });
@@ -336,10 +373,11 @@ describe('hosting', () => {
     await addFormerCache(tab);
     await retire(folder);
     await update(tab);
-    const remains = () => tab.evaluate(async () => {
-      await fetch('./');
-      return [...(await caches.keys()), ...(await navigator.serviceWorker.getRegistrations())];
-    });
+    const remains = () =>
+      tab.evaluate(async () => {
+        await fetch('./');
+        return [...(await caches.keys()), ...(await navigator.serviceWorker.getRegistrations())];
+      });
     await eventually(async () => assert.deepEqual(await tab.evaluate(() => caches.keys()), []));
     await eventually(async () => assert.deepEqual(await remains(), []));
     // Registering a worker while it unregisters itself brings it back without another activation.

@@ -9,7 +9,21 @@ import { sharedLink } from './harness/header.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import {
-  button, card, cardsShow, choose, counters, endsAs, lastStep, library, link, onStage, revealFault, seek, showSteps, stage, step,
+  button,
+  card,
+  cardsShow,
+  choose,
+  counters,
+  endsAs,
+  lastStep,
+  library,
+  link,
+  onStage,
+  revealFault,
+  seek,
+  showSteps,
+  stage,
+  step,
 } from './harness/play.mjs';
 import { check, download, file } from './harness/programs.mjs';
 import { DEFECTS, SAGA, UNDECLARED, cards, openRow, pick, template, verdict } from './harness/saga.mjs';
@@ -61,11 +75,18 @@ async function startOverAt(page, cursor) {
 }
 
 suite('a journey', (test) => {
-  test('Play counts the messages, injects a drop, a delay, a partition, a crash and a duplicate, and restores the run from a shared link', async ({ page, open }) => {
+  test('Play counts the messages, injects a drop, a delay, a partition, a crash and a duplicate, and restores the run from a shared link', async ({
+    page,
+    open,
+  }) => {
     await open();
     await countersShow(page, ['0', '0', '0']);
     const faultFree = () => counters(page).locator('li > small').allTextContents();
-    await becomes(faultFree, ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 after the decision']);
+    await becomes(faultFree, [
+      'Normally 12 (4N), including 3 ACKs',
+      'Normally 4, including 1 for ACKs',
+      'Normally 7 (2N+1), including 3 after the decision',
+    ]);
     await seek(page, 22);
     await countersShow(page, ['6', '2', '3']);
     await runsTo(page, 'Committed');
@@ -98,7 +119,9 @@ suite('a journey', (test) => {
     const shown = async () => [await step(page), await lastStep(page), await onStage(page)];
     const [before, shared] = [await shown(), await sharedLink(page)];
     // Without the stored visit, only the link can restore the run.
-    await page.addInitScript(() => location.protocol === 'about:' || [localStorage, sessionStorage].forEach((it) => it.clear()));
+    await page.addInitScript(
+      () => location.protocol === 'about:' || [localStorage, sessionStorage].forEach((it) => it.clear()),
+    );
     await page.goto('about:blank');
     await page.goto(shared);
     await becomes(shown, before);
@@ -106,7 +129,9 @@ suite('a journey', (test) => {
 
     await seek(page, 22);
     await choose(page, await revealFault(page, 'Duplicate'), 'YES from Payment to Checkout');
-    await stage(page).getByRole('button', { name: /^Message YES from Payment.*(2 times|1 more)$/ }).waitFor();
+    await stage(page)
+      .getByRole('button', { name: /^Message YES from Payment.*(2 times|1 more)$/ })
+      .waitFor();
   });
 
   test('Check finds a crash that blocks 2PC, and opens that run in Play', async ({ page, open }) => {
@@ -119,13 +144,20 @@ suite('a journey', (test) => {
     await runsTo(page, 'Blocked');
   });
 
-  test('Compare shows the crash maps, and the outcomes of the same crash in three protocols', async ({ page, open }) => {
+  test('Compare shows the crash maps, and the outcomes of the same crash in three protocols', async ({
+    page,
+    open,
+  }) => {
     await open('compare.html');
-    for (const text of ['24 of 39', 'none of 54', 'none of 43']) await page.getByText(`Blocks at ${text} moments`).waitFor();
+    for (const text of ['24 of 39', 'none of 54', 'none of 43'])
+      await page.getByText(`Blocks at ${text} moments`).waitFor();
 
     await link(page, 'Side by side').click();
     await button(page, 'All measures').click();
-    await page.getByRole('row', { name: /^Outcome / }).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^Outcome / })
+      .filter({ hasText: /undecided.*aborted.*committed/ })
+      .waitFor();
   });
 
   test('a store loses an update at read committed, but not at snapshot isolation', async ({ page, open }) => {
@@ -141,83 +173,102 @@ suite('a journey', (test) => {
 });
 
 // The first part that `cargo xtask serve` builds has only the pages above.
-if (!process.env.ONLY_PLAY) suite('a journey', (test) => {
-  test('the Lab passes a correct protocol, and finds a violation after a forced write is made lazy', async ({ page, open }) => {
-    await open('lab.html#/lab/');
-    await button(check(page), 'Check').click();
-    await check(page).getByText(/^No property can be violated/).waitFor();
+if (!process.env.ONLY_PLAY)
+  suite('a journey', (test) => {
+    test('the Lab passes a correct protocol, and finds a violation after a forced write is made lazy', async ({
+      page,
+      open,
+    }) => {
+      await open('lab.html#/lab/');
+      await button(check(page), 'Check').click();
+      await check(page)
+        .getByText(/^No property can be violated/)
+        .waitFor();
 
-    await setSource(page, (await source(page)).replace('force commit', 'append commit'));
-    await check(page).getByText('The program or settings have changed').waitFor();
-    await button(check(page), 'Check').click();
-    await check(page).getByText(/^A property can be violated/).waitFor();
-    await endsAs(page, 'Went wrong');
+      await setSource(page, (await source(page)).replace('force commit', 'append commit'));
+      await check(page).getByText('The program or settings have changed').waitFor();
+      await button(check(page), 'Check').click();
+      await check(page)
+        .getByText(/^A property can be violated/)
+        .waitFor();
+      await endsAs(page, 'Went wrong');
+    });
+
+    test('the Lab finds a broken rule in a dual-write design, and passes the outbox design', async ({ page, open }) => {
+      const says = (text) => page.locator('.design-verdict', { hasText: text }).waitFor({ state: 'attached' });
+      await open('lab.html#/design/outbox-dual-write');
+      await says('Broken: Every order ships');
+      await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
+
+      await open('lab.html#/design/outbox');
+      await says('Both rules hold');
+    });
+
+    test('Check my saga imports Step Functions, YAML and Seata definitions, and applies the fix for a defect', async ({
+      page,
+      open,
+    }) => {
+      await open(SAGA);
+      await pick(page, file('trip.asl.json', template('step-functions.asl.json')));
+      await verdict(page, DEFECTS);
+      const uncaught = cards(page).getByText(/stays? applied: the timeout of BookHotel is not caught/);
+      await uncaught.waitFor();
+      await button(page, 'Apply fix').click();
+      await verdict(page, /^Pass, with caveats\. No defect, but someone must be alerted/);
+      assert.equal(await uncaught.count(), 0);
+
+      await pick(page, file('order.saga.yaml', template('order.saga.yaml')));
+      await verdict(page, 'No run within the bounds ends half done');
+
+      await pick(page, file('seata.json', template('seata.json')));
+      await cards(page)
+        .getByText(/Withdraw stays applied: the refusal of Deposit is ignored/)
+        .waitFor();
+    });
+
+    test('Check my saga finds a call that stays applied in TypeScript, and asks for a missing declaration', async ({
+      page,
+      open,
+    }) => {
+      await open(`${SAGA}/javascript`);
+      await verdict(page, DEFECTS);
+      const declared = await source(page);
+
+      await setSource(page, 'async function checkout(orderId: string) {\n  await charge(orderId);\n}\n');
+      await verdict(page, UNDECLARED);
+      await setSource(page, declared.replace('checkout(orderId)', 'checkout(orderId: string)'));
+      await verdict(page, DEFECTS);
+      await openRow(page).locator('td .violation', { hasText: 'charge' }).waitFor();
+    });
+
+    test('Learn grades a prediction, and the manual links to the source archive if the site has the archive', async ({
+      page,
+      open,
+    }) => {
+      await open('learn/tasks/two-phase-commit.html#predict-1');
+      const exercise = block(page, 'predict-1');
+      await exercise.getByRole('textbox').fill('12');
+      await button(exercise, 'Check my answer').click();
+      await exercise.getByText('Correct: 12.').waitFor();
+
+      await open('learn/manual/install.html');
+      const archive = 'coordinator-source.tar.gz';
+      if (existsSync(join(DIST, archive))) {
+        const { name, text } = await download(page, link(page, archive));
+        assert.deepEqual([name, text[0]], [archive, '\x1f'], 'a gzip file');
+      } else {
+        await page.getByText(`${archive} (which this copy of the site lacks)`).waitFor();
+        assert.equal(await link(page, archive).count(), 0);
+      }
+    });
+
+    test('an embedded run can be stepped to its end', async ({ page, open }) => {
+      await open('embed.html#/embed/2pc-abort');
+      await showSteps(page);
+      await button(page, 'Next step').click();
+      await becomes(() => step(page), 1);
+
+      await page.keyboard.press('End');
+      await cardsShow(page, 'Aborted');
+    });
   });
-
-  test('the Lab finds a broken rule in a dual-write design, and passes the outbox design', async ({ page, open }) => {
-    const says = (text) => page.locator('.design-verdict', { hasText: text }).waitFor({ state: 'attached' });
-    await open('lab.html#/design/outbox-dual-write');
-    await says('Broken: Every order ships');
-    await page.locator('.design-unsent', { hasText: 'never sent' }).waitFor();
-
-    await open('lab.html#/design/outbox');
-    await says('Both rules hold');
-  });
-
-  test('Check my saga imports Step Functions, YAML and Seata definitions, and applies the fix for a defect', async ({ page, open }) => {
-    await open(SAGA);
-    await pick(page, file('trip.asl.json', template('step-functions.asl.json')));
-    await verdict(page, DEFECTS);
-    const uncaught = cards(page).getByText(/stays? applied: the timeout of BookHotel is not caught/);
-    await uncaught.waitFor();
-    await button(page, 'Apply fix').click();
-    await verdict(page, /^Pass, with caveats\. No defect, but someone must be alerted/);
-    assert.equal(await uncaught.count(), 0);
-
-    await pick(page, file('order.saga.yaml', template('order.saga.yaml')));
-    await verdict(page, 'No run within the bounds ends half done');
-
-    await pick(page, file('seata.json', template('seata.json')));
-    await cards(page).getByText(/Withdraw stays applied: the refusal of Deposit is ignored/).waitFor();
-  });
-
-  test('Check my saga finds a call that stays applied in TypeScript, and asks for a missing declaration', async ({ page, open }) => {
-    await open(`${SAGA}/javascript`);
-    await verdict(page, DEFECTS);
-    const declared = await source(page);
-
-    await setSource(page, 'async function checkout(orderId: string) {\n  await charge(orderId);\n}\n');
-    await verdict(page, UNDECLARED);
-    await setSource(page, declared.replace('checkout(orderId)', 'checkout(orderId: string)'));
-    await verdict(page, DEFECTS);
-    await openRow(page).locator('td .violation', { hasText: 'charge' }).waitFor();
-  });
-
-  test('Learn grades a prediction, and the manual links to the source archive if the site has the archive', async ({ page, open }) => {
-    await open('learn/tasks/two-phase-commit.html#predict-1');
-    const exercise = block(page, 'predict-1');
-    await exercise.getByRole('textbox').fill('12');
-    await button(exercise, 'Check my answer').click();
-    await exercise.getByText('Correct: 12.').waitFor();
-
-    await open('learn/manual/install.html');
-    const archive = 'coordinator-source.tar.gz';
-    if (existsSync(join(DIST, archive))) {
-      const { name, text } = await download(page, link(page, archive));
-      assert.deepEqual([name, text[0]], [archive, '\x1f'], 'a gzip file');
-    } else {
-      await page.getByText(`${archive} (which this copy of the site lacks)`).waitFor();
-      assert.equal(await link(page, archive).count(), 0);
-    }
-  });
-
-  test('an embedded run can be stepped to its end', async ({ page, open }) => {
-    await open('embed.html#/embed/2pc-abort');
-    await showSteps(page);
-    await button(page, 'Next step').click();
-    await becomes(() => step(page), 1);
-
-    await page.keyboard.press('End');
-    await cardsShow(page, 'Aborted');
-  });
-});

@@ -8,7 +8,11 @@ import { suite } from './harness/suite.mjs';
 const stored = (page, key) => page.evaluate((key) => localStorage.getItem(key), key);
 
 suite('the Lab in two tabs', (test) => {
-  test('with two tabs open, a source is always saved together with the Lab stage that it belongs to', async ({ page, open, url }) => {
+  test('with two tabs open, a source is always saved together with the Lab stage that it belongs to', async ({
+    page,
+    open,
+    url,
+  }) => {
     await open('lab.html#/lab/');
     const other = await page.context().newPage();
     await other.goto(`${url}lab.html#/stage/collect-votes`);
@@ -43,7 +47,11 @@ suite('the Lab in two tabs', (test) => {
     ['a stage', 'lab.html#/stage/collect-votes', 'coordinator-lab'],
     ['a saga', 'lab.html#/saga/order', 'coordinator-saga'],
   ]) {
-    test(`${name} shows the edits of another tab, and a conflicting edit is saved as a backup`, async ({ page, open, url }) => {
+    test(`${name} shows the edits of another tab, and a conflicting edit is saved as a backup`, async ({
+      page,
+      open,
+      url,
+    }) => {
       await open(address);
       const other = await page.context().newPage();
       await other.goto(url + address);

@@ -20,12 +20,14 @@ const skip = async (exercise) => {
 };
 /** Presses the forward arrow until the caption includes `words`. The arrow is disabled at the end, which fails the test. */
 const until = (words) => async (exercise) => {
-  while (!(await exercise.locator('.now-words').textContent()).includes(words)) await press(button(exercise, 'Next beat'));
+  while (!(await exercise.locator('.now-words').textContent()).includes(words))
+    await press(button(exercise, 'Next beat'));
 };
 const power = (name) => (exercise) => press(button(exercise, name).and(exercise.locator('.power')));
 const fault = (name, entry) => (exercise) => choose(exercise.page(), faultButton(exercise, name), entry);
 const isolate = (name) => fault('Partition', `Isolate ${name}`);
-const message = (label, entry) => (exercise) => choose(exercise.page(), exercise.locator('.flight', { hasText: label }), entry);
+const message = (label, entry) => (exercise) =>
+  choose(exercise.page(), exercise.locator('.flight', { hasText: label }), entry);
 
 const SOLUTIONS = {
   'two-phase-commit#break-1': [until('vote YES'), power('Crash Checkout')],
@@ -50,7 +52,9 @@ const SOLUTIONS = {
 /** Asserts that the goal, the picture, the result and the playback controls fit below the rail, and that no text covers another. */
 async function assertFits(exercise) {
   const box = (selector) => exercise.locator(selector).boundingBox();
-  const [goal, caption, result, controls] = await Promise.all(['.goal', '.now-words', '.player-result p', '.player-controls .stepper'].map(box));
+  const [goal, caption, result, controls] = await Promise.all(
+    ['.goal', '.now-words', '.player-result p', '.player-controls .stepper'].map(box),
+  );
 
   const height = controls.y + controls.height - goal.y;
   assert.ok(height <= exercise.page().viewportSize().height - RAIL_HEIGHT, `it needs ${height} pixels`);
@@ -60,76 +64,98 @@ async function assertFits(exercise) {
 
 suite('a Break it exercise', (test) => {
   test('this file has a solution for every Break it exercise of the lessons', () => {
-    const written = readdirSync(LESSONS).filter((file) => file.endsWith('.md')).flatMap((file) => {
-      const blocks = readFileSync(new URL(file, LESSONS), 'utf8').match(/^```break/gm) ?? [];
-      return blocks.map((_, index) => `${file.replace('.md', '')}#break-${index + 1}`);
-    });
+    const written = readdirSync(LESSONS)
+      .filter((file) => file.endsWith('.md'))
+      .flatMap((file) => {
+        const blocks = readFileSync(new URL(file, LESSONS), 'utf8').match(/^```break/gm) ?? [];
+        return blocks.map((_, index) => `${file.replace('.md', '')}#break-${index + 1}`);
+      });
     assert.deepEqual(Object.keys(SOLUTIONS).sort(), written.sort());
   });
 
   for (const [size, options] of Object.entries({ phone: PHONE, laptop: LAPTOP })) {
     for (const [name, moves] of Object.entries(SOLUTIONS)) {
-      test(`the exercise ${name} offers a hint after a failed attempt, can be solved, and fits a ${size} screen`, async ({ page, open }) => {
-        const [lesson, id] = name.split('#');
-        await open(`learn/tasks/${lesson}.html#${id}`);
-        const exercise = block(page, id);
+      test(
+        `the exercise ${name} offers a hint after a failed attempt, can be solved, and fits a ${size} screen`,
+        async ({ page, open }) => {
+          const [lesson, id] = name.split('#');
+          await open(`learn/tasks/${lesson}.html#${id}`);
+          const exercise = block(page, id);
 
-        await skip(exercise);
-        await exercise.getByText('Goal not reached.').waitFor();
-        await button(exercise, 'Show a hint').waitFor();
-        await assertFits(exercise);
+          await skip(exercise);
+          await exercise.getByText('Goal not reached.').waitFor();
+          await button(exercise, 'Show a hint').waitFor();
+          await assertFits(exercise);
 
-        await exercise.getByRole('slider', { name: 'Position in the run' }).fill('0');
-        await settled(page);
-        for (const move of [...moves, skip]) await move(exercise);
-        await exercise.getByText('You reached the goal.').waitFor();
-        await assertFits(exercise);
-      }, options);
+          await exercise.getByRole('slider', { name: 'Position in the run' }).fill('0');
+          await settled(page);
+          for (const move of [...moves, skip]) await move(exercise);
+          await exercise.getByText('You reached the goal.').waitFor();
+          await assertFits(exercise);
+        },
+        options,
+      );
     }
   }
 
-  test('an exercise has its heading before it becomes interactive, and states its goals in words instead of formulas', async ({ page, open }) => {
-    await open('learn/tasks/two-phase-commit.html#break-1');
-    const distant = block(page, 'prove-1');
-    await distant.getByRole('heading', { level: 3, name: /^Exercise \d+: Prove it$/ }).waitFor();
-    assert.equal(await distant.getAttribute('data-live'), null);
+  test(
+    'an exercise has its heading before it becomes interactive, and states its goals in words instead of formulas',
+    async ({ page, open }) => {
+      await open('learn/tasks/two-phase-commit.html#break-1');
+      const distant = block(page, 'prove-1');
+      await distant.getByRole('heading', { level: 3, name: /^Exercise \d+: Prove it$/ }).waitFor();
+      assert.equal(await distant.getAttribute('data-live'), null);
 
-    const exercise = block(page, 'break-1');
-    await exercise.locator('.player').waitFor();
-    assert.deepEqual(await exercise.getByRole('heading').allTextContents(), ['Exercise 1: Break it']);
-    const goals = await exercise.getByRole('list', { name: 'Goal' }).ariaSnapshot();
-    assert.match(goals, /Inventory, Payment and Shipping are blocked/);
-    assert.doesNotMatch(goals, /blocked\(|met/);
-  }, LAPTOP);
+      const exercise = block(page, 'break-1');
+      await exercise.locator('.player').waitFor();
+      assert.deepEqual(await exercise.getByRole('heading').allTextContents(), ['Exercise 1: Break it']);
+      const goals = await exercise.getByRole('list', { name: 'Goal' }).ariaSnapshot();
+      assert.match(goals, /Inventory, Payment and Shipping are blocked/);
+      assert.doesNotMatch(goals, /blocked\(|met/);
+    },
+    LAPTOP,
+  );
 
-  test('a failed attempt in a bug hunt does not reveal the name of the mistake', async ({ page, open }) => {
-    await open('learn/challenges/hunt-two-phase-commit.html#hunt-1');
-    const exercise = block(page, 'hunt-1');
-    await skip(exercise);
-    await exercise.getByText('not met:').first().waitFor({ state: 'attached' });
-    assert.doesNotMatch(await exercise.ariaSnapshot(), /FORGET/);
-    assert.ok(await exercise.locator('.now-words').isVisible());
-  }, PHONE);
+  test(
+    'a failed attempt in a bug hunt does not reveal the name of the mistake',
+    async ({ page, open }) => {
+      await open('learn/challenges/hunt-two-phase-commit.html#hunt-1');
+      const exercise = block(page, 'hunt-1');
+      await skip(exercise);
+      await exercise.getByText('not met:').first().waitFor({ state: 'attached' });
+      assert.doesNotMatch(await exercise.ariaSnapshot(), /FORGET/);
+      assert.ok(await exercise.locator('.now-words').isVisible());
+    },
+    PHONE,
+  );
 
-  test('"Start again" keeps the general hints, and removes the hint about the previous attempt', async ({ page, open }) => {
-    await open('learn/tasks/two-phase-commit.html#break-1');
-    const exercise = block(page, 'break-1');
-    const hints = exercise.locator('.hints-live li');
-    for (const move of [power('Crash Inventory'), skip]) await move(exercise);
-    for (const name of ['Show a hint', 'Show another hint', 'Show another hint']) await press(button(exercise, name));
-    const [nudge, ...advice] = await hints.allTextContents();
-    assert.match(nudge, /crashed participant/);
+  test(
+    '"Start again" keeps the general hints, and removes the hint about the previous attempt',
+    async ({ page, open }) => {
+      await open('learn/tasks/two-phase-commit.html#break-1');
+      const exercise = block(page, 'break-1');
+      const hints = exercise.locator('.hints-live li');
+      for (const move of [power('Crash Inventory'), skip]) await move(exercise);
+      for (const name of ['Show a hint', 'Show another hint', 'Show another hint']) await press(button(exercise, name));
+      const [nudge, ...advice] = await hints.allTextContents();
+      assert.match(nudge, /crashed participant/);
 
-    await press(button(exercise, 'Start again'));
-    assert.deepEqual(await hints.allTextContents(), advice);
-  }, LAPTOP);
+      await press(button(exercise, 'Start again'));
+      assert.deepEqual(await hints.allTextContents(), advice);
+    },
+    LAPTOP,
+  );
 
-  test('dropping a reply in the ungraded player of the idempotency lesson charges the customer twice', async ({ page, open }) => {
-    await open('learn/tasks/idempotency.html');
-    const figure = block(page, 'run-1');
+  test(
+    'dropping a reply in the ungraded player of the idempotency lesson charges the customer twice',
+    async ({ page, open }) => {
+      await open('learn/tasks/idempotency.html');
+      const figure = block(page, 'run-1');
 
-    await choose(page, figure.locator('.flight', { hasText: 'Charge done' }), 'Drop');
-    await button(figure, 'Skip to end').tap();
-    await figure.getByText(/twice/).first().waitFor();
-  }, PHONE);
+      await choose(page, figure.locator('.flight', { hasText: 'Charge done' }), 'Drop');
+      await button(figure, 'Skip to end').tap();
+      await figure.getByText(/twice/).first().waitFor();
+    },
+    PHONE,
+  );
 });

@@ -12,7 +12,9 @@ const CHECK = 'Check my answer';
 /** Opens task 1 at an exercise, and holds the application back. `load` lets it through, and waits until it has started. */
 async function openEarly(page, url, id) {
   let arrive;
-  const arrived = new Promise((resolve) => { arrive = resolve; });
+  const arrived = new Promise((resolve) => {
+    arrive = resolve;
+  });
   await page.route('**/app_bg.wasm', async (route) => {
     await arrived;
     await route.continue();
@@ -29,7 +31,10 @@ async function openEarly(page, url, id) {
 }
 
 suite('an exercise that is not ready', (test) => {
-  test('a choice that is submitted with the mouse before the application loads is graded after it loads', async ({ page, url }) => {
+  test('a choice that is submitted with the mouse before the application loads is graded after it loads', async ({
+    page,
+    url,
+  }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-4');
     await exercise.getByText(/^Payment waits/).click();
     await button(exercise, CHECK).click();
@@ -41,16 +46,23 @@ suite('an exercise that is not ready', (test) => {
     await exercise.getByText('Not quite.').waitFor();
   });
 
-  test('a proof answer that is tapped before the application loads is checked after it loads', async ({ page, url }) => {
-    const { exercise, load } = await openEarly(page, url, 'prove-1');
-    await exercise.getByRole('radio', { name: /^Yes/ }).tap();
-    await button(exercise, CHECK).tap();
+  test(
+    'a proof answer that is tapped before the application loads is checked after it loads',
+    async ({ page, url }) => {
+      const { exercise, load } = await openEarly(page, url, 'prove-1');
+      await exercise.getByRole('radio', { name: /^Yes/ }).tap();
+      await button(exercise, CHECK).tap();
 
-    await load();
-    await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
-  }, { hasTouch: true, viewport: PHONE.viewport });
+      await load();
+      await exercise.getByText('Correct. A single crash can block 2PC.').waitFor();
+    },
+    { hasTouch: true, viewport: PHONE.viewport },
+  );
 
-  test('a number that is submitted before the application loads is graded even if the learner has scrolled away', async ({ page, url }) => {
+  test('a number that is submitted before the application loads is graded even if the learner has scrolled away', async ({
+    page,
+    url,
+  }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');
     await exercise.getByRole('textbox').pressSequentially('12');
     await page.keyboard.press('Enter');
@@ -60,7 +72,10 @@ suite('an exercise that is not ready', (test) => {
     await eventually(async () => assert.deepEqual((await record(page))?.solved, ['tasks/two-phase-commit#predict-1']));
   });
 
-  test('a partly typed number and the focus are kept when the application loads, and nothing is graded', async ({ page, url }) => {
+  test('a partly typed number and the focus are kept when the application loads, and nothing is graded', async ({
+    page,
+    url,
+  }) => {
     const { exercise, load } = await openEarly(page, url, 'predict-1');
     await exercise.getByRole('textbox').pressSequentially('1');
 
@@ -71,7 +86,10 @@ suite('an exercise that is not ready', (test) => {
     await exercise.getByText('Correct: 12.').waitFor();
   });
 
-  test('an empty answer that is submitted before the application loads does not count as a second wrong answer', async ({ page, url }) => {
+  test('an empty answer that is submitted before the application loads does not count as a second wrong answer', async ({
+    page,
+    url,
+  }) => {
     const first = await openEarly(page, url, 'predict-1');
     await first.exercise.getByRole('textbox').fill('2');
     await page.keyboard.press('Enter');
@@ -87,7 +105,10 @@ suite('an exercise that is not ready', (test) => {
   });
 
   for (const device of ['mouse', 'keyboard']) {
-    test(`a ${device} press submits the answer even if the application loads between the press and the release`, async ({ page, url }) => {
+    test(`a ${device} press submits the answer even if the application loads between the press and the release`, async ({
+      page,
+      url,
+    }) => {
       const { exercise, load } = await openEarly(page, url, 'fix-1');
       await exercise.getByRole('radio').first().check();
       await button(exercise, CHECK).hover();
@@ -97,7 +118,11 @@ suite('an exercise that is not ready', (test) => {
       await page[device].down(key);
       await load();
       await page[device].up(key);
-      await exercise.getByRole('status').getByText(/^(Correct|Not quite)\./).first().waitFor();
+      await exercise
+        .getByRole('status')
+        .getByText(/^(Correct|Not quite)\./)
+        .first()
+        .waitFor();
     });
   }
 

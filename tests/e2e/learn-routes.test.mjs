@@ -18,55 +18,67 @@ const save = (page, solved) =>
 /** Stores passed code for these tasks. */
 const pass = (page, tasks) =>
   page.evaluate((numbers) => {
-    for (const number of numbers) localStorage.setItem(`coordinator-program-task/${number}/python`, '{"source":"","passed":true,"edited":1}');
+    for (const number of numbers)
+      localStorage.setItem(`coordinator-program-task/${number}/python`, '{"source":"","passed":true,"edited":1}');
   }, tasks);
 
 suite('a path', (test) => {
-  test('the interview path leads through its nine questions, and keeps its position after Back, a reload and sharing', async ({ page, url, browserContext }) => {
-    await page.goto(`${url}learn/interview/index.html`);
-    const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
-    const questions = await overview.locator('summary').allTextContents();
-    await link(page, 'Start with question 1').click();
-    for (const [index, question] of questions.entries()) {
-      await position(page, `Question ${index + 1} of 9`);
-      await title(page, question);
-      await follow(page, /^Next/);
-    }
-    await position(page, 'The design exercise');
+  test(
+    'the interview path leads through its nine questions, and keeps its position after Back, a reload and sharing',
+    async ({ page, url, browserContext }) => {
+      await page.goto(`${url}learn/interview/index.html`);
+      const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
+      const questions = await overview.locator('summary').allTextContents();
+      await link(page, 'Start with question 1').click();
+      for (const [index, question] of questions.entries()) {
+        await position(page, `Question ${index + 1} of 9`);
+        await title(page, question);
+        await follow(page, /^Next/);
+      }
+      await position(page, 'The design exercise');
 
-    await page.goBack();
-    await page.reload();
-    await follow(page, /^Previous/);
-    await position(page, 'Question 8 of 9');
-    const friend = await (await browserContext({ javaScriptEnabled: true })).newPage();
-    await friend.goto(page.url());
-    await position(friend, 'Question 8 of 9');
-    await assertAccessible(friend);
+      await page.goBack();
+      await page.reload();
+      await follow(page, /^Previous/);
+      await position(page, 'Question 8 of 9');
+      const friend = await (await browserContext({ javaScriptEnabled: true })).newPage();
+      await friend.goto(page.url());
+      await position(friend, 'Question 8 of 9');
+      await assertAccessible(friend);
 
-    for (const next of ['Question 9 of 9', 'The design exercise', 'The final review']) {
-      await follow(page, /^Next/);
-      await position(page, next);
-    }
-    await follow(page, 'Practise with flash cards');
-    await title(page, 'Interview prep');
-  }, NO_SCRIPT);
+      for (const next of ['Question 9 of 9', 'The design exercise', 'The final review']) {
+        await follow(page, /^Next/);
+        await position(page, next);
+      }
+      await follow(page, 'Practise with flash cards');
+      await title(page, 'Interview prep');
+    },
+    NO_SCRIPT,
+  );
 
-  test('Next leads through the six parts of the fast track, and "Leave the path" returns to the full course', async ({ page, url }) => {
-    await page.goto(`${url}learn/fast-track/two-phase-commit.html`);
-    for (const [index, number] of [1, 2, 4, 10, 11, 14].entries()) {
-      if (index > 0) await follow(page, /^Next/);
-      await position(page, `Part ${index + 1} of 6`);
-      await title(page, new RegExp(`^${number}\\. `));
-    }
-    await page.getByText('The fast track ends here.').waitFor();
+  test(
+    'Next leads through the six parts of the fast track, and "Leave the path" returns to the full course',
+    async ({ page, url }) => {
+      await page.goto(`${url}learn/fast-track/two-phase-commit.html`);
+      for (const [index, number] of [1, 2, 4, 10, 11, 14].entries()) {
+        if (index > 0) await follow(page, /^Next/);
+        await position(page, `Part ${index + 1} of 6`);
+        await title(page, new RegExp(`^${number}\\. `));
+      }
+      await page.getByText('The fast track ends here.').waitFor();
 
-    await follow(page, /^Previous: 11\./);
-    await link(page, 'Leave the path').click();
-    await follow(page, /^Next: 12\./);
-    await title(page, /^12\. /);
-  }, NO_SCRIPT);
+      await follow(page, /^Previous: 11\./);
+      await link(page, 'Leave the path').click();
+      await follow(page, /^Next: 12\./);
+      await title(page, /^12\. /);
+    },
+    NO_SCRIPT,
+  );
 
-  test('the fast track shares its progress with the full course, and Continue follows the fast track until it is left', async ({ page, open }) => {
+  test('the fast track shares its progress with the full course, and Continue follows the fast track until it is left', async ({
+    page,
+    open,
+  }) => {
     await open('learn/fast-track/two-phase-commit.html#predict-1');
     await block(page, 'predict-1').getByRole('textbox').fill('12');
     await page.keyboard.press('Enter');
@@ -88,7 +100,10 @@ suite('a path', (test) => {
     await page.getByRole('link', { name: /^Continue: 3\./ }).waitFor();
   });
 
-  test('Continue keeps the fast track selected, both with no answers saved and when it resumes a task outside the track', async ({ page, open }) => {
+  test('Continue keeps the fast track selected, both with no answers saved and when it resumes a task outside the track', async ({
+    page,
+    open,
+  }) => {
     const resume = (number) => page.getByRole('link', { name: new RegExp(`^Continue: ${number}\\.`) }).click();
     await open('learn/index.html');
     await page.getByText('0 of 15 tasks done').waitFor();
@@ -104,7 +119,10 @@ suite('a path', (test) => {
     assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-learn-path')), 'fast-track');
   });
 
-  test('Continue follows the full course, unless the passed tasks skip ahead as the fast track does', async ({ page, open }) => {
+  test('Continue follows the full course, unless the passed tasks skip ahead as the fast track does', async ({
+    page,
+    open,
+  }) => {
     await open('learn/index.html');
     await pass(page, [1, 2]);
     await page.reload();
@@ -121,7 +139,10 @@ suite('a review exercise', (test) => {
   const TASK = 'tasks/two-or-three-phases';
   const ids = (names) => names.map((name) => `${TASK}#${name}`);
 
-  test('a review exercise is collapsed, opens from its anchor, and saves its answer without counting towards the task', async ({ page, open }) => {
+  test('a review exercise is collapsed, opens from its anchor, and saves its answer without counting towards the task', async ({
+    page,
+    open,
+  }) => {
     await open(`learn/${TASK}.html#predict-1`);
     await block(page, 'predict-1').getByRole('textbox').fill('12');
     await page.keyboard.press('Enter');
@@ -135,7 +156,10 @@ suite('a review exercise', (test) => {
     await assertAccessible(page);
   });
 
-  test('review exercises neither replace required exercises nor are needed to complete a task', async ({ page, open }) => {
+  test('review exercises neither replace required exercises nor are needed to complete a task', async ({
+    page,
+    open,
+  }) => {
     await open('learn/index.html');
     await save(page, ids(['break-1', 'predict-1', 'predict-2', 'predict-3', 'predict-4']));
     for (const list of ['learn/tasks/index.html', 'learn/index.html']) {
@@ -152,7 +176,10 @@ suite('a review exercise', (test) => {
 });
 
 suite('the lesson on isolation levels', (test) => {
-  test('the isolation lesson follows task 5 on the course page, and has progress that is separate from the tasks', async ({ page, open }) => {
+  test('the isolation lesson follows task 5 on the course page, and has progress that is separate from the tasks', async ({
+    page,
+    open,
+  }) => {
     await open('learn/index.html');
     await pass(page, [1, 2, 3, 4, 5]);
     await save(page, ['reference/isolation-levels#predict-1']);
@@ -173,13 +200,19 @@ suite('the lesson on isolation levels', (test) => {
 });
 
 suite('the catalogue', (test) => {
-  test('the catalogue of mistakes links to an exercise that fixes a double charge, and then to the corrected code', async ({ page, open }) => {
+  test('the catalogue of mistakes links to an exercise that fixes a double charge, and then to the corrected code', async ({
+    page,
+    open,
+  }) => {
     await open('learn/reference/common-mistakes.html');
     await link(page.locator('.symptom', { hasText: 'A customer is charged twice' }), 'Fix it').click();
     const exercise = page.locator('#fix-1');
     await exercise.locator('.node', { hasText: 'Charged twice' }).waitFor();
 
-    for (const [choice, verdict] of [[/wait ten times longer/, 'Not quite.'], [/skip repeats/, 'Correct.']]) {
+    for (const [choice, verdict] of [
+      [/wait ten times longer/, 'Not quite.'],
+      [/skip repeats/, 'Correct.'],
+    ]) {
       await exercise.getByRole('radio', { name: choice }).check();
       await exercise.getByRole('button', { name: 'Check my answer' }).click();
       await exercise.getByText(verdict).waitFor();
@@ -188,19 +221,29 @@ suite('the catalogue', (test) => {
     await page.locator('.code-fix ins', { hasText: 'ON CONFLICT DO NOTHING' }).waitFor();
   });
 
-  test('a symptom in the catalogue of mistakes links to its run, its exercise and its explanation', async ({ page, open }) => {
-    await open('learn/reference/service-patterns.html#the-last-seat-is-sold-twice');
-    await title(page, 'Common mistakes');
-    await page.getByText('A buyer pays for a seat that is no longer held.').waitFor();
-    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-    await assertAccessible(page);
+  test(
+    'a symptom in the catalogue of mistakes links to its run, its exercise and its explanation',
+    async ({ page, open }) => {
+      await open('learn/reference/service-patterns.html#the-last-seat-is-sold-twice');
+      await title(page, 'Common mistakes');
+      await page.getByText('A buyer pays for a seat that is no longer held.').waitFor();
+      assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+      await assertAccessible(page);
 
-    const entry = page.locator('.symptom', { hasText: 'A customer is charged twice' });
-    for (const [name, url] of [['Watch it', /#\/play\//], ['Fix it', /challenges\/fix-a-double-charge\.html$/]]) {
-      assert.match(await link(entry, name).getAttribute('href'), url);
-    }
-    await link(entry, 'Read why').click();
-    await page.getByRole('navigation', { name: 'You are here' }).getByRole('link', { name: 'Common mistakes' }).click();
-    await title(page, 'Common mistakes');
-  }, PHONE);
+      const entry = page.locator('.symptom', { hasText: 'A customer is charged twice' });
+      for (const [name, url] of [
+        ['Watch it', /#\/play\//],
+        ['Fix it', /challenges\/fix-a-double-charge\.html$/],
+      ]) {
+        assert.match(await link(entry, name).getAttribute('href'), url);
+      }
+      await link(entry, 'Read why').click();
+      await page
+        .getByRole('navigation', { name: 'You are here' })
+        .getByRole('link', { name: 'Common mistakes' })
+        .click();
+      await title(page, 'Common mistakes');
+    },
+    PHONE,
+  );
 });

@@ -13,20 +13,32 @@ const { links } = JSON.parse(readFileSync(new URL('../stored_data/d49b9469/site.
 const quoted = (/** @type {string} */ link) => `<https://example.org/${link}>.`.replace(/.{1,72}/g, '> $&\r\n');
 
 suite('a link from chat or mail', (test) => {
-  test('a link with escapes and added characters opens from the address bar, and a truncated link is reported', async ({ page, open }) => {
+  test('a link with escapes and added characters opens from the address bar, and a truncated link is reported', async ({
+    page,
+    open,
+  }) => {
     await open('#%2Fplay%2F2pc-abort@6\u200b?utm_source=chat).');
     await page.getByRole('button', { name: /One participant votes NO/ }).waitFor();
     await eventually(async () => assert.equal(await step(page), 6));
 
-    await page.evaluate(() => { location.hash = '#/play/m1…'; });
-    await problem(page).getByText(/was cut short/).waitFor();
+    await page.evaluate(() => {
+      location.hash = '#/play/m1…';
+    });
+    await problem(page)
+      .getByText(/was cut short/)
+      .waitFor();
   });
 
-  test('a Check link keeps its last setting despite trailing punctuation, and a truncated setting is reported', async ({ page, open }) => {
+  test('a Check link keeps its last setting despite trailing punctuation, and a truncated setting is reported', async ({
+    page,
+    open,
+  }) => {
     await open('#/check/2pc-commit?async&amp;crashes=2.');
     await page.waitForURL(/\?crashes=2&async$/);
 
-    await page.evaluate(() => { location.hash = '#/check/2pc-commit?async&cras'; });
+    await page.evaluate(() => {
+      location.hash = '#/check/2pc-commit?async&cras';
+    });
     await page.getByText('The setting “cras” in this link is not valid').first().waitFor();
   });
 
@@ -37,7 +49,10 @@ suite('a link from chat or mail', (test) => {
       if (!page.url().includes('lab.html')) await paste(page, quoted(links.cautions));
       assert.match(page.url(), /lab\.html/);
     });
-    await page.getByText(/must find its request without/).first().waitFor();
+    await page
+      .getByText(/must find its request without/)
+      .first()
+      .waitFor();
     assert.ok(page.url().endsWith(links.cautions));
   });
 

@@ -32,26 +32,40 @@ function fireTimersBeforeHashChange(delay) {
 }
 
 suite('a navigation that the page has not handled yet', (test) => {
-  test('the delayed URL update of Compare does not overwrite a pending navigation', async ({ page, open }) => {
-    await page.addInitScript(fireTimersBeforeHashChange, WRITE_DELAY_MS);
-    await open('compare.html#/compare/2pc-commit,3pc');
-    await page.waitForFunction(() => window.heldTimers.size > 0);
-    await button(page, 'Examples').click();
-    await link(page, 'One participant votes NO').click();
-    const kept = await page.waitForFunction(() => window.fragmentAfterTimers);
-    assert.equal(await kept.jsonValue(), '#/compare/2pc-abort,2pc-pa');
-    await page.getByRole('region', { name: /presumed abort/i }).first().waitFor();
-  }, { reducedMotion: 'reduce' });
+  test(
+    'the delayed URL update of Compare does not overwrite a pending navigation',
+    async ({ page, open }) => {
+      await page.addInitScript(fireTimersBeforeHashChange, WRITE_DELAY_MS);
+      await open('compare.html#/compare/2pc-commit,3pc');
+      await page.waitForFunction(() => window.heldTimers.size > 0);
+      await button(page, 'Examples').click();
+      await link(page, 'One participant votes NO').click();
+      const kept = await page.waitForFunction(() => window.fragmentAfterTimers);
+      assert.equal(await kept.jsonValue(), '#/compare/2pc-abort,2pc-pa');
+      await page
+        .getByRole('region', { name: /presumed abort/i })
+        .first()
+        .waitFor();
+    },
+    { reducedMotion: 'reduce' },
+  );
 
-  test('starting a presentation does not overwrite a pending navigation', async ({ page, open }) => {
-    await open('compare.html#/compare/2pc-commit,3pc');
-    const kept = await clickDuringNavigation(button(page, 'Present'), '#/compare/2pc-abort,2pc-pa');
-    assert.equal(kept, '#/compare/2pc-abort,2pc-pa');
-    await page.getByRole('region', { name: /presumed abort/i }).first().waitFor();
-    // Later changes still reach the URL.
-    await page.keyboard.press('Shift+ArrowRight');
-    await eventually(async () => assert.match(await fragment(page), /2pc-abort,2pc-pa\?at=1$/));
-  }, { reducedMotion: 'reduce' });
+  test(
+    'starting a presentation does not overwrite a pending navigation',
+    async ({ page, open }) => {
+      await open('compare.html#/compare/2pc-commit,3pc');
+      const kept = await clickDuringNavigation(button(page, 'Present'), '#/compare/2pc-abort,2pc-pa');
+      assert.equal(kept, '#/compare/2pc-abort,2pc-pa');
+      await page
+        .getByRole('region', { name: /presumed abort/i })
+        .first()
+        .waitFor();
+      // Later changes still reach the URL.
+      await page.keyboard.press('Shift+ArrowRight');
+      await eventually(async () => assert.match(await fragment(page), /2pc-abort,2pc-pa\?at=1$/));
+    },
+    { reducedMotion: 'reduce' },
+  );
 
   test('copying a shared program in the Lab does not clear a pending navigation', async ({ page, open }) => {
     await open('lab.html#/lab/3pc');

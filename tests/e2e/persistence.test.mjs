@@ -11,7 +11,10 @@ const TASK = 'learn/tasks/two-phase-commit.html';
 /** Passes the task's code as another tab would, and waits for the page to show it. */
 async function finish(/** @type {Page} */ page) {
   await page.evaluate(() => {
-    localStorage.setItem('coordinator-learn', JSON.stringify({ version: 1, solved: ['programs/two-phase-commit#passed'] }));
+    localStorage.setItem(
+      'coordinator-learn',
+      JSON.stringify({ version: 1, solved: ['programs/two-phase-commit#passed'] }),
+    );
     dispatchEvent(new Event('storage'));
   });
   await page.getByText('Task complete.').waitFor();
@@ -20,7 +23,10 @@ async function finish(/** @type {Page} */ page) {
 const requests = (/** @type {Page} */ page) => page.evaluate(() => Number(sessionStorage.requests ?? 0));
 
 suite('persistent storage', (test) => {
-  test('persistent storage is requested once, after the first completed task, even if the browser refuses', async ({ page, open }) => {
+  test('persistent storage is requested once, after the first completed task, even if the browser refuses', async ({
+    page,
+    open,
+  }) => {
     await page.addInitScript(() => {
       navigator.storage.persist = () => {
         sessionStorage.requests = Number(sessionStorage.requests ?? 0) + 1;
@@ -42,7 +48,9 @@ suite('persistent storage', (test) => {
   });
 
   test('a task can be completed in a browser without the Storage API', async ({ page, open }) => {
-    await page.addInitScript(() => { delete Navigator.prototype.storage; });
+    await page.addInitScript(() => {
+      delete Navigator.prototype.storage;
+    });
     await open(TASK);
     await finish(page);
     await settled(page);

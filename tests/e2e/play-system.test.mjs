@@ -5,8 +5,24 @@ import { MOTION } from './harness/clock.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, counters, crashMap, endsAs, family, faultChips, fragment, lastStep, link, outcome, playToEnd, process, seek,
-  settings, showCrashMap, step, tab,
+  button,
+  cardsShow,
+  counters,
+  crashMap,
+  endsAs,
+  family,
+  faultChips,
+  fragment,
+  lastStep,
+  link,
+  outcome,
+  playToEnd,
+  process,
+  seek,
+  settings,
+  showCrashMap,
+  step,
+  tab,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -14,7 +30,8 @@ const MAX_ACTIONS = 4;
 /** A stored link to Paxos Commit, whose simulation stops before Inventory retries on the healed network. */
 const STOPPED_EARLY = '#/play/1Bwh3OAUADHBheG9zLWNvbW1pdBAGBAABAAcC_QEBAQ8yYigwLCBwcmVwYXJlZCkACgA1CAs2DtCS16AN';
 
-const isChosen = (page, name) => page.locator('.families > [aria-pressed=true]', { hasText: name }).waitFor({ state: 'attached' });
+const isChosen = (page, name) =>
+  page.locator('.families > [aria-pressed=true]', { hasText: name }).waitFor({ state: 'attached' });
 const chosenVariant = (page) => page.locator('#variant option:checked').textContent();
 const numbers = (page) => counters(page).locator('> li > b').allTextContents();
 const faultFree = (page) => counters(page).locator('small').allTextContents();
@@ -34,48 +51,71 @@ async function perform({ hasTouch }, ...controls) {
 
 suite('from the home page, in at most four actions', (test) => {
   for (const [name, device] of Object.entries(DEVICES)) {
-    test(`Paxos Commit with five databases is at most four actions from the home page on a ${name}`, async ({ page, open }) => {
-      await open();
-      const add = button(page, 'Add a database');
-      await perform(device, protocol(page, 'Paxos Commit'), add, add);
+    test(
+      `Paxos Commit with five databases is at most four actions from the home page on a ${name}`,
+      async ({ page, open }) => {
+        await open();
+        const add = button(page, 'Add a database');
+        await perform(device, protocol(page, 'Paxos Commit'), add, add);
 
-      await button(page, 'Pause').waitFor();
-      await playToEnd(page);
-      await cardsShow(page, 'Committed', ['p1', 'p5']);
-      await isChosen(page, 'Paxos Commit');
-    }, { ...device, ...MOTION });
+        await button(page, 'Pause').waitFor();
+        await playToEnd(page);
+        await cardsShow(page, 'Committed', ['p1', 'p5']);
+        await isChosen(page, 'Paxos Commit');
+      },
+      { ...device, ...MOTION },
+    );
 
-    test(`a crash of the coordinator is kept when the user switches to 3PC on a ${name}`, async ({ page, open }) => {
-      await open();
-      await playToEnd(page);
-      await perform(device, fault(page, 'Crash'), page.getByRole('menuitem', { name: 'Crash Checkout' }), protocol(page, '3PC'));
+    test(
+      `a crash of the coordinator is kept when the user switches to 3PC on a ${name}`,
+      async ({ page, open }) => {
+        await open();
+        await playToEnd(page);
+        await perform(
+          device,
+          fault(page, 'Crash'),
+          page.getByRole('menuitem', { name: 'Crash Checkout' }),
+          protocol(page, '3PC'),
+        );
 
-      await isChosen(page, '3PC');
-      await playToEnd(page);
-      assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
-      await cardsShow(page, 'Aborted');
-    }, { ...device, ...MOTION });
+        await isChosen(page, '3PC');
+        await playToEnd(page);
+        assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
+        await cardsShow(page, 'Aborted');
+      },
+      { ...device, ...MOTION },
+    );
 
-    test(`"Edit transactions" opens the script editor in view and focuses it on a ${name}`, async ({ page, open }) => {
-      await open();
-      await perform(device, protocol(page, 'Isolation'), button(page, 'Edit transactions'));
+    test(
+      `"Edit transactions" opens the script editor in view and focuses it on a ${name}`,
+      async ({ page, open }) => {
+        await open();
+        await perform(device, protocol(page, 'Isolation'), button(page, 'Edit transactions'));
 
-      const editor = page.getByRole('textbox', { name: 'Transactions' });
-      await editor.and(page.locator(':focus')).waitFor();
-      const box = await editor.boundingBox();
-      assert.ok(box.y >= 0 && box.y + box.height <= device.viewport.height);
-      assert.equal(await page.getByLabel('Isolation level', { exact: true }).count(), 1);
-      await assertAccessible(page);
-    }, device);
+        const editor = page.getByRole('textbox', { name: 'Transactions' });
+        await editor.and(page.locator(':focus')).waitFor();
+        const box = await editor.boundingBox();
+        assert.ok(box.y >= 0 && box.y + box.height <= device.viewport.height);
+        assert.equal(await page.getByLabel('Isolation level', { exact: true }).count(), 1);
+        await assertAccessible(page);
+      },
+      device,
+    );
   }
 });
 
 suite('the protocol selector', (test) => {
-  test('reducing the number of participants names the faults that it removes, and can be undone', async ({ page, open }) => {
+  test('reducing the number of participants names the faults that it removes, and can be undone', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-participant-crash');
     await page.getByLabel('Participants').fill('1');
     await page.keyboard.press('Enter');
-    await page.locator('.notice').getByText(/^Left out, .*: Payment crashes; Payment restarts/).waitFor();
+    await page
+      .locator('.notice')
+      .getByText(/^Left out, .*: Payment crashes; Payment restarts/)
+      .waitFor();
     assert.equal(await faultChips(page).count(), 0);
 
     await button(page, 'Undo').click();
@@ -95,20 +135,30 @@ suite('the protocol selector', (test) => {
     await open('#/play/checkout');
     await page.getByLabel('Participants').fill('9');
     await page.keyboard.press('Enter');
-    await page.locator('.notice').getByText(/a checkout has three steps/).waitFor();
+    await page
+      .locator('.notice')
+      .getByText(/a checkout has three steps/)
+      .waitFor();
     await eventually(async () => assert.equal(await page.getByLabel('Participants').inputValue(), '3'));
   });
 
-  test('choosing another protocol family plays it from the start with the same crash', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash@4294967295');
-    await family(page, 'Saga').click();
+  test(
+    'choosing another protocol family plays it from the start with the same crash',
+    async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@4294967295');
+      await family(page, 'Saga').click();
 
-    await button(page, 'Pause').waitFor();
-    assert.equal(await step(page), 0);
-    assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
-  }, MOTION);
+      await button(page, 'Pause').waitFor();
+      assert.equal(await step(page), 0);
+      assert.deepEqual(await faultChips(page).allTextContents(), ['Checkout crashes']);
+    },
+    MOTION,
+  );
 
-  test('with reduced motion, another protocol family opens paused at its start, and Back returns to each earlier family', async ({ page, open }) => {
+  test('with reduced motion, another protocol family opens paused at its start, and Back returns to each earlier family', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-lost-vote@12');
     for (const name of ['3PC', 'Isolation']) {
       const before = await fragment(page);
@@ -148,7 +198,11 @@ suite('the network view', (test) => {
   });
 
   test('the counters show the costs so far beside the fault-free values and their formulas', async ({ page, open }) => {
-    const expected = ['Normally 12 (4N), including 3 ACKs', 'Normally 4, including 1 for ACKs', 'Normally 7 (2N+1), including 3 after the decision'];
+    const expected = [
+      'Normally 12 (4N), including 3 ACKs',
+      'Normally 4, including 1 for ACKs',
+      'Normally 7 (2N+1), including 3 after the decision',
+    ];
     await open('#/play/2pc-commit@7');
     assert.deepEqual([await numbers(page), await faultFree(page)], [['3', '1', '0'], expected]);
 
@@ -159,21 +213,31 @@ suite('the network view', (test) => {
     assert.match(await link(page, 'Compare costs').getAttribute('href'), /^\.\/compare\.html#.*cost/);
   });
 
-  for (const [way, press] of Object.entries({ keyboard: (label) => label.press('Enter'), touch: (label) => label.tap() })) {
-    test(`the definitions of the counters open by ${way}`, async ({ page, open }) => {
-      await open('#/play/2pc-commit');
-      await press(button(page, 'About costs'));
-      const definition = page.locator('.definition:popover-open');
-      await definition.getByText('Hops in a row.').waitFor();
-      await definition.getByText('Final acknowledgements.').waitFor();
+  for (const [way, press] of Object.entries({
+    keyboard: (label) => label.press('Enter'),
+    touch: (label) => label.tap(),
+  })) {
+    test(
+      `the definitions of the counters open by ${way}`,
+      async ({ page, open }) => {
+        await open('#/play/2pc-commit');
+        await press(button(page, 'About costs'));
+        const definition = page.locator('.definition:popover-open');
+        await definition.getByText('Hops in a row.').waitFor();
+        await definition.getByText('Final acknowledgements.').waitFor();
 
-      const box = await definition.boundingBox();
-      assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= page.viewportSize().width);
-      await assertAccessible(page);
-    }, way === 'touch' ? DEVICES.phone : {});
+        const box = await definition.boundingBox();
+        assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= page.viewportSize().width);
+        await assertAccessible(page);
+      },
+      way === 'touch' ? DEVICES.phone : {},
+    );
   }
 
-  test('the crash map appears on request, stays after a crash is chosen on it, and is hidden for the next run', async ({ page, open }) => {
+  test('the crash map appears on request, stays after a crash is chosen on it, and is hidden for the next run', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit');
     await showCrashMap(page);
     await crashMap(page).click();
@@ -189,7 +253,10 @@ suite('the network view', (test) => {
 });
 
 suite('the side column', (test) => {
-  test('the side column lists the beats so far, and replaces them with the conclusion at the end', async ({ page, open }) => {
+  test('the side column lists the beats so far, and replaces them with the conclusion at the end', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-coordinator-crash@0');
     const beats = page.getByRole('list', { name: 'The story so far' }).getByRole('button');
     await button(page, 'Next beat').click();
@@ -207,9 +274,15 @@ suite('the side column', (test) => {
     await page.getByRole('heading', { name: /^The coordinator crashes before it decides/ }).waitFor();
   });
 
-  test('the conclusion stays when one of its links seeks to a step, and stepping brings back the list of beats', async ({ page, open }) => {
+  test('the conclusion stays when one of its links seeks to a step, and stepping brings back the list of beats', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-coordinator-crash@4294967295');
-    await outcome(page).getByRole('button', { name: /^Show step/ }).first().click();
+    await outcome(page)
+      .getByRole('button', { name: /^Show step/ })
+      .first()
+      .click();
     await eventually(async () => assert.ok((await step(page)) < (await lastStep(page))));
     await endsAs(page, 'Blocked');
 

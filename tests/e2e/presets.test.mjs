@@ -14,7 +14,10 @@ const ask = (page, name) => page.getByRole('button', { name }).click();
 const field = (page, name) => page.getByLabel(name, { exact: true });
 
 suite('a preset question', (test) => {
-  test('a preset question ignores the form, answers yes with its bounds, and collapses its verdict table', async ({ page, open }) => {
+  test('a preset question ignores the form, answers yes with its bounds, and collapses its verdict table', async ({
+    page,
+    open,
+  }) => {
     await open('#/check/2pc-commit?crashes=0&async&symmetry&skip=3&goal=commit');
     await ask(page, BLOCK);
     await headline(page, 'Yes. A crash can block 2PC.').waitFor();
@@ -29,27 +32,38 @@ suite('a preset question', (test) => {
     assert.match(await fragment(page), /goal=commit/);
 
     await field(page, 'Protocol').selectOption('Three-phase commit');
-    await result(page).getByText(/^The run has changed since this answer/).waitFor();
+    await result(page)
+      .getByText(/^The run has changed since this answer/)
+      .waitFor();
     assert.equal(await yes.getAttribute('class'), 'answer limit');
   });
 
-  test('a preset question that is answered no names the fault, and its counterexample opens in Play', async ({ page, open }) => {
-    await open('#/check/3pc');
-    await ask(page, SAFE);
-    await headline(page, 'No. A partition can split 3PC.').waitFor();
-    await assertAccessible(page);
-    await button(page, 'Open in Play').click();
-    await stage(page).waitFor();
-    await page.keyboard.press('End');
-    await endsAs(page, 'Went wrong');
-    await page.goBack();
-    await headline(page, 'No. A partition can split 3PC.').waitFor();
-  }, { reducedMotion: 'reduce' });
+  test(
+    'a preset question that is answered no names the fault, and its counterexample opens in Play',
+    async ({ page, open }) => {
+      await open('#/check/3pc');
+      await ask(page, SAFE);
+      await headline(page, 'No. A partition can split 3PC.').waitFor();
+      await assertAccessible(page);
+      await button(page, 'Open in Play').click();
+      await stage(page).waitFor();
+      await page.keyboard.press('End');
+      await endsAs(page, 'Went wrong');
+      await page.goBack();
+      await headline(page, 'No. A partition can split 3PC.').waitFor();
+    },
+    { reducedMotion: 'reduce' },
+  );
 
-  test('"Is it safe?" finds a mistake that the current run shows, and a mistake that needs a rival transaction', async ({ page, open }) => {
+  test('"Is it safe?" finds a mistake that the current run shows, and a mistake that needs a rival transaction', async ({
+    page,
+    open,
+  }) => {
     await open('#/check/m7');
     await ask(page, SAFE);
-    await result(page).getByText(/^The current run shows it/).waitFor();
+    await result(page)
+      .getByText(/^The current run shows it/)
+      .waitFor();
 
     await page.goto('about:blank');
     await open('#/check/2pc');
@@ -59,18 +73,29 @@ suite('a preset question', (test) => {
     await headline(page, /^No\. .*a rival transaction.* can break this variant of 2PC/i).waitFor();
   });
 
-  test('a preset question can be stopped, and its answer says if it covers only a smaller case', async ({ page, open }) => {
+  test('a preset question can be stopped, and its answer says if it covers only a smaller case', async ({
+    page,
+    open,
+  }) => {
     await open('#/check/paxos-commit');
     await ask(page, SAFE);
     await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
     await button(page, 'Stop').click();
     await headline(page, 'Inconclusive: the search was stopped early.').waitFor();
     await ask(page, BLOCK);
-    await headline(page, 'Yes. A partition can block Paxos Commit. With 2 participants and one ballot per leader, one crash cannot.').waitFor();
-    await result(page).getByText(/ballots per leader reduced from 3 to 1\.$/).waitFor();
+    await headline(
+      page,
+      'Yes. A partition can block Paxos Commit. With 2 participants and one ballot per leader, one crash cannot.',
+    ).waitFor();
+    await result(page)
+      .getByText(/ballots per leader reduced from 3 to 1\.$/)
+      .waitFor();
   });
 
-  test('the Start button appears only while Advanced is open or a custom search has a result', async ({ page, open }) => {
+  test('the Start button appears only while Advanced is open or a custom search has a result', async ({
+    page,
+    open,
+  }) => {
     const advanced = page.getByText('Advanced', { exact: true });
     await open('#/check/2pc');
     await advanced.waitFor();

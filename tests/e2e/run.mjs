@@ -31,10 +31,13 @@ function deal(files) {
   return lanes.map((lane) => lane.files);
 }
 
-if (!Number.isInteger(LANES) || LANES < 1) throw new Error(`LANES must be a whole number of at least 1, not ${process.env.LANES}`);
+if (!Number.isInteger(LANES) || LANES < 1)
+  throw new Error(`LANES must be a whole number of at least 1, not ${process.env.LANES}`);
 const options = process.argv.slice(2).filter((word) => word.startsWith('--'));
 const named = process.argv.slice(2).filter((word) => !word.startsWith('--'));
-const all = readdirSync(HERE).filter((name) => name.endsWith('.test.mjs')).map((name) => join(HERE, name));
+const all = readdirSync(HERE)
+  .filter((name) => name.endsWith('.test.mjs'))
+  .map((name) => join(HERE, name));
 const dealt = deal(named.length > 0 ? named : all);
 
 const folder = mkdtempSync(join(scratchFolder(), 'lanes-'));

@@ -18,8 +18,10 @@ const DEFECTS = {
   'fetch fails for another reason': 'self.fetch = () => Promise.reject(new RangeError())',
   'IndexedDB is missing': 'delete WorkerGlobalScope.prototype.indexedDB',
   'IndexedDB is readable': 'IDBFactory.prototype.databases = async () => []',
-  'the caches fail for another reason': "Object.defineProperty(self, 'caches', { get() { throw new RangeError(); }, configurable: true })",
-  'the site’s caches are visible': "Object.defineProperty(self, 'caches', { value: { keys: async () => ['site'] }, configurable: true })",
+  'the caches fail for another reason':
+    "Object.defineProperty(self, 'caches', { get() { throw new RangeError(); }, configurable: true })",
+  'the site’s caches are visible':
+    "Object.defineProperty(self, 'caches', { value: { keys: async () => ['site'] }, configurable: true })",
 };
 
 describe('the isolation of programs', () => {
@@ -57,7 +59,8 @@ describe('the isolation of programs', () => {
 
   const runWithFrame = (context, change) => runWithChanged(context, 'runner.html', change);
   /** Runs `setup` in the worker before the runner's own code, to imitate another browser. */
-  const runAfter = (context, setup, code) => runWithChanged(context, 'sandbox.js', (script) => ({ body: `${setup};\n${script}` }), code);
+  const runAfter = (context, setup, code) =>
+    runWithChanged(context, 'sandbox.js', (script) => ({ body: `${setup};\n${script}` }), code);
 
   test('a program gets only the globals on the allow-list', async (context) => {
     const holders = '[self, WorkerGlobalScope.prototype, EventTarget.prototype, WorkerNavigator.prototype]';
@@ -92,7 +95,8 @@ describe('the isolation of programs', () => {
   });
 
   test('a program still runs in a browser where reading `indexedDB` throws', async (context) => {
-    const setup = "Object.defineProperty(self, 'indexedDB', { get() { throw new DOMException('', 'SecurityError'); }, configurable: true })";
+    const setup =
+      "Object.defineProperty(self, 'indexedDB', { get() { throw new DOMException('', 'SecurityError'); }, configurable: true })";
     assert.deepEqual((await runAfter(context, setup)).printed, ['loaded']);
   });
 
@@ -117,7 +121,9 @@ describe('the isolation of programs', () => {
   });
 
   test('the runner reports an error if the host forbids its page in a frame', async (context) => {
-    const { error } = await runWithFrame(context, () => ({ headers: { 'content-type': 'text/html', 'x-frame-options': 'deny' } }));
+    const { error } = await runWithFrame(context, () => ({
+      headers: { 'content-type': 'text/html', 'x-frame-options': 'deny' },
+    }));
     assert.match(error.message, /allow that page in a frame/);
   });
 });

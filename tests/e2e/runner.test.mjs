@@ -22,7 +22,7 @@ const SYNTAX = {
     print: "console.info('vote', new Set([this.me]));",
     printed: "vote Set(1) { 'p1' }",
     flood: 'for (let i = 0; i < 5000; i += 1) console.info(i);',
-    global: ['const voters = [];', "voters.push(1);\nthis.first = voters.length === 1;"],
+    global: ['const voters = [];', 'voters.push(1);\nthis.first = voters.length === 1;'],
     foreign: "import helpers from './helpers.mjs';",
     leave: 'globalThis.left = true;\nsetTimeout(() => { for (;;); }, 500);',
     expectClean: "if (globalThis.left) throw new Error('not fresh');",
@@ -40,7 +40,8 @@ const SYNTAX = {
     global: ['voters = []', 'voters.append(1)\nself.first = len(voters) == 1'],
     foreign: 'import numpy',
     leave: 'import builtins, coordinator\nleft = builtins.left = coordinator.left = True',
-    expectClean: 'import builtins, coordinator\nassert not any("left" in names for names in (globals(), vars(builtins), vars(coordinator)))',
+    expectClean:
+      'import builtins, coordinator\nassert not any("left" in names for names in (globals(), vars(builtins), vars(coordinator)))',
   },
 };
 
@@ -65,7 +66,8 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
       await server?.close();
     });
     const example = EXAMPLES[language];
-    const run = (source, request = RUN, abortIn = undefined) => page.evaluate(executeInPage, { language, source, request, abortIn });
+    const run = (source, request = RUN, abortIn = undefined) =>
+      page.evaluate(executeInPage, { language, source, request, abortIn });
     const atTop = (text, source = example) => insert(source, syntax.top, text);
     const inHandler = (text) => insert(example, syntax.handler, text);
     const assertRuns = async (source = example) => assert.equal((await run(source)).error, undefined);
@@ -119,7 +121,10 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
 
     test('printed output appears once per request, and is cut off after 1,000 lines', async () => {
       const { printed } = await run(inHandler(syntax.print).source);
-      assert.deepEqual(printed.filter((line) => line.includes('p1')), [syntax.printed]);
+      assert.deepEqual(
+        printed.filter((line) => line.includes('p1')),
+        [syntax.printed],
+      );
       const flood = (await run(atTop(syntax.flood).source)).printed;
       assert.deepEqual(flood.slice(999), ['999', 'The program printed too much. Further output is not shown.']);
     });
@@ -162,13 +167,24 @@ for (const [language, syntax] of Object.entries(SYNTAX)) {
 files = [getattr(module.__spec__, "origin", None) or "" for module in sys.modules.values()]
 print(*(file for file in files if ".zip/" in file), sep="\\n")`);
         const { printed } = await page.evaluate(executeInPage, { language, source, owner: 3, request: RUN });
-        assert.ok(printed.some((file) => file.endsWith('/json/decoder.pyc')), printed.join());
-        assert.deepEqual(printed.filter((file) => !file.endsWith('.pyc')), []);
+        assert.ok(
+          printed.some((file) => file.endsWith('/json/decoder.pyc')),
+          printed.join(),
+        );
+        assert.deepEqual(
+          printed.filter((file) => !file.endsWith('.pyc')),
+          [],
+        );
       });
 
       test('a Python traceback quotes the source of a standard module', async () => {
-        const { printed } = await run(atTop('import json, traceback\ntry: json.loads("")\nexcept ValueError: traceback.print_exc()').source);
-        assert.match(printed.join('\n'), /File "\/lib\/python\d+\.zip\/json\/decoder\.py", line \d+, in raw_decode\n +raise JSONDecodeError/);
+        const { printed } = await run(
+          atTop('import json, traceback\ntry: json.loads("")\nexcept ValueError: traceback.print_exc()').source,
+        );
+        assert.match(
+          printed.join('\n'),
+          /File "\/lib\/python\d+\.zip\/json\/decoder\.py", line \d+, in raw_decode\n +raise JSONDecodeError/,
+        );
       });
 
       test('a Python program inherits neither the files of the previous program nor the modules imported from them', async () => {
@@ -183,7 +199,9 @@ os.chdir("logs")`);
       });
 
       test('a Python program does not inherit the `logging` configuration of the previous program', async () => {
-        const { source } = atTop('import logging\nassert not logging.root.handlers\nlogging.basicConfig(level=logging.INFO)');
+        const { source } = atTop(
+          'import logging\nassert not logging.root.handlers\nlogging.basicConfig(level=logging.INFO)',
+        );
         await assertRuns(source);
         await assertRuns(source);
       });
@@ -207,13 +225,20 @@ os.chdir("logs")`);
 }
 
 suite('the download of Python', (test) => {
-  const status = (page) => page.evaluate(async () => (await import(new URL('runner/client.js', location.href))).pythonStatus());
+  const status = (page) =>
+    page.evaluate(async () => (await import(new URL('runner/client.js', location.href))).pythonStatus());
 
-  test('Python is downloaded only on request, with progress reports, and replaces older cached versions', async ({ page, url }) => {
+  test('Python is downloaded only on request, with progress reports, and replaces older cached versions', async ({
+    page,
+    url,
+  }) => {
     const requests = [];
     page.on('request', (request) => request.url().includes('/pyodide-') && requests.push(request));
     await page.goto(`${url}lab.html`);
-    const [older, otherSite] = [`coordinator-python ${url} pyodide-0.1.0`, `coordinator-python ${url}preview/ pyodide-0.1.0`];
+    const [older, otherSite] = [
+      `coordinator-python ${url} pyodide-0.1.0`,
+      `coordinator-python ${url}preview/ pyodide-0.1.0`,
+    ];
     await page.evaluate((names) => Promise.all(names.map((name) => caches.open(name))), [older, otherSite]);
     const { error } = await page.evaluate(executeInPage, { language: 'python', source: EXAMPLES.python, request: RUN });
     assert.equal(error.name, 'PythonMissing');
@@ -221,17 +246,29 @@ suite('the download of Python', (test) => {
     assert.deepEqual([cached, outdated, requests], [false, true, []]);
 
     const loaded = (await page.evaluate(downloadInPage)).map((report) => report.loaded);
-    assert.deepEqual(loaded, loaded.toSorted((one, other) => one - other));
+    assert.deepEqual(
+      loaded,
+      loaded.toSorted((one, other) => one - other),
+    );
     assert.deepEqual([loaded[0], loaded.at(-1)], [0, bytes]);
-    const sizes = await Promise.all(requests.map(async (request) => (await (await fetch(request.url())).arrayBuffer()).byteLength));
-    assert.equal(sizes.reduce((sum, size) => sum + size), bytes);
+    const sizes = await Promise.all(
+      requests.map(async (request) => (await (await fetch(request.url())).arrayBuffer()).byteLength),
+    );
+    assert.equal(
+      sizes.reduce((sum, size) => sum + size),
+      bytes,
+    );
     await page.reload();
     assert.deepEqual(await status(page), { cached: true, outdated: false, bytes });
     const names = await page.evaluate(() => caches.keys());
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
   });
 
-  test('the Python download bypasses the HTTP cache for its manifest, and keeps other cached versions if it fails', async ({ page, url, expectProblem }) => {
+  test('the Python download bypasses the HTTP cache for its manifest, and keeps other cached versions if it fails', async ({
+    page,
+    url,
+    expectProblem,
+  }) => {
     expectProblem(/python_stdlib\.zip/);
     await page.route('**/python_stdlib.zip', (route) => route.abort());
     await page.addInitScript(() => {
@@ -250,7 +287,10 @@ suite('the download of Python', (test) => {
     assert.equal(await page.evaluate(() => globalThis.manifestCache), 'no-cache');
   });
 
-  test('the Python download rejects a file with a wrong checksum, and succeeds on the next attempt', async ({ page, url }) => {
+  test('the Python download rejects a file with a wrong checksum, and succeeds on the next attempt', async ({
+    page,
+    url,
+  }) => {
     await page.route('**/python_stdlib.zip', (route) => route.fulfill({ body: 'damaged' }), { times: 1 });
     await page.goto(`${url}lab.html`);
     await assert.rejects(page.evaluate(downloadInPage), /python_stdlib.zip does not match its checksum/);

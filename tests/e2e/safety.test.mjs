@@ -19,47 +19,64 @@ const question = (page, name) => page.getByRole('group', { name });
 const answers = (page, name, word) => page.getByRole('heading', { name: `${name} ${word}`, exact: true }).waitFor();
 
 /** @param {import('playwright-core').Locator} element */
-const isInView = (element) => eventually(async () => {
-  const { y, height } = await element.boundingBox();
-  assert.ok(y >= 0 && y + height <= element.page().viewportSize().height, `${element} is at ${y}`);
-});
+const isInView = (element) =>
+  eventually(async () => {
+    const { y, height } = await element.boundingBox();
+    assert.ok(y >= 0 && y + height <= element.page().viewportSize().height, `${element} is at ${y}`);
+  });
 
 suite('the tab "Is it safe?"', (test) => {
   for (const [name, device] of Object.entries(DEVICES)) {
-    test(`the split brain of 3PC plays within three choices of the home page, on a ${name}`, async ({ page, open }) => {
-      await open();
-      await chooseFamily(page, '3PC');
+    test(
+      `the split brain of 3PC plays within three choices of the home page, on a ${name}`,
+      async ({ page, open }) => {
+        await open();
+        await chooseFamily(page, '3PC');
+        await tab(page, SAFE).click();
+        const watch = button(question(page, SAFE), 'Watch it happen');
+        await isInView(watch);
+        await watch.click();
+
+        await button(page, 'Back to your run').waitFor();
+        await button(page, 'Pause').waitFor();
+        await isInView(stage(page));
+        await playToEnd(page);
+        await question(page, SAFE).getByText('A partition can split 3PC.').waitFor();
+        await tab(page, 'Story').click();
+        await endsAs(page, 'Went wrong');
+      },
+      { ...device, ...MOTION },
+    );
+  }
+
+  test(
+    '"Is it safe?" says if its counterexample also fails without the changed rule, and offers a run that needs the rule',
+    async ({ page, open }) => {
+      // 3PC, with the mistake "Join elections after a restart".
+      await open('#/play/1-TWbjAQAAzNwYwIGBAs2Dv-t-cMH');
       await tab(page, SAFE).click();
-      const watch = button(question(page, SAFE), 'Watch it happen');
-      await isInView(watch);
-      await watch.click();
+      await question(page, SAFE)
+        .getByText(/That run fails under the right rules too/)
+        .waitFor();
+      await button(question(page, SAFE), 'Watch the harm of the changed rule').click();
 
       await button(page, 'Back to your run').waitFor();
       await button(page, 'Pause').waitFor();
-      await isInView(stage(page));
       await playToEnd(page);
-      await question(page, SAFE).getByText('A partition can split 3PC.').waitFor();
       await tab(page, 'Story').click();
       await endsAs(page, 'Went wrong');
-    }, { ...device, ...MOTION });
-  }
+      await page
+        .getByText(/Payment restart/)
+        .first()
+        .waitFor();
+    },
+    MOTION,
+  );
 
-  test('"Is it safe?" says if its counterexample also fails without the changed rule, and offers a run that needs the rule', async ({ page, open }) => {
-    // 3PC, with the mistake "Join elections after a restart".
-    await open('#/play/1-TWbjAQAAzNwYwIGBAs2Dv-t-cMH');
-    await tab(page, SAFE).click();
-    await question(page, SAFE).getByText(/That run fails under the right rules too/).waitFor();
-    await button(question(page, SAFE), 'Watch the harm of the changed rule').click();
-
-    await button(page, 'Back to your run').waitFor();
-    await button(page, 'Pause').waitFor();
-    await playToEnd(page);
-    await tab(page, 'Story').click();
-    await endsAs(page, 'Went wrong');
-    await page.getByText(/Payment restart/).first().waitFor();
-  }, MOTION);
-
-  test('"Is it safe?" keeps its answers while an example plays or another tab is open, and can return to the user’s run', async ({ page, open }) => {
+  test('"Is it safe?" keeps its answers while an example plays or another tab is open, and can return to the user’s run', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit@12/2');
     await answers(page, BLOCK, 'Yes');
     await button(question(page, BLOCK), 'Watch it happen').click();
@@ -87,7 +104,10 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, BLOCK, 'Can stall half done');
   });
 
-  test('changing the protocol clears the answers of "Is it safe?", and the new search can be stopped and continued', async ({ page, open }) => {
+  test('changing the protocol clears the answers of "Is it safe?", and the new search can be stopped and continued', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit@0/2');
     await answers(page, BLOCK, 'Yes');
 

@@ -35,83 +35,105 @@ async function accept(page, reason) {
 }
 
 suite('accepted defects', (test) => {
-  test('a defect can be accepted by keyboard, the acceptance needs a reason, and it survives a reload', async ({ page, open }) => {
-    await open(`${SAGA}/step-functions`);
-    await button(page, 'Apply fix').waitFor();
-    await tabTo(page, button(page, 'Accept this risk…'));
-    for (const key of ['Enter', 'Escape', 'Enter', 'Space', 'Enter']) await page.keyboard.press(key);
-    assert.equal(await field(page).inputValue(), ' ');
-    await assertAccessible(page);
-    await page.keyboard.type(`${REASON}\n`);
-    await verdict(page, /accepted/);
-    await page.reload();
-    await accepted(page).getByText(REASON).waitFor();
-    assert.doesNotMatch(await page.locator('main').innerText(), /no defect/i);
-    await assertAccessible(page);
-    await button(page, 'What was checked').click();
-    assert.match((await download(page, button(page, 'Save the assumptions'))).text, /accepted:.*nightly/s);
-  }, STILL);
-
-  test('a shared link includes the acceptance of a defect, but not its reason', async ({ page, open }) => {
-    const links = [];
-    await open(`${SAGA}/step-functions`);
-    for (const reason of [REASON, 'Another reason']) {
-      // The arrival of the fix moves the buttons.
+  test(
+    'a defect can be accepted by keyboard, the acceptance needs a reason, and it survives a reload',
+    async ({ page, open }) => {
+      await open(`${SAGA}/step-functions`);
       await button(page, 'Apply fix').waitFor();
-      await accept(page, reason);
-      links.push(await sharedLink(page));
-      await button(page, 'Withdraw').click();
+      await tabTo(page, button(page, 'Accept this risk…'));
+      for (const key of ['Enter', 'Escape', 'Enter', 'Space', 'Enter']) await page.keyboard.press(key);
+      assert.equal(await field(page).inputValue(), ' ');
+      await assertAccessible(page);
+      await page.keyboard.type(`${REASON}\n`);
+      await verdict(page, /accepted/);
+      await page.reload();
+      await accepted(page).getByText(REASON).waitFor();
+      assert.doesNotMatch(await page.locator('main').innerText(), /no defect/i);
+      await assertAccessible(page);
+      await button(page, 'What was checked').click();
+      assert.match((await download(page, button(page, 'Save the assumptions'))).text, /accepted:.*nightly/s);
+    },
+    STILL,
+  );
+
+  test(
+    'a shared link includes the acceptance of a defect, but not its reason',
+    async ({ page, open }) => {
+      const links = [];
+      await open(`${SAGA}/step-functions`);
+      for (const reason of [REASON, 'Another reason']) {
+        // The arrival of the fix moves the buttons.
+        await button(page, 'Apply fix').waitFor();
+        await accept(page, reason);
+        links.push(await sharedLink(page));
+        await button(page, 'Withdraw').click();
+        await verdict(page, DEFECTS);
+      }
+      assert.equal(links[0], links[1]);
+      await page.goto(links[0]);
+      await verdict(page, /accepted/);
+      assert.doesNotMatch(await accepted(page).innerText(), /Reason|Withdraw/);
+    },
+    STILL,
+  );
+
+  test(
+    'an acceptance that no longer matches a defect gets a warning, and can be withdrawn',
+    async ({ page, open }) => {
+      await open(SAGA);
+      await pick(page, file('trip.json', template('step-functions.asl.json')));
+      await accept(page, REASON);
+      await setSource(page, (await source(page)).replaceAll('Hotel', 'Room'));
       await verdict(page, DEFECTS);
-    }
-    assert.equal(links[0], links[1]);
-    await page.goto(links[0]);
-    await verdict(page, /accepted/);
-    assert.doesNotMatch(await accepted(page).innerText(), /Reason|Withdraw/);
-  }, STILL);
+      await warnings(page)
+        .getByText(/BookHotel/)
+        .waitFor();
+      await button(warnings(page), /^Withdraw/).click();
+      await warnings(page).waitFor({ state: 'detached' });
+    },
+    STILL,
+  );
 
-  test('an acceptance that no longer matches a defect gets a warning, and can be withdrawn', async ({ page, open }) => {
-    await open(SAGA);
-    await pick(page, file('trip.json', template('step-functions.asl.json')));
-    await accept(page, REASON);
-    await setSource(page, (await source(page)).replaceAll('Hotel', 'Room'));
-    await verdict(page, DEFECTS);
-    await warnings(page).getByText(/BookHotel/).waitFor();
-    await button(warnings(page), /^Withdraw/).click();
-    await warnings(page).waitFor({ state: 'detached' });
-  }, STILL);
+  test(
+    'a caveat about a data field can be accepted, and a shared link keeps the caveat without the name of the field',
+    async ({ page, open }) => {
+      const caveats = page.getByRole('list', { name: 'Caveats' });
+      await open(SAGA);
+      await pick(page, file('seat.json', MISSPELT));
+      await verdict(page, /with caveats/);
+      await caveats.getByText('$.ticketID').waitFor();
+      await page.getByText('These fields are assumed to exist').waitFor();
+      await assertAccessible(page);
+      const link = await sharedLink(page);
 
-  test('a caveat about a data field can be accepted, and a shared link keeps the caveat without the name of the field', async ({ page, open }) => {
-    const caveats = page.getByRole('list', { name: 'Caveats' });
-    await open(SAGA);
-    await pick(page, file('seat.json', MISSPELT));
-    await verdict(page, /with caveats/);
-    await caveats.getByText('$.ticketID').waitFor();
-    await page.getByText('These fields are assumed to exist').waitFor();
-    await assertAccessible(page);
-    const link = await sharedLink(page);
+      await button(caveats, 'Accept this risk…').click();
+      await field(page).fill(REASON);
+      await button(caveats, 'Accept').click();
+      await caveats.getByText(REASON).waitFor();
+      await verdict(page, /^No run within/);
+      await button(caveats, 'Withdraw').click();
+      await verdict(page, /with caveats/);
 
-    await button(caveats, 'Accept this risk…').click();
-    await field(page).fill(REASON);
-    await button(caveats, 'Accept').click();
-    await caveats.getByText(REASON).waitFor();
-    await verdict(page, /^No run within/);
-    await button(caveats, 'Withdraw').click();
-    await verdict(page, /with caveats/);
+      await page.goto(link);
+      await caveats.getByText('Only the rollback reads a field').waitFor();
+      await verdict(page, /with caveats/);
+      assert.doesNotMatch(await caveats.innerText(), /ticketID|Accept/);
+    },
+    STILL,
+  );
 
-    await page.goto(link);
-    await caveats.getByText('Only the rollback reads a field').waitFor();
-    await verdict(page, /with caveats/);
-    assert.doesNotMatch(await caveats.innerText(), /ticketID|Accept/);
-  }, STILL);
-
-  test('on a phone, a defect can be accepted and its run can be played', async ({ page, open }) => {
-    await open(`${SAGA}/step-functions`);
-    await button(page, 'Accept this risk…').tap();
-    await field(page).fill('x'.repeat(200));
-    await button(page, 'Accept').tap();
-    await accepted(page).waitFor();
-    assert.deepEqual(await clipped(page.locator('main, .saga-card')), []);
-    await button(page, 'Watch the accepted run').tap();
-    await stage(page).waitFor();
-  }, { ...STILL, ...SIZES.phone });
+  test(
+    'on a phone, a defect can be accepted and its run can be played',
+    async ({ page, open }) => {
+      await open(`${SAGA}/step-functions`);
+      await button(page, 'Accept this risk…').tap();
+      await field(page).fill('x'.repeat(200));
+      await button(page, 'Accept').tap();
+      await accepted(page).waitFor();
+      assert.deepEqual(await clipped(page.locator('main, .saga-card')), []);
+      await button(page, 'Watch the accepted run').tap();
+      await stage(page).waitFor();
+    },
+    { ...STILL, ...SIZES.phone },
+  );
 });

@@ -4,12 +4,18 @@ import { endsAs, firstRunPlayed, library, link } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 async function follow(page, scope = page) {
-  await scope.getByRole('link', { name: /^Check (my|your own) saga$/i }).last().click();
+  await scope
+    .getByRole('link', { name: /^Check (my|your own) saga$/i })
+    .last()
+    .click();
   await page.getByRole('heading', { name: 'Can your saga end half done?' }).waitFor();
 }
 
 suite('the saga checker', (test) => {
-  test('the Lab and the end of a saga run link to the saga checker, but the end of a 2PC run does not', async ({ page, open }) => {
+  test('the Lab and the end of a saga run link to the saga checker, but the end of a 2PC run does not', async ({
+    page,
+    open,
+  }) => {
     await firstRunPlayed(page, open);
     await page.getByRole('button', { name: 'Now crash Checkout' }).waitFor();
     assert.equal(await link(page, /saga/).count(), 0);

@@ -5,8 +5,23 @@ import { MOTION } from './harness/clock.mjs';
 import { DEVICES, SIZES, cardFlaws, overlapping } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import {
-  button, cardsShow, choose, crashMap, endsAs, fragment, lastStep, library, outcome, playToEnd, process, said, seek,
-  showCrashMap, stage, step, tab,
+  button,
+  cardsShow,
+  choose,
+  crashMap,
+  endsAs,
+  fragment,
+  lastStep,
+  library,
+  outcome,
+  playToEnd,
+  process,
+  said,
+  seek,
+  showCrashMap,
+  stage,
+  step,
+  tab,
 } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -28,7 +43,9 @@ const preview = (page) => page.locator('.crash-preview');
 /** Waits until the crash map has these results, from left to right. */
 const mapShows = (page, words) =>
   eventually(async () => {
-    const shown = await crashMap(page).locator('[data-word]').evaluateAll((all) => all.map((it) => it.dataset.word));
+    const shown = await crashMap(page)
+      .locator('[data-word]')
+      .evaluateAll((all) => all.map((it) => it.dataset.word));
     assert.deepEqual(shown, words);
   });
 
@@ -39,368 +56,512 @@ async function centre(element) {
 }
 
 suite('beats', (test) => {
-  test('playback advances one beat at a time, and each caption stays long enough to be read', async ({ page, open }) => {
-    const TICK_MS = 250;
-    await open();
-    const frames = new Map();
-    for (let cursor = 0; cursor < BEATS.at(-1); ) {
-      await page.clock.runFor(TICK_MS);
-      cursor = await step(page);
-      const frame = frames.get(cursor) ?? { text: await caption(page), spoken: await said(page), ms: 0 };
-      frames.set(cursor, { ...frame, ms: frame.ms + TICK_MS });
-      assert.ok(frames.get(cursor).ms < 20_000, `playback stops at step ${cursor}`);
-    }
-    assert.deepEqual([...frames.keys()], [0, ...BEATS]);
-    assert.equal(new Set([...frames.values()].map(({ text }) => text)).size, frames.size);
-    for (const cursor of BEATS.slice(0, -1)) {
-      const { text, spoken, ms } = frames.get(cursor);
-      assert.equal(spoken, text);
-      assert.ok(ms >= WORD_MS * text.split(' ').length, `${ms} ms for “${text}”`);
-    }
-  }, MOTION);
+  test(
+    'playback advances one beat at a time, and each caption stays long enough to be read',
+    async ({ page, open }) => {
+      const TICK_MS = 250;
+      await open();
+      const frames = new Map();
+      for (let cursor = 0; cursor < BEATS.at(-1);) {
+        await page.clock.runFor(TICK_MS);
+        cursor = await step(page);
+        const frame = frames.get(cursor) ?? { text: await caption(page), spoken: await said(page), ms: 0 };
+        frames.set(cursor, { ...frame, ms: frame.ms + TICK_MS });
+        assert.ok(frames.get(cursor).ms < 20_000, `playback stops at step ${cursor}`);
+      }
+      assert.deepEqual([...frames.keys()], [0, ...BEATS]);
+      assert.equal(new Set([...frames.values()].map(({ text }) => text)).size, frames.size);
+      for (const cursor of BEATS.slice(0, -1)) {
+        const { text, spoken, ms } = frames.get(cursor);
+        assert.equal(spoken, text);
+        assert.ok(ms >= WORD_MS * text.split(' ').length, `${ms} ms for “${text}”`);
+      }
+    },
+    MOTION,
+  );
 
-  test('a click on the timeline seeks to the end of a beat, and a drag seeks by single steps', async ({ page, open }) => {
-    await open('#/play/2pc-commit');
-    const beats = page.locator('.beats .beat');
-    for (const nth of [2, 0, 1]) {
-      await page.mouse.click(...(await centre(beats.nth(nth))));
-      await at(page, BEATS[nth]);
-    }
-    const [x, y] = await centre(beats.nth(1));
-    await page.mouse.down();
-    await page.mouse.move(x + 10, y);
-    await eventually(async () => assert.ok((await step(page)) > BEATS[0] && (await step(page)) < BEATS[1]));
-    await stage(page).getByText(`Step ${await step(page)} of 39`).waitFor();
-    // The drag goes on outside the bar, and ends with the release.
-    await page.mouse.move(0, y - 100);
-    await at(page, 0);
-    await page.mouse.up();
-    await page.mouse.move(x, y);
-    await settled(page);
-    assert.equal(await step(page), 0);
-  }, STILL);
+  test(
+    'a click on the timeline seeks to the end of a beat, and a drag seeks by single steps',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      const beats = page.locator('.beats .beat');
+      for (const nth of [2, 0, 1]) {
+        await page.mouse.click(...(await centre(beats.nth(nth))));
+        await at(page, BEATS[nth]);
+      }
+      const [x, y] = await centre(beats.nth(1));
+      await page.mouse.down();
+      await page.mouse.move(x + 10, y);
+      await eventually(async () => assert.ok((await step(page)) > BEATS[0] && (await step(page)) < BEATS[1]));
+      await stage(page)
+        .getByText(`Step ${await step(page)} of 39`)
+        .waitFor();
+      // The drag goes on outside the bar, and ends with the release.
+      await page.mouse.move(0, y - 100);
+      await at(page, 0);
+      await page.mouse.up();
+      await page.mouse.move(x, y);
+      await settled(page);
+      assert.equal(await step(page), 0);
+    },
+    STILL,
+  );
 });
 
 suite('the outcome', (test) => {
-  test('the conclusion appears at the end of a run, links to the step of its cause, and offers to restart the crashed process', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash@22');
-    await button(page, 'Crash map').waitFor();
-    assert.equal(await outcome(page).count(), 0);
-    await page.keyboard.press('End');
-    await endsAs(page, 'Blocked');
-    await button(outcome(page), 'Show step 23').first().click();
-    await at(page, 23);
-    await button(outcome(page), 'Restart Checkout').press('Enter');
-    await hasFocus(page, 'Pause');
-    await playToEnd(page);
-    await endsAs(page, 'Aborted');
-    await cardsShow(page, 'Aborted');
-  }, MOTION);
+  test(
+    'the conclusion appears at the end of a run, links to the step of its cause, and offers to restart the crashed process',
+    async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@22');
+      await button(page, 'Crash map').waitFor();
+      assert.equal(await outcome(page).count(), 0);
+      await page.keyboard.press('End');
+      await endsAs(page, 'Blocked');
+      await button(outcome(page), 'Show step 23').first().click();
+      await at(page, 23);
+      await button(outcome(page), 'Restart Checkout').press('Enter');
+      await hasFocus(page, 'Pause');
+      await playToEnd(page);
+      await endsAs(page, 'Aborted');
+      await cardsShow(page, 'Aborted');
+    },
+    MOTION,
+  );
 
-  test('the order log of a choreographed saga is drawn below the services, and can be crashed', async ({ page, open }) => {
-    await open('#/play/m21-no-outbox@3');
-    const [bus, payment] = [process(page, 'bus'), process(page, 's2')];
-    await bus.getByText('Records the ending').waitFor();
-    assert.doesNotMatch(await bus.innerText(), /bus/i);
-    assert.ok((await bus.boundingBox()).y > (await payment.boundingBox()).y);
-    assert.equal(await stage(page).getByText('never sent').count(), 0);
-    await page.keyboard.press('End');
-    await stage(page).getByText('CardCharged: never sent').waitFor();
-    assert.deepEqual(await cardFlaws(page), []);
-    await assertAccessible(page);
-    await choose(page, bus, 'Crash here');
-    await bus.getByText('Crashed').waitFor();
-  }, STILL);
+  test(
+    'the order log of a choreographed saga is drawn below the services, and can be crashed',
+    async ({ page, open }) => {
+      await open('#/play/m21-no-outbox@3');
+      const [bus, payment] = [process(page, 'bus'), process(page, 's2')];
+      await bus.getByText('Records the ending').waitFor();
+      assert.doesNotMatch(await bus.innerText(), /bus/i);
+      assert.ok((await bus.boundingBox()).y > (await payment.boundingBox()).y);
+      assert.equal(await stage(page).getByText('never sent').count(), 0);
+      await page.keyboard.press('End');
+      await stage(page).getByText('CardCharged: never sent').waitFor();
+      assert.deepEqual(await cardFlaws(page), []);
+      await assertAccessible(page);
+      await choose(page, bus, 'Crash here');
+      await bus.getByText('Crashed').waitFor();
+    },
+    STILL,
+  );
 
-  test('the conclusion of a run that a partition blocks offers to heal the network', async ({ page, open }) => {
-    await open('#/play/2pc-commit@22');
-    await choose(page, button(page, 'Partition'), 'Isolate Checkout');
-    await page.keyboard.press('End');
-    await endsAs(page, 'Blocked');
-    await button(outcome(page), 'Heal the network').click();
-    await hasFocus(page, 'Play');
-    await page.keyboard.press('End');
-    await endsAs(page, 'Committed');
-    assert.equal(await stage(page).getByRole('button', { name: /, cut$/ }).count(), 0);
-  }, STILL);
+  test(
+    'the conclusion of a run that a partition blocks offers to heal the network',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@22');
+      await choose(page, button(page, 'Partition'), 'Isolate Checkout');
+      await page.keyboard.press('End');
+      await endsAs(page, 'Blocked');
+      await button(outcome(page), 'Heal the network').click();
+      await hasFocus(page, 'Play');
+      await page.keyboard.press('End');
+      await endsAs(page, 'Committed');
+      assert.equal(
+        await stage(page)
+          .getByRole('button', { name: /, cut$/ })
+          .count(),
+        0,
+      );
+    },
+    STILL,
+  );
 
-  test('the conclusion offers the same crash in Paxos Commit, and the switch can be undone', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash@999');
-    await button(outcome(page), 'Same crash in Paxos Commit').click();
-    await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
-    await page.getByText('Normally 13 (4N+1); unlike 2PC, no ACKs').waitFor();
-    await page.getByText('Normally 5 (N+2); unlike 2PC, none after the decision').waitFor();
-    await page.keyboard.press('End');
-    await endsAs(page, 'Committed');
-    await cardsShow(page, 'Crashed', ['L']);
-    await button(page, 'Undo').click();
-    await cardsShow(page, 'Blocked');
-  }, STILL);
+  test(
+    'the conclusion offers the same crash in Paxos Commit, and the switch can be undone',
+    async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash@999');
+      await button(outcome(page), 'Same crash in Paxos Commit').click();
+      await library(page).filter({ hasText: 'Paxos Commit' }).waitFor();
+      await page.getByText('Normally 13 (4N+1); unlike 2PC, no ACKs').waitFor();
+      await page.getByText('Normally 5 (N+2); unlike 2PC, none after the decision').waitFor();
+      await page.keyboard.press('End');
+      await endsAs(page, 'Committed');
+      await cardsShow(page, 'Crashed', ['L']);
+      await button(page, 'Undo').click();
+      await cardsShow(page, 'Blocked');
+    },
+    STILL,
+  );
 
-  test('the conclusion of a mistake links to the fixed run, which names the fix as its safeguard and links back', async ({ page, open }) => {
-    // A search would not find this safeguard, because the mistake needs no fault.
-    await open('#/play/m19-forward-order');
-    await seek(page, await lastStep(page));
-    await outcome(page).getByText('Undo the steps from last to first').waitFor();
-    await button(outcome(page), 'Watch it with the fix').click();
-    await eventually(async () => assert.match(await fragment(page), /saga-refused-late/));
-    await page.keyboard.press('End');
-    await outcome(page).getByText('The orchestrator undoes the steps from last to first.').waitFor();
-    await button(outcome(page), 'What if it began with the first?').click();
-    await eventually(async () => assert.match(await fragment(page), /m19-forward-order/));
-  }, STILL);
+  test(
+    'the conclusion of a mistake links to the fixed run, which names the fix as its safeguard and links back',
+    async ({ page, open }) => {
+      // A search would not find this safeguard, because the mistake needs no fault.
+      await open('#/play/m19-forward-order');
+      await seek(page, await lastStep(page));
+      await outcome(page).getByText('Undo the steps from last to first').waitFor();
+      await button(outcome(page), 'Watch it with the fix').click();
+      await eventually(async () => assert.match(await fragment(page), /saga-refused-late/));
+      await page.keyboard.press('End');
+      await outcome(page).getByText('The orchestrator undoes the steps from last to first.').waitFor();
+      await button(outcome(page), 'What if it began with the first?').click();
+      await eventually(async () => assert.match(await fragment(page), /m19-forward-order/));
+    },
+    STILL,
+  );
 
-  test('the search for a fix starts after the first render, and the conclusion is hidden until the search ends', async ({ page, open }) => {
-    await open('#/play/m19-forward-order@0');
-    await button(page, 'Crash map').waitFor();
-    await page.evaluate(() => {
-      new MutationObserver(() => {
-        const conclusion = document.querySelector('.conclusion');
-        if (!conclusion) return;
-        globalThis.first ??= { visibility: getComputedStyle(conclusion).visibility, hasFix: !!conclusion.querySelector('.conclusion-fix') };
-      }).observe(document, { childList: true, subtree: true });
-    });
+  test(
+    'the search for a fix starts after the first render, and the conclusion is hidden until the search ends',
+    async ({ page, open }) => {
+      await open('#/play/m19-forward-order@0');
+      await button(page, 'Crash map').waitFor();
+      await page.evaluate(() => {
+        new MutationObserver(() => {
+          const conclusion = document.querySelector('.conclusion');
+          if (!conclusion) return;
+          globalThis.first ??= {
+            visibility: getComputedStyle(conclusion).visibility,
+            hasFix: !!conclusion.querySelector('.conclusion-fix'),
+          };
+        }).observe(document, { childList: true, subtree: true });
+      });
 
-    await page.keyboard.press('End');
-    await button(outcome(page), 'Watch it with the fix').waitFor();
-    assert.deepEqual(await page.evaluate(() => globalThis.first), { visibility: 'hidden', hasFix: false });
-  }, STILL);
+      await page.keyboard.press('End');
+      await button(outcome(page), 'Watch it with the fix').waitFor();
+      assert.deepEqual(await page.evaluate(() => globalThis.first), { visibility: 'hidden', hasFix: false });
+    },
+    STILL,
+  );
 
-  test('the conclusion names the safeguard of a run, and defines the term in a tooltip', async ({ page, open }) => {
-    await open('#/play/saga-events-outbox@999');
-    await button(outcome(page), 'What if there were no outbox?').waitFor();
-    assert.match(await outcome(page).getByRole('link', { name: 'outbox' }).getAttribute('title'), /same transaction/);
-    await assertAccessible(page);
-    await page.evaluate(() => (location.hash = '#/play/saga-duplicate@999'));
-    await button(outcome(page), 'What if there were no keys?').waitFor();
-    assert.doesNotMatch(await outcome(page).innerText(), /outbox/);
-  }, STILL);
+  test(
+    'the conclusion names the safeguard of a run, and defines the term in a tooltip',
+    async ({ page, open }) => {
+      await open('#/play/saga-events-outbox@999');
+      await button(outcome(page), 'What if there were no outbox?').waitFor();
+      assert.match(await outcome(page).getByRole('link', { name: 'outbox' }).getAttribute('title'), /same transaction/);
+      await assertAccessible(page);
+      await page.evaluate(() => (location.hash = '#/play/saga-duplicate@999'));
+      await button(outcome(page), 'What if there were no keys?').waitFor();
+      assert.doesNotMatch(await outcome(page).innerText(), /outbox/);
+    },
+    STILL,
+  );
 });
 
 suite('the crash map', (test) => {
   const STAYS_DOWN = ['Would abort', 'Would block', 'Would commit'];
 
-  test('the crash map previews a crash on hover, plays it on click, and keeps showing the original run', async ({ page, open }) => {
-    await open('#/play/2pc-commit');
-    await showCrashMap(page);
-    await mapShows(page, STAYS_DOWN);
-    await segment(page, 'Would block').hover();
-    await preview(page).getByText(/^Crash after step \d+: /).waitFor();
-    assert.equal(await step(page), 0);
-    for (const [word, tag] of [['Would block', 'Blocked'], ['Would commit', 'Committed'], ['Would abort', 'Aborted']]) {
-      const before = await fragment(page);
-      await page.mouse.click(...(await centre(segment(page, word))));
-      await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
+  test(
+    'the crash map previews a crash on hover, plays it on click, and keeps showing the original run',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      await showCrashMap(page);
+      await mapShows(page, STAYS_DOWN);
+      await segment(page, 'Would block').hover();
+      await preview(page)
+        .getByText(/^Crash after step \d+: /)
+        .waitFor();
+      assert.equal(await step(page), 0);
+      for (const [word, tag] of [
+        ['Would block', 'Blocked'],
+        ['Would commit', 'Committed'],
+        ['Would abort', 'Aborted'],
+      ]) {
+        const before = await fragment(page);
+        await page.mouse.click(...(await centre(segment(page, word))));
+        await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
+        await cardsShow(page, 'Crashed', ['C']);
+        await seek(page, await lastStep(page));
+        await endsAs(page, tag);
+        await mapShows(page, STAYS_DOWN);
+      }
+    },
+    STILL,
+  );
+
+  test(
+    'the keyboard moves along the crash map without seeking, and Enter applies the crash',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@7');
+      await showCrashMap(page);
+      await crashMap(page).focus();
+      for (const [key, moment] of [
+        ['End', 39],
+        ['Home', 1],
+        ['ArrowRight', 2],
+        ['ArrowRight', 3],
+        ['ArrowLeft', 2],
+      ]) {
+        await page.keyboard.press(key);
+        const pattern = new RegExp(`^Crash after step ${moment}: `);
+        await eventually(async () => assert.match(await crashMap(page).getAttribute('aria-valuetext'), pattern));
+      }
+      assert.equal(await step(page), 7);
+      await page.keyboard.press('Enter');
+      await cardsShow(page, 'Crashed', ['C']);
+      await at(page, 3);
+      await settled(page);
+      assert.ok(await crashMap(page).evaluate((it) => it === document.activeElement), 'the focus stays on the map');
+    },
+    STILL,
+  );
+
+  test(
+    'a tap on the crash map applies the crash, and leaves no preview over the caption',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      await showCrashMap(page);
+      await page.getByText('Tap to choose when').waitFor();
+      await segment(page, 'Would block').tap();
+      await cardsShow(page, 'Crashed', ['C']);
+      await settled(page);
+      assert.equal(await preview(page).count(), 0);
+      await seek(page, await lastStep(page));
+      await endsAs(page, 'Blocked');
+    },
+    { ...STILL, ...DEVICES.phone },
+  );
+
+  test(
+    'the crash map moves the only crash of a run, together with its restart',
+    async ({ page, open }) => {
+      const words = ['Would complete', 'Runs twice', 'Would complete'];
+      await open('#/play/m16-key-after-effect');
+      await showCrashMap(page);
+      for (const [word, tag] of [
+        ['Would complete', 'Completed'],
+        ['Runs twice', 'Went wrong'],
+      ]) {
+        await mapShows(page, words);
+        assert.equal(
+          await page.getByLabel('Process of the crash map').locator(':checked').textContent(),
+          'Crash at another moment?',
+        );
+        const before = await fragment(page);
+        await page.mouse.click(...(await centre(segment(page, word).last())));
+        await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
+        await cardsShow(page, 'Crashed', ['s2']);
+        await seek(page, await lastStep(page));
+        await endsAs(page, tag);
+        assert.match(await library(page).textContent(), /, 1 fault/);
+      }
+    },
+    STILL,
+  );
+
+  test(
+    'the crash map can still move the original crash after an added crash is undone',
+    async ({ page, open }) => {
+      await open('#/play/m16-key-after-effect');
+      await showCrashMap(page);
+      const choice = page.getByLabel('Process of the crash map');
+      await choice.selectOption('What if Payment crashes?');
+      await crashMap(page).press('Enter');
+      await eventually(async () => assert.doesNotMatch(await fragment(page), /m16-key-after-effect/));
+      await button(page, 'Undo').click();
+      await eventually(async () => assert.match(await fragment(page), /m16-key-after-effect/));
+      await showCrashMap(page);
+      await choice.selectOption('Crash at another moment?');
+      await mapShows(page, ['Would complete', 'Runs twice', 'Would complete']);
+    },
+    STILL,
+  );
+
+  test(
+    'a crash from the crash map removes the faults that can no longer happen, and announces the removal',
+    async ({ page, open }) => {
+      await open('#/play/2pc-coordinator-crash');
+      await showCrashMap(page);
+      await page.getByLabel('Process of the crash map').selectOption('What if Checkout crashes?');
+      await crashMap(page).press('Enter');
+      await eventually(async () => assert.match(await said(page), /cannot happen after this crash were removed/));
+      assert.match(await library(page).getAttribute('title'), /, 1 fault$/);
+    },
+    STILL,
+  );
+
+  test(
+    'the crash map has no blocking segment if the coordinator restarts',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      await showCrashMap(page);
+      await page.getByLabel('Process of the crash map').selectOption('What if Checkout restarts?');
+      await mapShows(page, ['Would abort', 'Would commit']);
+      await segment(page, 'Would abort').click();
       await cardsShow(page, 'Crashed', ['C']);
       await seek(page, await lastStep(page));
-      await endsAs(page, tag);
-      await mapShows(page, STAYS_DOWN);
-    }
-  }, STILL);
-
-  test('the keyboard moves along the crash map without seeking, and Enter applies the crash', async ({ page, open }) => {
-    await open('#/play/2pc-commit@7');
-    await showCrashMap(page);
-    await crashMap(page).focus();
-    for (const [key, moment] of [['End', 39], ['Home', 1], ['ArrowRight', 2], ['ArrowRight', 3], ['ArrowLeft', 2]]) {
-      await page.keyboard.press(key);
-      const pattern = new RegExp(`^Crash after step ${moment}: `);
-      await eventually(async () => assert.match(await crashMap(page).getAttribute('aria-valuetext'), pattern));
-    }
-    assert.equal(await step(page), 7);
-    await page.keyboard.press('Enter');
-    await cardsShow(page, 'Crashed', ['C']);
-    await at(page, 3);
-    await settled(page);
-    assert.ok(await crashMap(page).evaluate((it) => it === document.activeElement), 'the focus stays on the map');
-  }, STILL);
-
-  test('a tap on the crash map applies the crash, and leaves no preview over the caption', async ({ page, open }) => {
-    await open('#/play/2pc-commit');
-    await showCrashMap(page);
-    await page.getByText('Tap to choose when').waitFor();
-    await segment(page, 'Would block').tap();
-    await cardsShow(page, 'Crashed', ['C']);
-    await settled(page);
-    assert.equal(await preview(page).count(), 0);
-    await seek(page, await lastStep(page));
-    await endsAs(page, 'Blocked');
-  }, { ...STILL, ...DEVICES.phone });
-
-  test('the crash map moves the only crash of a run, together with its restart', async ({ page, open }) => {
-    const words = ['Would complete', 'Runs twice', 'Would complete'];
-    await open('#/play/m16-key-after-effect');
-    await showCrashMap(page);
-    for (const [word, tag] of [['Would complete', 'Completed'], ['Runs twice', 'Went wrong']]) {
-      await mapShows(page, words);
-      assert.equal(await page.getByLabel('Process of the crash map').locator(':checked').textContent(), 'Crash at another moment?');
-      const before = await fragment(page);
-      await page.mouse.click(...(await centre(segment(page, word).last())));
-      await eventually(async () => assert.notEqual((await fragment(page)).split('@')[0], before.split('@')[0]));
-      await cardsShow(page, 'Crashed', ['s2']);
-      await seek(page, await lastStep(page));
-      await endsAs(page, tag);
-      assert.match(await library(page).textContent(), /, 1 fault/);
-    }
-  }, STILL);
-
-  test('the crash map can still move the original crash after an added crash is undone', async ({ page, open }) => {
-    await open('#/play/m16-key-after-effect');
-    await showCrashMap(page);
-    const choice = page.getByLabel('Process of the crash map');
-    await choice.selectOption('What if Payment crashes?');
-    await crashMap(page).press('Enter');
-    await eventually(async () => assert.doesNotMatch(await fragment(page), /m16-key-after-effect/));
-    await button(page, 'Undo').click();
-    await eventually(async () => assert.match(await fragment(page), /m16-key-after-effect/));
-    await showCrashMap(page);
-    await choice.selectOption('Crash at another moment?');
-    await mapShows(page, ['Would complete', 'Runs twice', 'Would complete']);
-  }, STILL);
-
-  test('a crash from the crash map removes the faults that can no longer happen, and announces the removal', async ({ page, open }) => {
-    await open('#/play/2pc-coordinator-crash');
-    await showCrashMap(page);
-    await page.getByLabel('Process of the crash map').selectOption('What if Checkout crashes?');
-    await crashMap(page).press('Enter');
-    await eventually(async () => assert.match(await said(page), /cannot happen after this crash were removed/));
-    assert.match(await library(page).getAttribute('title'), /, 1 fault$/);
-  }, STILL);
-
-  test('the crash map has no blocking segment if the coordinator restarts', async ({ page, open }) => {
-    await open('#/play/2pc-commit');
-    await showCrashMap(page);
-    await page.getByLabel('Process of the crash map').selectOption('What if Checkout restarts?');
-    await mapShows(page, ['Would abort', 'Would commit']);
-    await segment(page, 'Would abort').click();
-    await cardsShow(page, 'Crashed', ['C']);
-    await seek(page, await lastStep(page));
-    await endsAs(page, 'Aborted');
-    assert.doesNotMatch(await process(page, 'C').getAttribute('aria-label'), /crashed/i);
-  }, STILL);
+      await endsAs(page, 'Aborted');
+      assert.doesNotMatch(await process(page, 'C').getAttribute('aria-label'), /crashed/i);
+    },
+    STILL,
+  );
 });
 
 suite('the details', (test) => {
-  test('the detail tabs are closed at first, and the next visit restores the selected tab', async ({ page, open }) => {
-    const visit = async () => {
+  test(
+    'the detail tabs are closed at first, and the next visit restores the selected tab',
+    async ({ page, open }) => {
+      const visit = async () => {
+        await page.goto('about:blank');
+        await open('#/play/2pc-abort');
+        await button(page, 'Crash map').waitFor();
+      };
+      const details = diagram(page).or(inspector(page)).or(button(page, 'Next step')).or(page.getByLabel('Speed'));
+      const urlEnds = (suffix) => eventually(async () => assert.match(await fragment(page), suffix));
+      await visit();
+      await isSelected(page, 'Story');
+      assert.equal(await details.count(), 0);
+
+      await tab(page, 'Story').focus();
+      for (const [name, suffix] of [
+        ['Rules', /\/10$/],
+        ['Diagram', /\/5$/],
+      ]) {
+        await page.keyboard.press('ArrowRight');
+        await tab(page, name).and(page.locator(':focus')).waitFor();
+        await urlEnds(suffix);
+      }
+      await visit();
+      await isSelected(page, 'Diagram');
+      await eventually(async () => assert.equal(await details.count(), 3));
+
+      await tab(page, 'Story').click();
+      await urlEnds(/2pc-abort(@0)?$/);
+      await visit();
+      await isSelected(page, 'Story');
+      assert.equal(await details.count(), 0);
+    },
+    STILL,
+  );
+
+  test(
+    'a stored link opens the tab that it names, regardless of the saved tab',
+    async ({ page, open }) => {
+      await page.addInitScript(
+        () => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '4'),
+      );
+      await open('#/play/2pc-commit@12/2');
+      await isSelected(page, 'Is it safe?');
+      await inspector(page).waitFor();
+      assert.equal(await diagram(page).count(), 0);
       await page.goto('about:blank');
-      await open('#/play/2pc-abort');
-      await button(page, 'Crash map').waitFor();
-    };
-    const details = diagram(page).or(inspector(page)).or(button(page, 'Next step')).or(page.getByLabel('Speed'));
-    const urlEnds = (suffix) => eventually(async () => assert.match(await fragment(page), suffix));
-    await visit();
-    await isSelected(page, 'Story');
-    assert.equal(await details.count(), 0);
-
-    await tab(page, 'Story').focus();
-    for (const [name, suffix] of [['Rules', /\/10$/], ['Diagram', /\/5$/]]) {
-      await page.keyboard.press('ArrowRight');
-      await tab(page, name).and(page.locator(':focus')).waitFor();
-      await urlEnds(suffix);
-    }
-    await visit();
-    await isSelected(page, 'Diagram');
-    await eventually(async () => assert.equal(await details.count(), 3));
-
-    await tab(page, 'Story').click();
-    await urlEnds(/2pc-abort(@0)?$/);
-    await visit();
-    await isSelected(page, 'Story');
-    assert.equal(await details.count(), 0);
-  }, STILL);
-
-  test('a stored link opens the tab that it names, regardless of the saved tab', async ({ page, open }) => {
-    await page.addInitScript(() => location.protocol === 'about:' || localStorage.setItem('coordinator-details', '4'));
-    await open('#/play/2pc-commit@12/2');
-    await isSelected(page, 'Is it safe?');
-    await inspector(page).waitFor();
-    assert.equal(await diagram(page).count(), 0);
-    await page.goto('about:blank');
-    await open('#/play/2pc-commit@12/5');
-    await diagram(page).locator('svg').first().waitFor();
-    assert.equal(await inspector(page).count(), 0);
-  }, STILL);
+      await open('#/play/2pc-commit@12/5');
+      await diagram(page).locator('svg').first().waitFor();
+      assert.equal(await inspector(page).count(), 0);
+    },
+    STILL,
+  );
 });
 
 suite('the picture', (test) => {
-  test('the network view draws a wall between the sides of a partition', async ({ page, open }) => {
-    await open('#/play/3pc-split-brain');
-    const wall = stage(page).locator('.wall');
-    assert.equal(await wall.count(), 0);
-    await page.keyboard.press('End');
-    await endsAs(page, 'Went wrong');
-    await stage(page).getByText('Partition: tap to heal').waitFor();
-    await settled(page);
-    /** Returns whether the straight line between two cards crosses the wall. */
-    const separates = async (one, other) =>
-      wall.evaluate((path, [[x1, y1], [x2, y2]]) => {
-        const toPath = path.getScreenCTM().inverse();
-        const parts = Array.from({ length: 1_000 }, (_, nth) => nth / 1_000);
-        return parts.some((it) => path.isPointInStroke(new DOMPoint(x1 + it * (x2 - x1), y1 + it * (y2 - y1)).matrixTransform(toPath)));
-      }, [await centre(process(page, one)), await centre(process(page, other))]);
-    assert.deepEqual([await separates('p1', 'p2'), await separates('C', 'p3'), await separates('p2', 'p3')], [true, true, false]);
-  }, STILL);
+  test(
+    'the network view draws a wall between the sides of a partition',
+    async ({ page, open }) => {
+      await open('#/play/3pc-split-brain');
+      const wall = stage(page).locator('.wall');
+      assert.equal(await wall.count(), 0);
+      await page.keyboard.press('End');
+      await endsAs(page, 'Went wrong');
+      await stage(page).getByText('Partition: tap to heal').waitFor();
+      await settled(page);
+      /** Returns whether the straight line between two cards crosses the wall. */
+      const separates = async (one, other) =>
+        wall.evaluate(
+          (path, [[x1, y1], [x2, y2]]) => {
+            const toPath = path.getScreenCTM().inverse();
+            const parts = Array.from({ length: 1_000 }, (_, nth) => nth / 1_000);
+            return parts.some((it) =>
+              path.isPointInStroke(new DOMPoint(x1 + it * (x2 - x1), y1 + it * (y2 - y1)).matrixTransform(toPath)),
+            );
+          },
+          [await centre(process(page, one)), await centre(process(page, other))],
+        );
+      assert.deepEqual(
+        [await separates('p1', 'p2'), await separates('C', 'p3'), await separates('p2', 'p3')],
+        [true, true, false],
+      );
+    },
+    STILL,
+  );
 
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`the network view shows the acceptors' votes, and pressing a vote opens the menu of its acceptor, on a ${device}`, async ({ page, open }) => {
-      await open('#/play/paxos-commit-two-leaders@999');
-      await process(page, 'a2').filter({ hasText: 'Abort' }).waitFor();
-      assert.deepEqual(await cardFlaws(page), []);
-      await seek(page, 0);
-      const cell = process(page, 'a2').locator('.vote-chip').first();
-      await (options.hasTouch ? cell.tap() : cell.click());
-      await page.getByRole('menuitem', { name: /^Crash/ }).first().click();
-      await process(page, 'a2').filter({ hasText: 'Crashed' }).waitFor();
-      await process(page, 'a2').focus();
-      // After a tap, the arrow keys move between the cards only once Tab has been used.
-      for (const key of ['Tab', 'Shift+Tab', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
-      await page.getByRole('menuitem', { name: /^Crash/ }).first().click();
-      await process(page, 'a3').filter({ hasText: 'Crashed' }).waitFor();
-    }, { ...STILL, ...options });
+    test(
+      `the network view shows the acceptors' votes, and pressing a vote opens the menu of its acceptor, on a ${device}`,
+      async ({ page, open }) => {
+        await open('#/play/paxos-commit-two-leaders@999');
+        await process(page, 'a2').filter({ hasText: 'Abort' }).waitFor();
+        assert.deepEqual(await cardFlaws(page), []);
+        await seek(page, 0);
+        const cell = process(page, 'a2').locator('.vote-chip').first();
+        await (options.hasTouch ? cell.tap() : cell.click());
+        await page
+          .getByRole('menuitem', { name: /^Crash/ })
+          .first()
+          .click();
+        await process(page, 'a2').filter({ hasText: 'Crashed' }).waitFor();
+        await process(page, 'a2').focus();
+        // After a tap, the arrow keys move between the cards only once Tab has been used.
+        for (const key of ['Tab', 'Shift+Tab', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
+        await page
+          .getByRole('menuitem', { name: /^Crash/ })
+          .first()
+          .click();
+        await process(page, 'a3').filter({ hasText: 'Crashed' }).waitFor();
+      },
+      { ...STILL, ...options },
+    );
   }
 
-  test('the network view says when the acceptors have no quorum', async ({ page, open }) => {
-    await open('#/play/paxos-commit-majority-down');
-    await page.locator('.quorum').waitFor({ state: 'attached' });
-    assert.ok(await page.locator('.quorum').isHidden(), 'every acceptor is up');
-    await seek(page, 3);
-    await stage(page).getByText('No quorum: 1 of 3 acceptors up, 2 needed').click();
-    await stage(page).getByText(/^Acceptors are servers .* A standby is/).waitFor();
-    await assertAccessible(page);
-  }, STILL);
+  test(
+    'the network view says when the acceptors have no quorum',
+    async ({ page, open }) => {
+      await open('#/play/paxos-commit-majority-down');
+      await page.locator('.quorum').waitFor({ state: 'attached' });
+      assert.ok(await page.locator('.quorum').isHidden(), 'every acceptor is up');
+      await seek(page, 3);
+      await stage(page).getByText('No quorum: 1 of 3 acceptors up, 2 needed').click();
+      await stage(page)
+        .getByText(/^Acceptors are servers .* A standby is/)
+        .waitFor();
+      await assertAccessible(page);
+    },
+    STILL,
+  );
 
   for (const [device, options] of Object.entries(SIZES)) {
-    test(`the process cards are legible with 1, 3, 5 and 32 participants on a ${device}`, async ({ page, open }) => {
-      await open('#/play/2pc-coordinator-crash');
-      const flaws = new Set();
-      for (const participants of [1, 3, 5, 32]) {
-        await page.getByLabel('Participants', { exact: true }).fill(String(participants));
-        await page.keyboard.press('Tab');
-        await eventually(async () => assert.equal(await page.locator('.node').count(), participants + 1));
-        for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'End']) {
-          await page.keyboard.press(key);
-          await settled(page);
-          const covered = await overlapping(page.locator('.node, .flight:not(.is-dot) .pill'));
-          covered.push(...(await overlapping(page.locator('.stage-frame, .now-words'))));
-          for (const flaw of [...(await cardFlaws(page)), ...covered]) flaws.add(`N = ${participants}: ${flaw}`);
+    test(
+      `the process cards are legible with 1, 3, 5 and 32 participants on a ${device}`,
+      async ({ page, open }) => {
+        await open('#/play/2pc-coordinator-crash');
+        const flaws = new Set();
+        for (const participants of [1, 3, 5, 32]) {
+          await page.getByLabel('Participants', { exact: true }).fill(String(participants));
+          await page.keyboard.press('Tab');
+          await eventually(async () => assert.equal(await page.locator('.node').count(), participants + 1));
+          for (const key of ['Home', 'ArrowRight', 'ArrowRight', 'End']) {
+            await page.keyboard.press(key);
+            await settled(page);
+            const covered = await overlapping(page.locator('.node, .flight:not(.is-dot) .pill'));
+            covered.push(...(await overlapping(page.locator('.stage-frame, .now-words'))));
+            for (const flaw of [...(await cardFlaws(page)), ...covered]) flaws.add(`N = ${participants}: ${flaw}`);
+          }
         }
-      }
-      assert.deepEqual([...flaws], []);
-    }, { ...STILL, ...options });
+        assert.deepEqual([...flaws], []);
+      },
+      { ...STILL, ...options },
+    );
   }
 
-  const RUNS = { desktop: ['3pc-split-brain@999', '2pc-commit@22'], phone: ['2pc-coordinator-crash@999', 'paxos-commit-majority-down@30'] };
+  const RUNS = {
+    desktop: ['3pc-split-brain@999', '2pc-commit@22'],
+    phone: ['2pc-coordinator-crash@999', 'paxos-commit-majority-down@30'],
+  };
   for (const [device, options] of Object.entries(DEVICES)) {
-    test(`axe finds no accessibility violation while a conclusion or a crash preview is shown on a ${device}`, async ({ page, open }) => {
-      for (const run of RUNS[device]) {
-        await page.goto('about:blank');
-        await open(`#/play/${run}`);
-        await showCrashMap(page);
-        await crashMap(page).focus();
-        await preview(page).waitFor();
-        await assertAccessible(page);
-      }
-    }, { ...STILL, ...options });
+    test(
+      `axe finds no accessibility violation while a conclusion or a crash preview is shown on a ${device}`,
+      async ({ page, open }) => {
+        for (const run of RUNS[device]) {
+          await page.goto('about:blank');
+          await open(`#/play/${run}`);
+          await showCrashMap(page);
+          await crashMap(page).focus();
+          await preview(page).waitFor();
+          await assertAccessible(page);
+        }
+      },
+      { ...STILL, ...options },
+    );
   }
 });

@@ -21,34 +21,51 @@ async function playsTheNote(page, before, after) {
   await setSource(page, text.replace(before, after));
   await check(page).getByRole('combobox', { name: 'Crashes', exact: true }).selectOption('0');
   await button(check(page), 'Check').click();
-  await check(page).getByText(/^Pass, with caveats\. No property can be violated/).waitFor();
+  await check(page)
+    .getByText(/^Pass, with caveats\. No property can be violated/)
+    .waitFor();
   await note(page, EARLY).waitFor();
   await play(page).click();
   await stage(page).getByText(/abort/i).first().waitFor();
 }
 
 suite('notes on timing', (test) => {
-  test('a pass on Check links to a run that fails with an early timeout, and a repeated URL setting gets a warning', async ({ page, open }) => {
-    await open('#/check/3pc-commit?crashes=2&crashes=0&goal=safety');
-    await page.getByText(/sets “crashes” twice/).first().waitFor();
-    await startSearch(page);
-    await page.getByRole('heading', { name: /^Pass, with caveats\. No safety property can be violated/ }).waitFor();
-    await note(page, EARLY).waitFor();
-    await assertAccessible(page);
-    await play(page).click();
-    await seek(page, await lastStep(page));
-    await endsAs(page, 'Went wrong');
-  }, STILL);
+  test(
+    'a pass on Check links to a run that fails with an early timeout, and a repeated URL setting gets a warning',
+    async ({ page, open }) => {
+      await open('#/check/3pc-commit?crashes=2&crashes=0&goal=safety');
+      await page
+        .getByText(/sets “crashes” twice/)
+        .first()
+        .waitFor();
+      await startSearch(page);
+      await page.getByRole('heading', { name: /^Pass, with caveats\. No safety property can be violated/ }).waitFor();
+      await note(page, EARLY).waitFor();
+      await assertAccessible(page);
+      await play(page).click();
+      await seek(page, await lastStep(page));
+      await endsAs(page, 'Went wrong');
+    },
+    STILL,
+  );
 
-  test('a protocol in the Lab language that fails with an early timeout gets a timing note', async ({ page, open }) => {
-    await open('lab.html#/lab/2pc');
-    await button(page, 'Edit a copy').click();
-    await playsTheNote(page, 'in READY { inquire() }', 'in READY { abort() }');
-  }, STILL);
+  test(
+    'a protocol in the Lab language that fails with an early timeout gets a timing note',
+    async ({ page, open }) => {
+      await open('lab.html#/lab/2pc');
+      await button(page, 'Edit a copy').click();
+      await playsTheNote(page, 'in READY { inquire() }', 'in READY { abort() }');
+    },
+    STILL,
+  );
 
-  test('a JavaScript program that fails with an early timeout gets a timing note', async ({ page, open }) => {
-    await open('lab.html#/program/javascript');
-    await showsSource(page, EXAMPLES.javascript);
-    await playsTheNote(page, 'this.inquire(again)', 'this.abort()');
-  }, STILL);
+  test(
+    'a JavaScript program that fails with an early timeout gets a timing note',
+    async ({ page, open }) => {
+      await open('lab.html#/program/javascript');
+      await showsSource(page, EXAMPLES.javascript);
+      await playsTheNote(page, 'this.inquire(again)', 'this.abort()');
+    },
+    STILL,
+  );
 });

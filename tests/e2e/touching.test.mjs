@@ -5,7 +5,19 @@ import { MOTION } from './harness/clock.mjs';
 import { PHONE } from './harness/layout.mjs';
 import { block } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
-import { button, cardsShow, choose, endsAs, faultButton, faultChips, menu, message, process, stage, step } from './harness/play.mjs';
+import {
+  button,
+  cardsShow,
+  choose,
+  endsAs,
+  faultButton,
+  faultChips,
+  menu,
+  message,
+  process,
+  stage,
+  step,
+} from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** Longer than the arrivals of a frame take. */
@@ -23,35 +35,43 @@ async function onWire(page) {
 }
 
 suite('the picture', (test) => {
-  test('stepping stops with COMMIT in flight, where isolating a database leaves that database blocked', async ({ page, open }) => {
-    await open('#/play/2pc-commit@0');
-    for (const stop of [4, 19, 26]) {
-      await page.keyboard.press('ArrowRight');
-      await becomes(() => step(page), stop);
-      await settled(page);
-      await page.clock.runFor(LANDED_MS);
-      await page.locator('.stage-landing').waitFor({ state: 'detached' });
-    }
+  test(
+    'stepping stops with COMMIT in flight, where isolating a database leaves that database blocked',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@0');
+      for (const stop of [4, 19, 26]) {
+        await page.keyboard.press('ArrowRight');
+        await becomes(() => step(page), stop);
+        await settled(page);
+        await page.clock.runFor(LANDED_MS);
+        await page.locator('.stage-landing').waitFor({ state: 'detached' });
+      }
 
-    await choose(page, faultButton(page, 'Partition'), 'Isolate Shipping');
-    await chipsAre(page, ['Shipping cut off from Checkout, Inventory and Payment']);
-    assert.equal(await button(page, 'Pause').count(), 0, 'a paused run stays paused');
-    await page.keyboard.press('End');
-    await cardsShow(page, 'Blocked', ['p3']);
-    await assertAccessible(page);
-  }, MOTION);
+      await choose(page, faultButton(page, 'Partition'), 'Isolate Shipping');
+      await chipsAre(page, ['Shipping cut off from Checkout, Inventory and Payment']);
+      assert.equal(await button(page, 'Pause').count(), 0, 'a paused run stays paused');
+      await page.keyboard.press('End');
+      await cardsShow(page, 'Blocked', ['p3']);
+      await assertAccessible(page);
+    },
+    MOTION,
+  );
 
-  test('the power button of a process rewinds a finished run to before the decision, and then crashes the process', async ({ page, open }) => {
-    await open('#/play/2pc-commit@39');
-    await button(stage(page), 'Crash Checkout').tap();
-    await stage(page).getByText('Back to before Checkout decided.').waitFor();
-    await cardsShow(page, 'in doubt');
-    await button(stage(page), 'Crash Checkout').waitFor();
-    await page.clock.runFor(2000);
+  test(
+    'the power button of a process rewinds a finished run to before the decision, and then crashes the process',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@39');
+      await button(stage(page), 'Crash Checkout').tap();
+      await stage(page).getByText('Back to before Checkout decided.').waitFor();
+      await cardsShow(page, 'in doubt');
+      await button(stage(page), 'Crash Checkout').waitFor();
+      await page.clock.runFor(2000);
 
-    await button(stage(page), 'Restart Checkout').tap();
-    await chipsAre(page, ['Checkout crashes', 'Checkout restarts']);
-  }, { ...PHONE, ...MOTION });
+      await button(stage(page), 'Restart Checkout').tap();
+      await chipsAre(page, ['Checkout crashes', 'Checkout restarts']);
+    },
+    { ...PHONE, ...MOTION },
+  );
 
   test('the vote switch of a process can be reached from its card and toggled by keyboard', async ({ page, open }) => {
     await open('#/play/2pc-commit@39');
@@ -66,7 +86,10 @@ suite('the picture', (test) => {
     await endsAs(page, 'Aborted');
   });
 
-  test('the menu of a process is short, and its crash is kept when a NO vote is added earlier in the run', async ({ page, open }) => {
+  test('the menu of a process is short, and its crash is kept when a NO vote is added earlier in the run', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit@26');
     await process(page, 'p3').click();
     await menu(page).getByRole('menuitem', { name: 'More…' }).waitFor();
@@ -77,7 +100,10 @@ suite('the picture', (test) => {
     await chipsAre(page, ['Payment votes NO', 'Shipping crashes']);
   });
 
-  test('a click on a network link opens the menu of the message on it, and two dropped messages both stay dropped', async ({ page, open }) => {
+  test('a click on a network link opens the menu of the message on it, and two dropped messages both stay dropped', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit@26');
     const { x, y } = await onWire(page);
     await page.mouse.click(x, y);
@@ -87,7 +113,12 @@ suite('the picture', (test) => {
 
     await choose(page, message(page, 'COMMIT', 'C', 'p1'), 'Drop');
     await chipsAre(page, ['COMMIT to Payment lost', 'COMMIT to Inventory lost']);
-    assert.equal(await stage(page).getByRole('button', { name: /, lost: dropped$/ }).count(), 2);
+    assert.equal(
+      await stage(page)
+        .getByRole('button', { name: /, lost: dropped$/ })
+        .count(),
+      2,
+    );
 
     await page.keyboard.press('ArrowRight');
     await eventually(async () => assert.ok((await step(page)) > 28, 'the arrow keys still move through the run'));
@@ -96,11 +127,18 @@ suite('the picture', (test) => {
   test('a click on a label that several messages share asks which message is meant', async ({ page, open }) => {
     await open('#/play/2pc-coordinator-crash@50');
     await message(page, 'INQUIRY', 'p1', 'C').click();
-    await page.getByRole('menu', { name: 'Which message?' }).getByRole('menuitem', { name: /from Inventory/ }).last().click();
+    await page
+      .getByRole('menu', { name: 'Which message?' })
+      .getByRole('menuitem', { name: /from Inventory/ })
+      .last()
+      .click();
     await page.getByRole('menu', { name: 'Message INQUIRY from Inventory to Checkout' }).waitFor();
   });
 
-  test('many messages share a label with their count, which the Drop menu highlights and the keyboard opens', async ({ page, open }) => {
+  test('many messages share a label with their count, which the Drop menu highlights and the keyboard opens', async ({
+    page,
+    open,
+  }) => {
     await open('#/play/2pc-commit@0');
     const participants = page.getByRole('spinbutton', { name: 'Participants' });
     await participants.fill('8');
@@ -116,7 +154,10 @@ suite('the picture', (test) => {
 
     await process(page, 'p8').press('ArrowRight');
     await count.and(page.locator(':focus')).press('Enter');
-    await becomes(() => entries(page), [1, 2, 3, 4, 5, 6, 7, 8].map((nth) => `VOTE-REQ from Checkout to p${nth}`));
+    await becomes(
+      () => entries(page),
+      [1, 2, 3, 4, 5, 6, 7, 8].map((nth) => `VOTE-REQ from Checkout to p${nth}`),
+    );
     await assertAccessible(page);
   });
 
@@ -155,7 +196,10 @@ suite('the picture', (test) => {
     await page.mouse.move(x, picture.y + picture.height - 4, { steps: 8 });
     await page.mouse.up();
 
-    await page.locator('.fault-chips').getByText(/Checkout.* cut off from/).waitFor();
+    await page
+      .locator('.fault-chips')
+      .getByText(/Checkout.* cut off from/)
+      .waitFor();
   });
 
   test('a pen stroke creates no partition, because the stroke may scroll the page', async ({ page, context, open }) => {
@@ -164,7 +208,14 @@ suite('the picture', (test) => {
     // Playwright has no pen.
     const session = await context.newCDPSession(page);
     const pen = (type, offset) =>
-      session.send('Input.dispatchMouseEvent', { type, x: x + offset, y, button: 'left', clickCount: 1, pointerType: 'pen' });
+      session.send('Input.dispatchMouseEvent', {
+        type,
+        x: x + offset,
+        y,
+        button: 'left',
+        clickCount: 1,
+        pointerType: 'pen',
+      });
 
     await pen('mousePressed', 50);
     await pen('mouseMoved', -20);
@@ -173,25 +224,32 @@ suite('the picture', (test) => {
     await chipsAre(page, []);
   });
 
-  test('opening a fault menu while messages animate pauses at the previous stop, and playback resumes after the fault', async ({ page, open }) => {
-    await open('#/play/2pc-commit@26');
-    await button(page, 'Play').click();
-    await button(page, 'Pause').waitFor();
-    await settled(page);
-    await page.clock.runFor(250);
-    await page.locator('.stage-landing').waitFor();
+  test(
+    'opening a fault menu while messages animate pauses at the previous stop, and playback resumes after the fault',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@26');
+      await button(page, 'Play').click();
+      await button(page, 'Pause').waitFor();
+      await settled(page);
+      await page.clock.runFor(250);
+      await page.locator('.stage-landing').waitFor();
 
-    await faultButton(page, 'Partition').click();
-    await becomes(() => step(page), 26);
-    await button(page, 'Play').waitFor();
-    await menu(page).getByRole('menuitem', { name: 'Isolate Shipping' }).click();
-    await button(page, 'Pause').waitFor();
+      await faultButton(page, 'Partition').click();
+      await becomes(() => step(page), 26);
+      await button(page, 'Play').waitFor();
+      await menu(page).getByRole('menuitem', { name: 'Isolate Shipping' }).click();
+      await button(page, 'Pause').waitFor();
 
-    await page.keyboard.press('End');
-    await cardsShow(page, 'Blocked', ['p3']);
-  }, MOTION);
+      await page.keyboard.press('End');
+      await cardsShow(page, 'Blocked', ['p3']);
+    },
+    MOTION,
+  );
 
-  test('the picture has a crash button but no vote switch in a crash exercise, and has neither control in an embed', async ({ page, open }) => {
+  test('the picture has a crash button but no vote switch in a crash exercise, and has neither control in an embed', async ({
+    page,
+    open,
+  }) => {
     await open('learn/tasks/coordinator-failure.html#break-1');
     await button(block(page, 'break-1'), 'Crash Checkout').waitFor();
     assert.equal(await block(page, 'break-1').getByRole('switch').count(), 0);

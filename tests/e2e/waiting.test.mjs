@@ -21,59 +21,83 @@ const TIMEOUTS = {
 async function timedOut(page) {
   const caption = await stage(page).locator('.now-words').filter({ visible: true }).allInnerTexts();
   const who = caption.join(' ').match(/(All three databases|\w+(?: and \w+)?) times? out/)?.[1] ?? '';
-  const labels = await stage(page).locator('.node').evaluateAll((cards) => cards.map((it) => it.ariaLabel));
-  return labels.filter((label) => (who.startsWith('All') ? label.startsWith('Process p') : who.includes(label.split(', ')[1])));
+  const labels = await stage(page)
+    .locator('.node')
+    .evaluateAll((cards) => cards.map((it) => it.ariaLabel));
+  return labels.filter((label) =>
+    who.startsWith('All') ? label.startsWith('Process p') : who.includes(label.split(', ')[1]),
+  );
 }
 
 suite('waiting', (test) => {
-  test('the card of the coordinator shows a lost vote as missing until its timer expires', async ({ page, open }) => {
-    await open(`#/play/2pc-lost-vote@${WAITING}`);
-    const checkout = process(page, 'C');
-    const lost = stage(page).locator('.flight.is-lost');
+  test(
+    'the card of the coordinator shows a lost vote as missing until its timer expires',
+    async ({ page, open }) => {
+      await open(`#/play/2pc-lost-vote@${WAITING}`);
+      const checkout = process(page, 'C');
+      const lost = stage(page).locator('.flight.is-lost');
 
-    await stage(page).getByText('Checkout receives YES from Inventory and Shipping, and waits for Payment.').waitFor();
-    assert.deepEqual(await checkout.locator('.slot').allInnerTexts(), ['Inv. YES', 'Pay. ?', 'Ship. YES']);
-    await card(page, 'C', 'Votes missing: Payment, Timer for votes: 34 ticks left').waitFor();
-    await message(page, 'YES', 'p2', 'C').and(lost).waitFor();
-    assert.deepEqual(await cardFlaws(page), []);
+      await stage(page)
+        .getByText('Checkout receives YES from Inventory and Shipping, and waits for Payment.')
+        .waitFor();
+      assert.deepEqual(await checkout.locator('.slot').allInnerTexts(), ['Inv. YES', 'Pay. ?', 'Ship. YES']);
+      await card(page, 'C', 'Votes missing: Payment, Timer for votes: 34 ticks left').waitFor();
+      await message(page, 'YES', 'p2', 'C').and(lost).waitFor();
+      assert.deepEqual(await cardFlaws(page), []);
 
-    await button(page, 'Next beat').click();
-    await card(page, 'C', 'Waiting for Payment, .*Timer for votes: 0 ticks left').waitFor();
-    await page.clock.runFor(1000);
-    await card(page, 'C', 'aborted, .*Timer for votes: 0 ticks left').waitFor();
-    assert.equal(await lost.count(), 0);
+      await button(page, 'Next beat').click();
+      await card(page, 'C', 'Waiting for Payment, .*Timer for votes: 0 ticks left').waitFor();
+      await page.clock.runFor(1000);
+      await card(page, 'C', 'aborted, .*Timer for votes: 0 ticks left').waitFor();
+      assert.equal(await lost.count(), 0);
 
-    await seek(page, WAITING);
-    await button(page, 'Crash Checkout').click();
-    await card(page, 'C', 'crashed').waitFor();
-    assert.equal(await checkout.locator('.tally, .timer-ring').count(), 0);
-  }, { ...SIZES.laptop, ...MOTION });
+      await seek(page, WAITING);
+      await button(page, 'Crash Checkout').click();
+      await card(page, 'C', 'crashed').waitFor();
+      assert.equal(await checkout.locator('.tally, .timer-ring').count(), 0);
+    },
+    { ...SIZES.laptop, ...MOTION },
+  );
 
   for (const [name, link] of Object.entries(TIMEOUTS)) {
-    test(`the card of a process that has timed out shows no remaining ticks in ${name}`, async ({ page, open }) => {
-      await open(`#/play/${link}`);
-      await cardsShow(page, '.*');
-      await seek(page, 0);
+    test(
+      `the card of a process that has timed out shows no remaining ticks in ${name}`,
+      async ({ page, open }) => {
+        await open(`#/play/${link}`);
+        await cardsShow(page, '.*');
+        await seek(page, 0);
 
-      const labels = [];
-      while (await button(page, 'Next beat').isEnabled()) {
-        await button(page, 'Next beat').click();
-        await settled(page);
-        labels.push(...(await timedOut(page)));
-      }
-      assert.notDeepEqual(labels, []);
-      assert.deepEqual(labels.filter((label) => / [1-9]\d* ticks? left/.test(label)), []);
-    }, SIZES.laptop);
+        const labels = [];
+        while (await button(page, 'Next beat').isEnabled()) {
+          await button(page, 'Next beat').click();
+          await settled(page);
+          labels.push(...(await timedOut(page)));
+        }
+        assert.notDeepEqual(labels, []);
+        assert.deepEqual(
+          labels.filter((label) => / [1-9]\d* ticks? left/.test(label)),
+          [],
+        );
+      },
+      SIZES.laptop,
+    );
   }
 
   for (const [size, options] of Object.entries(SIZES)) {
-    test(`on a ${size}, the log on Checkout's card shows whether Checkout crashed before or after its decision`, async ({ page, open }) => {
-      for (const [link, log] of [[CRASHES.before, /^Log empty\s*$/], [CRASHES.after, /^Log commit\s*$/]]) {
-        await open(`#/play/${link}`);
-        await process(page, 'C').locator('.node-log').filter({ hasText: log }).waitFor();
-        await cardsShow(page, 'Blocked');
-        assert.deepEqual(await cardFlaws(page), []);
-      }
-    }, options);
+    test(
+      `on a ${size}, the log on Checkout's card shows whether Checkout crashed before or after its decision`,
+      async ({ page, open }) => {
+        for (const [link, log] of [
+          [CRASHES.before, /^Log empty\s*$/],
+          [CRASHES.after, /^Log commit\s*$/],
+        ]) {
+          await open(`#/play/${link}`);
+          await process(page, 'C').locator('.node-log').filter({ hasText: log }).waitFor();
+          await cardsShow(page, 'Blocked');
+          assert.deepEqual(await cardFlaws(page), []);
+        }
+      },
+      options,
+    );
   }
 });

@@ -6,7 +6,10 @@ import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
-const LONG_VARIANTS = { 'paxos-commit-replicated-happy': 'Faster Paxos Commit', 'saga-completed': 'Choreographed, parallel compensation' };
+const LONG_VARIANTS = {
+  'paxos-commit-replicated-happy': 'Faster Paxos Commit',
+  'saga-completed': 'Choreographed, parallel compensation',
+};
 const CHIPS = '.fault-chips, .fault-chips li, .fault-chips li > :first-child, .shared-faults';
 const NAME = '.protocol-button, .protocol-button > span, .protocol-button small, .fault-buttons > [popovertarget]';
 
@@ -30,21 +33,29 @@ async function assertWhole(page, selector, widths = [390, 360], { viewport } = P
 
 suite('long labels', (test) => {
   for (const [run, variant] of Object.entries(LONG_VARIANTS)) {
-    test(`the variant name ${variant} is not clipped on a phone`, async ({ page, open }) => {
-      await open(`#/play/${run}`);
-      await page.locator('.protocol-button').click();
-      await page.locator('#variant').selectOption({ label: variant });
-      await page.locator('.protocol-button').getByText(variant).waitFor();
-      await assertWhole(page, NAME);
-    }, PHONE);
+    test(
+      `the variant name ${variant} is not clipped on a phone`,
+      async ({ page, open }) => {
+        await open(`#/play/${run}`);
+        await page.locator('.protocol-button').click();
+        await page.locator('#variant').selectOption({ label: variant });
+        await page.locator('.protocol-button').getByText(variant).waitFor();
+        await assertWhole(page, NAME);
+      },
+      PHONE,
+    );
   }
 
   for (const run of ['paxos-commit-partition', 'm4-aborts-alone']) {
-    test(`the fault chips of ${run} are not clipped on a phone`, async ({ page, open }) => {
-      await open(`#/play/${run}`);
-      await page.locator('.fault-chips li').nth(1).waitFor();
-      await assertWhole(page, `${NAME}, ${CHIPS}`);
-    }, PHONE);
+    test(
+      `the fault chips of ${run} are not clipped on a phone`,
+      async ({ page, open }) => {
+        await open(`#/play/${run}`);
+        await page.locator('.fault-chips li').nth(1).waitFor();
+        await assertWhole(page, `${NAME}, ${CHIPS}`);
+      },
+      PHONE,
+    );
   }
 
   test('the fault chips of a comparison are not clipped', async ({ page, open }) => {
@@ -53,10 +64,14 @@ suite('long labels', (test) => {
     await assertWhole(page, CHIPS, [1280, 390, 360]);
   });
 
-  test('the idempotency keys of a saga are not clipped on a phone', async ({ page, open }) => {
-    await open('#/play/m14-refunded-twice');
-    await slider(page).fill(String(await lastStep(page)));
-    await page.getByText('none for Release').waitFor();
-    await assertWhole(page, '.saga-service .saga-chip', [390, 360], PHONE);
-  }, PHONE);
+  test(
+    'the idempotency keys of a saga are not clipped on a phone',
+    async ({ page, open }) => {
+      await open('#/play/m14-refunded-twice');
+      await slider(page).fill(String(await lastStep(page)));
+      await page.getByText('none for Release').waitFor();
+      await assertWhole(page, '.saga-service .saga-chip', [390, 360], PHONE);
+    },
+    PHONE,
+  );
 });

@@ -18,7 +18,9 @@ process.env.CARGO_TARGET_DIR ??= join(ROOT, 'target/package-tests');
 /** Returns the one shell block of `page` that contains `words`. */
 function recipe(page, words) {
   const manual = readFileSync(join(ROOT, page), 'utf8');
-  const blocks = [...manual.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block]) => block).filter((block) => block.includes(words));
+  const blocks = [...manual.matchAll(/^```sh\n(.*?)^```$/gms)]
+    .map(([, block]) => block)
+    .filter((block) => block.includes(words));
   assert.equal(blocks.length, 1, `${page} must have exactly one sh block that contains "${words}"`);
   return blocks[0];
 }
@@ -52,7 +54,11 @@ test('the CLI installs from the crates', () => {
     cpSync(join(PACKAGES, crate), join(folder, crate));
     for (const licence of ['LICENSE-APACHE', 'LICENSE-MIT']) {
       const text = run(folder, 'tar', '-xzOf', crate, `${basename(crate, '.crate')}/${licence}`);
-      assert.equal(text, readFileSync(join(ROOT, licence), 'utf8'), `${licence} of ${crate}: is Git's core.symlinks off?`);
+      assert.equal(
+        text,
+        readFileSync(join(ROOT, licence), 'utf8'),
+        `${licence} of ${crate}: is Git's core.symlinks off?`,
+      );
     }
   }
 
@@ -82,5 +88,8 @@ test('the archive on the site has every file of its commit, and its recipe finds
 
   const commit = run(folder, 'sh', '-c', `gzip -dc ${archive} | git get-tar-commit-id`).trim();
   const files = run(ROOT, 'git', 'ls-tree', '-rz', '--name-only', commit).split('\0');
-  assert.deepEqual(files.filter((file) => !existsSync(join(folder, 'coordinator', file))), []);
+  assert.deepEqual(
+    files.filter((file) => !existsSync(join(folder, 'coordinator', file))),
+    [],
+  );
 });

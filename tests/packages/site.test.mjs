@@ -10,16 +10,20 @@ const parent = scratch();
 unpack(`coordinator-site-${VERSION}.tar.gz`, parent);
 const folder = join(parent, `coordinator-site-${VERSION}`);
 
-suite('the archive of the site', (test) => {
-  test('has every file and the licences', () => {
-    const list = (path) => readdirSync(path, { recursive: true });
-    assert.deepEqual(new Set(list(folder)), new Set([...list(join(ROOT, 'dist')), 'LICENSE-APACHE', 'LICENSE-MIT']));
-  });
-
-  for (const route of ['#/play/2pc-coordinator-crash@3', 'lab.html#/lab/2pc']) {
-    test(`plays ${route}`, async ({ page, open }) => {
-      await open(route);
-      await process(page, 'p3').waitFor();
+suite(
+  'the archive of the site',
+  (test) => {
+    test('has every file and the licences', () => {
+      const list = (path) => readdirSync(path, { recursive: true });
+      assert.deepEqual(new Set(list(folder)), new Set([...list(join(ROOT, 'dist')), 'LICENSE-APACHE', 'LICENSE-MIT']));
     });
-  }
-}, { folder, needs: 'index.html', step: 'page' });
+
+    for (const route of ['#/play/2pc-coordinator-crash@3', 'lab.html#/lab/2pc']) {
+      test(`plays ${route}`, async ({ page, open }) => {
+        await open(route);
+        await process(page, 'p3').waitFor();
+      });
+    }
+  },
+  { folder, needs: 'index.html', step: 'page' },
+);

@@ -39,7 +39,12 @@ function checkTemplate(template, variable, refund) {
   writeFileSync(join(folder, 'test_sagas.py'), `import broken, sound\n${check('sound')}${check('broken')}`);
   // The environment is not activated, so the kit must find the program through the wheel.
   const output = use(1, folder, ['pytest'], home);
-  for (const part of [/1 failed, 1 passed/, /FAILED test_sagas.py::test_broken/, /broken\.py:\d+/, /site\.example\/.*#/]) {
+  for (const part of [
+    /1 failed, 1 passed/,
+    /FAILED test_sagas.py::test_broken/,
+    /broken\.py:\d+/,
+    /site\.example\/.*#/,
+  ]) {
     assert.match(output, part);
   }
 }

@@ -9,7 +9,9 @@ const ROOT = fileURLToPath(new URL('.', import.meta.url));
  * @param {string} name
  */
 export function releasesWith(name) {
-  const commits = readdirSync(ROOT).filter((commit) => /^[0-9a-f]+$/.test(commit) && existsSync(join(ROOT, commit, name)));
+  const commits = readdirSync(ROOT).filter(
+    (commit) => /^[0-9a-f]+$/.test(commit) && existsSync(join(ROOT, commit, name)),
+  );
   return commits.sort().map((commit) => {
     const folder = join(ROOT, commit);
     return { commit, folder, read: (/** @type {string} */ file) => readFileSync(join(folder, file), 'utf8') };

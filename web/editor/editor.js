@@ -80,7 +80,10 @@ class CodeEditor {
     const { state } = this.#view;
     const found = diagnostics(state.doc, source.problems);
     this.#problemLines = found.map(({ from, severity }) => [state.doc.lineAt(from).number, `has-${severity}`]);
-    unfoldLines(this.#view, this.#problemLines.map(([line]) => line));
+    unfoldLines(
+      this.#view,
+      this.#problemLines.map(([line]) => line),
+    );
     this.#view.dispatch(setDiagnostics(state, found), {
       effects: [setTokens.of(source.tokens), this.#markLines()],
       // After an edit, a longer list of problems may have taken the space of the caret's line.
@@ -92,7 +95,10 @@ class CodeEditor {
   /** @param {string} json The lines to mark, as an array of `Line`. */
   setLines(json) {
     this.#lines = JSON.parse(json);
-    unfoldLines(this.#view, this.#lines.map(([line]) => line));
+    unfoldLines(
+      this.#view,
+      this.#lines.map(([line]) => line),
+    );
     this.#view.dispatch({ effects: this.#markLines() });
   }
 

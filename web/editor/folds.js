@@ -152,7 +152,13 @@ function placeholder(_view, open, { lines, names, indent }) {
 
   const button = document.createElement('button');
   // Tab belongs to the editor, so the keyboard reaches a fold with the caret.
-  Object.assign(button, { type: 'button', className: 'supplied', tabIndex: -1, title: names.join(', '), onclick: open });
+  Object.assign(button, {
+    type: 'button',
+    className: 'supplied',
+    tabIndex: -1,
+    title: names.join(', '),
+    onclick: open,
+  });
   button.textContent = `Show ${lines} supplied lines${listed && `: ${listed}`}`;
   button.style.setProperty('--indent', `${indent}`);
   // The button is about to disappear, so it must not take the focus.

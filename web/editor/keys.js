@@ -47,11 +47,18 @@ export function keys(readOnly, hint) {
     // Only the visible lines are in the DOM, so the browser's own search would miss the others.
     search({ top: true }),
     keymap.of([
-      { key: 'Tab', run: (view) => !leaves && (complete(view) || indent(view)), shift: (view) => !leaves && indentLess(view) },
+      {
+        key: 'Tab',
+        run: (view) => !leaves && (complete(view) || indent(view)),
+        shift: (view) => !leaves && indentLess(view),
+      },
       // No completion is selected at first, so that Enter can still end a line.
       { key: 'Enter', run: (view) => acceptCompletion(view) || newLine(view) },
       { key: 'ArrowDown', run: moveCompletionSelection(true) },
-      { key: 'ArrowUp', run: (view) => selectedCompletion(view.state) !== null && moveCompletionSelection(false)(view) },
+      {
+        key: 'ArrowUp',
+        run: (view) => selectedCompletion(view.state) !== null && moveCompletionSelection(false)(view),
+      },
       { key: 'Escape', run: closeCompletion },
       { key: 'Ctrl-Space', run: startCompletion },
       ...defaultKeymap,

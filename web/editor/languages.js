@@ -50,7 +50,8 @@ export function languageBasics(language, complete) {
 export function loadLanguage(language) {
   if (language === 'python') return import('@codemirror/lang-python').then((pack) => pack.python());
   if (language === 'javascript') return import('@codemirror/lang-javascript').then((pack) => pack.javascript());
-  if (language === 'typescript') return import('@codemirror/lang-javascript').then((pack) => pack.javascript({ typescript: true }));
+  if (language === 'typescript')
+    return import('@codemirror/lang-javascript').then((pack) => pack.javascript({ typescript: true }));
   // JSON is a subset of YAML.
   if (language === 'yaml') return import('@codemirror/lang-yaml').then((pack) => pack.yaml());
   return undefined;
@@ -69,7 +70,11 @@ function members(receiver) {
     if (!word.text.startsWith(`${receiver}.`)) return null;
     const uses = [...context.state.doc.toString().matchAll(new RegExp(`\\b${receiver}\\.(\\w+)`, 'g'))];
     const names = new Set(uses.filter(({ index }) => index !== word.from).map(([, name]) => name));
-    return { from: word.from + receiver.length + 1, options: [...names].map((label) => ({ label })), validFor: /^\w*$/ };
+    return {
+      from: word.from + receiver.length + 1,
+      options: [...names].map((label) => ({ label })),
+      validFor: /^\w*$/,
+    };
   };
   const data = [{ autocomplete }];
   return EditorState.languageData.of(() => data);
@@ -82,11 +87,18 @@ function lab(complete) {
    * @returns {import('@codemirror/autocomplete').CompletionResult | null}
    */
   const autocomplete = ({ state, pos }) => {
-    const found = /** @type {[number, string[]] | null} */ (JSON.parse(complete(state.sliceDoc(0, pos), state.sliceDoc(pos))));
+    const found = /** @type {[number, string[]] | null} */ (
+      JSON.parse(complete(state.sliceDoc(0, pos), state.sliceDoc(pos)))
+    );
     if (!found) return null;
     const [from, words] = found;
     // With `update`, the list follows each key at once, so that a quick Tab finds it.
-    return { from, options: words.map((label) => ({ label })), filter: false, update: (...args) => autocomplete(args[3]) };
+    return {
+      from,
+      options: words.map((label) => ({ label })),
+      filter: false,
+      update: (...args) => autocomplete(args[3]),
+    };
   };
   const data = [{ autocomplete, commentTokens: { line: '//' }, indentOnInput: /^\s*\}$/ }];
   return [EditorState.languageData.of(() => data), indentService.of(indentByBraces)];

@@ -50,7 +50,12 @@ function decorations(type, decorate) {
     create: () => Decoration.none,
     update(previous, { effects, changes, newDoc }) {
       const items = /** @type {T[] | undefined} */ (effects.find((effect) => effect.is(type))?.value);
-      return items ? Decoration.set(items.flatMap((item) => decorate(item, newDoc)), true) : previous.map(changes);
+      return items
+        ? Decoration.set(
+            items.flatMap((item) => decorate(item, newDoc)),
+            true,
+          )
+        : previous.map(changes);
     },
     provide: (field) => EditorView.decorations.from(field),
   });

@@ -55,7 +55,9 @@ export function outline(text, task) {
  * @param {Block[]} work
  */
 function context(blocks, work) {
-  const notes = blocks.filter((block) => !block.owner && (code(block) === '' || block.lines.some((line) => CONSTANT.test(line))));
+  const notes = blocks.filter(
+    (block) => !block.owner && (code(block) === '' || block.lines.some((line) => CONSTANT.test(line))),
+  );
 
   const owners = new Set(work.map(({ owner }) => owner));
   const heads = blocks.filter((block) => block.owner && owners.has(block.owner) && !isRoutine(block));
@@ -90,7 +92,9 @@ function suppliedKeys({ starter, answer }) {
   const answerLines = new Set(answer.split('\n'));
   // Outside functions, the starter has comments of its own, such as that a class is complete.
   const isKept = (/** @type {Block} */ block) =>
-    isRoutine(block) ? answerKeys.has(key(block)) : block.lines.every((line) => PROSE.test(line) || answerLines.has(line));
+    isRoutine(block)
+      ? answerKeys.has(key(block))
+      : block.lines.every((line) => PROSE.test(line) || answerLines.has(line));
   return new Set(split(starter).filter(isKept).map(key));
 }
 

@@ -42,7 +42,12 @@ export const theme = EditorView.theme({
   '.cm-gutters': { border: 'none', background: 'var(--surface)', color: 'var(--ink-soft)' },
   '.cm-lineNumbers .cm-gutterElement': { position: 'relative', padding: '0 1ch 0 1.75ch' },
   '.is-cause, .crashed, .never-ran': { background: 'var(--violation-soft)' },
-  '.never-ran::after': { content: 'attr(data-never-ran)', marginLeft: '3ch', color: 'var(--violation)', font: '600 13px var(--font)' },
+  '.never-ran::after': {
+    content: 'attr(data-never-ran)',
+    marginLeft: '3ch',
+    color: 'var(--violation)',
+    font: '600 13px var(--font)',
+  },
   '.cm-line.crashed::after': { content: '"✕ " attr(data-crashed)' },
   '.cm-line.banner::before': { content: '"✕ " attr(data-banner)' },
   '.number-banner': { display: 'flex', alignItems: 'end', justifyContent: 'end' },
@@ -56,7 +61,13 @@ export const theme = EditorView.theme({
   },
   // The preview of a fix. The signs take the place of a line's padding.
   '.cm-line.removes': { color: 'var(--ink-soft)', textDecoration: 'line-through' },
-  '.cm-line.removes::before': { content: '"−"', display: 'inline-block', width: '1ch', marginLeft: '-1ch', color: 'var(--violation)' },
+  '.cm-line.removes::before': {
+    content: '"−"',
+    display: 'inline-block',
+    width: '1ch',
+    marginLeft: '-1ch',
+    color: 'var(--violation)',
+  },
   '.cm-line.adds::after': {
     content: 'attr(data-adds)',
     // Unlike a block, an inline block does not inherit the line through a removed line.

@@ -117,7 +117,11 @@ async function save(started) {
   if (!registration) {
     showControl('Not saved offline. Try again', { isEnabled: true });
     const problem = 'The site could not be saved for offline use. Check your connection and free disk space.';
-    showNotice(problem, button('Try again', () => save(), 'primary'), button('Close', () => notice?.remove()));
+    showNotice(
+      problem,
+      button('Try again', () => save(), 'primary'),
+      button('Close', () => notice?.remove()),
+    );
   } else if (!isOutdated) {
     const ready = showNotice('Ready to work offline.');
     setTimeout(() => ready.remove(), NOTICE_MS);

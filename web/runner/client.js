@@ -183,7 +183,7 @@ async function run({ language, source, owner, request, onProgress, onPrint, onFa
   };
 
   let early;
-  for (let slice; (slice = await searcher.call('advance', undefined, print)); ) {
+  for (let slice; (slice = await searcher.call('advance', undefined, print));) {
     report(readProgress(slice));
     if (onFailure && !early && Reflect.get(slice, 'isMarking') === true) {
       early = await finish();

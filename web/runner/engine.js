@@ -41,7 +41,8 @@ const MAX_MESSAGES = 250_000;
  */
 const secondsFor = ({ method, request }) => timeLimits()[request ? 'reply' : LIMIT_OF[method]];
 
-const cannotStart = () => new RunError('This browser could not start the program runner. Update it, or use the command line.');
+const cannotStart = () =>
+  new RunError('This browser could not start the program runner. Update it, or use the command line.');
 
 /** Loads the frame that starts workers, and returns its window. */
 const frameWindow = once(async () => {
@@ -51,7 +52,8 @@ const frameWindow = once(async () => {
     // The application owns the body, and moving a frame would end its workers.
     document.head.append(frame);
   });
-  if (frame.contentWindow && frame.contentDocument?.documentElement.hasAttribute('data-ready')) return frame.contentWindow;
+  if (frame.contentWindow && frame.contentDocument?.documentElement.hasAttribute('data-ready'))
+    return frame.contentWindow;
   frame.remove();
   throw new RunError(
     'Could not load runner/runner.html. Check your connection and try again. If you host this site, allow that page in a frame.',
@@ -169,7 +171,12 @@ export class Engine {
     if (call.silentTicks <= (seconds + grace) * TICKS_PER_SECOND) return;
     if (call.request || call.method === 'load' || LIMIT_OF[call.method] === 'record') this.end(this.#overrun(call));
     else if (call.method === 'start') this.end(cannotStart());
-    else this.end(new RunError(`The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`));
+    else
+      this.end(
+        new RunError(
+          `The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`,
+        ),
+      );
   }
 
   /**

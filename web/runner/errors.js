@@ -58,8 +58,13 @@ export function endlessLoop(language, seconds, request, line) {
  * @param {unknown} [line]
  */
 export function endlessRecording(language, seconds, line) {
-  const advice = 'It has either too many runs to try in that time, or an endless loop. For a large saga, check a part of it, lower the bounds or use the command line.';
-  return reported(language, { message: `The code did not finish within ${seconds} s, and was stopped. ${advice}`, line }, undefined);
+  const advice =
+    'It has either too many runs to try in that time, or an endless loop. For a large saga, check a part of it, lower the bounds or use the command line.';
+  return reported(
+    language,
+    { message: `The code did not finish within ${seconds} s, and was stopped. ${advice}`, line },
+    undefined,
+  );
 }
 
 /**

@@ -14,7 +14,10 @@ const PREFIX = `coordinator-python ${urlOf('..')} `;
 const uncached = /** @type {Map<string, Response>} */ (new Map());
 
 /** Bypasses the browser's cache, whose copy may name a folder that a deployment has removed. */
-const manifest = once(/** @returns {Promise<Manifest>} */ () => download('python.json', (response) => response.json(), { cache: 'no-cache' }));
+const manifest = once(
+  /** @returns {Promise<Manifest>} */ () =>
+    download('python.json', (response) => response.json(), { cache: 'no-cache' }),
+);
 
 /** @param {PythonFile[]} files */
 const sizeOf = (files) => files.reduce((sum, { bytes }) => sum + bytes, 0);

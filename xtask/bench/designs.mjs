@@ -32,7 +32,12 @@ export async function* measureDesigns(browser, url) {
 
     for (const [verdict, { name, goalMs }] of Object.entries(VERDICTS)) {
       const ms = median(times[verdict]);
-      yield { what: `${id}, from an edit to ${name}`, goal: `under ${goalMs} ms`, measured: `${ms.toFixed(0)} ms`, ok: ms < goalMs };
+      yield {
+        what: `${id}, from an edit to ${name}`,
+        goal: `under ${goalMs} ms`,
+        measured: `${ms.toFixed(0)} ms`,
+        ok: ms < goalMs,
+      };
     }
   }
 }

@@ -48,7 +48,8 @@ export async function runParts(parts, names, print) {
   }
 
   print(`\nmissed goals: ${missed}`);
-  for (const name of failed) print(`error: the part \`${name}\` failed; to run it alone: cargo xtask bench page ${name}`);
+  for (const name of failed)
+    print(`error: the part \`${name}\` failed; to run it alone: cargo xtask bench page ${name}`);
   return failed.length === 0;
 }
 

@@ -46,7 +46,8 @@ async function* measureLanguage(browser, url, language) {
     const source = await modelAnswer(url, number, language);
     yield row(`the answer to task ${number}`, await time(source, { task: { number, baseline: false } }), GOALS.task);
   }
-  if (process.platform === 'linux') yield row('the peak memory of the tab', await peakMegabytes(browser), GOALS.megabytes, 'MB');
+  if (process.platform === 'linux')
+    yield row('the peak memory of the tab', await peakMegabytes(browser), GOALS.megabytes, 'MB');
 }
 
 /** Returns the model answer of a task, as the site serves it. */

@@ -20,7 +20,12 @@ export async function* measureSafety(browser, url) {
 
   for (const family of FAMILIES) {
     const { first, final } = await time(family);
-    yield { what: `${family}, first answer`, goal: `at most ${seconds(GOAL_MS)}`, measured: seconds(first), ok: first <= GOAL_MS };
+    yield {
+      what: `${family}, first answer`,
+      goal: `at most ${seconds(GOAL_MS)}`,
+      measured: seconds(first),
+      ok: first <= GOAL_MS,
+    };
     yield { what: `${family}, both final answers`, measured: seconds(final) };
   }
   await page.close();

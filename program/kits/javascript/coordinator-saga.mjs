@@ -62,14 +62,18 @@ export class Saga {
   async #start() {
     host.started();
     try {
-      if (phase === 'started' || phase === 'reloaded') throw new DeclarationError('record() is called twice; record one saga in each file');
+      if (phase === 'started' || phase === 'reloaded')
+        throw new DeclarationError('record() is called twice; record one saga in each file');
       phase = phase === 'idle' ? 'started' : 'reloaded';
       await host.settle();
       await this.#record();
     } catch (error) {
       const frames = framesOf(this.#stack).map(({ url, line }) => ({ file: host.fileOf(url), line }));
       const place = frames.find(({ file }) => file && !/coordinator-saga(\.mjs|[/\\]\w+\.mjs)$/.test(file));
-      host.print({ 'saga-code': 2, error: { ...place, message: error instanceof DeclarationError ? error.message : describe(error) } });
+      host.print({
+        'saga-code': 2,
+        error: { ...place, message: error instanceof DeclarationError ? error.message : describe(error) },
+      });
     }
     return new Promise(() => {});
   }
@@ -83,7 +87,9 @@ export class Saga {
       // The second load calls `record` again, which takes over.
       await host.reload(originals.map(String));
       if (phase !== 'reloading') return;
-      throw new DeclarationError('the file is loaded again to replace its functions, but then did not call record(); call it at the top level of an ES module, without a condition');
+      throw new DeclarationError(
+        'the file is loaded again to replace its functions, but then did not call record(); call it at the top level of an ES module, without a condition',
+      );
     }
     const started = new Recorder(declaration, host);
     replaceCalls(calls, (candidates, args) => started.select(candidates, args), started.realCallRuns);

@@ -20,7 +20,9 @@ async function evaluate(visit, work, argument) {
     ${call}.then((value) => ({ value }), (error) => ({ error: String(error) })).then((result) => (window.settled = JSON.stringify(result)));
     return null;
   }`);
-  const settled = await eventually(async () => (await visit.run(() => window.settled)) ?? assert.fail('the call has not returned'));
+  const settled = await eventually(
+    async () => (await visit.run(() => window.settled)) ?? assert.fail('the call has not returned'),
+  );
   const { value, error } = JSON.parse(settled);
   if (error) throw new Error(error);
   return value;
@@ -49,26 +51,36 @@ for (const { name, start, isOldest } of ENGINES) {
 
     // Python uses the same worker, and takes up to a minute to start in these engines on a busy machine.
     for (const language of process.env.WITH_PYTHON ? ['javascript', 'python'] : ['javascript']) {
-      check(`a ${language} program reaches neither the server nor the site’s storage`, (context) => assertIsolated(context, language, browser));
+      check(`a ${language} program reaches neither the server nor the site’s storage`, (context) =>
+        assertIsolated(context, language, browser),
+      );
     }
 
     // In Firefox 128, only the allow-list of globals stops these.
     const gaps = isOldest ? ['eventSource', 'font'] : [];
     // WebKit requests no font from this worker even without the policy.
     const inert = name === 'WebKit' ? ['font'] : [];
-    check('the content security policy blocks requests from the browser’s own network APIs', (context) => assertPolicyHolds(context, browser, { gaps, inert }));
-    check('a worker without the content security policy refuses to start', (context) => assertNeedsPolicy(context, browser));
+    check('the content security policy blocks requests from the browser’s own network APIs', (context) =>
+      assertPolicyHolds(context, browser, { gaps, inert }),
+    );
+    check('a worker without the content security policy refuses to start', (context) =>
+      assertNeedsPolicy(context, browser),
+    );
 
     check('errors name their line, and an endless loop is stopped', async (context) => {
       const server = await serve(DIST, '/');
       context.after(() => server.close());
       await browser.open(`${server.url}lab.html`);
-      const run = (source, request = RUN) => browser.evaluate(executeInPage, { language: 'javascript', source, request, onceLooping: { reply: 0.25 } });
+      const run = (source, request = RUN) =>
+        browser.evaluate(executeInPage, { language: 'javascript', source, request, onceLooping: { reply: 0.25 } });
       const inHandler = (text) => insert(EXAMPLES.javascript, "this.force('prepare')", text);
       for (const { source, line } of [inHandler('let = = 1;'), insert(EXAMPLES.javascript, 'serve([', 'null.field;')]) {
         assert.equal((await run(source)).error.line, line);
       }
-      assert.match((await run(inHandler(LOOP).source)).error.message, /within 0.25 s when p\d in PREPARING finished prepare with yes/);
+      assert.match(
+        (await run(inHandler(LOOP).source)).error.message,
+        /within 0.25 s when p\d in PREPARING finished prepare with yes/,
+      );
       const { source, line } = inHandler('null.field;');
       const { outcome } = await run(source, { check: { participants: 2, query: 'crashes=0&goal=violated' } });
       assert.match(JSON.stringify(outcome), new RegExp(`(main\\.mjs:|line )${line}\\b`));

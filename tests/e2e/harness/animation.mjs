@@ -13,7 +13,15 @@ export function animatedPng(frames) {
   const pixels = images.map((image) => UPNG.toRGBA8(image)[0]);
 
   const [{ width, height }] = images;
-  return Buffer.from(UPNG.encode(pixels, width, height, COLOURS, frames.map(({ ms }) => ms)));
+  return Buffer.from(
+    UPNG.encode(
+      pixels,
+      width,
+      height,
+      COLOURS,
+      frames.map(({ ms }) => ms),
+    ),
+  );
 }
 
 /**

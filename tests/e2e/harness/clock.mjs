@@ -10,7 +10,10 @@ const AHEAD_MS = 600_000;
 
 /** Runs in the page, before a clock replaces its timers. `settled` and axe must work while that clock is stopped. */
 function keepRealTimers() {
-  globalThis.realTimers = { setTimeout: setTimeout.bind(globalThis), requestAnimationFrame: requestAnimationFrame.bind(globalThis) };
+  globalThis.realTimers = {
+    setTimeout: setTimeout.bind(globalThis),
+    requestAnimationFrame: requestAnimationFrame.bind(globalThis),
+  };
 }
 
 /**
@@ -37,13 +40,16 @@ export async function controlledContext(newContext, options) {
     const page = await newPage();
     const emulateMedia = page.emulateMedia.bind(page);
     page.emulateMedia = (media) =>
-      (media?.reducedMotion === undefined ? emulateMedia : refuse('pass MOTION as context options to allow motion'))(media);
+      (media?.reducedMotion === undefined ? emulateMedia : refuse('pass MOTION as context options to allow motion'))(
+        media,
+      );
     return page;
   };
 
   if (reducedMotion !== 'reduce') {
     await stopClock(context);
-    for (const name of ['install', 'resume']) context.clock[name] = refuse('with motion, the clock stays stopped: use `clock.runFor`');
+    for (const name of ['install', 'resume'])
+      context.clock[name] = refuse('with motion, the clock stays stopped: use `clock.runFor`');
   }
   return context;
 }

@@ -19,7 +19,9 @@ export const source = (page) => editor(page).evaluate(({ editorView }) => editor
  * @param {Page} page
  */
 export const selection = (page) =>
-  editor(page).evaluate(({ editorView: { state } }) => state.sliceDoc(state.selection.main.from, state.selection.main.to));
+  editor(page).evaluate(({ editorView: { state } }) =>
+    state.sliceDoc(state.selection.main.from, state.selection.main.to),
+  );
 
 /**
  * Focuses the editor and replaces its source in one edit.
@@ -39,10 +41,13 @@ export const setSource = (page, text) =>
  * @param {number} [head]
  */
 export const select = (page, anchor, head = anchor) =>
-  editable(page).evaluate(({ editorView }, selection) => {
-    editorView.focus();
-    editorView.dispatch({ selection, scrollIntoView: true });
-  }, { anchor, head });
+  editable(page).evaluate(
+    ({ editorView }, selection) => {
+      editorView.focus();
+      editorView.dispatch({ selection, scrollIntoView: true });
+    },
+    { anchor, head },
+  );
 
 /**
  * Puts the caret after the first occurrence of a text.

@@ -102,10 +102,19 @@ function defineFaultMenus(/** @type {number} */ patience) {
       } while (messages().length === 0 && slider().value !== slider().max);
       start = { signature: signature(), step: Number(slider().value) };
 
-      const roles = Map.groupBy(all('.stage [data-target^=p]'), (card) => /^Process \D*?(?=\d|,)/.exec(card.ariaLabel)?.[0]);
+      const roles = Map.groupBy(
+        all('.stage [data-target^=p]'),
+        (card) => /^Process \D*?(?=\d|,)/.exec(card.ariaLabel)?.[0],
+      );
       const cards = [...roles.values()].map(middle);
-      const ofTarget = (target) => ({ name: target.ariaLabel.split(',')[0], selector: `.stage [data-target="${target.dataset.target}"]` });
-      const ofButton = (control) => ({ name: `Button ${control.textContent}`, selector: `#fault-list [title="${control.title}"]` });
+      const ofTarget = (target) => ({
+        name: target.ariaLabel.split(',')[0],
+        selector: `.stage [data-target="${target.dataset.target}"]`,
+      });
+      const ofButton = (control) => ({
+        name: `Button ${control.textContent}`,
+        selector: `#fault-list [title="${control.title}"]`,
+      });
       return [
         ...[...cards, middle(messages()), middle(all('.stage [data-target^=l]'))].map(ofTarget),
         { ...ofTarget(cards[0]), name: `${ofTarget(cards[0]).name} after its crash`, isCrashed: true },

@@ -62,7 +62,9 @@ export const compareRun = (page) => followMenuLink(page, 'Compare this run with 
  */
 export async function importRun(page, name, text) {
   await button(page, 'Menu').click();
-  await page.getByLabel('JSON file', { exact: true }).setInputFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
+  await page
+    .getByLabel('JSON file', { exact: true })
+    .setInputFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
 }
 
 /**

@@ -123,14 +123,20 @@ const PROGRAMS = {
     const { error, printed } = await evaluate(executeInPage, { language: 'javascript', source, request: RUN });
     assert.equal(error, undefined);
     // Nothing that the probes left behind may affect the next program.
-    assert.ok((await evaluate(executeInPage, { language: 'javascript', source: EXAMPLES.javascript, request: RUN })).outcome);
+    assert.ok(
+      (await evaluate(executeInPage, { language: 'javascript', source: EXAMPLES.javascript, request: RUN })).outcome,
+    );
     return printed[0];
   },
 
   // Python cannot wait for a promise while it loads, so a later run in the same engine prints the results.
   async python(evaluate, url) {
     const run = async (code) => {
-      const { error, printed } = await evaluate(executeInPage, { language: 'python', source: `${EXAMPLES.python}\n${code}`, request: RUN });
+      const { error, printed } = await evaluate(executeInPage, {
+        language: 'python',
+        source: `${EXAMPLES.python}\n${code}`,
+        request: RUN,
+      });
       assert.equal(error, undefined);
       return printed;
     };
@@ -151,7 +157,10 @@ async function serveWithControl(context) {
   context.after(() => rm(folder, { recursive: true }));
   await symlink(DIST, join(folder, 'site'), 'junction');
   await writeFile(join(folder, 'control.js'), CONTROL_WORKER);
-  await writeFile(join(folder, 'control.html'), withoutPolicy(await readFile(join(DIST, 'runner/runner.html'), 'utf8')));
+  await writeFile(
+    join(folder, 'control.html'),
+    withoutPolicy(await readFile(join(DIST, 'runner/runner.html'), 'utf8')),
+  );
   const requests = new Set();
   const server = await serve(folder, '/', { onRequest: (path) => path.startsWith('/probe/') && requests.add(path) });
   context.after(() => server.close());
@@ -172,10 +181,18 @@ export async function assertPolicyHolds(context, { open, evaluate }, { gaps = []
   // The opaque origin stops these two even without the policy.
   const expected = probes.filter((name) => !['worker', 'cacheAdd', ...inert].includes(name));
   await eventually(() => {
-    assert.deepEqual(expected.filter((name) => !requests.has(`/probe/control/${name}`)), [], 'the control did not reach the server');
+    assert.deepEqual(
+      expected.filter((name) => !requests.has(`/probe/control/${name}`)),
+      [],
+      'the control did not reach the server',
+    );
   });
   const arrived = probes.filter((name) => requests.has(`/probe/program/${name}`));
-  assert.deepEqual(arrived.filter((name) => !gaps.includes(name)), [], 'the policy let a request through');
+  assert.deepEqual(
+    arrived.filter((name) => !gaps.includes(name)),
+    [],
+    'the policy let a request through',
+  );
 }
 
 /** Checks that the real worker refuses to start in a frame without the policy. */
@@ -207,9 +224,17 @@ export async function assertIsolated(context, language, { open, evaluate }) {
   // The control ran last, so anything that the program sent has arrived by now.
   const expected = probes.map((name) => `/probe/control/${name}`);
   await eventually(async () => {
-    assert.deepEqual(expected.filter((path) => !requests.has(path)), [], 'the control did not reach the server');
+    assert.deepEqual(
+      expected.filter((path) => !requests.has(path)),
+      [],
+      'the control did not reach the server',
+    );
     assert.ok((await evaluate(() => window.senders)).includes('control'), 'the control did not broadcast');
   });
-  assert.deepEqual([...requests].filter((path) => !expected.includes(path)), [], 'the program reached the server');
+  assert.deepEqual(
+    [...requests].filter((path) => !expected.includes(path)),
+    [],
+    'the program reached the server',
+  );
   assert.ok(!(await evaluate(() => window.senders)).includes('program'), 'the program broadcast to the site');
 }

@@ -24,7 +24,10 @@ export const useFont = (page, font) =>
 /** Returns the text of each element that does not fit its box. */
 export const clipped = (elements) =>
   elements.evaluateAll((all) =>
-    all.filter((it) => it.scrollWidth > it.clientWidth || it.scrollHeight > it.clientHeight + 2).map((it) => it.textContent));
+    all
+      .filter((it) => it.scrollWidth > it.clientWidth || it.scrollHeight > it.clientHeight + 2)
+      .map((it) => it.textContent),
+  );
 
 /** Returns the texts of each pair of overlapping elements. */
 export const overlapping = (elements) =>
@@ -34,7 +37,8 @@ export const overlapping = (elements) =>
       all
         .slice(0, index)
         .filter((other) => overlap(one.getBoundingClientRect(), other.getBoundingClientRect()))
-        .map((other) => [other.textContent, one.textContent]));
+        .map((other) => [other.textContent, one.textContent]),
+    );
   });
 
 /** Describes each text on a process's card that is truncated, leaves its card, or overlaps another text. */
@@ -42,8 +46,10 @@ export const cardFlaws = (page) =>
   page.locator('.node').evaluateAll((cards) => {
     // The box of a line of text is taller than its letters.
     const LEADING = 3;
-    const overlap = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - LEADING && b.top < a.bottom - LEADING;
-    const within = (a, b) => a.left > b.left - 0.5 && a.right < b.right + 0.5 && a.top > b.top - LEADING && a.bottom < b.bottom + LEADING;
+    const overlap = (a, b) =>
+      a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - LEADING && b.top < a.bottom - LEADING;
+    const within = (a, b) =>
+      a.left > b.left - 0.5 && a.right < b.right + 0.5 && a.top > b.top - LEADING && a.bottom < b.bottom + LEADING;
     const flaws = cards.length ? [] : ['there are no cards'];
     const seen = [];
     for (const card of cards) {
@@ -57,7 +63,9 @@ export const cardFlaws = (page) =>
         // Play hides the short names, and Paxos Commit hides the logs.
         if (parent.closest('.node-id, .paxos') && !parent.checkVisibility()) continue;
         // A badge sits on the border of its card, and an acceptor's votes are beside it.
-        const frame = parent.closest('.node-id, .node-note, .is-badge, .vote-cell, .vote-promise') ? card.closest('.stage') : card;
+        const frame = parent.closest('.node-id, .node-note, .is-badge, .vote-cell, .vote-promise')
+          ? card.closest('.stage')
+          : card;
         if (!within(box, parent.getBoundingClientRect())) flaws.push(`“${data}” is truncated`);
         else if (!within(box, frame.getBoundingClientRect())) flaws.push(`“${data}” is outside its card`);
         for (const other of seen.filter((it) => overlap(it.box, box))) flaws.push(`“${data}” overlaps “${other.data}”`);
@@ -75,7 +83,9 @@ export const stageFlaws = (stage) =>
   stage.evaluate((view) => {
     // Rounded corners and the leading of text may touch.
     const SLACK = 2;
-    const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > SLACK && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > SLACK;
+    const overlap = (a, b) =>
+      Math.min(a.right, b.right) - Math.max(a.left, b.left) > SLACK &&
+      Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > SLACK;
     const shown = (selector) => [...view.querySelectorAll(selector)].filter((element) => element.checkVisibility());
     const part = (element) => {
       const button = element.closest('[role=button], button');
@@ -102,10 +112,16 @@ export const stageFlaws = (stage) =>
       if (!button?.matches('.power')) return overlap(box, other);
       // A power button is a circle, so the corners of its box cover nothing.
       const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
-      const distance = Math.hypot(Math.max(other.left - x, 0, x - other.right), Math.max(other.top - y, 0, y - other.bottom));
+      const distance = Math.hypot(
+        Math.max(other.left - x, 0, x - other.right),
+        Math.max(other.top - y, 0, y - other.bottom),
+      );
       return overlap(box, other) && distance < box.width / 2 - SLACK;
     };
-    const report = (one, others) => flaws.push(...others.filter((other) => covers(one, other.box)).map((other) => `“${one.name}” covers “${other.name}”`));
+    const report = (one, others) =>
+      flaws.push(
+        ...others.filter((other) => covers(one, other.box)).map((other) => `“${one.name}” covers “${other.name}”`),
+      );
     [...labels, ...controls].forEach((one, index, all) => report(one, [...all.slice(0, index), ...texts]));
     for (const label of labels) report(label, cards);
 
@@ -113,17 +129,25 @@ export const stageFlaws = (stage) =>
     const walls = shown('.wall').flatMap((wall) => {
       const { x, y } = wall.ownerSVGElement.getBoundingClientRect();
       const half = parseFloat(getComputedStyle(wall).strokeWidth) / 2;
-      return wall.getAttribute('d').split('M').slice(1).map((line) => {
-        const [left, top, right, bottom] = line.split(/[ L]/).map(Number);
-        return { name: 'the wall', box: { left: x + left - half, top: y + top - half, right: x + right + half, bottom: y + bottom + half } };
-      });
+      return wall
+        .getAttribute('d')
+        .split('M')
+        .slice(1)
+        .map((line) => {
+          const [left, top, right, bottom] = line.split(/[ L]/).map(Number);
+          return {
+            name: 'the wall',
+            box: { left: x + left - half, top: y + top - half, right: x + right + half, bottom: y + bottom + half },
+          };
+        });
     });
     for (const label of shown('.pill, .link-word').map(part)) report(label, walls);
 
     for (const control of controls) {
       // A control may touch one card, which is its own. The processes of one machine can share it.
       const touched = cards.filter((card) => overlap(control.box, card.box));
-      if (touched.some((card) => card.box.top !== touched[0].box.top || card.box.left !== touched[0].box.left)) report(control, touched);
+      if (touched.some((card) => card.box.top !== touched[0].box.top || card.box.left !== touched[0].box.left))
+        report(control, touched);
     }
 
     for (const { button, name, box } of [...shown('.pill').map(part), ...controls]) {
@@ -141,7 +165,8 @@ export const cardPlaces = (stage) =>
       // On a phone, the main element scrolls in place of the window.
       const y = box.y + scrollY + card.closest('main').scrollTop;
       return [box.x + scrollX, y, box.width].map(Math.round).join(' ');
-    }));
+    }),
+  );
 
 /**
  * Runs in the page. Returns those of the selectors whose first element is not wholly in view: it is missing, it
@@ -151,7 +176,8 @@ export const cardPlaces = (stage) =>
 export function outOfView(selectors) {
   const isInView = (element) => {
     const boxes = [...element.getClientRects()];
-    const isInWindow = ({ left, top, right, bottom }) => left > -1 && top > -1 && right < innerWidth + 1 && bottom < innerHeight + 1;
+    const isInWindow = ({ left, top, right, bottom }) =>
+      left > -1 && top > -1 && right < innerWidth + 1 && bottom < innerHeight + 1;
     const isOnTop = ({ x, top, bottom, width }) =>
       [top + 2, bottom - 2].every((y) => element.contains(document.elementFromPoint(x + width / 2, y)));
     return boxes.length > 0 && boxes.every((box) => isInWindow(box) && isOnTop(box));

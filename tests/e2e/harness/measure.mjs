@@ -4,7 +4,20 @@ import { caretAfter } from './editor.mjs';
 import { importRun } from './header.mjs';
 import { block } from './learn.mjs';
 import { PATIENCE_MS, settled } from './patience.mjs';
-import { button, family, lastStep, link, outcome, process as processCard, showCrashMap, showPanel, slider, stage, step, tab } from './play.mjs';
+import {
+  button,
+  family,
+  lastStep,
+  link,
+  outcome,
+  process as processCard,
+  showCrashMap,
+  showPanel,
+  slider,
+  stage,
+  step,
+  tab,
+} from './play.mjs';
 import { downloadInPage, executeInPage } from './runner.mjs';
 import { SAGA, pick } from './saga.mjs';
 
@@ -25,7 +38,10 @@ const LOADS = {
   fault: { path: '', moments: { crashed: CRASHED } },
   safety: { path: '', moments: { answered: '.safety-answer' } },
   map: { path: '', moments: { mapped: CRASH_MAP } },
-  task: { path: 'learn/tasks/three-phase-commit.html', moments: { first: '[data-block][data-live] button', last: 'html[data-live]' } },
+  task: {
+    path: 'learn/tasks/three-phase-commit.html',
+    moments: { first: '[data-block][data-live] button', last: 'html[data-live]' },
+  },
   control: { path: 'control.html', moments: { seen: 'circle' } },
 };
 
@@ -72,7 +88,10 @@ export async function timeLoad(page, url, name) {
     new PerformanceObserver(add).observe({ type: 'layout-shift', buffered: true });
 
     const shows = (selector) => [...document.querySelectorAll(selector)].some((it) => it.checkVisibility());
-    const times = Object.entries(moments).map(async ([name, it]) => [name, await globalThis.paintedWhen(() => shows(it))]);
+    const times = Object.entries(moments).map(async ([name, it]) => [
+      name,
+      await globalThis.paintedWhen(() => shows(it)),
+    ]);
     globalThis.loaded = Promise.all(times).then((all) => ({ ...Object.fromEntries(all), shift }));
   };
 
@@ -82,7 +101,10 @@ export async function timeLoad(page, url, name) {
   if (name === 'map') await button(page, 'Crash map').click();
   if (name === 'safety') await tab(page.locator('body > .app'), 'Is it safe?').click();
   if (name === 'fault') await page.locator('body > .app .power').first().click();
-  return patiently(Object.values(moments).join(' or '), page.evaluate(() => globalThis.loaded));
+  return patiently(
+    Object.values(moments).join(' or '),
+    page.evaluate(() => globalThis.loaded),
+  );
 }
 
 /**
@@ -170,7 +192,9 @@ export async function openRun(page, url, scenario) {
   const before = await lastStep(page);
 
   await importRun(page, 'run.json', JSON.stringify(scenario));
-  await slider(page).and(page.locator(`:not([max="${before}"])`)).waitFor();
+  await slider(page)
+    .and(page.locator(`:not([max="${before}"])`))
+    .waitFor();
   await page.keyboard.press('Escape');
   await page.keyboard.press('Home');
   return lastStep(page);
@@ -195,7 +219,9 @@ export async function faultTimer(page) {
   return async () => {
     await settled(page);
     await page.locator('.stage-landing').waitFor({ state: 'detached' });
-    const power = stage(page).getByRole('button', { name: /^Crash / }).first();
+    const power = stage(page)
+      .getByRole('button', { name: /^Crash / })
+      .first();
     const ms = await patiently('the crash', power.evaluate(press, CRASHED));
 
     await button(page, 'Undo').click();
@@ -279,18 +305,19 @@ export async function timelineDragger(/** @type {Page} */ page) {
  * @param {number} count
  */
 export async function timeCrashMaps(page, url, count) {
-  const choose = (select, index) => new Promise((resolve) => {
-    const bar = () => document.querySelector('.crash-bar[role]');
-    const [start, before] = [performance.now(), bar()];
-    new MutationObserver((_, observer) => {
-      if (!bar() || bar() === before) return;
-      observer.disconnect();
-      resolve(performance.now() - start);
-    }).observe(select.parentElement, { childList: true, subtree: true });
+  const choose = (select, index) =>
+    new Promise((resolve) => {
+      const bar = () => document.querySelector('.crash-bar[role]');
+      const [start, before] = [performance.now(), bar()];
+      new MutationObserver((_, observer) => {
+        if (!bar() || bar() === before) return;
+        observer.disconnect();
+        resolve(performance.now() - start);
+      }).observe(select.parentElement, { childList: true, subtree: true });
 
-    select.selectedIndex = index;
-    select.dispatchEvent(new Event('change', { bubbles: true }));
-  });
+      select.selectedIndex = index;
+      select.dispatchEvent(new Event('change', { bubbles: true }));
+    });
 
   await page.goto(`${url}#/play/2pc-commit@0`);
   await showCrashMap(page);
@@ -351,13 +378,17 @@ export async function timeIsolationTable(page, url, shards) {
             cells.push({ text: target.querySelector('button').ariaLabel, ms: performance.now() - begun.get(target) });
           }
         }
-        if (cells.length === document.querySelectorAll('td[aria-busy]').length) resolve({ cells, total: performance.now() });
+        if (cells.length === document.querySelectorAll('td[aria-busy]').length)
+          resolve({ cells, total: performance.now() });
       }).observe(document, { subtree: true, attributeFilter: ['aria-busy'] });
     });
   });
 
   await page.goto(`${url}compare.html#/compare?table=isolation&shards=${shards}`);
-  return patiently('the last cell of the table', page.evaluate(() => globalThis.table));
+  return patiently(
+    'the last cell of the table',
+    page.evaluate(() => globalThis.table),
+  );
 }
 
 /**
@@ -395,16 +426,23 @@ export async function timeProof(page, id) {
   await claim.getByRole('radio').first().check();
 
   const search = claim.getByRole('button', { name: 'Check my answer', disabled: false });
-  return patiently(`the proof of ${id}`, search.evaluate((search, id) => new Promise((resolve) => {
-    const [claim, start] = [document.getElementById(id), performance.now()];
-    new MutationObserver((_, observer) => {
-      const covered = claim.querySelector('.covered');
-      if (!covered) return;
-      observer.disconnect();
-      resolve({ ms: performance.now() - start, text: covered.textContent });
-    }).observe(claim, { childList: true, subtree: true });
-    search.click();
-  }), id));
+  return patiently(
+    `the proof of ${id}`,
+    search.evaluate(
+      (search, id) =>
+        new Promise((resolve) => {
+          const [claim, start] = [document.getElementById(id), performance.now()];
+          new MutationObserver((_, observer) => {
+            const covered = claim.querySelector('.covered');
+            if (!covered) return;
+            observer.disconnect();
+            resolve({ ms: performance.now() - start, text: covered.textContent });
+          }).observe(claim, { childList: true, subtree: true });
+          search.click();
+        }),
+      id,
+    ),
+  );
 }
 
 /**
@@ -433,7 +471,9 @@ async function timeKey(page, key, result) {
       return text() !== before;
     };
 
-    const pressed = new Promise((resolve) => document.addEventListener('keydown', resolve, { once: true, capture: true }));
+    const pressed = new Promise((resolve) =>
+      document.addEventListener('keydown', resolve, { once: true, capture: true }),
+    );
     globalThis.answer = pressed.then(async ({ timeStamp }) => {
       await new Promise(requestAnimationFrame);
       const ms = (await globalThis.paintedWhen(isNew)) - timeStamp;
@@ -443,7 +483,10 @@ async function timeKey(page, key, result) {
   }, result);
 
   await page.keyboard.press(key);
-  return patiently(`a new ${result.selector}`, page.evaluate(() => globalThis.answer));
+  return patiently(
+    `a new ${result.selector}`,
+    page.evaluate(() => globalThis.answer),
+  );
 }
 
 /**
@@ -500,7 +543,8 @@ export async function designTimer(page, url, id) {
  */
 export async function sagaFileTimer(page, url) {
   const verdict = async (/** @type {string} */ name) => {
-    const find = (graph) => document.querySelector(graph) && document.querySelector('.saga-title .answer:not(.pending)')?.textContent;
+    const find = (graph) =>
+      document.querySelector(graph) && document.querySelector('.saga-title .answer:not(.pending)')?.textContent;
     return (await page.waitForFunction(find, `.step-graph [aria-label^="Steps of ${name}"]`)).jsonValue();
   };
   await page.goto(`${url}${SAGA}/order`);

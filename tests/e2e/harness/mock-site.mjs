@@ -77,7 +77,13 @@ export const versionsIn = (tab) =>
       });
     window.running ??= new Worker(`${root}worker.js`);
     const fresh = new Worker(`${root}worker.js`);
-    const seen = await Promise.all([version, text(chunk), text('learn/directory.txt'), ask(window.running), ask(fresh)]);
+    const seen = await Promise.all([
+      version,
+      text(chunk),
+      text('learn/directory.txt'),
+      ask(window.running),
+      ask(fresh),
+    ]);
     fresh.terminate();
     return [...new Set(seen.flat())];
   });

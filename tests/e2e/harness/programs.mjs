@@ -61,7 +61,9 @@ export async function run(page) {
  */
 export async function checkSolution(page) {
   await button(page, 'Check my solution').click();
-  await check(page).getByText(/^\d+ of \d+ rules holds?$/).waitFor();
+  await check(page)
+    .getByText(/^\d+ of \d+ rules holds?$/)
+    .waitFor();
 }
 
 /**
@@ -86,7 +88,10 @@ export const share = (page) => sharedLink(page, /It contains the program’s sou
  */
 export async function restoreBackup(page) {
   await button(page, 'Files').click();
-  await page.getByRole('button', { name: /^Version with/ }).first().click();
+  await page
+    .getByRole('button', { name: /^Version with/ })
+    .first()
+    .click();
 }
 
 /**

@@ -73,7 +73,9 @@ class Visitor {
     if (isCount) {
       const list = this.page.getByRole('menu', { name: 'Which message?' });
       await list.waitFor();
-      await this.press(await this.pick(list.getByRole('group', { name: /^(In flight|Delivered)$/ }).getByRole('menuitem')));
+      await this.press(
+        await this.pick(list.getByRole('group', { name: /^(In flight|Delivered)$/ }).getByRole('menuitem')),
+      );
     }
 
     const actions = this.page.getByRole('menu', { name: /^Message / });
@@ -119,7 +121,9 @@ class Visitor {
       this.done.push(name);
       await this.check();
       // A fault that rewinds the run shows the earlier moment first.
-      await stage(this.page).getByText(/^Back to /).waitFor({ state: 'detached' });
+      await stage(this.page)
+        .getByText(/^Back to /)
+        .waitFor({ state: 'detached' });
       return this.check();
     }
   }
@@ -129,7 +133,9 @@ class Visitor {
     const end = await lastStep(this.page);
     for (let left = stops; left > 0 && this.step < end; left -= 1) {
       await this.press(button(this.page, 'Next beat'));
-      await eventually(async () => assert.ok((await step(this.page)) > this.step, `the run goes on after ${this.done.join('; ')}`));
+      await eventually(async () =>
+        assert.ok((await step(this.page)) > this.step, `the run goes on after ${this.done.join('; ')}`),
+      );
       await this.check();
     }
   }
@@ -142,7 +148,11 @@ class Visitor {
 
     const where = `at step ${here} of ${new URL(this.page.url()).hash}, after: ${this.done.join('; ')}`;
     assert.deepEqual(flaws, [], `${flaws.join('\n')}\n${where}`);
-    assert.deepEqual(places, this.places, `a card moved from ${this.places.join(', ')} to ${places.join(', ')} ${where}`);
+    assert.deepEqual(
+      places,
+      this.places,
+      `a card moved from ${this.places.join(', ')} to ${places.join(', ')} ${where}`,
+    );
   }
 }
 
@@ -154,7 +164,10 @@ function strokeAcross(link) {
 
   for (const part of [0.5, 0.3, 0.7]) {
     const [a, b] = [0, 1].map((ahead) => path.getPointAtLength(path.getTotalLength() * part + ahead));
-    const [from, to] = [REACH, -REACH].map((side) => [origin.x + a.x + (b.y - a.y) * side, origin.y + a.y - (b.x - a.x) * side]);
+    const [from, to] = [REACH, -REACH].map((side) => [
+      origin.x + a.x + (b.y - a.y) * side,
+      origin.y + a.y - (b.x - a.x) * side,
+    ]);
     const hit = document.elementFromPoint(...from);
     if (hit?.closest('.stage') && !hit.closest('.node, .flight, button, .wall-button')) return { from, to };
   }
@@ -169,24 +182,28 @@ function strokeAcross(link) {
  */
 export function testRandomFaults(test, system, size, device) {
   const name = `${system} with N = ${size} on a ${device}`;
-  test(`random faults cause no overlap and move no card in ${name}`, async ({ page, open }) => {
-    await open(`#/play/${SYSTEMS[system]}@0`);
-    const participants = page.getByRole('spinbutton', { name: 'Participants' });
-    await participants.fill(String(size));
-    await participants.press('Enter');
-    await participants.blur();
-    await settled(page);
-    await page.keyboard.press('Home');
-    await eventually(async () => assert.equal(await step(page), 0));
+  test(
+    `random faults cause no overlap and move no card in ${name}`,
+    async ({ page, open }) => {
+      await open(`#/play/${SYSTEMS[system]}@0`);
+      const participants = page.getByRole('spinbutton', { name: 'Participants' });
+      await participants.fill(String(size));
+      await participants.press('Enter');
+      await participants.blur();
+      await settled(page);
+      await page.keyboard.press('Home');
+      await eventually(async () => assert.equal(await step(page), 0));
 
-    const visitor = new Visitor(page, Boolean(SIZES[device].hasTouch), `${name} ${process.env.SEED ?? ''}`);
-    await visitor.check();
-    for (let made = 0; made < FAULTS; made += 1) {
-      await visitor.walk(1 + visitor.below(MAX_GAP));
-      // Every run has a wall, which the labels must avoid.
-      await visitor.fault(made === 0 ? [visitor.isolate] : undefined);
-    }
-    await visitor.walk(Infinity);
-    assert.ok((await faultChips(page).count()) > 0, `the run has a fault after: ${visitor.done.join('; ')}`);
-  }, SIZES[device]);
+      const visitor = new Visitor(page, Boolean(SIZES[device].hasTouch), `${name} ${process.env.SEED ?? ''}`);
+      await visitor.check();
+      for (let made = 0; made < FAULTS; made += 1) {
+        await visitor.walk(1 + visitor.below(MAX_GAP));
+        // Every run has a wall, which the labels must avoid.
+        await visitor.fault(made === 0 ? [visitor.isolate] : undefined);
+      }
+      await visitor.walk(Infinity);
+      assert.ok((await faultChips(page).count()) > 0, `the run has a fault after: ${visitor.done.join('; ')}`);
+    },
+    SIZES[device],
+  );
 }

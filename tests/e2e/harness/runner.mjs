@@ -28,7 +28,15 @@ export async function executeInPage({ language, source, owner, request, abortIn,
     printed.push(line);
     if (line === 'looping') globalThis.coordinatorTimeLimits = { ...limits, ...onceLooping };
   };
-  const result = await execute({ language, source, owner, request, onProgress, onPrint, signal: controller.signal }).then(
+  const result = await execute({
+    language,
+    source,
+    owner,
+    request,
+    onProgress,
+    onPrint,
+    signal: controller.signal,
+  }).then(
     (outcome) => ({ outcome }),
     ({ name, message, line }) => ({ error: { name, message, line } }),
   );

@@ -42,7 +42,10 @@ export async function abortAlone(page) {
   const line = ruleSheet(page).locator('.rule').filter({ hasText: when });
   await line.getByText('All three databases wait here').waitFor();
   await line.getByRole('button').first().click();
-  await page.getByRole('list', { name: when }).getByRole('button', { name: /^Abort alone/ }).click();
+  await page
+    .getByRole('list', { name: when })
+    .getByRole('button', { name: /^Abort alone/ })
+    .click();
 }
 
 /** @param {Page} page */
@@ -86,7 +89,9 @@ function ruleSheet(page) {
  * @param {string} name
  */
 function familyIs(page, name) {
-  return family(page, name).and(page.getByRole('button', { pressed: true })).waitFor();
+  return family(page, name)
+    .and(page.getByRole('button', { pressed: true }))
+    .waitFor();
 }
 
 /**

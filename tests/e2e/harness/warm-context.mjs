@@ -10,8 +10,20 @@ import { serve } from './server.mjs';
 const MAX_USES = 40;
 const DEFAULT_VIEWPORT = { width: 1280, height: 720 };
 /** Methods whose effect would outlast the test. */
-const LASTING = ['addCookies', 'addInitScript', 'exposeBinding', 'exposeFunction', 'route', 'routeFromHAR', 'routeWebSocket',
-  'setDefaultNavigationTimeout', 'setDefaultTimeout', 'setExtraHTTPHeaders', 'setGeolocation', 'setOffline'];
+const LASTING = [
+  'addCookies',
+  'addInitScript',
+  'exposeBinding',
+  'exposeFunction',
+  'route',
+  'routeFromHAR',
+  'routeWebSocket',
+  'setDefaultNavigationTimeout',
+  'setDefaultTimeout',
+  'setExtraHTTPHeaders',
+  'setGeolocation',
+  'setOffline',
+];
 const OF_CLOCK = ['fastForward', 'install', 'pauseAt', 'resume', 'runFor', 'setFixedTime', 'setSystemTime'];
 const EVENTS = ['console', 'dialog', 'page', 'request', 'requestfailed', 'requestfinished', 'response', 'weberror'];
 
@@ -21,7 +33,8 @@ const idle = new Map();
 /** Runs in the idle page. While a module is alive, V8 shares its code with every module of the same bytes. */
 async function keepModules(paths) {
   globalThis.modules ??= {};
-  for (const path of paths) globalThis.modules[path] ??= await WebAssembly.compileStreaming(fetch(path)).catch(() => undefined);
+  for (const path of paths)
+    globalThis.modules[path] ??= await WebAssembly.compileStreaming(fetch(path)).catch(() => undefined);
 }
 
 class WarmContext {
@@ -70,7 +83,10 @@ class WarmContext {
     await this.context.clearPermissions();
 
     // Programs run in a renderer of their own.
-    await this.keeper.evaluate(keepModules, paths.filter((path) => path.endsWith('.wasm') && !path.includes('/runner/')));
+    await this.keeper.evaluate(
+      keepModules,
+      paths.filter((path) => path.endsWith('.wasm') && !path.includes('/runner/')),
+    );
   }
 
   async close() {
@@ -87,7 +103,15 @@ class WarmContext {
  * @returns {Promise<{context: BrowserContext, release: (hasPassed: boolean, paths: string[]) => Promise<void>}>}
  */
 export async function borrowContext(newContext, { folder, base }, options = {}) {
-  const { viewport, colorScheme, permissions, hasTouch = false, isMobile = false, reducedMotion = 'reduce', ...others } = options;
+  const {
+    viewport,
+    colorScheme,
+    permissions,
+    hasTouch = false,
+    isMobile = false,
+    reducedMotion = 'reduce',
+    ...others
+  } = options;
   if (reducedMotion !== 'reduce' || Object.keys(others).length > 0) {
     const context = await newContext(options);
     return { context, release: () => context.close() };

@@ -38,7 +38,8 @@ describe('cargo xtask serve', () => {
 
   // The hyphen excludes crate names in Cargo's progress lines, such as proc-macro-warning.
   test('the development server prints no warning', () => assert.doesNotMatch(site.output, /(?<!-)warning/i));
-  test('the development server does not print the progress bar of Cargo', () => assert.doesNotMatch(site.output, /\] +\d+\/\d+|\d crates/));
+  test('the development server does not print the progress bar of Cargo', () =>
+    assert.doesNotMatch(site.output, /\] +\d+\/\d+|\d crates/));
 
   test('a page that was opened during the build loads automatically when the build finishes', async () => {
     assert.equal(earlyStatus, 503);
@@ -48,7 +49,9 @@ describe('cargo xtask serve', () => {
   test('Play is not reloaded when the build finishes, and then searches with the optimised worker', async () => {
     await endsAs(play, 'Blocked');
 
-    const worker = play.context().waitForEvent('request', (request) => request.url().endsWith('/optimised_worker_bg.wasm'));
+    const worker = play
+      .context()
+      .waitForEvent('request', (request) => request.url().endsWith('/optimised_worker_bg.wasm'));
     await play.evaluate(() => (location.hash = '#/check/2pc-commit'));
     await startSearch(play);
     await play.getByRole('heading', { name: 'A process can be blocked.' }).waitFor();
@@ -57,7 +60,14 @@ describe('cargo xtask serve', () => {
   });
 
   test('the development server serves the pages, the course, the manual, the WebAssembly modules and the runner', async () => {
-    const pages = ['', 'compare.html', 'lab.html', 'embed.html', 'learn/tasks/three-phase-commit.html', 'learn/manual/install.html'];
+    const pages = [
+      '',
+      'compare.html',
+      'lab.html',
+      'embed.html',
+      'learn/tasks/three-phase-commit.html',
+      'learn/manual/install.html',
+    ];
     const archive = existsSync(new URL('.git', ROOT)) ? ['coordinator-source.tar.gz'] : [];
     for (const path of [...pages, 'worker_bg.wasm', 'embed_bg.wasm', 'runner/client.js', ...archive]) {
       const response = await fetch(new URL(path, site.url));

@@ -15,16 +15,17 @@ export function startServer(program, words) {
   for (const stream of streams) stream.on('data', (text) => (output += text));
 
   /** @type {(pattern: RegExp) => Promise<RegExpExecArray>} */
-  const printed = (pattern) => new Promise((resolve, reject) => {
-    const look = () => {
-      const match = pattern.exec(output);
-      if (match) resolve(match);
-      else if (/^error: /m.test(output)) reject(new Error(`the build failed:\n${output}`));
-    };
-    look();
-    for (const stream of streams) stream.on('data', look);
-    child.on('error', reject);
-    child.on('close', (status) => reject(new Error(`${program} exited with status ${status}:\n${output}`)));
-  });
+  const printed = (pattern) =>
+    new Promise((resolve, reject) => {
+      const look = () => {
+        const match = pattern.exec(output);
+        if (match) resolve(match);
+        else if (/^error: /m.test(output)) reject(new Error(`the build failed:\n${output}`));
+      };
+      look();
+      for (const stream of streams) stream.on('data', look);
+      child.on('error', reject);
+      child.on('close', (status) => reject(new Error(`${program} exited with status ${status}:\n${output}`)));
+    });
   return { printed, stop: () => child.kill() };
 }

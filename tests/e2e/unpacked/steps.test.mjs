@@ -42,58 +42,73 @@ function copySources(checkout) {
   }
 }
 
-describe('on a computer with spaces in its paths', { skip: process.platform === 'win32' && 'the stand-ins are shell scripts' }, () => {
-  let home;
+describe(
+  'on a computer with spaces in its paths',
+  { skip: process.platform === 'win32' && 'the stand-ins are shell scripts' },
+  () => {
+    let home;
 
-  before(() => {
-    home = mkdtempSync(join(scratchFolder(), 'Jane Doe '));
-    link(dirname(TOOL_CACHE), join(home, 'cache'));
-  });
-  after(() => rmSync(home, { recursive: true }));
+    before(() => {
+      home = mkdtempSync(join(scratchFolder(), 'Jane Doe '));
+      link(dirname(TOOL_CACHE), join(home, 'cache'));
+    });
+    after(() => rmSync(home, { recursive: true }));
 
-  function assertPasses(step, variables) {
-    // With `NODE_TEST_CONTEXT`, the tests of the step would report in a binary format.
-    const env = { ...process.env, NODE_TEST_CONTEXT: undefined, XDG_CACHE_HOME: join(home, 'cache'), ...variables };
-    const { status, stdout, stderr } = spawnSync(XTASK, ['step', step], { env, encoding: 'utf8', maxBuffer: Infinity });
-    assert.equal(status, 0, `the step ${step} failed:\n${stdout}${stderr}`);
-  }
+    function assertPasses(step, variables) {
+      // With `NODE_TEST_CONTEXT`, the tests of the step would report in a binary format.
+      const env = { ...process.env, NODE_TEST_CONTEXT: undefined, XDG_CACHE_HOME: join(home, 'cache'), ...variables };
+      const { status, stdout, stderr } = spawnSync(XTASK, ['step', step], {
+        env,
+        encoding: 'utf8',
+        maxBuffer: Infinity,
+      });
+      assert.equal(status, 0, `the step ${step} failed:\n${stdout}${stderr}`);
+    }
 
-  test('the site builds from a source archive without Git, and passes the tests of journeys.test.mjs', () => {
-    const checkout = join(home, 'my sources');
-    const target = join(checkout, 'target');
-    copySources(checkout);
+    test('the site builds from a source archive without Git, and passes the tests of journeys.test.mjs', () => {
+      const checkout = join(home, 'my sources');
+      const target = join(checkout, 'target');
+      copySources(checkout);
 
-    // Cargo would compile everything again in another folder, so a stand-in leaves the existing output in place.
-    for (const file of COMPILED) link(join(BUILT, file), join(target, file));
-    writeScript(join(home, 'bin/cargo'), 'exit 0');
+      // Cargo would compile everything again in another folder, so a stand-in leaves the existing output in place.
+      for (const file of COMPILED) link(join(BUILT, file), join(target, file));
+      writeScript(join(home, 'bin/cargo'), 'exit 0');
 
-    const PATH = join(home, 'bin') + delimiter + process.env.PATH;
-    const variables = { PATH, CARGO_MANIFEST_DIR: join(checkout, 'xtask'), CARGO_TARGET_DIR: target };
-    assertPasses('preview', variables);
-    assertPasses('journeys', variables);
-  });
+      const PATH = join(home, 'bin') + delimiter + process.env.PATH;
+      const variables = { PATH, CARGO_MANIFEST_DIR: join(checkout, 'xtask'), CARGO_TARGET_DIR: target };
+      assertPasses('preview', variables);
+      assertPasses('journeys', variables);
+    });
 
-  test('the component tests pass in the browser that CHROME names', { skip: !DRIVEN_CHROME && 'they run in Firefox' }, () => {
-    const CHROME = join(home, 'my browser', basename(DRIVEN_CHROME));
-    writeScript(CHROME, ': > "$0.started"\nexec "$DRIVEN_CHROME" "$@"');
+    test(
+      'the component tests pass in the browser that CHROME names',
+      { skip: !DRIVEN_CHROME && 'they run in Firefox' },
+      () => {
+        const CHROME = join(home, 'my browser', basename(DRIVEN_CHROME));
+        writeScript(CHROME, ': > "$0.started"\nexec "$DRIVEN_CHROME" "$@"');
 
-    assertPasses('browser', { CHROME });
-    assert.ok(existsSync(`${CHROME}.started`), 'the driver started another browser');
-  });
+        assertPasses('browser', { CHROME });
+        assert.ok(existsSync(`${CHROME}.started`), 'the driver started another browser');
+      },
+    );
 
-  test('if Chrome cannot use its sandbox, the error names CHROME_NO_SANDBOX, which lets Chrome start', () => {
-    const CHROME = join(home, 'without sandbox');
-    writeScript(CHROME, 'case "$*" in *--no-sandbox*) echo Started >&2;; *) echo "No usable sandbox!" >&2;; esac; exit 1');
+    test('if Chrome cannot use its sandbox, the error names CHROME_NO_SANDBOX, which lets Chrome start', () => {
+      const CHROME = join(home, 'without sandbox');
+      writeScript(
+        CHROME,
+        'case "$*" in *--no-sandbox*) echo Started >&2;; *) echo "No usable sandbox!" >&2;; esac; exit 1',
+      );
 
-    // Root never gets the sandbox.
-    const harness = JSON.stringify(new URL('../harness/browser.mjs', import.meta.url));
-    const script = `process.getuid = () => 1000; await (await import(${harness})).launch();`;
-    const errorWith = (CHROME_NO_SANDBOX) => {
-      const env = { ...process.env, CHROME, CHROME_NO_SANDBOX };
-      return spawnSync(process.execPath, ['--input-type=module', '--eval', script], { env, encoding: 'utf8' }).stderr;
-    };
+      // Root never gets the sandbox.
+      const harness = JSON.stringify(new URL('../harness/browser.mjs', import.meta.url));
+      const script = `process.getuid = () => 1000; await (await import(${harness})).launch();`;
+      const errorWith = (CHROME_NO_SANDBOX) => {
+        const env = { ...process.env, CHROME, CHROME_NO_SANDBOX };
+        return spawnSync(process.execPath, ['--input-type=module', '--eval', script], { env, encoding: 'utf8' }).stderr;
+      };
 
-    assert.match(errorWith(''), /Error: .* set CHROME_NO_SANDBOX=1/);
-    assert.match(errorWith('1'), /\[err\] Started/);
-  });
-});
+      assert.match(errorWith(''), /Error: .* set CHROME_NO_SANDBOX=1/);
+      assert.match(errorWith('1'), /\[err\] Started/);
+    });
+  },
+);

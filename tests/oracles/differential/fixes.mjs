@@ -78,7 +78,10 @@ async function run(definition, { steps, works }, faults) {
   const machine = new StateMachine(definition, { validationOptions: { noValidate: true } });
   let ending = null;
   const { result } = machine.run(INPUT, { overrides: { taskResourceLocalHandlers }, context: CONTEXT });
-  result.then(() => (ending = 'succeeded'), () => (ending = 'failed'));
+  result.then(
+    () => (ending = 'succeeded'),
+    () => (ending = 'failed'),
+  );
   await untilIdle();
   while (!ending && clock.timers.size > 0 && ++clock.events <= MAX_EVENTS) {
     const timer = [...clock.timers].reduce((first, it) => (it.time < first.time ? it : first));

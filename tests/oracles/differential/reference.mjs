@@ -76,10 +76,18 @@ async function replay({ definition, rounds, validates, keeps_strays: keepsStrays
       reply(requests, round.reply);
     } else {
       const { result } = machine.run({ item: '', items: [1, 2] }, options);
-      result.then(() => (trace.ending = 'succeeded'), () => (trace.ending = 'failed'));
+      result.then(
+        () => (trace.ending = 'succeeded'),
+        () => (trace.ending = 'failed'),
+      );
     }
     await untilIdle();
-    trace.rounds.push(events.filter((it) => keepsStrays || !isStray(it)).map((it) => it.text).sort());
+    trace.rounds.push(
+      events
+        .filter((it) => keepsStrays || !isStray(it))
+        .map((it) => it.text)
+        .sort(),
+    );
   }
   return trace;
 }

@@ -46,9 +46,19 @@ export function seeded(seed) {
 
 /** Parses the transactions of a script. A write's sum and condition are also valid SQL. */
 export function transactionsOf(script) {
-  const statement = ([, verb, key, forUpdate, sum, condition]) => ({ writes: verb === 'w', key, forUpdate, sum, condition });
-  const statements = (line) => [...line.matchAll(/([rw])\((\w+)(?:( for update)| = (.+?)(?: if (.+?))?)?\)/g)].map(statement);
-  return script.split('\n').filter((line) => /^T\d:/.test(line)).map(statements);
+  const statement = ([, verb, key, forUpdate, sum, condition]) => ({
+    writes: verb === 'w',
+    key,
+    forUpdate,
+    sum,
+    condition,
+  });
+  const statements = (line) =>
+    [...line.matchAll(/([rw])\((\w+)(?:( for update)| = (.+?)(?: if (.+?))?)?\)/g)].map(statement);
+  return script
+    .split('\n')
+    .filter((line) => /^T\d:/.test(line))
+    .map(statements);
 }
 
 /** Returns every interleaving of a script's statements and commits. */
@@ -74,7 +84,8 @@ export function lessonCases(protocols, shardCounts) {
 
 /** Returns every order of some scripts, for each protocol and number of shards. */
 export function everyOrder(scripts, protocols = Object.keys(LEVELS), shardCounts = [1, 2]) {
-  const scenarios = (lines) => protocols.flatMap((protocol) => shardCounts.map((shards) => scenario(protocol, shards, lines)));
+  const scenarios = (lines) =>
+    protocols.flatMap((protocol) => shardCounts.map((shards) => scenario(protocol, shards, lines)));
   return [...scripts].flatMap((script) =>
     ordersOf(script).flatMap((order) => scenarios([...script.split('\n'), `order: ${order.join(' ')}`])),
   );
@@ -88,7 +99,13 @@ function randomTransaction(random, keys) {
     const sum = seen.length > 0 && random(4) > 0 ? `${pick(seen)} + ${1 + random(99)}` : `${random(999)}`;
     const condition = seen.includes(key) && random(3) === 0 ? ` if ${pick(seen)} >= ${random(400)}` : '';
     seen.push(key);
-    return pick([`r(${key})`, `r(${key})`, `r(${key} for update)`, `w(${key} = ${sum}${condition})`, `w(${key} = ${sum})`]);
+    return pick([
+      `r(${key})`,
+      `r(${key})`,
+      `r(${key} for update)`,
+      `w(${key} = ${sum}${condition})`,
+      `w(${key} = ${sum})`,
+    ]);
   };
   return Array.from({ length: 1 + random(4) }, statement);
 }
@@ -103,7 +120,8 @@ export function generatedCase(seed, protocols = Object.keys(LEVELS), mostShards 
     ...transactions.map((statements, index) => `T${index + 1}: ${statements.join(' ')}`),
   ];
   const [protocol, shards] = [protocols[random(protocols.length)], 1 + random(mostShards)];
-  if (random(2) === 0) return scenario(protocol, shards, lines, `seed: ${seed}\nlatency: 1 to 60\ntimeout-ticks: 200\n`);
+  if (random(2) === 0)
+    return scenario(protocol, shards, lines, `seed: ${seed}\nlatency: 1 to 60\ntimeout-ticks: 200\n`);
   const turns = transactions.flatMap((statements, index) => Array(statements.length + 1).fill(`T${index + 1}`));
   const order = Array.from(turns, (_, index) => index).map(() => turns.splice(random(turns.length), 1)[0]);
   return scenario(protocol, shards, [...lines, `order: ${order.join(' ')}`]);

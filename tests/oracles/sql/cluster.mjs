@@ -16,7 +16,7 @@ const WAITS = `SELECT pid, pg_blocking_pids(pid) AS pids, gid
 
 /** Waits until every session has its result or is blocked, and returns the rows of WAITS. */
 export async function settle(monitor, busyPids) {
-  for (let before; busyPids().length > 0; ) {
+  for (let before; busyPids().length > 0;) {
     const { rows } = await monitor.query({ name: 'waits', text: WAITS });
     const seen = busyPids().every((pid) => rows.some((row) => row.pid === pid)) && JSON.stringify(rows);
     // A blocker that was waking up during one query shows a change in the next.
@@ -60,7 +60,9 @@ export class Cluster {
     for (const session of this.#sessions) session.state = 'absent';
     [this.#isolation, this.#rows] = [isolation, rows];
     this.#transactions = transactionsOf(script).map((statements) => ({ statements, sent: 0, seen: {} }));
-    this.results = this.#transactions.map((it) => it.statements.map(() => ({ value: null, failed: false, waitedFor: [], action: null })));
+    this.results = this.#transactions.map((it) =>
+      it.statements.map(() => ({ value: null, failed: false, waitedFor: [], action: null })),
+    );
     Object.assign(this, { action: -1, deadlock: false, queued: false });
   }
 

@@ -25,11 +25,17 @@ const trimmed = (output) => output.replace(/ +$/gm, '').replace(/^\n+|\n+$/g, ''
 /** Runs the examples in a fresh database. They share one session until the server restarts. */
 export function checkExamples(server, examples) {
   server.reset();
-  const sessions = examples.map(({ sql }) => `${sql};\n\\echo '${END}'\n`).join('').split(RESTART);
-  const outputs = sessions.map((sql, index) => {
-    if (index > 0) server.crashAndRestart();
-    return server.psql(sql);
-  }).join('').split(`${END}\n`);
+  const sessions = examples
+    .map(({ sql }) => `${sql};\n\\echo '${END}'\n`)
+    .join('')
+    .split(RESTART);
+  const outputs = sessions
+    .map((sql, index) => {
+      if (index > 0) server.crashAndRestart();
+      return server.psql(sql);
+    })
+    .join('')
+    .split(`${END}\n`);
   assert.equal(outputs.length, examples.length + 1, 'psql did not finish every example; check for an unclosed quote');
   assert.equal(outputs.at(-1), '', 'the last statement is incomplete');
   for (const [index, { path, line, expected }] of examples.entries()) {

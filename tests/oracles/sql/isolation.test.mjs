@@ -3,7 +3,18 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { LIBRARY, UPDATES_OF_ONE_KEY, UPDATES_OF_TWO_KEYS, everyOrder, generatedCase, lessonCases, ordersOf, seeded, simulate, transactionsOf } from './cases.mjs';
+import {
+  LIBRARY,
+  UPDATES_OF_ONE_KEY,
+  UPDATES_OF_TWO_KEYS,
+  everyOrder,
+  generatedCase,
+  lessonCases,
+  ordersOf,
+  seeded,
+  simulate,
+  transactionsOf,
+} from './cases.mjs';
 import { Cluster } from './cluster.mjs';
 import { Server } from './server.mjs';
 import { Terminals } from './terminals.mjs';
@@ -30,7 +41,8 @@ function sample(cases, size) {
   return SWEEP ? cases : cases.filter(() => random(cases.length) < size);
 }
 
-const generated = (count, ...settings) => Array.from({ length: count }, (_, seed) => generatedCase(seed + 1, ...settings));
+const generated = (count, ...settings) =>
+  Array.from({ length: count }, (_, seed) => generatedCase(seed + 1, ...settings));
 
 /** Repeats a check that failed after a race between waiters, and returns the number of repeats. */
 async function retried(check, hasRace, text) {
@@ -39,7 +51,8 @@ async function retried(check, hasRace, text) {
       await check();
       return repeats;
     } catch (error) {
-      if (!hasRace() || repeats === ATTEMPTS) throw new Error(`PostgreSQL disagrees:\n${text}\n${error.message}`, { cause: error });
+      if (!hasRace() || repeats === ATTEMPTS)
+        throw new Error(`PostgreSQL disagrees:\n${text}\n${error.message}`, { cause: error });
     }
   }
 }
@@ -50,7 +63,10 @@ async function compare(run, isolation) {
     statements.map(({ key }, index) => {
       const { step, ...result } = run.statements[client][index];
       const { shard } = run.rows.find((row) => row.key === key);
-      return { ...result, action: step === null ? null : run.actions.findLastIndex((it) => it.shard === shard && it.step <= step) };
+      return {
+        ...result,
+        action: step === null ? null : run.actions.findLastIndex((it) => it.shard === shard && it.step <= step),
+      };
     }),
   );
   await cluster.start(run, isolation);
@@ -78,7 +94,11 @@ function meetsPrepared({ actions }) {
 async function compareAll(t, cases) {
   const counts = { runs: 0, waits: 0, errors: 0, deadlocks: 0, prepared: 0, repeated: 0 };
   for (const [index, run] of simulate(cases.map((it) => it.text)).entries()) {
-    const repeats = await retried(() => compare(run, cases[index].isolation), () => cluster.queued, cases[index].text);
+    const repeats = await retried(
+      () => compare(run, cases[index].isolation),
+      () => cluster.queued,
+      cases[index].text,
+    );
     const results = cluster.results.flat();
     counts.runs += 1;
     counts.waits += results.some((it) => it.waitedFor.length > 0);
@@ -92,7 +112,8 @@ async function compareAll(t, cases) {
   return counts;
 }
 
-test("the orders of the library's scripts agree in values, waits and errors", (t) => compareAll(t, sample(lessonCases(), 300)));
+test("the orders of the library's scripts agree in values, waits and errors", (t) =>
+  compareAll(t, sample(lessonCases(), 300)));
 
 test('generated scripts agree, also between a prepare and its commit', async (t) => {
   assert.ok((await compareAll(t, generated(SWEEP || 300))).prepared > 0);
@@ -104,7 +125,11 @@ test('atomic updates agree in values, waits and errors', (t) =>
 test('at SERIALIZABLE, atomic updates have the results of snapshot isolation', async (t) => {
   const cases = sample(everyOrder([...UPDATES_OF_ONE_KEY, ...UPDATES_OF_TWO_KEYS], ['kv-shard-snapshot'], [1]), 50);
   for (const [index, run] of simulate(cases.map((it) => it.text)).entries()) {
-    await retried(() => compare(run, 'SERIALIZABLE'), () => false, cases[index].text);
+    await retried(
+      () => compare(run, 'SERIALIZABLE'),
+      () => false,
+      cases[index].text,
+    );
   }
   t.diagnostic(`${cases.length} runs`);
 });
@@ -129,7 +154,10 @@ test('the exported SQL of atomic updates has the results that it announces', asy
   for (const sql of exports) await terminals.follow(sql);
   t.diagnostic(`${exports.length} runs`);
   for (const words of ['SET value = value + 1', 'CASE WHEN value > 0', 'now prints UPDATE 1', 'now fails with']) {
-    assert.ok(exports.some((sql) => sql.includes(words)), words);
+    assert.ok(
+      exports.some((sql) => sql.includes(words)),
+      words,
+    );
   }
 });
 
@@ -143,7 +171,8 @@ test('an UPDATE that matches no row allows the write skew that a write with a fa
   assert.match(written.sql, /could not serialize/);
   await terminals.follow(written.sql);
 
-  const update = "-- 0. In T2\nUPDATE coordinator_rows SET value = 0 WHERE key = 'child' AND value = 1;\n-- It prints UPDATE 0.\n\n";
+  const update =
+    "-- 0. In T2\nUPDATE coordinator_rows SET value = 0 WHERE key = 'child' AND value = 1;\n-- It prints UPDATE 0.\n\n";
   for (const committer of ['T1', 'T2']) {
     const sql = omitted.sql.replace(new RegExp(`-- \\d+\\. In ${committer}\\nCOMMIT;`), (commit) => update + commit);
     assert.match(sql, /REPEATABLE READ;.*UPDATE 0.*-- It returns child \| 1, parent \| 0\.\n$/s);
@@ -166,13 +195,21 @@ test('the exported SQL has the results that it announces', async (t) => {
   const cases = [...sample(lessons, size), ...generated(size), ...generated(size, ['kv-snapshot'], 1)];
   const texts = [...LIBRARY, ...cases.map((it) => it.text)];
   const exports = simulate(texts).map((run) => run.sql);
-  for (const sql of exports.filter(Boolean)) await retried(() => terminals.follow(sql), () => sql.includes('either first'), sql);
+  for (const sql of exports.filter(Boolean))
+    await retried(
+      () => terminals.follow(sql),
+      () => sql.includes('either first'),
+      sql,
+    );
   t.diagnostic(`${exports.filter(Boolean).length} of ${texts.length} runs are exported`);
   // Only the timestamp service makes a run without faults unfit for PostgreSQL.
   const refused = texts.filter((text, index) => !exports[index] && !text.includes('protocol: kv-snapshot\n'));
   assert.deepEqual(refused, ['kv-uncommitted-read', 'kv-snapshot-reader-waits']);
   for (const words of ['Ctrl+C', 'deadlock detected', 'now fails with', 'now returns']) {
-    assert.ok(exports.some((sql) => sql?.includes(words)), words);
+    assert.ok(
+      exports.some((sql) => sql?.includes(words)),
+      words,
+    );
   }
 });
 
@@ -184,13 +221,17 @@ test('an export with a wrong result fails', async () => {
 
 /** Runs an order in which no statement waits, and returns whether both transactions commit. */
 async function commitsBoth(run, order) {
-  const shardsOf = transactionsOf(run.script).map((all) => all.map(({ key }) => run.rows.find((it) => it.key === key).shard));
+  const shardsOf = transactionsOf(run.script).map((all) =>
+    all.map(({ key }) => run.rows.find((it) => it.key === key).shard),
+  );
   await cluster.start(run, 'SERIALIZABLE');
   for (const [turn, client] of order.entries()) {
     const shards = shardsOf[Number(client[1]) - 1];
     const next = shards[order.slice(0, turn).filter((it) => it === client).length];
     const everywhere = (verb) => [...new Set(shards)].map((shard) => ({ verb, client, shard }));
-    for (const action of next ? [{ verb: 'statement', client, shard: next }] : [...everywhere('prepare'), ...everywhere('commit')]) {
+    for (const action of next
+      ? [{ verb: 'statement', client, shard: next }]
+      : [...everywhere('prepare'), ...everywhere('commit')]) {
       await cluster.act(action);
       if (cluster.hasFailed(client)) return false;
     }

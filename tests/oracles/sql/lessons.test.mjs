@@ -27,13 +27,20 @@ const fence = (language, body) => ['```' + language, body, '```\n'].join('\n');
 for (const { path, text } of pages) test(`learn/course/${path}`, () => check(text));
 
 /** Returns a task's number. Other pages come after the tasks. */
-const place = ({ path, text }) => (path.startsWith('tasks/') ? Number(text.match(/^number = (\d+)/m)[1]) : Number.MAX_SAFE_INTEGER);
+const place = ({ path, text }) =>
+  path.startsWith('tasks/') ? Number(text.match(/^number = (\d+)/m)[1]) : Number.MAX_SAFE_INTEGER;
 const inOrder = pages.toSorted((a, b) => place(a) - place(b));
 
 // Readers may take the lessons in any order. Between them, the two orders put each page after every other.
-for (const [name, order] of [['in order', inOrder], ['in reverse order', inOrder.toReversed()]]) {
+for (const [name, order] of [
+  ['in order', inOrder],
+  ['in reverse order', inOrder.toReversed()],
+]) {
   test(`the pages run ${name} in one database, and leave no prepared transaction`, () => {
-    checkExamples(server, order.flatMap(({ path, text }) => examplesOf(text, path)));
+    checkExamples(
+      server,
+      order.flatMap(({ path, text }) => examplesOf(text, path)),
+    );
     assert.match(server.psql('SELECT gid FROM pg_prepared_xacts;'), /\(0 rows\)/);
   });
 }

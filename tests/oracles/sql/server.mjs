@@ -37,7 +37,11 @@ export class Server {
       PGUSER: 'postgres',
     };
     this.#options = { ...user, env, cwd: folder };
-    this.#cleaner = spawn('sh', ['-c', CLEAN_UP], { ...this.#options, detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+    this.#cleaner = spawn('sh', ['-c', CLEAN_UP], {
+      ...this.#options,
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
   }
 
   get socketFolder() {
@@ -87,8 +91,14 @@ export class Server {
   /** Removes the previous page's prepared transactions and databases, and creates an empty database. */
   reset() {
     const admin = (sql) => this.#run('psql', ['-XAtq', '--set=ON_ERROR_STOP=1', 'postgres'], sql);
-    admin(admin(String.raw`SELECT format(E'\\connect %I\nROLLBACK PREPARED %L;', database, gid) FROM pg_prepared_xacts`));
-    admin(admin(`SELECT format('DROP DATABASE %I;', datname) FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`));
+    admin(
+      admin(String.raw`SELECT format(E'\\connect %I\nROLLBACK PREPARED %L;', database, gid) FROM pg_prepared_xacts`),
+    );
+    admin(
+      admin(
+        `SELECT format('DROP DATABASE %I;', datname) FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`,
+      ),
+    );
     admin('CREATE DATABASE lesson');
   }
 

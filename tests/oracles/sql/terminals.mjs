@@ -78,8 +78,12 @@ export class Terminals {
         } else {
           const output = await own.type(block);
           assert.doesNotMatch(output, /error|invalid/i);
-          const rows = output.split('\n').filter((it) => it.includes('|')).map((it) => it.replace('|', ' | '));
-          if (!block.startsWith('-- Set up')) assert.equal(block.split('\n').at(-1), `-- It returns ${rows.join(', ')}.`);
+          const rows = output
+            .split('\n')
+            .filter((it) => it.includes('|'))
+            .map((it) => it.replace('|', ' | '));
+          if (!block.startsWith('-- Set up'))
+            assert.equal(block.split('\n').at(-1), `-- It returns ${rows.join(', ')}.`);
         }
       }
       if (!sql.includes('deadlock detected')) assert.ok([...sessions.values()].every((it) => !it.isBusy));
@@ -115,7 +119,9 @@ export class Terminals {
       return assert.ok(all.some((it) => it.output.includes('ERROR:  deadlock detected')));
     }
     await settle(this.#monitor, () => busy().map((it) => it.pid));
-    const results = waited.filter(([, it]) => !it.isBusy).map(([other, it]) => `-- The statement in ${other} now ${described(it.output)}`);
+    const results = waited
+      .filter(([, it]) => !it.isBusy)
+      .map(([other, it]) => `-- The statement in ${other} now ${described(it.output)}`);
     if (terminal.isBusy) results.push('-- It waits');
     else if (!/^(COMMIT|ROLLBACK);/m.test(block)) results.push(`-- It ${described(terminal.output)}`);
     else assert.ok(block.includes(`\n${terminal.output};`), terminal.output);

@@ -10,23 +10,39 @@ import { releasesWith } from '../releases.mjs';
 
 const [executable, checkout, python, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const scratch = mkdtempSync(join(tmpdir(), 'coordinator-fixtures-'));
-const env = { ...process.env, COORDINATOR_BASE_URL: '', PYTHONDONTWRITEBYTECODE: '1', PATH: python + delimiter + process.env.PATH };
+const env = {
+  ...process.env,
+  COORDINATOR_BASE_URL: '',
+  PYTHONDONTWRITEBYTECODE: '1',
+  PATH: python + delimiter + process.env.PATH,
+};
 
 /** The rules of every task, which no specification file lists. */
 const CLOSING_RULES = ['nothing-else', 'silence'];
 /** The command that runs the example of each saga kit. @type {Record<string, [string, string]>} */
-const SAGA_KITS = { python: ['python3', 'main.py'], javascript: ['node', 'main.mjs'], temporal: ['python3', 'main.py'] };
+const SAGA_KITS = {
+  python: ['python3', 'main.py'],
+  javascript: ['node', 'main.mjs'],
+  temporal: ['python3', 'main.py'],
+};
 
 /** @type {(...path: string[]) => string} */
 const read = (...path) => readFileSync(join(...path), 'utf8');
 /** @type {(args: string[], input?: string) => import('node:child_process').SpawnSyncReturns<string>} */
-const run = (args, input) => spawnSync(executable, args, { input, cwd: scratch, encoding: 'utf8', env, maxBuffer: Infinity });
+const run = (args, input) =>
+  spawnSync(executable, args, { input, cwd: scratch, encoding: 'utf8', env, maxBuffer: Infinity });
 /** @type {(name: string, rows: unknown[]) => void} */
-const saveLines = (name, rows) => writeFileSync(join(fixtures, name), rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
+const saveLines = (name, rows) =>
+  writeFileSync(join(fixtures, name), rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
 /** @type {(command: string) => string[]} */
-const templatesOf = (command) => (run([command, 'new']).stdout.match(/^\S+/gm) ?? []).filter((id) => !(id in SAGA_KITS));
+const templatesOf = (command) =>
+  (run([command, 'new']).stdout.match(/^\S+/gm) ?? []).filter((id) => !(id in SAGA_KITS));
 /** @type {(text: string) => any[]} */
-const rowsOf = (text) => text.trim().split('\n').map((line) => JSON.parse(line));
+const rowsOf = (text) =>
+  text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
 /** @type {(source: string) => string} */
 const withoutComments = (source) => source.replace(/\s*\/\/.*/g, '');
 
@@ -34,7 +50,10 @@ const withoutComments = (source) => source.replace(/\s*\/\/.*/g, '');
  * Returns the text of a fixture in each earlier release that has it.
  * @param {string} name
  */
-const earlier = (name) => releasesWith(name).filter(({ folder }) => folder !== fixtures).map((it) => it.read(name));
+const earlier = (name) =>
+  releasesWith(name)
+    .filter(({ folder }) => folder !== fixtures)
+    .map((it) => it.read(name));
 
 /**
  * Returns a run as a file and as a link. The title makes the link a code with a check value, even for a library run.
@@ -114,7 +133,9 @@ const library = JSON.parse(run(['list', '--json']).stdout).scenarios;
 const scenarios = 'tests/protocols/scenarios';
 const golden = readdirSync(join(checkout, scenarios)).filter((name) => name.endsWith('.txt'));
 const exampleFolder = join(checkout, 'tests/stored_data/links/examples');
-const exampleFiles = readdirSync(exampleFolder).filter((name) => name.endsWith('.json')).sort();
+const exampleFiles = readdirSync(exampleFolder)
+  .filter((name) => name.endsWith('.json'))
+  .sort();
 const examples = [
   ...[...read(checkout, 'docs/scenario-file.md').matchAll(/```json\n(.*?)```/gs)].map(([, json]) => json),
   ...exampleFiles.map((name) => read(exampleFolder, name)),
@@ -123,7 +144,9 @@ const identity = (/** @type {{ names?: string[], link: string }} */ { names, lin
 const known = new Set(earlier('runs.jsonl').flatMap(rowsOf).map(identity));
 const runs = [
   ...golden.map((name) => {
-    const text = read(checkout, scenarios, name).split('\n----')[0].replace(/^#.*\n/gm, '');
+    const text = read(checkout, scenarios, name)
+      .split('\n----')[0]
+      .replace(/^#.*\n/gm, '');
     const entry = library.find(({ id }) => `${id}.txt` === name);
     return { names: entry && [entry.id, ...entry.aliases], text, ...scenario(name, '-', text) };
   }),

@@ -121,7 +121,11 @@ async function customTask() {
   await page.getByRole('button', { name: /^Process p1, / }).press('Enter');
   await page.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
   await page.keyboard.press('End');
-  links.answer = relative(await page.getByRole('link', { name: /^Link to your answer/ }).evaluate((/** @type {HTMLAnchorElement} */ it) => it.href));
+  links.answer = relative(
+    await page
+      .getByRole('link', { name: /^Link to your answer/ })
+      .evaluate((/** @type {HTMLAnchorElement} */ it) => it.href),
+  );
 }
 
 /** Answers a question in task 4 and then in task 1, and exports the progress with the programs. */
@@ -135,7 +139,10 @@ async function progress() {
   await page.waitForFunction(() => localStorage.getItem('coordinator-learn')?.includes('two-phase-commit#predict-1'));
   await open('learn/index.html');
   await page.getByText('Export, import or reset your progress').click();
-  writeFileSync(join(fixtures, 'coordinator-progress.json'), (await download(page, button(page, 'Save as a file'))).text);
+  writeFileSync(
+    join(fixtures, 'coordinator-progress.json'),
+    (await download(page, button(page, 'Save as a file'))).text,
+  );
 }
 
 /** Leaves the rules open in Play, and the sequence diagram in a lesson. */
@@ -159,7 +166,8 @@ async function saga() {
   await pick(page, fixture('sagas/open.asl.json'));
   await verdict(page, 'The verdict depends on 2 questions');
   await share('questions');
-  const answer = (/** @type {string} */ name) => button(page.getByRole('group', { name: 'Question' }).first(), name).click();
+  const answer = (/** @type {string} */ name) =>
+    button(page.getByRole('group', { name: 'Question' }).first(), name).click();
   await answer('No');
   await verdict(page, 'The verdict depends on 1 question');
   await answer('Yes');
@@ -206,7 +214,10 @@ async function acceptances() {
 
 /** Leaves the user's design and their version of a pattern, each with a backup, and shares a broken rule. */
 async function designs() {
-  for (const [path, id] of [['lab.html#/design/inbox', 'inbox-marks-first'], ['lab.html#/design', 'outbox-dual-write']]) {
+  for (const [path, id] of [
+    ['lab.html#/design/inbox', 'inbox-marks-first'],
+    ['lab.html#/design', 'outbox-dual-write'],
+  ]) {
     await open(path);
     await write(path, `${read(`designs/${id}.design`).replace(/".*"/, '"Earlier"')}// Earlier: ${id}\n`);
     // Deleting a whole source saves it as a backup.
@@ -290,8 +301,14 @@ async function changedRule() {
   await open('#/play/2pc-coordinator-crash@999');
   await showPanel(page, 'Rules');
   await page.locator('.rule', { hasText: when }).getByRole('button').first().click();
-  await page.getByRole('list', { name: when }).getByRole('button', { name: /^Abort alone/ }).click();
-  await page.getByText(/This run aborts|Now it aborts/).first().waitFor();
+  await page
+    .getByRole('list', { name: when })
+    .getByRole('button', { name: /^Abort alone/ })
+    .click();
+  await page
+    .getByText(/This run aborts|Now it aborts/)
+    .first()
+    .waitFor();
   await share('changedRule');
 }
 
@@ -364,7 +381,8 @@ async function typing() {
 
 /** Leaves each kind of mark on a challenge, and the challenges hidden. */
 async function challenges() {
-  const challenge = (/** @type {RegExp} */ name) => page.getByRole('region', { name: 'Challenges' }).getByRole('button', { name });
+  const challenge = (/** @type {RegExp} */ name) =>
+    page.getByRole('region', { name: 'Challenges' }).getByRole('button', { name });
   await open('#/play/2pc-commit@0');
   await choose(page, faultButton(page, 'Vote NO'), /Payment/);
   await page.keyboard.press('End');
@@ -387,7 +405,9 @@ async function challenges() {
 
 /** Records comparisons with a partition in the second run, and across families in both directions. */
 async function sideBySide() {
-  const runs = releasesWith('runs.jsonl').flatMap((it) => it.read('runs.jsonl').trim().split('\n')).map((line) => JSON.parse(line));
+  const runs = releasesWith('runs.jsonl')
+    .flatMap((it) => it.read('runs.jsonl').trim().split('\n'))
+    .map((line) => JSON.parse(line));
   const code = (/** @type {string} */ title) => runs.find((it) => it.file.title === title).link.replace('#/play/', '');
   const lineups = [
     { entries: ['paxos-commit', code('partition.run.json'), '3pc'], faults: 2 },
@@ -415,19 +435,55 @@ async function origins() {
 
 /** Returns the JSON in the attachment of each link that has one. */
 function attachments() {
-  const codes = Object.entries(links).map(([name, url]) => [name, url.split('?review=1')[1]]).filter(([, code]) => code);
-  return Object.fromEntries(codes.map(([name, code]) => [name, JSON.parse(inflateRawSync(Buffer.from(code, 'base64url')).toString())]));
+  const codes = Object.entries(links)
+    .map(([name, url]) => [name, url.split('?review=1')[1]])
+    .filter(([, code]) => code);
+  return Object.fromEntries(
+    codes.map(([name, code]) => [name, JSON.parse(inflateRawSync(Buffer.from(code, 'base64url')).toString())]),
+  );
 }
 
 try {
   const steps = [
-    omittedCaveats, fastTrack, stages, reactions, programs, customTask, challenges, markedTask, progress, twins, changedRule, stores, details,
-    costs, outcomeCosts, sideBySide, origins, manyRuns, cautions, caveats, saga, acceptances, designs, typing,
+    omittedCaveats,
+    fastTrack,
+    stages,
+    reactions,
+    programs,
+    customTask,
+    challenges,
+    markedTask,
+    progress,
+    twins,
+    changedRule,
+    stores,
+    details,
+    costs,
+    outcomeCosts,
+    sideBySide,
+    origins,
+    manyRuns,
+    cautions,
+    caveats,
+    saga,
+    acceptances,
+    designs,
+    typing,
   ];
   for (const step of steps) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
-  const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.html')).sort();
-  const site = { links, comparisons, attachments: attachments(), sources, ...storage, pages, exercises: exercises(dist) };
+  const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.html'))
+    .sort();
+  const site = {
+    links,
+    comparisons,
+    attachments: attachments(),
+    sources,
+    ...storage,
+    pages,
+    exercises: exercises(dist),
+  };
   writeFileSync(join(fixtures, 'site.json'), `${JSON.stringify(site, null, 2)}\n`);
 } finally {
   await browser.close();

@@ -41,6 +41,7 @@ function log(...values) {
 
 /** Sends the console's output to the page. */
 export function captureConsole() {
-  for (const method of ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table']) Reflect.set(console, method, log);
+  for (const method of ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table'])
+    Reflect.set(console, method, log);
   console.assert = (condition, ...values) => void (condition || log('Assertion failed', ...values));
 }

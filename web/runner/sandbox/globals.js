@@ -85,7 +85,9 @@ function restrict(object, allowed) {
       if (allowed.includes(name)) continue;
 
       const isFunction = typeof Object.getOwnPropertyDescriptor(holder, name)?.value === 'function';
-      const isGone = isFunction ? Reflect.defineProperty(holder, name, { value: stub(name) }) : Reflect.deleteProperty(holder, name);
+      const isGone = isFunction
+        ? Reflect.defineProperty(holder, name, { value: stub(name) })
+        : Reflect.deleteProperty(holder, name);
       if (!isGone) throw new Error(`${name} cannot be removed from the sandbox`);
     }
   }

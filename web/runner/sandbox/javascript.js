@@ -85,13 +85,19 @@ function lineOf(error) {
  */
 function describe(error, source, kit) {
   const line = lineOf(error);
-  const foreign = [...source.matchAll(IMPORT)].find((match) => match[3] !== `./${kit}` && isStatement(source, match.index));
+  const foreign = [...source.matchAll(IMPORT)].find(
+    (match) => match[3] !== `./${kit}` && isStatement(source, match.index),
+  );
   if (!line && foreign && error instanceof TypeError) {
     const message = `Cannot import '${foreign[3]}'. In the browser, import only './${kit}'.`;
     return new Failure('error', message, source.slice(0, foreign.index).split('\n').length);
   }
   // An error in a file that ends too early is reported in the line that `namedModule` appends.
-  return new Failure('error', withNames(String(error), kit), line && Math.min(line, source.trimEnd().split('\n').length));
+  return new Failure(
+    'error',
+    withNames(String(error), kit),
+    line && Math.min(line, source.trimEnd().split('\n').length),
+  );
 }
 
 /**
@@ -99,7 +105,8 @@ function describe(error, source, kit) {
  * @param {string} source
  * @param {number} offset
  */
-const isStatement = (source, offset) => !/\/\/|\/\*|^\s*\*/.test(source.slice(source.lastIndexOf('\n', offset) + 1, offset));
+const isStatement = (source, offset) =>
+  !/\/\/|\/\*|^\s*\*/.test(source.slice(source.lastIndexOf('\n', offset) + 1, offset));
 
 /**
  * Runs the top level of a program.

@@ -72,7 +72,8 @@ export async function pythonHost(kit, setup) {
   const host = globals.get('Host')(kit, report);
   const ask = host.ask.copy();
   return {
-    load: async (source, { load, reply }) => (checked(host.load(source, load, reply)) ? (request) => checked(ask(request)) : undefined),
+    load: async (source, { load, reply }) =>
+      checked(host.load(source, load, reply)) ? (request) => checked(ask(request)) : undefined,
     record: async (job) => checked(host.record(stringify(job))),
     memoryBytes: () => pyodide._module.HEAPU8.length,
   };

@@ -121,7 +121,10 @@ const methods = {
     const output = await engine.host.record(job);
     if (output !== undefined) return output;
     const call = engine.language === 'python' ? 'saga.record()' : 'await saga.record();';
-    throw new Failure('error', `The code did not record a saga. If yours is called \`saga\`, add \`${call}\` at the end of the file.`);
+    throw new Failure(
+      'error',
+      `The code did not record a saga. If yours is called \`saga\`, add \`${call}\` at the end of the file.`,
+    );
   },
 
   /** Forgets the program, and returns the size of the engine's memory. */

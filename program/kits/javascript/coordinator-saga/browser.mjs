@@ -63,7 +63,11 @@ export function browserHost(page) {
     fileOf: (url) => (url === FILE || url.endsWith(`/${FILE}`) ? FILE : ''),
     locate(saga) {
       const offset = source.indexOf(String(saga));
-      return { file: FILE, line: offset < 0 ? 0 : source.slice(0, offset).split('\n').length, lines: source.split('\n') };
+      return {
+        file: FILE,
+        line: offset < 0 ? 0 : source.slice(0, offset).split('\n').length,
+        lines: source.split('\n'),
+      };
     },
     sources: () => new Map([[FILE, source]]),
     print(recording) {

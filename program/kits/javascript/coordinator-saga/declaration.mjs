@@ -101,7 +101,10 @@ export function ensure(condition, message) {
 function failure(call, given, isRefusal) {
   if (isRefusal && given instanceof Returns) return { name: 'Refused', kind: 'negative', create: () => given.value };
   const isClass = given === Error || given?.prototype instanceof Error;
-  ensure(isClass || given instanceof Error, `a failure of \`${call}\` is not an error; give an error class, an error or, for a refusal, returns(value)`);
+  ensure(
+    isClass || given instanceof Error,
+    `a failure of \`${call}\` is not an error; give an error class, an error or, for a refusal, returns(value)`,
+  );
   const name = (isClass || given.name !== 'Error' ? given.name : given.constructor.name) || 'Error';
   const create = () => {
     try {
@@ -120,8 +123,12 @@ class TimeoutError extends Error {
 /** Returns a call with its timeout restored, if an option in its arguments sets one. @param {Declared} call @param {unknown[]} args @returns {Declared} */
 export function withTimeout(call, args) {
   if (call.failures.some(({ kind }) => kind === 'timeout')) return call;
-  const options = partsOf(args, 1).filter(isObject).flatMap((part) => Object.entries(part));
-  const isSet = options.some(([key, value]) => /timeout_?(ms|millis|s|secs?|seconds)?$|^maxTimeMS$/i.test(key) && value);
+  const options = partsOf(args, 1)
+    .filter(isObject)
+    .flatMap((part) => Object.entries(part));
+  const isSet = options.some(
+    ([key, value]) => /timeout_?(ms|millis|s|secs?|seconds)?$|^maxTimeMS$/i.test(key) && value,
+  );
   if (isSet) return { ...call, failures: [...call.failures, failure(call.name, TimeoutError, false)] };
   call.fields.timeout_removed = true;
   return call;
@@ -133,34 +140,59 @@ function target(calls, name) {
   const last = String(path.pop());
   const parent = path.reduce((object, part) => object?.[part], calls);
   const given = parent?.[last];
-  const { holder, key, real: plain, selects } = given instanceof Where ? given : { holder: path.length > 0 ? parent : undefined, key: last, real: given, selects: undefined };
+  const {
+    holder,
+    key,
+    real: plain,
+    selects,
+  } = given instanceof Where
+    ? given
+    : { holder: path.length > 0 ? parent : undefined, key: last, real: given, selects: undefined };
   // A class stands for all of its instances, even if the method has the name of one that every function has.
-  const owner = typeof holder === 'function' && !Object.hasOwn(holder, key) && holder.prototype?.[key] ? holder.prototype : holder;
+  const owner =
+    typeof holder === 'function' && !Object.hasOwn(holder, key) && holder.prototype?.[key] ? holder.prototype : holder;
   const real = owner ? owner[key] : plain;
   const example = "where(http, 'post', (path) => path === '/refunds')";
-  ensure(!(given instanceof Where) || [real, selects].every((it) => typeof it === 'function'), `\`${name}\` needs a function or a method, and a test, as in ${example}`);
-  ensure(typeof real === 'function', `\`${name}\` is not a function in \`calls\`; check its spelling, or add \`${path[0] ?? key}\` there`);
+  ensure(
+    !(given instanceof Where) || [real, selects].every((it) => typeof it === 'function'),
+    `\`${name}\` needs a function or a method, and a test, as in ${example}`,
+  );
+  ensure(
+    typeof real === 'function',
+    `\`${name}\` is not a function in \`calls\`; check its spelling, or add \`${path[0] ?? key}\` there`,
+  );
   return { real, owner, key, selects };
 }
 
 /** @param {Options} options @param {unknown} name @param {string} role @returns {Declared} */
 function resolve(options, name, role) {
-  ensure(typeof name === 'string', `a call is declared by its name in \`calls\`; write '${/** @type {any} */ (name)?.name ?? 'charge'}' in quotes`);
+  ensure(
+    typeof name === 'string',
+    `a call is declared by its name in \`calls\`; write '${/** @type {any} */ (name)?.name ?? 'charge'}' in quotes`,
+  );
   const path = name.split('.');
-  const own = (/** @type {Record<string, any> | undefined} */ table) => (table && Object.hasOwn(table, name) ? table[name] : undefined);
+  const own = (/** @type {Record<string, any> | undefined} */ table) =>
+    table && Object.hasOwn(table, name) ? table[name] : undefined;
   const [errors, refusals] = [own(options.errors) ?? [Error, TimeoutError], own(options.refusals) ?? []];
   ensure(Array.isArray(errors) && Array.isArray(refusals), `the errors and refusals of \`${name}\` must be arrays`);
   const failures = [...errors.map((it) => failure(name, it, false)), ...refusals.map((it) => failure(name, it, true))];
   const result = own(options.results);
-  const results = result instanceof OneOf ? result.values : Object.hasOwn(options.results ?? {}, name) ? [result] : undefined;
+  const results =
+    result instanceof OneOf ? result.values : Object.hasOwn(options.results ?? {}, name) ? [result] : undefined;
   ensure(results?.length !== 0, `oneOf() for \`${name}\` needs at least one result`);
   if (result instanceof Lookup) {
     ensure(role === 'no-effect', `\`${name}\` has a lookup(), so it must be in \`noEffect\``);
-    ensure(Object.hasOwn(options.steps, result.step) && results?.[0] !== results?.[1], `lookup() for \`${name}\` needs a step and two results, as in lookup('charge', { found: 'ch-1', missing: null })`);
+    ensure(
+      Object.hasOwn(options.steps, result.step) && results?.[0] !== results?.[1],
+      `lookup() for \`${name}\` needs a step and two results, as in lookup('charge', { found: 'ch-1', missing: null })`,
+    );
   }
   const intended = own(options.intended);
   const choices = `a compensation can have '${INTENTIONS.compensation.join("' and '")}', and a step '${INTENTIONS.step}'`;
-  ensure(intended === undefined || (Array.isArray(intended) && intended.every((it) => INTENTIONS[role]?.includes(it))), `\`intended\` for \`${name}\` must be an array; ${choices}`);
+  ensure(
+    intended === undefined || (Array.isArray(intended) && intended.every((it) => INTENTIONS[role]?.includes(it))),
+    `\`intended\` for \`${name}\` must be an array; ${choices}`,
+  );
   const fields = {
     looks_up: result instanceof Lookup ? result.step : undefined,
     intended,
@@ -176,12 +208,21 @@ function resolve(options, name, role) {
 
 /** @param {any} options */
 function checkShapes(options) {
-  ensure(options?.calls && options.steps, "the declaration needs `calls` and `steps`, as in { calls: { charge, refund }, steps: { charge: 'refund' } }");
+  ensure(
+    options?.calls && options.steps,
+    "the declaration needs `calls` and `steps`, as in { calls: { charge, refund }, steps: { charge: 'refund' } }",
+  );
   for (const [key, value] of Object.entries(options)) {
     ensure(OPTIONS.includes(key), `\`${key}\` is not an option; the options are ${OPTIONS.join(', ')}`);
     ensure(!LISTS.includes(key) || Array.isArray(value), `\`${key}\` must be an array of names`);
-    ensure(!TABLES.includes(key) || (isObject(value) && !Array.isArray(value) && !(value instanceof Map)), `\`${key}\` must be an object whose keys are names`);
-    ensure(key !== 'args' || Array.isArray(value) || typeof value === 'function', '`args` must be an array, or a function that returns one');
+    ensure(
+      !TABLES.includes(key) || (isObject(value) && !Array.isArray(value) && !(value instanceof Map)),
+      `\`${key}\` must be an object whose keys are names`,
+    );
+    ensure(
+      key !== 'args' || Array.isArray(value) || typeof value === 'function',
+      '`args` must be an array, or a function that returns one',
+    );
     ensure(key !== 'infallible' || typeof value === 'boolean', '`infallible` must be true or false');
     ensure(key !== 'succeeded' || typeof value === 'function', '`succeeded` must be a function of the result');
   }
@@ -190,13 +231,17 @@ function checkShapes(options) {
 
 /** Returns the option `accepted` in the form that a recording has. @param {unknown} findings */
 function acceptances(findings = []) {
-  const shape = "`accepted` must be an array of findings, as in [{ kind: 'no-compensation', tasks: ['charge'], reason: '...' }]";
+  const shape =
+    "`accepted` must be an array of findings, as in [{ kind: 'no-compensation', tasks: ['charge'], reason: '...' }]";
   ensure(Array.isArray(findings), shape);
   return Array.from(findings, (finding) => {
     const { kind, tasks = [], reason, ...others } = finding ?? {};
     ensure(typeof kind === 'string' && Object.keys(others).length === 0, shape);
     ensure(Array.isArray(tasks) && tasks.every((it) => typeof it === 'string'), shape);
-    ensure(typeof reason === 'string' && reason.trim(), `the accepted finding \`${kind}\` has no reason; say why it is acceptable`);
+    ensure(
+      typeof reason === 'string' && reason.trim(),
+      `the accepted finding \`${kind}\` has no reason; say why it is acceptable`,
+    );
     return { kind, tasks, reason };
   });
 }
@@ -226,11 +271,26 @@ export function declare(saga, options) {
   for (const name of options.noEffect ?? []) add(name, 'no-effect');
   for (const name of options.handovers ?? []) add(name, 'handover');
   const { results, refusals, errors, idempotent = [], synchronous = [], optional = [], fallbacks = {} } = options;
-  for (const name of [...Object.keys({ ...results, ...refusals, ...errors, ...options.intended }), ...idempotent, ...synchronous]) {
+  for (const name of [
+    ...Object.keys({ ...results, ...refusals, ...errors, ...options.intended }),
+    ...idempotent,
+    ...synchronous,
+  ]) {
     ensure(calls.has(name), `\`${name}\` has no role; add it to \`steps\`, \`noEffect\` or \`handovers\``);
   }
   for (const name of [...optional, ...Object.entries(fallbacks).flat()]) {
-    ensure(calls.get(name)?.role === 'step', `\`${name}\` is in \`optional\` or \`fallbacks\`, so it must be in \`steps\``);
+    ensure(
+      calls.get(name)?.role === 'step',
+      `\`${name}\` is in \`optional\` or \`fallbacks\`, so it must be in \`steps\``,
+    );
   }
-  return { saga, calls, args: options.args ?? [], thisArg: options.thisArg, succeeded: options.succeeded, infallible: options.infallible, accepted: acceptances(options.accepted) };
+  return {
+    saga,
+    calls,
+    args: options.args ?? [],
+    thisArg: options.thisArg,
+    succeeded: options.succeeded,
+    infallible: options.infallible,
+    accepted: acceptances(options.accepted),
+  };
 }

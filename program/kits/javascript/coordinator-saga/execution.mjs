@@ -88,8 +88,12 @@ export class Execution {
     const returned = (result) => {
       try {
         const detail = `returned ${describe(result)}`;
-        if (!succeeded && [...calls.values()].some(({ role }) => role === 'handover')) this.returned = { leaves: leavesOf(result), after: this.#lastLine };
-        this.#ending = !succeeded || succeeded(result) ? { kind: 'succeeded' } : { kind: 'failed', label: digest(['result', result]), detail };
+        if (!succeeded && [...calls.values()].some(({ role }) => role === 'handover'))
+          this.returned = { leaves: leavesOf(result), after: this.#lastLine };
+        this.#ending =
+          !succeeded || succeeded(result)
+            ? { kind: 'succeeded' }
+            : { kind: 'failed', label: digest(['result', result]), detail };
       } catch (error) {
         this.unsupported(0, `\`succeeded\` threw ${describe(error)}; make it accept every result of the function`);
       }
@@ -110,7 +114,13 @@ export class Execution {
   #failed(error) {
     const line = this.#thrownAt.get(error) ?? this.recorder.lineIn(error?.stack);
     const text = describe(error);
-    return { kind: 'failed', label: digest([error?.constructor?.name, error]), line, detail: `threw ${text}`, own_error: this.#stepErrors.get(error) === text };
+    return {
+      kind: 'failed',
+      label: digest([error?.constructor?.name, error]),
+      line,
+      detail: `threw ${text}`,
+      own_error: this.#stepErrors.get(error) === text,
+    };
   }
 
   /** @param {Ending} ending */
@@ -128,7 +138,10 @@ export class Execution {
 
   /** Ends the run as an uncaught error or an unhandled rejection ends a Node.js process. @param {unknown} error */
   crash(error) {
-    if (!this.isOver) this.recorder.notes.add('An unhandled rejection or an uncaught error ends the process, as it does in Node.js by default');
+    if (!this.isOver)
+      this.recorder.notes.add(
+        'An unhandled rejection or an uncaught error ends the process, as it does in Node.js by default',
+      );
     this.exit(error);
   }
 
@@ -139,7 +152,8 @@ export class Execution {
 
   #advance() {
     const timers = [...this.timers];
-    for (const timer of timers) timer.isBackoff ||= timer.kind === 'Timeout' && this.#beforeFailure?.has(timer) === false;
+    for (const timer of timers)
+      timer.isBackoff ||= timer.kind === 'Timeout' && this.#beforeFailure?.has(timer) === false;
     this.#beforeFailure = undefined;
     this.#expired = this.#expired.filter((timer) => this.timers.has(timer));
     const next = this.#expired.shift() ?? timers.find(({ kind }) => kind === 'Immediate');
@@ -152,22 +166,36 @@ export class Execution {
     if (!timer) return this.#deliver(/** @type {Call} */ (this.calls.find(({ id }) => id === edge.call)), edge);
     this.isRecovering = true;
     // Calls take any time, so only the timers that are both older and due sooner must fire first.
-    this.#expired = timers.slice(0, timers.indexOf(timer) + 1).filter(({ due }) => due <= timer.due).sort(byDue);
+    this.#expired = timers
+      .slice(0, timers.indexOf(timer) + 1)
+      .filter(({ due }) => due <= timer.due)
+      .sort(byDue);
   }
 
   #finish() {
     for (const { line, declared } of this.#unawaited) {
-      this.recorder.problem(line, `\`${declared.name}\` is neither awaited nor an async function; await it, or list it in \`synchronous\` if it returns no promise`);
+      this.recorder.problem(
+        line,
+        `\`${declared.name}\` is neither awaited nor an async function; await it, or list it in \`synchronous\` if it returns no promise`,
+      );
     }
     if (this.#ending) this.end(this.#ending);
     else if (this.recorder.host.isIdle()) this.end({ kind: 'stuck', line: this.#lastLine || this.recorder.place.line });
-    else this.unsupported(0, 'the function waits for real I/O or a promise that never settles; declare every call that does I/O');
+    else
+      this.unsupported(
+        0,
+        'the function waits for real I/O or a promise that never settles; declare every call that does I/O',
+      );
   }
 
   /** @param {Timer} timer */
   #fire(timer) {
     this.#timerCount += 1;
-    if (this.#timerCount > MAX_TIMERS) this.recorder.abort(timer.line, `timers fired ${MAX_TIMERS} times in one run; limit the loop, or clear the interval`);
+    if (this.#timerCount > MAX_TIMERS)
+      this.recorder.abort(
+        timer.line,
+        `timers fired ${MAX_TIMERS} times in one run; limit the loop, or clear the interval`,
+      );
     if (this.isOver) return;
     this.clock = Math.max(this.clock, timer.due);
     timer.close();
@@ -184,8 +212,18 @@ export class Execution {
     this.calls = this.calls.filter((other) => other !== call);
     if (on === 'result') {
       // Equal items get different ids.
-      const isItem = call.declared.role === 'step' && call.results.length > 0 && !this.isRecovering && !call.declared.fields.idempotent;
-      const result = this.#result(call.declared, index, call.args, isItem ? `${call.key}x${call.results.length + 1}` : call.key, call.line);
+      const isItem =
+        call.declared.role === 'step' &&
+        call.results.length > 0 &&
+        !this.isRecovering &&
+        !call.declared.fields.idempotent;
+      const result = this.#result(
+        call.declared,
+        index,
+        call.args,
+        isItem ? `${call.key}x${call.results.length + 1}` : call.key,
+        call.line,
+      );
       call.results.push(result);
       if (['step', 'no-effect'].includes(call.declared.role)) this.result = this.recorder.values.add(result);
       if (call.declared.role === 'step' && !this.recorder.declaration.succeeded && !this.trace.variation) {
@@ -217,7 +255,9 @@ export class Execution {
   /** Handles a call of a declared function. @param {Declared} declared @param {unknown[]} args */
   call(declared, args) {
     const isSynchronous = declared.synchronous || (this.recorder.isSynchronous && !isAsync(declared.real));
-    const signal = /** @type {any} */ (partsOf(args, 1).find((part) => isObject(part) && part instanceof globals.AbortSignal));
+    const signal = /** @type {any} */ (
+      partsOf(args, 1).find((part) => isObject(part) && part instanceof globals.AbortSignal)
+    );
     if (signal?.aborted && !isSynchronous) return Promise.reject(signal.reason);
     const call = this.#begin(declared, args);
     if (isSynchronous) return this.#callSynchronously(declared, args, call);
@@ -265,7 +305,10 @@ export class Execution {
     const line = this.recorder.lineIn(new Error().stack, declared);
     this.#callCount += 1;
     if (this.#callCount > MAX_CALLS + (this.isOver ? GRACE_CALLS : 0)) {
-      this.recorder.abort(line, `the function made ${MAX_CALLS} calls in one run; limit the loop, or declare a result that ends it`);
+      this.recorder.abort(
+        line,
+        `the function made ${MAX_CALLS} calls in one run; limit the loop, or declare a result that ends it`,
+      );
       throw new Error('The recording has ended');
     }
     if (this.isOver) return undefined;
@@ -273,19 +316,45 @@ export class Execution {
     this.#beforeFailure = undefined;
     const { request, instance } = this.#request(declared, args);
     const hash = role === 'compensation' ? digest(args) : request.digest;
-    if (this.calls.length === MAX_CONCURRENT) return void this.unsupported(line, `more than ${MAX_CONCURRENT} calls are in progress at once; use a smaller input`);
+    if (this.calls.length === MAX_CONCURRENT)
+      return void this.unsupported(
+        line,
+        `more than ${MAX_CONCURRENT} calls are in progress at once; use a smaller input`,
+      );
     const key = `${name}-${instance}`;
     if (this.calls.some((other) => other.key === key && other.hash === hash)) {
-      return void this.unsupported(line, `\`${name}\` repeats a request that is still in progress; cancel the first with an AbortSignal`);
+      return void this.unsupported(
+        line,
+        `\`${name}\` repeats a request that is still in progress; cancel the first with an AbortSignal`,
+      );
     }
     const isUsual = this.recorder.baseline?.of(name).some((it) => it.digest === request.digest);
     const recovery = role === 'no-effect' && this.isRecovering && !isUsual;
     this.isRecovering ||= role === 'compensation';
     this.hasHandover ||= role === 'handover';
     const failures = declared.failures.map(({ name, kind }) => ({ name, kind }));
-    const id = this.recorder.intern({ name, line, instance, arguments: hash, values: this.recorder.values.add({ ...args }), recovery, failures });
+    const id = this.recorder.intern({
+      name,
+      line,
+      instance,
+      arguments: hash,
+      values: this.recorder.values.add({ ...args }),
+      recovery,
+      failures,
+    });
     const isRecovery = recovery || role === 'compensation' || role === 'handover';
-    const call = { declared, args, id, key, hash, line, isRecovery, results: request.results, resolve() {}, reject() {} };
+    const call = {
+      declared,
+      args,
+      id,
+      key,
+      hash,
+      line,
+      isRecovery,
+      results: request.results,
+      resolve() {},
+      reject() {},
+    };
     this.calls.push(call);
     return call;
   }

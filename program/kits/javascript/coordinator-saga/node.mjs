@@ -12,13 +12,16 @@ import { globals } from './values.mjs';
 const { process, setImmediate } = globals;
 const exit = process.exit.bind(process);
 const names = ['async_hooks', 'fs', 'inspector', 'module', 'path', 'timers', 'url', 'worker_threads'];
-const [asyncHooks, fs, inspector, modules, path, timers, urls, threads] = await Promise.all(names.map(async (name) => (await import(`node:${name}`)).default));
+const [asyncHooks, fs, inspector, modules, path, timers, urls, threads] = await Promise.all(
+  names.map(async (name) => (await import(`node:${name}`)).default),
+);
 
 const builtin = modules.createRequire(process.execPath);
 
 const STALL_SECONDS = 4;
 /** The types of async resource that can resume the user's code later, outside the control of the recording. */
-const RESOURCES = /^(FSREQ|FILEHANDLE|TCP|PIPE|UDP|GETADDR|QUERY|PROCESS|WORKER|WRITEWRAP|HTTPCLIENT|TLS|Timeout|Immediate)/;
+const RESOURCES =
+  /^(FSREQ|FILEHANDLE|TCP|PIPE|UDP|GETADDR|QUERY|PROCESS|WORKER|WRITEWRAP|HTTPCLIENT|TLS|Timeout|Immediate)/;
 
 /** Interrupts the main thread, through the inspector, once it has stopped counting. */
 const WATCHDOG = `
@@ -56,7 +59,8 @@ function inspect(value) {
     /** @type {{ name: string, value: any }[]} */
     const properties = post('Runtime.getProperties', { objectId, ownProperties: true }).internalProperties ?? [];
     const target = properties.find(({ name }) => name === '[[TargetFunction]]');
-    if (!target) return { objectId, location: properties.find(({ name }) => name === '[[FunctionLocation]]')?.value.value };
+    if (!target)
+      return { objectId, location: properties.find(({ name }) => name === '[[FunctionLocation]]')?.value.value };
     objectId = target.value.objectId;
   }
 }
@@ -88,7 +92,8 @@ function unreached() {
   /** @type {{ startOffset: number, endOffset: number, count: number }[]} */
   const ranges = script?.functions.flatMap((/** @type {any} */ it) => it.ranges) ?? [];
   ranges.sort((a, b) => a.endOffset - a.startOffset - (b.endOffset - b.startOffset));
-  const innermost = (/** @type {number} */ offset) => ranges.find((it) => it.startOffset <= offset && offset < it.endOffset);
+  const innermost = (/** @type {number} */ offset) =>
+    ranges.find((it) => it.startOffset <= offset && offset < it.endOffset);
   let offset = rows.slice(0, lineNumber).join('').length;
   const { startOffset = 0, endOffset = 0 } = innermost(offset + columnNumber) ?? {};
   /** @type {Map<number, boolean>} */
@@ -96,21 +101,26 @@ function unreached() {
   for (let row = lineNumber; offset < endOffset && row < rows.length; offset += rows[row++].length) {
     for (const { index } of rows[row].replace(/^\s*(\/[/*]|\*).*/, '').matchAll(/\b(?!else\b)\w+/g)) {
       const { line } = placeOf(scriptId, row, index);
-      if (offset + index >= startOffset && offset + index < endOffset) reached.set(line, reached.get(line) || innermost(offset + index)?.count !== 0);
+      if (offset + index >= startOffset && offset + index < endOffset)
+        reached.set(line, reached.get(line) || innermost(offset + index)?.count !== 0);
     }
   }
   const code = rows.join('');
-  const exits = ranges.filter((it) => it.count === 0 && startOffset < it.startOffset && it.endOffset <= endOffset).flatMap((it) => {
-    const before = code.slice(0, it.startOffset).trimEnd().split('\n');
-    const test = /\bif\s*\(([^;]*)\)$/.exec(before[before.length - 1]);
-    const acts = /\b(await|return|throw|break|continue)\b/.test(code.slice(it.startOffset, it.endOffset));
-    return test && acts ? [{ line: placeOf(scriptId, before.length - 1, test.index).line, test: test[1] }] : [];
-  });
+  const exits = ranges
+    .filter((it) => it.count === 0 && startOffset < it.startOffset && it.endOffset <= endOffset)
+    .flatMap((it) => {
+      const before = code.slice(0, it.startOffset).trimEnd().split('\n');
+      const test = /\bif\s*\(([^;]*)\)$/.exec(before[before.length - 1]);
+      const acts = /\b(await|return|throw|break|continue)\b/.test(code.slice(it.startOffset, it.endOffset));
+      return test && acts ? [{ line: placeOf(scriptId, before.length - 1, test.index).line, test: test[1] }] : [];
+    });
   return { lines: [...reached.keys()].filter((line) => !reached.get(line)), exits };
 }
 
 function sources() {
-  const own = [...scripts.values()].map(fileOf).filter((file) => !/node_modules|coordinator-saga(\.mjs|[/\\][\w/\\-]+\.mjs)$/.test(file) && fs.existsSync(file));
+  const own = [...scripts.values()]
+    .map(fileOf)
+    .filter((file) => !/node_modules|coordinator-saga(\.mjs|[/\\][\w/\\-]+\.mjs)$/.test(file) && fs.existsSync(file));
   return new Map(own.sort().map((file) => [file, fs.readFileSync(file, 'utf8')]));
 }
 
@@ -123,22 +133,35 @@ function locate(saga) {
   post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   located = inspect(saga).location;
   const { file, line } = placeOf(located?.scriptId, located?.lineNumber, located?.columnNumber);
-  ensure(!scripts.get(located?.scriptId)?.includes('?filePath='), 'tsx hides the source of CommonJS code from an ES module; declare the saga in a .ts file that loads the kit with import(), or compile it with tsc');
+  ensure(
+    !scripts.get(located?.scriptId)?.includes('?filePath='),
+    'tsx hides the source of CommonJS code from an ES module; declare the saga in a .ts file that loads the kit with import(), or compile it with tsc',
+  );
   ensure(file, 'the source of the function cannot be found; pass a function that is defined in a file');
   return { file, line, lines: fs.readFileSync(file, 'utf8').split('\n') };
 }
 
 /** @param {string[]} texts */
 function reload(texts) {
-  ensure(modules.register, 'replacing a function needs Node.js 20.6 or later; update it, or declare methods of objects');
-  const { require, url } = { require: modules.createRequire(process.argv[1]), url: /** @type {any} */ (import.meta).url };
+  ensure(
+    modules.register,
+    'replacing a function needs Node.js 20.6 or later; update it, or declare methods of objects',
+  );
+  const { require, url } = {
+    require: modules.createRequire(process.argv[1]),
+    url: /** @type {any} */ (import.meta).url,
+  };
   const main = urls.pathToFileURL(require.resolve(process.argv[1]));
   modules.register('./loader.mjs', url, { data: { texts, kit: url.slice(0, url.lastIndexOf('/')) } });
   // The hooks do not apply to CommonJS modules.
   const isOwn = (/** @type {string} */ file) => !file.includes('node_modules') && !file.endsWith('.node');
   for (const file of Object.keys(require.cache).filter(isOwn)) delete require.cache[file];
   const compile = modules.prototype._compile;
-  modules.prototype._compile = function (/** @type {string} */ source, /** @type {string} */ file, /** @type {unknown[]} */ ...rest) {
+  modules.prototype._compile = function (
+    /** @type {string} */ source,
+    /** @type {string} */ file,
+    /** @type {unknown[]} */ ...rest
+  ) {
     return compile.call(this, isOwn(file) ? instrument(source, texts) : source, file, ...rest);
   };
   created.clear();
@@ -147,10 +170,14 @@ function reload(texts) {
 
 /** Ends the recording before the first statement of a declared function runs. @param {Recorder} recorder @param {Function[]} real */
 function guard(recorder, real) {
-  const ids = real.filter((it) => !isWrapper(it)).map((it) => post('Debugger.setBreakpointOnFunctionCall', { objectId: inspect(it).objectId })?.breakpointId);
+  const ids = real
+    .filter((it) => !isWrapper(it))
+    .map((it) => post('Debugger.setBreakpointOnFunctionCall', { objectId: inspect(it).objectId })?.breakpointId);
   session.on('Debugger.paused', (/** @type {any} */ { params }) => {
     if (!params.hitBreakpoints?.some((/** @type {string} */ id) => ids.includes(id))) return;
-    const callers = params.callFrames.slice(1).map((/** @type {any} */ { location: it }) => placeOf(it.scriptId, it.lineNumber, it.columnNumber));
+    const callers = params.callFrames
+      .slice(1)
+      .map((/** @type {any} */ { location: it }) => placeOf(it.scriptId, it.lineNumber, it.columnNumber));
     const caller = callers.find((/** @type {any} */ it) => it.file === recorder.place.file);
     recorder.realCallRuns(caller?.line ?? 0);
   });
@@ -164,13 +191,19 @@ function watchSynchronousIo(recorder) {
     // Both the stack and the call itself may do further I/O.
     return context.run(false, () => {
       const stack = String(new Error().stack);
-      const isLog = target === 1 || target === 2 || (typeof target === 'string' && target.endsWith('.log')) || /node_modules.(pino|winston|bunyan)/.test(stack);
-      if (!isLog && !/node:internal.(modules.(cjs|helpers)|source_map)/.test(stack)) recorder.problem(recorder.lineIn(stack), REAL_IO);
+      const isLog =
+        target === 1 ||
+        target === 2 ||
+        (typeof target === 'string' && target.endsWith('.log')) ||
+        /node_modules.(pino|winston|bunyan)/.test(stack);
+      if (!isLog && !/node:internal.(modules.(cjs|helpers)|source_map)/.test(stack))
+        recorder.problem(recorder.lineIn(stack), REAL_IO);
       return proceed();
     });
   };
   for (const owner of [fs, builtin('node:child_process')]) {
-    const isDeclared = (/** @type {string} */ key) => [...recorder.declaration.calls.values()].some((it) => it.owner === owner && it.key === key);
+    const isDeclared = (/** @type {string} */ key) =>
+      [...recorder.declaration.calls.values()].some((it) => it.owner === owner && it.key === key);
     for (const key of Object.keys(owner)) if (key.endsWith('Sync') && !isDeclared(key)) intercept(owner, key, report);
   }
   intercept(builtin('node:net').Socket.prototype, 'write', report);
@@ -196,7 +229,11 @@ function isolate(recorder, real) {
   globals.coordinatorSagaStalled = () => {
     // An interruption between two microtasks has no line, so wait for another.
     interruptions += 1;
-    if (here() || interruptions > 10) recorder.abort(here(), `the function ran for ${STALL_SECONDS} seconds without waiting for a call; look for an endless loop`);
+    if (here() || interruptions > 10)
+      recorder.abort(
+        here(),
+        `the function ran for ${STALL_SECONDS} seconds without waiting for a call; look for an endless loop`,
+      );
   };
   new threads.Worker(WATCHDOG, { eval: true, workerData: beats, execArgv: [] }).unref();
   /** @param {number} _ @param {string} type */
@@ -259,7 +296,9 @@ export function nodeHost() {
       Atomics.add(beats, 0, 1);
       return new Promise((resolve) => setImmediate(resolve));
     },
-    isIdle: () => !hasUsedThreads && process.getActiveResourcesInfo().every((/** @type {string} */ type) => /^(Pipe|TTY|Immediate)/.test(type)),
+    isIdle: () =>
+      !hasUsedThreads &&
+      process.getActiveResourcesInfo().every((/** @type {string} */ type) => /^(Pipe|TTY|Immediate)/.test(type)),
     fileOf,
     locate,
     sources,

@@ -49,8 +49,14 @@ class Walk {
   choose(execution, only) {
     const repeated = this.#repeat(execution);
     if (repeated || execution.isOver) return repeated;
-    const slow = execution.calls.find(({ key }) => [this.#failed, this.#polled].some((it) => (it.get(key)?.count ?? 0) >= MAX_SLOW_RETRIES));
-    if (slow) return void execution.unsupported(slow.line, `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`);
+    const slow = execution.calls.find(({ key }) =>
+      [this.#failed, this.#polled].some((it) => (it.get(key)?.count ?? 0) >= MAX_SLOW_RETRIES),
+    );
+    if (slow)
+      return void execution.unsupported(
+        slow.line,
+        `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`,
+      );
     const timers = only ? [] : [...execution.timers];
     const changes = this.#changes(execution.calls, timers);
     const edges = execution.calls.flatMap((call) => this.#edges(call, Boolean(only) && call !== only));
@@ -58,7 +64,8 @@ class Walk {
     edges.sort((a, b) => Number(a.to === 'skip') - Number(b.to === 'skip'));
     const overtaken = execution.calls.find((call) => this.#canFail(call));
     for (const timer of timers) {
-      if (!timer.isBackoff) this.recorder.notes.add('At most one timer in a run overtakes a call, and it counts as a failure of that call');
+      if (!timer.isBackoff)
+        this.recorder.notes.add('At most one timer in a run overtakes a call, and it counts as a failure of that call');
       const mayFire = timer.isBackoff || (overtaken && !this.#hasOvertaken);
       edges.push({ on: 'result', call: Number(this.#started.get(timer)), index: 0, to: mayFire ? undefined : 'skip' });
     }
@@ -89,7 +96,13 @@ class Walk {
     if (!node?.edges) return undefined;
     const open = node.edges.filter(({ to }) => to === undefined);
     const edge = this.path[this.#taken.length] ?? open[0];
-    if (this.#taken.length >= this.path.length) this.recorder.paths.push(...open.slice(1).reverse().map((other) => [...this.#taken, other]));
+    if (this.#taken.length >= this.path.length)
+      this.recorder.paths.push(
+        ...open
+          .slice(1)
+          .reverse()
+          .map((other) => [...this.#taken, other]),
+      );
     this.#taken.push(edge);
     return edge;
   }
@@ -101,8 +114,14 @@ class Walk {
     if (!repeating || fresh.length !== 1 || fresh[0].id !== repeating.edge.call) return (this.#repeating = undefined);
     repeating.count += 1;
     const isPolling = repeating.edge.on === 'result';
-    if (isPolling) this.recorder.notes.add(`A call that is polled ${FAST_FORWARD} times keeps its result until the function gives up; a run with the same result ${UNLIMITED} times is left out`);
-    else this.recorder.notes.add(`A call that has failed ${FAST_FORWARD} times keeps failing until the function gives up; ${UNLIMITED} attempts count as unlimited`);
+    if (isPolling)
+      this.recorder.notes.add(
+        `A call that is polled ${FAST_FORWARD} times keeps its result until the function gives up; a run with the same result ${UNLIMITED} times is left out`,
+      );
+    else
+      this.recorder.notes.add(
+        `A call that has failed ${FAST_FORWARD} times keeps failing until the function gives up; ${UNLIMITED} attempts count as unlimited`,
+      );
     if (repeating.count < UNLIMITED) return repeating.edge;
     repeating.edge.to = isPolling ? 'skip' : 'retry';
     execution.isOver = true;
@@ -152,14 +171,23 @@ class Walk {
     const { count = 0, last = 0 } = this.#failed.get(call.key) ?? {};
     // Mixing failures with a repeated result would make the number of runs exponential.
     const previous = count === 0 ? this.#polled.get(call.key)?.last : 0;
-    const polling = call.results.length >= FULL_ATTEMPTS && `After ${FULL_ATTEMPTS} results, a repeated call returns its first sample result or, unless it has failed, its previous one`;
-    const results = (call.declared.results ?? [0]).map((_, index) => edge('result', index, index > 0 && index !== previous && polling));
+    const polling =
+      call.results.length >= FULL_ATTEMPTS &&
+      `After ${FULL_ATTEMPTS} results, a repeated call returns its first sample result or, unless it has failed, its previous one`;
+    const results = (call.declared.results ?? [0]).map((_, index) =>
+      edge('result', index, index > 0 && index !== previous && polling),
+    );
     const isNarrow = count >= (call.isRecovery ? this.recorder.host.compensationFailures : FULL_ATTEMPTS);
-    const narrowing = isNarrow && 'After its first failures, a retried call either succeeds or fails in the same way again';
+    const narrowing =
+      isNarrow && 'After its first failures, a retried call either succeeds or fails in the same way again';
     const failures = call.declared.failures.map((_, index) => index);
-    if (this.#canFail(call)) return [...results, ...failures.map((index) => edge('failure', index, index !== last && narrowing))];
+    if (this.#canFail(call))
+      return [...results, ...failures.map((index) => edge('failure', index, index !== last && narrowing))];
     // The search does not count a timer as a failure, so it still expects these.
-    return [...results, ...(this.#hasOvertaken ? failures.map((index) => ({ on: 'failure', call: call.id, index, to: 'skip' })) : [])];
+    return [
+      ...results,
+      ...(this.#hasOvertaken ? failures.map((index) => ({ on: 'failure', call: call.id, index, to: 'skip' })) : []),
+    ];
   }
 
   /** Adds a node, or compares it with the one that an earlier execution has added. @param {Execution} execution @param {Node} node */
@@ -175,15 +203,22 @@ class Walk {
     }
     const known = nodes[Number(index)];
     /** @param {Node} it */
-    const shape = (it) => JSON.stringify([it.starts.map((id) => ({ ...calls[id], arguments: '', values: 0 })), it.edges?.length]);
+    const shape = (it) =>
+      JSON.stringify([it.starts.map((id) => ({ ...calls[id], arguments: '', values: 0 })), it.edges?.length]);
     const changed = calls[node.starts.find((id, position) => id !== known?.starts[position]) ?? known?.starts[0]];
     if (!known || shape(known) !== shape(node)) {
-      this.recorder.problem(changed?.line ?? 0, `the function behaves differently when it is run again with the same outcomes; ${REMEDY}`);
+      this.recorder.problem(
+        changed?.line ?? 0,
+        `the function behaves differently when it is run again with the same outcomes; ${REMEDY}`,
+      );
       execution.isOver = true;
       return undefined;
     }
     if (String(known.starts) === String(node.starts)) return known;
-    this.recorder.problem(changed.line, `the arguments of \`${changed.name}\` differ when the function is run again; ${REMEDY}`);
+    this.recorder.problem(
+      changed.line,
+      `the arguments of \`${changed.name}\` differ when the function is run again; ${REMEDY}`,
+    );
     // The run goes on with the calls of the first execution, so that its defects are still found.
     for (const [it, id] of this.#started) {
       if (!node.starts.includes(id) || !('id' in it)) continue;
@@ -261,7 +296,8 @@ export class Recorder {
     try {
       found = candidates.filter(({ selects }) => selects?.(...args));
       if (found.length === 0) found = candidates.filter(({ selects }) => !selects);
-      if (found.length > 1) reason = `\`${found[0].name}\` and \`${found[1].name}\` both select ${call}; narrow their tests`;
+      if (found.length > 1)
+        reason = `\`${found[0].name}\` and \`${found[1].name}\` both select ${call}; narrow their tests`;
     } catch (error) {
       [found, reason] = [[], `a \`where\` threw ${describe(error)} for ${call}; make it accept all arguments`];
     }
@@ -270,7 +306,10 @@ export class Recorder {
   }
 
   realCallRuns = (line = this.lineIn(new Error().stack)) => {
-    this.abort(line, 'a declared function is called through a reference that was not replaced; list the function itself in `calls`, or call it on the declared object');
+    this.abort(
+      line,
+      'a declared function is called through a reference that was not replaced; list the function itself in `calls`, or call it on the declared object',
+    );
     throw new Error('The recording has ended');
   };
 
@@ -284,7 +323,9 @@ export class Recorder {
   /** Returns the innermost line in the function's file, preferring one that names a call. @param {unknown} stack @param {Declared} [call] */
   lineIn(stack, call) {
     const { file, lines } = this.place;
-    const own = framesOf(stack).filter(({ url }) => this.host.fileOf(url) === file).map(({ line }) => line);
+    const own = framesOf(stack)
+      .filter(({ url }) => this.host.fileOf(url) === file)
+      .map(({ line }) => line);
     if (!call) return own[0] ?? 0;
     // The wrapper of a function declaration has a frame on the line of that declaration.
     if (own.length > 1 && lines[own[0] - 1]?.includes(`function ${call.real.name}(`)) own.shift();
@@ -300,7 +341,8 @@ export class Recorder {
   abort(line, message) {
     this.problem(line, message);
     this.#execution?.unsupported(line, message);
-    if (this.nodes.length === 0) this.nodes.push({ abandons: [], starts: [], end: { kind: 'unsupported', line, message } });
+    if (this.nodes.length === 0)
+      this.nodes.push({ abandons: [], starts: [], end: { kind: 'unsupported', line, message } });
     this.#print();
   }
 
@@ -308,17 +350,25 @@ export class Recorder {
     const { args, thisArg, calls } = this.declaration;
     this.#restore = snapshot([args, thisArg, ...[...calls.values()].map((call) => call.results)]);
     await this.#probe();
-    this.baseline = (await this.execute({ choose: ({ calls }, only) => ({ on: 'result', call: (only ?? calls[0]).id, index: 0 }), end() {} })).requests;
+    this.baseline = (
+      await this.execute({
+        choose: ({ calls }, only) => ({ on: 'result', call: (only ?? calls[0]).id, index: 0 }),
+        end() {},
+      })
+    ).requests;
     for (let path = this.paths.pop(); path && !this.#isPrinted; path = this.paths.pop()) {
       const { requests, trace } = await this.execute(new Walk(this, path));
       this.variations.add(trace);
       const differs = (/** @type {string} */ name) => requests.of(name).length !== this.baseline?.of(name).length;
-      if (path.length === 0 && [...calls.keys()].some(differs)) this.problem(0, `the function makes other calls when it is run again; ${REMEDY}`);
+      if (path.length === 0 && [...calls.keys()].some(differs))
+        this.problem(0, `the function makes other calls when it is run again; ${REMEDY}`);
     }
     this.#markOtherResults();
     const unreached = this.host.unreached?.();
     this.#recorded = { ...this.#recording(), unreached: unreached?.lines.length ? unreached.lines : undefined };
-    const untried = this.#problems.size === 0 && ((await this.variations.untried()) ?? this.variations.samples.untaken(unreached?.exits ?? []));
+    const untried =
+      this.#problems.size === 0 &&
+      ((await this.variations.untried()) ?? this.variations.samples.untaken(unreached?.exits ?? []));
     if (untried) this.problem(untried.line, untried.message);
     this.#print();
   }
@@ -329,7 +379,12 @@ export class Recorder {
     for (const { leaves: own, after, nodes } of returns.filter(({ hasHandover }) => hasHandover)) {
       const line = this.#returnAfter(after);
       const statement = this.place.lines[line - 1] ?? '';
-      if (!own || usual.length === 0 || !usual.every(({ leaves }) => leaves && differs(own, leaves, [...this.issued].filter(Boolean), statement))) continue;
+      if (
+        !own ||
+        usual.length === 0 ||
+        !usual.every(({ leaves }) => leaves && differs(own, leaves, [...this.issued].filter(Boolean), statement))
+      )
+        continue;
       for (const node of nodes) node.differs = line || after;
     }
   }
@@ -339,7 +394,8 @@ export class Recorder {
     let depth = Infinity;
     for (const [offset, text] of (line > 0 ? this.place.lines.slice(line - 1) : []).entries()) {
       const own = text.search(/\S/);
-      if (/\breturn\b/.test(text)) return offset === 0 || (own <= depth && text.startsWith('return', own)) ? line + offset : 0;
+      if (/\breturn\b/.test(text))
+        return offset === 0 || (own <= depth && text.startsWith('return', own)) ? line + offset : 0;
       if (text.startsWith('}')) return 0;
       if (own >= 0) depth = Math.min(depth, own);
     }
@@ -353,7 +409,8 @@ export class Recorder {
     this.#execution = new Execution(this, driver);
     this.#execution.trace.variation = variation;
     await this.#execution.run();
-    if (this.executions > MAX_EXECUTIONS || this.nodes.length > MAX_NODES) this.abort(0, 'the function has too many runs to record; use a smaller input or lower bounds');
+    if (this.executions > MAX_EXECUTIONS || this.nodes.length > MAX_NODES)
+      this.abort(0, 'the function has too many runs to record; use a smaller input or lower bounds');
     return this.#execution;
   }
 
@@ -382,14 +439,18 @@ export class Recorder {
         // Only a synchronous function uses a result before its call has ended.
       }
     });
-    if (this.isSynchronous) this.notes.add('The function is not async, so a call returns a promise only if it is an async function');
+    if (this.isSynchronous)
+      this.notes.add('The function is not async, so a call returns a promise only if it is an async function');
     await this.host.settle();
   }
 
   #print() {
     if (this.#isPrinted) return;
     this.#isPrinted = true;
-    this.host.print({ ...(this.#recorded ?? this.#recording()), problems: [...this.#problems].map(([message, line]) => ({ line, message })) });
+    this.host.print({
+      ...(this.#recorded ?? this.#recording()),
+      problems: [...this.#problems].map(([message, line]) => ({ line, message })),
+    });
   }
 
   #recording() {

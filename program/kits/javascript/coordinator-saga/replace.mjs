@@ -35,7 +35,9 @@ function wrapped(text) {
   const name = NAMED.exec(text)?.[1];
   // This form is valid both as a declaration and as an expression.
   if (name) return `function ${name}(...args) { return ${HOOKS}.call(${name}, ${text}, this, args); }`;
-  return METHOD.test(text) ? text.replace(/\)\s*\{/, (start) => `${start} ${HOOKS}.guard();`) : `${HOOKS}.wrap(${text})`;
+  return METHOD.test(text)
+    ? text.replace(/\)\s*\{/, (start) => `${start} ${HOOKS}.guard();`)
+    : `${HOOKS}.wrap(${text})`;
 }
 
 /**
@@ -45,12 +47,14 @@ function wrapped(text) {
  * @param {(end: number, growth: number) => void} [onWrap] Receives the offset at which a function ends, and the growth of its last line.
  */
 export function instrument(source, texts, onWrap) {
-  const patterns = texts.filter((text) => source.includes(text)).map((text) => {
-    const literal = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-    // The text must not be a part of a longer function, such as `x => x` in `async x => x + 1`.
-    const end = text.endsWith('}') ? '' : String.raw`(?=\s*(?:[;,)}\]]|$|/[/*])|[ \t\r]*\n\s*[\w$])`;
-    return String.raw`(?<![\w$.'"]|\basync\s+)${literal}${end}`;
-  });
+  const patterns = texts
+    .filter((text) => source.includes(text))
+    .map((text) => {
+      const literal = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      // The text must not be a part of a longer function, such as `x => x` in `async x => x + 1`.
+      const end = text.endsWith('}') ? '' : String.raw`(?=\s*(?:[;,)}\]]|$|/[/*])|[ \t\r]*\n\s*[\w$])`;
+      return String.raw`(?<![\w$.'"]|\basync\s+)${literal}${end}`;
+    });
   if (patterns.length === 0) return source;
   return source.replace(new RegExp(patterns.join('|'), 'g'), (text, offset) => {
     const [before, after] = [text, wrapped(text)].map((it) => it.length - it.lastIndexOf('\n'));
@@ -60,7 +64,8 @@ export function instrument(source, texts, onWrap) {
 }
 
 /** @param {Function} value */
-export const isWrapper = (value) => proxies.has(value) || String(value).includes(`(...args) { return ${HOOKS}.call(${value.name}, `);
+export const isWrapper = (value) =>
+  proxies.has(value) || String(value).includes(`(...args) { return ${HOOKS}.call(${value.name}, `);
 
 /** @param {Function} value */
 export function isAsync(value) {
@@ -83,8 +88,12 @@ export function replaceCalls(calls, handle, onReal) {
     const isShared = calls.some((other) => !candidates.includes(other) && other.real === real);
     if (isWrapper(real) && !isShared) replacements.set(real, (args) => handle(candidates, args));
     const value = (/** @type {unknown[]} */ ...args) => handle(candidates, args);
-    const isPatched = !needsReload(call) && Reflect.defineProperty(owner, key, { value, writable: true }) && owner[key] === value;
+    const isPatched =
+      !needsReload(call) && Reflect.defineProperty(owner, key, { value, writable: true }) && owner[key] === value;
     const remedy = `name it through its object, as in 'client.${key}', or call it from a function of your own and declare that`;
-    ensure(isPatched || replacements.has(real), `\`${name}\` cannot be replaced, because it is a method, bound, frozen or part of a package; ${remedy}`);
+    ensure(
+      isPatched || replacements.has(real),
+      `\`${name}\` cannot be replaced, because it is a method, bound, frozen or part of a package; ${remedy}`,
+    );
   }
 }

@@ -24,7 +24,8 @@ export class Requests {
   /** Returns the request with these arguments, and its number. @param {string} name @param {unknown[]} args */
   find(name, args, hash = digest(args)) {
     const requests = this.of(name);
-    const instance = requests.findIndex((it) => it.digest === hash) + 1 || requests.push({ digest: hash, args, results: [] });
+    const instance =
+      requests.findIndex((it) => it.digest === hash) + 1 || requests.push({ digest: hash, args, results: [] });
     return { request: requests[instance - 1], instance };
   }
 

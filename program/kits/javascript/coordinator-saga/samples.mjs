@@ -10,7 +10,8 @@ const LARGE = 1e13;
 const MAX_LITERALS = 30;
 const MAX_FIELD_DEPTH = 8;
 /** The names of fields on which code usually branches. */
-const STATUS = /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
+const STATUS =
+  /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
 const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
 
@@ -26,10 +27,12 @@ function compares(code, operand) {
 const escaped = (name) => name.replace(/\W/g, '\\$&');
 
 /** @param {string} literal */
-const valueOf = (literal) => (/^['"`]/.test(literal) ? literal.slice(1, -1) : /\d/.test(literal) ? Number(literal) : { null: null }[literal]);
+const valueOf = (literal) =>
+  /^['"`]/.test(literal) ? literal.slice(1, -1) : /\d/.test(literal) ? Number(literal) : { null: null }[literal];
 
 /** Returns the literals that follow a pattern. @param {string} code @param {string} before */
-const literalsIn = (code, before) => [...code.matchAll(new RegExp(String.raw`(?:${before})\s*(${LITERAL})`, 'g'))].map((it) => valueOf(it[1]));
+const literalsIn = (code, before) =>
+  [...code.matchAll(new RegExp(String.raw`(?:${before})\s*(${LITERAL})`, 'g'))].map((it) => valueOf(it[1]));
 
 export class Samples {
   /** @type {Map<string, Part>} */
@@ -57,7 +60,9 @@ export class Samples {
       if (!variation) this.#use(path, name, fields, line);
       if (isVaried && (variation.path ? variation.path === path : this.#parts.get(path)?.hasFields === false)) {
         // Large numbers differ from each other, so that their differences are large too.
-        return [LARGE, -LARGE].includes(variation.value) ? variation.value * ([...this.#parts.keys()].indexOf(path) + 1) : variation.value;
+        return [LARGE, -LARGE].includes(variation.value)
+          ? variation.value * ([...this.#parts.keys()].indexOf(path) + 1)
+          : variation.value;
       }
       /** @param {string} field */
       const read = (field) => {
@@ -89,20 +94,28 @@ export class Samples {
     const isTested = STATUS.test(field ?? '') || compares(text, this.#operand(part));
     const tested = isTested ? line : variable && this.#lineAfter(line, (it) => compares(it, variable));
     if (tested) recorder.problem(tested, this.problem(path).message);
-    if (field && field !== 'id') recorder.notes.add(`The result of \`${name}\` is not declared, and is assumed to have every field that the code reads`);
+    if (field && field !== 'id')
+      recorder.notes.add(
+        `The result of \`${name}\` is not declared, and is assumed to have every field that the code reads`,
+      );
   }
 
   /** Returns a pattern for the expression that yields a part. @param {Part} part */
   #operand({ name, fields }) {
     const call = String.raw`(?:await )?[\w$.]*\b${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}\([^()]*\)`;
-    return fields.length > 0 ? String.raw`(?:[\w$.?]*|\(${call}\)[\w$.?]*)\.${escaped(String(fields.at(-1)))}` : String.raw`(?:${call}|\(${call}\))`;
+    return fields.length > 0
+      ? String.raw`(?:[\w$.?]*|\(${call}\)[\w$.?]*)\.${escaped(String(fields.at(-1)))}`
+      : String.raw`(?:${call}|\(${call}\))`;
   }
 
   /** Returns a pattern for the variable to which a line assigns a part, if it does. @param {Part} part @param {number} line */
   #variable(part, line) {
     const assigned = String.raw`([\w$]+)\s*=\s*${this.#operand(part)}\s*(?:;|$)`;
     const destructured = String.raw`[{,]\s*(?=${escaped(part.fields.at(-1) ?? '=')}\b)(?:[\w$]+:\s*)?([\w$]+)[^=;]*\}\s*=[^=>]`;
-    const name = new RegExp(`${assigned}|${destructured}`).exec(this.recorder.place.lines[line - 1] ?? '')?.slice(1).find(Boolean);
+    const name = new RegExp(`${assigned}|${destructured}`)
+      .exec(this.recorder.place.lines[line - 1] ?? '')
+      ?.slice(1)
+      .find(Boolean);
     return name && String.raw`(?<![\w$.])${escaped(name)}`;
   }
 
@@ -116,7 +129,8 @@ export class Samples {
   /** Returns the parts of a call's result that the code may use. @param {Call} call */
   partsOf({ declared, line }) {
     const parts = [...this.#parts.values()].filter(({ path }) => `${path}.`.startsWith(`${declared.name}:${line}.`));
-    const seemsUnused = parts.length === 1 && /^\s*await [^()=]+\([^()]*\)(\.catch\(.*)?;/.test(this.recorder.place.lines[line - 1]);
+    const seemsUnused =
+      parts.length === 1 && /^\s*await [^()=]+\([^()]*\)(\.catch\(.*)?;/.test(this.recorder.place.lines[line - 1]);
     return parts.map((part) => ({ ...part, seemsUnused }));
   }
 
@@ -126,22 +140,43 @@ export class Samples {
     const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\()?\[`);
     const literals = [...new Set([...literalsIn(all, '==|!=|case'), ...constants])].slice(0, MAX_LITERALS);
     // A result that is spread into another object has no field that is read.
-    const fields = [...this.code.matchAll(new RegExp(String.raw`\.(?!then|to[A-Z])(\w+)\b(?!\()(?:\s*[=!]==?\s*(${LITERAL}))?`, 'g'))];
+    const fields = [
+      ...this.code.matchAll(new RegExp(String.raw`\.(?!then|to[A-Z])(\w+)\b(?!\()(?:\s*[=!]==?\s*(${LITERAL}))?`, 'g')),
+    ];
     const record = Object.fromEntries(fields.map(([, key, literal]) => [key, literal ? valueOf(literal) : true]));
-    return [...new Set([false, undefined, true, LARGE, -LARGE, ['item'], new Error('failed'), () => true, record, ...literals])];
+    return [
+      ...new Set([
+        false,
+        undefined,
+        true,
+        LARGE,
+        -LARGE,
+        ['item'],
+        new Error('failed'),
+        () => true,
+        record,
+        ...literals,
+      ]),
+    ];
   }
 
   /** Returns a problem for a branch that no replay has taken either, if its test computes with a field of a placeholder. @param {{ line: number, test: string }[]} exits */
   untaken(exits) {
     const { host, place } = this.recorder;
     const remaining = exits.length > 0 ? (host.unreached?.().exits ?? []) : [];
-    for (const { line, test } of remaining.filter((it) => /[\w)\]][([]/.test(it.test) && exits.some((other) => other.line === it.line))) {
+    for (const { line, test } of remaining.filter(
+      (it) => /[\w)\]][([]/.test(it.test) && exits.some((other) => other.line === it.line),
+    )) {
       for (const { path, fields, lines } of this.#parts.values()) {
         if (/^(_?id)?$/.test(fields.at(-1) ?? '') || Math.min(...lines) > line) continue;
         const names = [escaped(String(fields.at(-1)))];
-        const depends = (/** @type {string} */ text) => new RegExp(String.raw`(?<![\w$])(${names.join('|')})(?![\w$])`).test(text);
+        const depends = (/** @type {string} */ text) =>
+          new RegExp(String.raw`(?<![\w$])(${names.join('|')})(?![\w$])`).test(text);
         for (const text of place.lines.slice(Math.min(...lines) - 1, line)) {
-          for (const [, name, value] of text.matchAll(/([\w$]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)/g)) if (depends(value)) names.push(escaped(name));
+          for (const [, name, value] of text.matchAll(
+            /([\w$]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)/g,
+          ))
+            if (depends(value)) names.push(escaped(name));
         }
         if (depends(test)) return { line, message: `no run takes this branch, and ${this.problem(path).message}` };
       }
@@ -155,9 +190,13 @@ export class Samples {
     const isTest = (/** @type {string} */ text) => /\b(if|while|switch)\b|&&|\|\||\?\s/.test(text);
     const lines = [...part.lines];
     const variable = this.#variable(part, lines[0]);
-    const later = variable && this.#lineAfter(lines[0], (text) => isTest(text) && new RegExp(`${variable}\\b`).test(text));
+    const later =
+      variable && this.#lineAfter(lines[0], (text) => isTest(text) && new RegExp(`${variable}\\b`).test(text));
     const line = later || (lines.find((it) => isTest(this.recorder.place.lines[it - 1])) ?? lines[0]);
     const subject = `${part.fields.length > 0 ? `\`${part.fields.join('.')}\` of ` : ''}the result of \`${part.name}\``;
-    return { line, message: `the code depends on ${subject}, which is only a placeholder; declare \`results\` with oneOf(a, b), or \`refusals\` with returns(value)` };
+    return {
+      line,
+      message: `the code depends on ${subject}, which is only a placeholder; declare \`results\` with oneOf(a, b), or \`refusals\` with returns(value)`,
+    };
   }
 }

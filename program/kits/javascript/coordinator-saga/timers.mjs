@@ -44,7 +44,8 @@ export class Timer {
 
 /** Notes that the code reads a value that replays vary. @param {Execution} execution @param {string} source */
 function read({ recorder, trace: { variation, readings, inputs } }, source) {
-  if (!variation && readings.length < MAX_READINGS) readings.push({ source, line: recorder.lineIn(new Error().stack), after: inputs.length });
+  if (!variation && readings.length < MAX_READINGS)
+    readings.push({ source, line: recorder.lineIn(new Error().stack), after: inputs.length });
   return variation ?? {};
 }
 
@@ -65,7 +66,10 @@ function installClocks(running, replace) {
     const time = elapsed(execution) - seconds * 1000 - nanoseconds / 1e6;
     return [Math.floor(time / 1000), Math.round((time % 1000) * 1e6)];
   });
-  globals.Date = new Proxy(Date, { construct: (real, args, target) => Reflect.construct(real, args.length === 0 && running() ? [real.now()] : args, target) });
+  globals.Date = new Proxy(Date, {
+    construct: (real, args, target) =>
+      Reflect.construct(real, args.length === 0 && running() ? [real.now()] : args, target),
+  });
   Date.prototype.constructor = Date;
 }
 
@@ -78,13 +82,16 @@ function draw(execution) {
 }
 
 /** @param {() => number} random */
-const uuid = (random) => 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16));
+const uuid = (random) =>
+  'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random() * 16).toString(16));
 
 /** Replaces the sources of random values that an object has. @param {Replace} replace @param {unknown} owner */
 function seed(replace, owner) {
   /** @param {Execution} execution @param {ArrayBufferView} array */
   const fill = (execution, array) => {
-    new Uint8Array(array.buffer, array.byteOffset, array.byteLength).forEach((_, index, bytes) => (bytes[index] = draw(execution) * 256));
+    new Uint8Array(array.buffer, array.byteOffset, array.byteLength).forEach(
+      (_, index, bytes) => (bytes[index] = draw(execution) * 256),
+    );
     return array;
   };
   replace(owner, 'random', (execution) => {
@@ -120,7 +127,9 @@ export function installTimers(running, changed) {
       return new Timer(execution, () => callback(...args), delay, kind);
     });
     const clear = globals[`clear${kind}`];
-    if (clear) globals[`clear${kind}`] = (/** @type {unknown} */ timer) => (timer instanceof Timer ? timer.close() : clear(timer));
+    if (clear)
+      globals[`clear${kind}`] = (/** @type {unknown} */ timer) =>
+        timer instanceof Timer ? timer.close() : clear(timer);
   }
   installClocks(running, replace);
   // The page's sandbox is not a secure context, so it lacks this function.
@@ -129,19 +138,25 @@ export function installTimers(running, changed) {
   seed(replace, globals.crypto);
   replace(globals.AbortSignal, 'timeout', (execution, delay) => {
     const controller = new globals.AbortController();
-    new Timer(execution, () => controller.abort(new globals.DOMException('The operation timed out', 'TimeoutError')), delay, 'Timeout');
+    new Timer(
+      execution,
+      () => controller.abort(new globals.DOMException('The operation timed out', 'TimeoutError')),
+      delay,
+      'Timeout',
+    );
     return controller.signal;
   });
   /** @param {Execution} execution @param {number} delay @param {unknown} value @param {any} options */
-  const sleep = (execution, delay, value, options, kind = 'Timeout') => new Promise((resolve, reject) => {
-    const timer = new Timer(execution, () => resolve(value), delay, kind);
-    const abort = () => {
-      timer.close();
-      reject(new globals.DOMException('The operation was aborted', 'AbortError'));
-    };
-    if (options?.signal?.aborted) abort();
-    options?.signal?.addEventListener('abort', abort);
-  });
+  const sleep = (execution, delay, value, options, kind = 'Timeout') =>
+    new Promise((resolve, reject) => {
+      const timer = new Timer(execution, () => resolve(value), delay, kind);
+      const abort = () => {
+        timer.close();
+        reject(new globals.DOMException('The operation was aborted', 'AbortError'));
+      };
+      if (options?.signal?.aborted) abort();
+      options?.signal?.addEventListener('abort', abort);
+    });
   changed((promises, crypto) => {
     seed(replace, crypto);
     replace(promises, 'setTimeout', sleep);

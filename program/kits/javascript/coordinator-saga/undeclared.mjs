@@ -4,7 +4,8 @@ import { globals } from './values.mjs';
 
 /** @import { Recorder } from './recorder.mjs' */
 
-export const REAL_IO = 'the function starts real I/O; declare the call that does it, in `noEffect` if it changes nothing';
+export const REAL_IO =
+  'the function starts real I/O; declare the call that does it, in `noEffect` if it changes nothing';
 const HARMLESS = /^(constructor|toString|toJSON|valueOf|log|trace|debug|info|warn|error)$/;
 // The parameters and the body of a function that only returns a template or a product, without a call or an assignment.
 const FORMULA = /^\([^()]*\)\s*(=>|(=>\s*)?{\s*return)\s*(`[^`(=+]*`|(Math\.\w+\()?[\w.]+ ?[*/][\w.*/ ]+\)?)[;\s}]*$/;
@@ -12,20 +13,29 @@ const FORMULA = /^\([^()]*\)\s*(=>|(=>\s*)?{\s*return)\s*(`[^`(=+]*`|(Math\.\w+\
 /** Lets a handler make each call of a method. @param {any} owner @param {string} key @param {(proceed: () => any, args: any[]) => unknown} handle */
 export function intercept(owner, key, handle) {
   if (typeof owner?.[key] !== 'function') return;
-  const value = new Proxy(owner[key], { apply: (real, self, args) => handle(() => Reflect.apply(real, self, args), args) });
+  const value = new Proxy(owner[key], {
+    apply: (real, self, args) => handle(() => Reflect.apply(real, self, args), args),
+  });
   Reflect.defineProperty(owner, key, { value, writable: true, configurable: true });
 }
 
 /** @param {object | null} object @returns {string[]} */
 function methodsOf(object) {
   if (!object || [Object.prototype, Function.prototype, globalThis].includes(object)) return [];
-  const own = Object.entries(Object.getOwnPropertyDescriptors(object)).filter(([, { value }]) => typeof value === 'function');
-  return [...new Set([...own.map(([key]) => key), ...methodsOf(Object.getPrototypeOf(object))])].filter((key) => !HARMLESS.test(key) && /^[^A-Z]/.test(key));
+  const own = Object.entries(Object.getOwnPropertyDescriptors(object)).filter(
+    ([, { value }]) => typeof value === 'function',
+  );
+  return [...new Set([...own.map(([key]) => key), ...methodsOf(Object.getPrototypeOf(object))])].filter(
+    (key) => !HARMLESS.test(key) && /^[^A-Z]/.test(key),
+  );
 }
 
 /** @param {Recorder} recorder */
 export function watchUndeclared(recorder) {
-  const { host, declaration: { saga, thisArg, calls } } = recorder;
+  const {
+    host,
+    declaration: { saga, thisArg, calls },
+  } = recorder;
   const here = () => recorder.lineIn(new Error().stack);
   const declared = [...calls.values()];
   for (const owner of new Set(declared.filter((it) => !needsReload(it)).map((it) => it.owner))) {
@@ -34,12 +44,19 @@ export function watchUndeclared(recorder) {
     for (const key of methods) {
       const text = String(owner[key]).replace(/^[^(]*/, '');
       // A method that makes a declared call is a part of the saga, and so are the helpers in the saga's own class.
-      const isPart = declared.some((it) => text.includes(`.${it.key}(`)) || (isHome && (!isAsync(owner[key]) || /\bawait\b/.test(text)));
+      const isPart =
+        declared.some((it) => text.includes(`.${it.key}(`)) ||
+        (isHome && (!isAsync(owner[key]) || /\bawait\b/.test(text)));
       // Among synchronous methods, a formula may be the mock of a real call.
-      const isHelper = !isAsync(owner[key]) && FORMULA.test(text) && declared.some((it) => it.owner === owner && isAsync(it.real));
+      const isHelper =
+        !isAsync(owner[key]) && FORMULA.test(text) && declared.some((it) => it.owner === owner && isAsync(it.real));
       if (isPart || isHelper) continue;
       intercept(owner, key, (proceed) => {
-        if (host.isInExecution()) recorder.problem(here(), `\`${key}\` is a method of a declared object, but has no role, so it never fails; add it to \`steps\` or \`noEffect\``);
+        if (host.isInExecution())
+          recorder.problem(
+            here(),
+            `\`${key}\` is a method of a declared object, but has no role, so it never fails; add it to \`steps\` or \`noEffect\``,
+          );
         return proceed();
       });
     }
@@ -49,6 +66,8 @@ export function watchUndeclared(recorder) {
     return new Promise(() => {});
   };
   const isDeclared = declared.some(({ owner, key }) => owner === globals && key === 'fetch');
-  if (!isDeclared && /\[native code]|undici|fetchImpl/i.test(globals.fetch)) intercept(globals, 'fetch', (proceed) => (host.isInExecution() ? stop() : proceed()));
-  for (const key of ['XMLHttpRequest', 'WebSocket', 'EventSource', 'Worker']) if (globals[key]) globals[key] = new Proxy(globals[key], { construct: stop });
+  if (!isDeclared && /\[native code]|undici|fetchImpl/i.test(globals.fetch))
+    intercept(globals, 'fetch', (proceed) => (host.isInExecution() ? stop() : proceed()));
+  for (const key of ['XMLHttpRequest', 'WebSocket', 'EventSource', 'Worker'])
+    if (globals[key]) globals[key] = new Proxy(globals[key], { construct: stop });
 }

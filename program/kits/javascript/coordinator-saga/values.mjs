@@ -26,22 +26,31 @@ export const isThenable = (value) => typeof value?.then === 'function';
  */
 export function placeholder(text, fieldOf) {
   /** @type {object} */
-  const proxy = new Proxy({}, {
-    get(_, key) {
-      if (key === Symbol.toPrimitive || key === 'toString' || key === 'toJSON') return () => text;
-      if (key === 'then' || typeof key === 'symbol') return undefined;
-      return fieldOf(key);
+  const proxy = new Proxy(
+    {},
+    {
+      get(_, key) {
+        if (key === Symbol.toPrimitive || key === 'toString' || key === 'toJSON') return () => text;
+        if (key === 'then' || typeof key === 'symbol') return undefined;
+        return fieldOf(key);
+      },
     },
-  });
+  );
   placeholders.set(proxy, text);
   return proxy;
 }
 
 /** Returns the keys and values that an object holds, or nothing for a scalar. @param {any} value @returns {[unknown, unknown][] | undefined} */
 function entriesOf(value) {
-  if (!isObject(value) || placeholders.has(value) || value instanceof Date || value instanceof globals.URL) return undefined;
-  if (value instanceof Map || value instanceof Set || value instanceof globals.URLSearchParams) return [...value.entries()];
-  if (value instanceof Error) return [['name', value.name], ['message', value.message]];
+  if (!isObject(value) || placeholders.has(value) || value instanceof Date || value instanceof globals.URL)
+    return undefined;
+  if (value instanceof Map || value instanceof Set || value instanceof globals.URLSearchParams)
+    return [...value.entries()];
+  if (value instanceof Error)
+    return [
+      ['name', value.name],
+      ['message', value.message],
+    ];
   // Clients and sockets have internal state that differs between processes.
   return typeof value.emit === 'function' ? [] : Object.entries(value);
 }
@@ -74,7 +83,10 @@ export function partsOf(values, depth = 4) {
 }
 
 /** Returns the texts of the parts of values that have no parts. @param {unknown[]} values */
-export const scalarsOf = (values) => partsOf(values).filter((part) => !entriesOf(part)).map((part) => canonical(part));
+export const scalarsOf = (values) =>
+  partsOf(values)
+    .filter((part) => !entriesOf(part))
+    .map((part) => canonical(part));
 
 /** @typedef {[path: string, text: string][]} Leaves The indivisible parts of a result. An empty part has no text. */
 
@@ -88,9 +100,11 @@ export function leavesOf(result) {
     for (const [path, value] of queue) {
       if (queue.length > MAX_LEAVES) return undefined;
       const entries = entriesOf(value);
-      if (!entries?.length) leaves.push([path, entries ? '' : String(value instanceof Date ? value.getTime() : (value ?? ''))]);
+      if (!entries?.length)
+        leaves.push([path, entries ? '' : String(value instanceof Date ? value.getTime() : (value ?? ''))]);
       // The items of a list share a path, because a missing item shifts the later ones.
-      for (const [key, part] of entries ?? []) queue.push([`${path}${Array.isArray(value) ? '*' : String(key)}/`, part]);
+      for (const [key, part] of entries ?? [])
+        queue.push([`${path}${Array.isArray(value) ? '*' : String(key)}/`, part]);
     }
   } catch {
     return undefined;
@@ -104,11 +118,20 @@ export function leavesOf(result) {
  */
 export function differs(own, usual, issued, statement) {
   const isLiteral = /\breturn\b\s*(['"`{A-Z\d;]|(false|null|new)\b|$)/.test(statement);
-  const stem = (/** @type {string} */ text) => issued.filter((value) => text.includes(value)).map((value) => text.slice(0, text.indexOf(value))).sort().at(0);
+  const stem = (/** @type {string} */ text) =>
+    issued
+      .filter((value) => text.includes(value))
+      .map((value) => text.slice(0, text.indexOf(value)))
+      .sort()
+      .at(0);
   const masked = (/** @type {string} */ text) => text.replace(SERIAL, '');
   return own.some(([path, text]) => {
     const related = usual.filter(([other]) => other.startsWith(path) || path.startsWith(other));
-    if (!text) return !path && related.some(([, other]) => other && stem(other) === undefined && (isLiteral || masked(other) === other));
+    if (!text)
+      return (
+        !path &&
+        related.some(([, other]) => other && stem(other) === undefined && (isLiteral || masked(other) === other))
+      );
     return !related.some(([otherPath, other]) => {
       const start = stem(other);
       if (start !== undefined) return text.startsWith(start) && !(isLiteral && !start && !(path && otherPath));
@@ -125,7 +148,9 @@ export class Table {
   /** Returns the index of a value as it is now. @param {unknown} value @param {unknown[]} [parents] @returns {number} */
   add(value, parents = []) {
     // The importer reads UTF-8, which has no lone surrogates.
-    const json = JSON.stringify(this.#encode(value, parents)).replace(/\\\\|\\ud[89a-f]../g, (it) => (it.length > 2 ? '?' : it));
+    const json = JSON.stringify(this.#encode(value, parents)).replace(/\\\\|\\ud[89a-f]../g, (it) =>
+      it.length > 2 ? '?' : it,
+    );
     if (!this.#indices.has(json)) this.#indices.set(json, this.#indices.size);
     return Number(this.#indices.get(json));
   }
@@ -134,14 +159,20 @@ export class Table {
   #encode(value, parents) {
     const entries = entriesOf(value);
     if (value === undefined || value === null || value === '' || entries?.length === 0) return null;
-    if (!placeholders.has(value) && (['boolean', 'function'].includes(typeof value) || ArrayBuffer.isView(value))) return true;
+    if (!placeholders.has(value) && (['boolean', 'function'].includes(typeof value) || ArrayBuffer.isView(value)))
+      return true;
     if (!entries) {
       const text = placeholders.get(value) ?? String(value instanceof Date ? value.getTime() : value);
       return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)} ${digest(text)}` : text;
     }
     if (parents.includes(value) || parents.length >= RECORDED_DEPTH) return true;
-    const parts = entries.map(([key, item]) => [typeof key === 'string' ? key : digest(key), this.add(item, [...parents, value])]);
-    return Array.isArray(value) || value instanceof Set ? parts.map(([, part]) => part) : Object.fromEntries(parts.sort());
+    const parts = entries.map(([key, item]) => [
+      typeof key === 'string' ? key : digest(key),
+      this.add(item, [...parents, value]),
+    ]);
+    return Array.isArray(value) || value instanceof Set
+      ? parts.map(([, part]) => part)
+      : Object.fromEntries(parts.sort());
   }
 
   toJSON() {
@@ -176,7 +207,10 @@ export function snapshot(roots) {
 /** Returns one line about an exception or a result. @param {unknown} value */
 export function describe(value) {
   const text = value instanceof Error ? `${value.name}: ${value.message}` : canonical(value);
-  return text.replace(/\s+/g, ' ').slice(0, MAX_MESSAGE).replace(/[. ]+$/, '');
+  return text
+    .replace(/\s+/g, ' ')
+    .slice(0, MAX_MESSAGE)
+    .replace(/[. ]+$/, '');
 }
 
 /** Returns the frames of a stack trace of V8, SpiderMonkey or JavaScriptCore, innermost first. @param {unknown} stack */

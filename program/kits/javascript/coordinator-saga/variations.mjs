@@ -61,7 +61,13 @@ export class Trace {
     this.reacted(execution);
     const call = execution.calls.find(({ id }) => id === edge.call);
     const rank = call ? execution.calls.filter((it) => siteOf(it) === siteOf(call)).indexOf(call) : 0;
-    const input = { text: `after ${call ? siteOf(call) : edge.timer?.line}`, call, edge, rank, position: this.steps.length };
+    const input = {
+      text: `after ${call ? siteOf(call) : edge.timer?.line}`,
+      call,
+      edge,
+      rank,
+      position: this.steps.length,
+    };
     this.steps.push(input);
     this.inputs.push(input);
     return edge;
@@ -75,7 +81,9 @@ export class Trace {
 
   /** Returns a text that is equal for runs that differ only in how often a request is repeated in a row. */
   summary() {
-    const outcomes = this.inputs.filter(({ call }) => call).map(({ call, edge }) => `${call?.key} ${edge.on} ${edge.index}`);
+    const outcomes = this.inputs
+      .filter(({ call }) => call)
+      .map(({ call, edge }) => `${call?.key} ${edge.on} ${edge.index}`);
     return `${outcomes.filter((it, index) => it !== outcomes[index - 1])} ${this.steps.at(-1)?.text}`;
   }
 }
@@ -124,7 +132,8 @@ export class Variations {
   add(run) {
     if (!run.hasEnded) return;
     const { size } = this.#covered;
-    for (const { text, edge, position } of run.inputs) this.#covered.add(`${text} ${edge.on} ${edge.index} ${run.steps[position + 1].text}`);
+    for (const { text, edge, position } of run.inputs)
+      this.#covered.add(`${text} ${edge.on} ${edge.index} ${run.steps[position + 1].text}`);
     for (const { source, line } of run.readings) this.#covered.add(`${source} ${line}`);
     this.#covered.add(`${this.samples.uses.size} uses`);
     if (this.#covered.size > size) this.#runs.push(run);
@@ -172,7 +181,8 @@ export class Variations {
       const matters = run.difference(everywhere) >= 0;
       let isExplained = !matters;
       for (const { at, path, hasFields, seemsUnused } of parts) {
-        const isTried = (value === false && !seemsUnused) || (hasFields ? this.samples.compared.includes(value) : matters);
+        const isTried =
+          (value === false && !seemsUnused) || (hasFields ? this.samples.compared.includes(value) : matters);
         const replay = isTried ? await this.#replay(run, { at, path, value }) : run;
         if (run.difference(replay) < 0) continue;
         if (await this.#isNew(run, replay, { at, path, value }, hasFields)) return this.samples.problem(path);
@@ -180,7 +190,9 @@ export class Variations {
       }
       // Only several values together lead to the branch. Equal ids may instead have made two requests equal.
       if (isExplained || everywhere.steps.at(-1)?.text === 'unsupported') continue;
-      const earlier = parts.filter(({ at, seemsUnused }) => !seemsUnused && run.inputs[at].position < run.difference(everywhere));
+      const earlier = parts.filter(
+        ({ at, seemsUnused }) => !seemsUnused && run.inputs[at].position < run.difference(everywhere),
+      );
       const { path, at } = earlier.at(-1) ?? parts[0];
       if (await this.#isNew(run, everywhere, { at, path, value }, false)) return this.samples.problem(path);
     }
@@ -191,10 +203,15 @@ export class Variations {
   async #isNew(run, replay, { at, path, value }, hasFields) {
     const position = run.difference(replay);
     // The twin lacks the same fields, so only a test of the value itself tells them apart.
-    const twin = new Proxy({}, { get: (_, key) => (key === 'then' || key === 'emit' || typeof key === 'symbol' ? undefined : value[key]) });
+    const twin = new Proxy(
+      {},
+      { get: (_, key) => (key === 'then' || key === 'emit' || typeof key === 'symbol' ? undefined : value[key]) },
+    );
     if (hasFields && replay.difference(await this.#replay(run, { at, path, value: twin })) < 0) return false;
     const { declared } = /** @type {Call} */ (run.inputs[at].call);
-    const hasFault = run.inputs.slice(at + 1).some((it) => it.position < position && (it.edge.on === 'failure' || !it.call));
+    const hasFault = run.inputs
+      .slice(at + 1)
+      .some((it) => it.position < position && (it.edge.on === 'failure' || !it.call));
     const isRollback = hasFault || run.steps[position]?.call?.declared.name === declared.fields.compensation;
     // In a rollback, `if (charge)` only asks whether the step has returned.
     if (!value && isRollback && declared.role === 'step' && /:\d+(\.data)?(\._?id)?$/.test(path)) return false;
@@ -203,7 +220,10 @@ export class Variations {
 
   /** @param {Trace} run */
   async #readings(run) {
-    const leaps = [...this.#indices(run).flatMap((at) => LEAPS.map((leap) => ({ at, leap }))), ...STARTS.map((leap) => ({ at: -1, leap }))];
+    const leaps = [
+      ...this.#indices(run).flatMap((at) => LEAPS.map((leap) => ({ at, leap }))),
+      ...STARTS.map((leap) => ({ at: -1, leap })),
+    ];
     const randoms = [0, 0.5, 0.999999].map((random) => ({ at: -1, random }));
     for (const variation of [...leaps, ...randoms]) {
       const source = 'leap' in variation ? 'the clock' : '`Math.random`';
@@ -211,12 +231,16 @@ export class Variations {
       if (readings.length === 0) continue;
       const replay = await this.#replay(run, variation);
       const position = run.difference(replay);
-      const hasNoEffect = replay.steps.at(-1)?.text === 'failed' && replay.steps.every(({ call }) => call?.declared.role !== 'step');
+      const hasNoEffect =
+        replay.steps.at(-1)?.text === 'failed' && replay.steps.every(({ call }) => call?.declared.role !== 'step');
       if (position < 0 || hasNoEffect || this.#summaries.has(replay.summary())) continue;
       const last = run.inputs.findLastIndex((it) => it.position < position);
       if (await this.#actsAsFailure(run, replay, last)) continue;
       const { line } = readings.findLast(({ after }) => after <= last + 1) ?? readings[0];
-      return { line, message: `a branch depends on ${source}, and only one side was tried; make the test in a function, and declare that in \`noEffect\` with both \`results\`` };
+      return {
+        line,
+        message: `a branch depends on ${source}, and only one side was tried; make the test in a function, and declare that in \`noEffect\` with both \`results\``,
+      };
     }
     return undefined;
   }

@@ -4,7 +4,10 @@ const branchesOf = (state) => state.Branches ?? [state.ItemProcessor].filter(Boo
 
 /** Returns the name, the fields and the enclosing branch of every state. */
 export function statesOf(branch) {
-  return Object.entries(branch.States).flatMap(([name, state]) => [[name, state, branch], ...branchesOf(state).flatMap(statesOf)]);
+  return Object.entries(branch.States).flatMap(([name, state]) => [
+    [name, state, branch],
+    ...branchesOf(state).flatMap(statesOf),
+  ]);
 }
 
 /** Returns each path that a state reads, with the object and the keys that lead to it. */
@@ -31,7 +34,8 @@ function editsOfState([name, state, branch], paths) {
   if ('ResultPath' in state) {
     for (const path of [undefined, null, '$.other']) set('result-path', state, 'ResultPath', path);
   }
-  for (const key of ['ResultSelector', 'ItemSelector', 'OutputPath', 'ItemsPath']) set('drop-field', state, key, undefined);
+  for (const key of ['ResultSelector', 'ItemSelector', 'OutputPath', 'ItemsPath'])
+    set('drop-field', state, key, undefined);
   if (state.Type === 'Task') {
     set('add-filter', state, 'OutputPath', '$.Payload');
     set('add-filter', state, 'InputPath', '$.customer');
@@ -41,12 +45,22 @@ function editsOfState([name, state, branch], paths) {
     const place = trail.join('/');
     set('misspell', node, key, value.replace(/(\$\.\w+)/, '$1x'), place);
     set('misspell', node, key, value.replace(/(\.\w+.*\.\w+)$/, '$1x'), place);
-    set('wrong-level', node, key, value.replace(/^\$\.\w+\./, '$.').replace('$$', '$').replace(/^\$\[0/, '$[1'), place);
+    set(
+      'wrong-level',
+      node,
+      key,
+      value
+        .replace(/^\$\.\w+\./, '$.')
+        .replace('$$', '$')
+        .replace(/^\$\[0/, '$[1'),
+      place,
+    );
     if (!key.endsWith('.$')) continue;
 
     add('no-dollar', `${place} loses .$`, () => rename(node, key, key.slice(0, -2)));
     // A service, unlike a later state, would notice a renamed parameter.
-    if (trail[0] !== 'Parameters' || state.Type === 'Pass') add('rename-key', `${place} is renamed`, () => rename(node, key, `x${key}`));
+    if (trail[0] !== 'Parameters' || state.Type === 'Pass')
+      add('rename-key', `${place} is renamed`, () => rename(node, key, `x${key}`));
   }
 
   const template = state.ItemSelector ?? state.Parameters?.Payload;
@@ -55,7 +69,8 @@ function editsOfState([name, state, branch], paths) {
   }
 
   for (const catcher of state.Catch ?? []) {
-    for (const path of [undefined, null, '$.orderId']) set('catch-path', catcher, 'ResultPath', path, 'Catch/ResultPath');
+    for (const path of [undefined, null, '$.orderId'])
+      set('catch-path', catcher, 'ResultPath', path, 'Catch/ResultPath');
     for (const error of ['States.TaskFailed', 'States.Timeout']) set('narrow-catch', catcher, 'ErrorEquals', [error]);
     const targets = [branch.States[catcher.Next].Next, state.Next].filter(Boolean);
     for (const target of new Set(targets)) set('redirect', catcher, 'Next', target, 'Catch/Next');

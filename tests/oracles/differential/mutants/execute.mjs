@@ -17,7 +17,8 @@ const never = () => Promise.withResolvers().promise;
 const reject = () => Promise.reject(Object.assign(new Error('{"errorType":"ServiceError"}'), { name: 'ServiceError' }));
 
 function replyTo(resource, payload) {
-  if (resource.includes('lambda')) return { StatusCode: 200, ExecutedVersion: '1', Payload: { ...payload, ref: 'r-1' } };
+  if (resource.includes('lambda'))
+    return { StatusCode: 200, ExecutedVersion: '1', Payload: { ...payload, ref: 'r-1' } };
   if (resource.includes('putObject')) return { ETag: 'tag' };
   return resource.includes('sns') ? { MessageId: 'm' } : {};
 }
@@ -44,7 +45,10 @@ function serve(saga, world, [task, state], request) {
   world.hasAlerted ||= Boolean(work.alerts);
 
   if (fault) return newCall.timesOut ? never() : reject();
-  return Promise.resolve({ ...replyTo(state.Resource, saga.echoes ? payload : {}), SdkHttpMetadata: { HttpStatusCode: 200 } });
+  return Promise.resolve({
+    ...replyTo(state.Resource, saga.echoes ? payload : {}),
+    SdkHttpMetadata: { HttpStatusCode: 200 },
+  });
 }
 
 async function run(saga, definition, input, faults) {
@@ -56,8 +60,14 @@ async function run(saga, definition, input, faults) {
 
   const machine = new StateMachine(structuredClone(definition), { validationOptions: { noValidate: true } });
   const context = { Execution: { Id: 'e-1' } };
-  const { result } = machine.run(structuredClone(input), { context, overrides: { taskResourceLocalHandlers: handlers } });
-  const error = await result.then(() => null, (failure) => failure.cause ?? failure);
+  const { result } = machine.run(structuredClone(input), {
+    context,
+    overrides: { taskResourceLocalHandlers: handlers },
+  });
+  const error = await result.then(
+    () => null,
+    (failure) => failure.cause ?? failure,
+  );
   await untilIdle();
 
   const { applied, calls, hasAlerted } = world;
@@ -74,7 +84,8 @@ async function allRuns(saga, definition, input) {
   const calm = await run(saga, definition, input, []);
   const singles = [calm];
   for (const task of new Set(calm.calls.filter((it) => !saga.work[it]?.undoes && !saga.work[it]?.alerts))) {
-    for (const kind of ['before', 'after', 'timeout']) singles.push(await run(saga, definition, input, [{ task, kind }]));
+    for (const kind of ['before', 'after', 'timeout'])
+      singles.push(await run(saga, definition, input, [{ task, kind }]));
   }
 
   const doubles = [];
@@ -99,7 +110,11 @@ export async function judge(saga, definition) {
   }
 
   const harmful = all.filter((it) => it.isPartial && !it.hasAlerted);
-  const harms = harmful.map(({ faults, missingPath }) => ({ task: faults[0]?.task, kind: faults[0]?.kind, missing_path: missingPath }));
+  const harms = harmful.map(({ faults, missingPath }) => ({
+    task: faults[0]?.task,
+    kind: faults[0]?.kind,
+    missing_path: missingPath,
+  }));
   if (harms.length > 0) return { truth: 'harmful', harms };
 
   const isBroken = singles.some((it) => it.isPartial) || !all.some((it) => it.isComplete);

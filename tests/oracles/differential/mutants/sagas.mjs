@@ -71,44 +71,75 @@ function saga(states, pairs, overrides) {
 
 const EFFECTS_BY_LINE = ['ReserveStock o-1 a', 'ReserveStock o-1 b', 'ChargeCard o-1', 'BookCourier o-1'];
 
-const chain = saga({
-  ReserveStock: step(invoke('reserve-stock', SKUS), 'ChargeCard', 'ReleaseStock', storeRef('$.stock')),
-  ChargeCard: step(invoke('charge-card', { ...ID, 'amount.$': '$.amount' }), 'BookCourier', 'RefundCard', storeRef('$.charge')),
-  BookCourier: step(
-    invoke('book-courier', { ...ID, 'shelf.$': '$.stock.ref', 'receipt.$': '$.charge.ref' }),
-    'Done', 'CancelCourier', storeRef('$.courier'),
-  ),
-  CancelCourier: compensation(invoke('cancel-courier', ID), 'RefundCard'),
-  RefundCard: compensation(invoke('refund-card', { ...ID, 'reason.$': '$.error.Cause' }), 'ReleaseStock'),
-  ReleaseStock: compensation(invoke('release-stock', SKUS), 'Failed'),
-}, [STOCK, CARD, COURIER], { effects: EFFECTS_BY_LINE });
-
-const services = saga({
-  CreateOrder: step(api('dynamodb:putItem', { TableName: 'orders', Item: ROW }), 'StoreInvoice', 'DeleteOrder', { ResultPath: null }),
-  StoreInvoice: step(
-    api('aws-sdk:s3:putObject', { ...FILE, 'Body.$': '$.customer' }),
-    'ChargeCard', 'DeleteInvoice', { ResultSelector: { 'tag.$': '$.ETag' }, ResultPath: '$.invoice' },
-  ),
-  ChargeCard: step(invoke('charge-card', { ...ID, 'invoice.$': '$.invoice.tag' }), 'Done', 'RefundCard', { ResultPath: '$.charge' }),
-  RefundCard: compensation(invoke('refund-card', ID), 'DeleteInvoice'),
-  DeleteInvoice: compensation(api('aws-sdk:s3:deleteObject', FILE), 'DeleteOrder'),
-  DeleteOrder: compensation(api('dynamodb:deleteItem', { TableName: 'orders', Key: ROW }), 'Failed'),
-}, [['CreateOrder', 'DeleteOrder'], ['StoreInvoice', 'DeleteInvoice'], CARD]);
-
-const map = saga({
-  ChargeCard: step(invoke('charge-card', ID), 'ReserveLines', 'RefundCard', storeRef('$.charge')),
-  ReserveLines: step(
-    forEachLine({ ReserveStock: step(invoke('reserve-stock', LINE), null, null, ONLY_PAYLOAD) }),
-    'BookCourier', 'ReleaseLines', { ResultPath: '$.held' },
-  ),
-  BookCourier: step(invoke('book-courier', { ...ID, 'shelf.$': '$.held[0].ref' }), 'Done', 'CancelCourier', { ResultPath: null }),
-  CancelCourier: compensation(invoke('cancel-courier', ID), 'ReleaseLines'),
-  ReleaseLines: {
-    ...compensation(forEachLine({ ReleaseStock: { ...invoke('release-stock', LINE), Retry: RETRY, End: true } }), 'RefundCard'),
-    Retry: undefined,
+const chain = saga(
+  {
+    ReserveStock: step(invoke('reserve-stock', SKUS), 'ChargeCard', 'ReleaseStock', storeRef('$.stock')),
+    ChargeCard: step(
+      invoke('charge-card', { ...ID, 'amount.$': '$.amount' }),
+      'BookCourier',
+      'RefundCard',
+      storeRef('$.charge'),
+    ),
+    BookCourier: step(
+      invoke('book-courier', { ...ID, 'shelf.$': '$.stock.ref', 'receipt.$': '$.charge.ref' }),
+      'Done',
+      'CancelCourier',
+      storeRef('$.courier'),
+    ),
+    CancelCourier: compensation(invoke('cancel-courier', ID), 'RefundCard'),
+    RefundCard: compensation(invoke('refund-card', { ...ID, 'reason.$': '$.error.Cause' }), 'ReleaseStock'),
+    ReleaseStock: compensation(invoke('release-stock', SKUS), 'Failed'),
   },
-  RefundCard: compensation(invoke('refund-card', ID), 'Failed'),
-}, [CARD, STOCK, COURIER], { effects: EFFECTS_BY_LINE });
+  [STOCK, CARD, COURIER],
+  { effects: EFFECTS_BY_LINE },
+);
+
+const services = saga(
+  {
+    CreateOrder: step(api('dynamodb:putItem', { TableName: 'orders', Item: ROW }), 'StoreInvoice', 'DeleteOrder', {
+      ResultPath: null,
+    }),
+    StoreInvoice: step(
+      api('aws-sdk:s3:putObject', { ...FILE, 'Body.$': '$.customer' }),
+      'ChargeCard',
+      'DeleteInvoice',
+      { ResultSelector: { 'tag.$': '$.ETag' }, ResultPath: '$.invoice' },
+    ),
+    ChargeCard: step(invoke('charge-card', { ...ID, 'invoice.$': '$.invoice.tag' }), 'Done', 'RefundCard', {
+      ResultPath: '$.charge',
+    }),
+    RefundCard: compensation(invoke('refund-card', ID), 'DeleteInvoice'),
+    DeleteInvoice: compensation(api('aws-sdk:s3:deleteObject', FILE), 'DeleteOrder'),
+    DeleteOrder: compensation(api('dynamodb:deleteItem', { TableName: 'orders', Key: ROW }), 'Failed'),
+  },
+  [['CreateOrder', 'DeleteOrder'], ['StoreInvoice', 'DeleteInvoice'], CARD],
+);
+
+const map = saga(
+  {
+    ChargeCard: step(invoke('charge-card', ID), 'ReserveLines', 'RefundCard', storeRef('$.charge')),
+    ReserveLines: step(
+      forEachLine({ ReserveStock: step(invoke('reserve-stock', LINE), null, null, ONLY_PAYLOAD) }),
+      'BookCourier',
+      'ReleaseLines',
+      { ResultPath: '$.held' },
+    ),
+    BookCourier: step(invoke('book-courier', { ...ID, 'shelf.$': '$.held[0].ref' }), 'Done', 'CancelCourier', {
+      ResultPath: null,
+    }),
+    CancelCourier: compensation(invoke('cancel-courier', ID), 'ReleaseLines'),
+    ReleaseLines: {
+      ...compensation(
+        forEachLine({ ReleaseStock: { ...invoke('release-stock', LINE), Retry: RETRY, End: true } }),
+        'RefundCard',
+      ),
+      Retry: undefined,
+    },
+    RefundCard: compensation(invoke('refund-card', ID), 'Failed'),
+  },
+  [CARD, STOCK, COURIER],
+  { effects: EFFECTS_BY_LINE },
+);
 
 const bookings = [
   branch({ BookFlight: step(invoke('book-flight', ID), null, null, storeRef('$.flight')) }),
@@ -117,56 +148,83 @@ const bookings = [
     NoHotel: { Type: 'Fail', Error: 'NoHotel', CausePath: '$.error.Cause' },
   }),
 ];
-const parallel = saga({
-  BookBoth: step({ Type: 'Parallel', Branches: bookings }, 'ChargeCard', 'CancelHotel', {
-    ResultSelector: { 'flight.$': '$[0].flight.ref', 'hotel.$': '$[1].ref' },
-    ResultPath: '$.trip',
-  }),
-  ChargeCard: step(invoke('charge-card', { ...ID, 'flight.$': '$.trip.flight' }), 'Done', 'RefundCard', { ResultPath: '$.charge' }),
-  RefundCard: compensation(invoke('refund-card', ID), 'CancelHotel'),
-  CancelHotel: compensation(invoke('cancel-hotel', ID), 'CancelFlight'),
-  CancelFlight: compensation(invoke('cancel-flight', ID), 'Failed'),
-}, [['BookFlight', 'CancelFlight'], ['BookHotel', 'CancelHotel'], CARD]);
-
-const routes = saga({
-  Start: { Type: 'Pass', Parameters: { ...ID, 'member.$': '$.member', 'amount.$': '$.amount', 'limit.$': '$.limit' }, Next: 'IsMember' },
-  IsMember: { Type: 'Choice', Choices: [{ Variable: '$.member', BooleanEquals: true, Next: 'GetDiscount' }], Default: 'FullPrice' },
-  GetDiscount: step(invoke('get-discount', ID), 'ReserveStock', 'FullPrice', storeRef('$.price')),
-  FullPrice: { Type: 'Pass', Result: { ref: 'list' }, ResultPath: '$.price', Next: 'ReserveStock' },
-  ReserveStock: step(invoke('reserve-stock', ID), 'WithinLimit', 'ReleaseStock', { ResultPath: '$.stock' }),
-  WithinLimit: {
-    Type: 'Choice',
-    Default: 'ReleaseStock',
-    Choices: [
-      { Variable: '$.member', BooleanEquals: true, Next: 'ChargeCard' },
-      { Variable: '$.amount', NumericLessThanPath: '$.limit', Next: 'ChargeCard' },
-    ],
+const parallel = saga(
+  {
+    BookBoth: step({ Type: 'Parallel', Branches: bookings }, 'ChargeCard', 'CancelHotel', {
+      ResultSelector: { 'flight.$': '$[0].flight.ref', 'hotel.$': '$[1].ref' },
+      ResultPath: '$.trip',
+    }),
+    ChargeCard: step(invoke('charge-card', { ...ID, 'flight.$': '$.trip.flight' }), 'Done', 'RefundCard', {
+      ResultPath: '$.charge',
+    }),
+    RefundCard: compensation(invoke('refund-card', ID), 'CancelHotel'),
+    CancelHotel: compensation(invoke('cancel-hotel', ID), 'CancelFlight'),
+    CancelFlight: compensation(invoke('cancel-flight', ID), 'Failed'),
   },
-  ChargeCard: step(invoke('charge-card', { ...ID, 'tariff.$': '$.price.ref' }), 'Done', 'RefundCard', { ResultPath: '$.charge' }),
-  RefundCard: compensation(invoke('refund-card', ID), 'ReleaseStock'),
-  ReleaseStock: compensation(invoke('release-stock', ID), 'Failed'),
-}, [STOCK, CARD], { inputs: [ORDER, { ...ORDER, member: false }, { ...ORDER, member: false, amount: 500 }] });
+  [['BookFlight', 'CancelFlight'], ['BookHotel', 'CancelHotel'], CARD],
+);
+
+const routes = saga(
+  {
+    Start: {
+      Type: 'Pass',
+      Parameters: { ...ID, 'member.$': '$.member', 'amount.$': '$.amount', 'limit.$': '$.limit' },
+      Next: 'IsMember',
+    },
+    IsMember: {
+      Type: 'Choice',
+      Choices: [{ Variable: '$.member', BooleanEquals: true, Next: 'GetDiscount' }],
+      Default: 'FullPrice',
+    },
+    GetDiscount: step(invoke('get-discount', ID), 'ReserveStock', 'FullPrice', storeRef('$.price')),
+    FullPrice: { Type: 'Pass', Result: { ref: 'list' }, ResultPath: '$.price', Next: 'ReserveStock' },
+    ReserveStock: step(invoke('reserve-stock', ID), 'WithinLimit', 'ReleaseStock', { ResultPath: '$.stock' }),
+    WithinLimit: {
+      Type: 'Choice',
+      Default: 'ReleaseStock',
+      Choices: [
+        { Variable: '$.member', BooleanEquals: true, Next: 'ChargeCard' },
+        { Variable: '$.amount', NumericLessThanPath: '$.limit', Next: 'ChargeCard' },
+      ],
+    },
+    ChargeCard: step(invoke('charge-card', { ...ID, 'tariff.$': '$.price.ref' }), 'Done', 'RefundCard', {
+      ResultPath: '$.charge',
+    }),
+    RefundCard: compensation(invoke('refund-card', ID), 'ReleaseStock'),
+    ReleaseStock: compensation(invoke('release-stock', ID), 'Failed'),
+  },
+  [STOCK, CARD],
+  { inputs: [ORDER, { ...ORDER, member: false }, { ...ORDER, member: false, amount: 500 }] },
+);
 
 // Each function gets the whole input, and returns it with one more field.
-const relay = saga({
-  ReserveStock: step(invoke('reserve-stock'), 'Pause', 'ReleaseStock', ONLY_PAYLOAD),
-  Pause: { Type: 'Wait', SecondsPath: '$.pause', Next: 'ChargeCard' },
-  ChargeCard: step(invoke('charge-card'), 'BookCourier', 'RefundCard', ONLY_PAYLOAD),
-  BookCourier: step(invoke('book-courier'), 'Done', 'CancelCourier', ONLY_PAYLOAD),
-  CancelCourier: compensation(invoke('cancel-courier'), 'RefundCard'),
-  RefundCard: compensation(invoke('refund-card'), 'ReleaseStock'),
-  ReleaseStock: compensation(invoke('release-stock'), 'Failed'),
-}, [STOCK, CARD, COURIER], { echoes: true });
+const relay = saga(
+  {
+    ReserveStock: step(invoke('reserve-stock'), 'Pause', 'ReleaseStock', ONLY_PAYLOAD),
+    Pause: { Type: 'Wait', SecondsPath: '$.pause', Next: 'ChargeCard' },
+    ChargeCard: step(invoke('charge-card'), 'BookCourier', 'RefundCard', ONLY_PAYLOAD),
+    BookCourier: step(invoke('book-courier'), 'Done', 'CancelCourier', ONLY_PAYLOAD),
+    CancelCourier: compensation(invoke('cancel-courier'), 'RefundCard'),
+    RefundCard: compensation(invoke('refund-card'), 'ReleaseStock'),
+    ReleaseStock: compensation(invoke('release-stock'), 'Failed'),
+  },
+  [STOCK, CARD, COURIER],
+  { echoes: true },
+);
 
 // The first reply replaces the input, and later results are stored in it. Only a completed charge has a receipt to refund.
-const unwrapped = saga({
-  ReserveStock: step(invoke('reserve-stock', ID), 'ChargeCard', 'ReleaseStock', ONLY_PAYLOAD),
-  ChargeCard: step(invoke('charge-card', ID), 'BookCourier', 'VoidCard', storeRef('$.charge')),
-  BookCourier: step(invoke('book-courier', ID), 'Done', 'CancelCourier', storeRef('$.courier')),
-  CancelCourier: compensation(invoke('cancel-courier', ID), 'RefundCard'),
-  RefundCard: compensation(invoke('refund-card', { ...ID, 'receipt.$': '$.charge.ref' }), 'ReleaseStock'),
-  VoidCard: compensation(invoke('void-card', ID), 'ReleaseStock'),
-  ReleaseStock: compensation(invoke('release-stock', ID), 'Failed'),
-}, [STOCK, CARD, ['ChargeCard', 'VoidCard'], COURIER], { echoes: true });
+const unwrapped = saga(
+  {
+    ReserveStock: step(invoke('reserve-stock', ID), 'ChargeCard', 'ReleaseStock', ONLY_PAYLOAD),
+    ChargeCard: step(invoke('charge-card', ID), 'BookCourier', 'VoidCard', storeRef('$.charge')),
+    BookCourier: step(invoke('book-courier', ID), 'Done', 'CancelCourier', storeRef('$.courier')),
+    CancelCourier: compensation(invoke('cancel-courier', ID), 'RefundCard'),
+    RefundCard: compensation(invoke('refund-card', { ...ID, 'receipt.$': '$.charge.ref' }), 'ReleaseStock'),
+    VoidCard: compensation(invoke('void-card', ID), 'ReleaseStock'),
+    ReleaseStock: compensation(invoke('release-stock', ID), 'Failed'),
+  },
+  [STOCK, CARD, ['ChargeCard', 'VoidCard'], COURIER],
+  { echoes: true },
+);
 
 export const SAGAS = { chain, services, map, parallel, routes, relay, unwrapped };

@@ -21,7 +21,8 @@ test('a declaration is recorded, or its mistake is explained', () => {
 
 test('the check passes only if every defect is accepted', () => {
   const command = ['saga', 'check', '--json', '--exec', '--', process.execPath, 'main.mjs'];
-  const check = (...tasks) => run(resolve(process.env.COORDINATOR), command, { 'main.mjs': source(tasks.map(finding)) });
+  const check = (...tasks) =>
+    run(resolve(process.env.COORDINATOR), command, { 'main.mjs': source(tasks.map(finding)) });
   assert.equal(check('charge').status, 1);
   const { status, stdout } = check('reserve', 'charge');
   assert.equal(status, 0, stdout);

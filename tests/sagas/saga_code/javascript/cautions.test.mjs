@@ -12,8 +12,14 @@ const ALERT = 'steps: { charge: null }, errors: { alert: [] }';
  * @param {string} body @param {string} options @param {string} [omitted] A field to leave out of the recording.
  */
 function outcome(body, options, omitted) {
-  const recording = JSON.stringify(record(program(body, { options })), (key, value) => (key === omitted ? undefined : value));
-  const { status, stdout, stderr } = run(process.env.COORDINATOR, ['saga', 'check', '--json', '--exec', '--', 'cat', 'recording'], { recording });
+  const recording = JSON.stringify(record(program(body, { options })), (key, value) =>
+    key === omitted ? undefined : value,
+  );
+  const { status, stdout, stderr } = run(
+    process.env.COORDINATOR,
+    ['saga', 'check', '--json', '--exec', '--', 'cat', 'recording'],
+    { recording },
+  );
   assert.notEqual(status, 2, stderr);
   assert.doesNotMatch(stdout, /order-1|pending review/);
   const [{ defects, gaps = [], cautions = [] }] = JSON.parse(stdout).machines;
@@ -81,5 +87,6 @@ for (const [handler, usual, expected, options = ''] of [
   ["return 'pending'", "'ok'", /^pass$/, "succeeded: (result) => result === 'ok'"],
 ]) {
   const body = `  let paid;\n  try { paid = await charge(order.id); } catch {\n    await alert(order.id);\n    ${handler};\n  }\n  return ${usual};`;
-  test(`an alert and "${handler}", where success returns ${usual} ${options}`, () => assert.match(outcome(body, `${ALERT}, ${options}`), expected));
+  test(`an alert and "${handler}", where success returns ${usual} ${options}`, () =>
+    assert.match(outcome(body, `${ALERT}, ${options}`), expected));
 }

@@ -4,11 +4,17 @@ import { test } from 'node:test';
 import { follow, program, record } from './harness.mjs';
 
 test('where selects the calls of a method or a function, and never makes another for real', () => {
-  for (const [callee, target] of [['http.post', "http, 'post'"], ['charge', 'charge']]) {
+  for (const [callee, target] of [
+    ['http.post', "http, 'post'"],
+    ['charge', 'charge'],
+  ]) {
     const options = `calls: { pay: where(${target}, (path) => path.includes('pay')), undo: where(${target}, (path) => path.includes('undo')) },
       steps: { pay: 'undo' }, handovers: []`;
     const body = `await ${callee}('/pay', order).catch(() => ${callee}('/undo', order));\nawait ${callee}('${callee === 'charge' ? '/other' : '/pay/undo'}');`;
-    const { names, end } = follow(record(program(body, { options, after: 'const http = { post: async () => reserve() };' })), 'pay');
+    const { names, end } = follow(
+      record(program(body, { options, after: 'const http = { post: async () => reserve() };' })),
+      'pay',
+    );
     assert.deepEqual([names, end.line], ['pay undo', 3]);
     assert.match(end.message, callee === 'charge' ? /no `where` selects/ : /`pay` and `undo`/);
   }
@@ -26,14 +32,25 @@ test('lookup, intended and infallible are recorded', () => {
     intended: { refund: ['other-amount'] }, infallible: true, succeeded: () => false`;
   const { declared, infallible, nodes } = record(program('return alert(order);', { options }));
   assert.deepEqual([declared[4].looks_up, declared[3].intended, infallible], ['charge', ['other-amount'], true]);
-  assert.deepEqual(nodes[0].edges.slice(0, 2).map(({ to }) => nodes[to].end.detail), ['returned "c-1"', 'returned "null"']);
+  assert.deepEqual(
+    nodes[0].edges.slice(0, 2).map(({ to }) => nodes[to].end.detail),
+    ['returned "c-1"', 'returned "null"'],
+  );
 });
 
 test('errors removes only a timeout that the code does not set', () => {
   const options = 'errors: { reserve: [RangeError], charge: [RangeError] }';
-  const { declared, calls } = record(program('await reserve(order, { timeout: 0 }); await charge(order, { timeoutMs: 500 });', { options }));
-  assert.deepEqual(declared.filter((it) => it.timeout_removed).map(({ name }) => name), ['reserve']);
-  assert.deepEqual(calls.map(({ failures }) => failures.map(({ kind }) => kind)), [['error'], ['error', 'timeout']]);
+  const { declared, calls } = record(
+    program('await reserve(order, { timeout: 0 }); await charge(order, { timeoutMs: 500 });', { options }),
+  );
+  assert.deepEqual(
+    declared.filter((it) => it.timeout_removed).map(({ name }) => name),
+    ['reserve'],
+  );
+  assert.deepEqual(
+    calls.map(({ failures }) => failures.map(({ kind }) => kind)),
+    [['error'], ['error', 'timeout']],
+  );
 });
 
 test('a mistake in one of these declarations is explained', () => {
@@ -41,5 +58,6 @@ test('a mistake in one of these declarations is explained', () => {
     ["calls: { charge: where({}, 'post', () => true) }, steps: { charge: null }", /where\(http/],
     ["results: { charge: lookup('reserve', { found: 1 }) }", /must be in `noEffect`/],
     ["intended: { charge: ['other-amount'] }", /remembers-refusal/],
-  ]) assert.match(record(program('', { options })).error.message, message);
+  ])
+    assert.match(record(program('', { options })).error.message, message);
 });

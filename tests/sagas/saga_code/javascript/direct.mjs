@@ -58,13 +58,18 @@ async function execute(body, isAsync, faults, usualSteps) {
     if (!isAsync) return services.serve(name, id);
     return new Promise((resolve) => pending.push(resolve)).then(() => services.serve(name, id));
   };
-  const saga = new Function(...CALLS, `'use strict'; return ${isAsync ? 'async' : ''} (order) => {\n${body}\n}`)(...CALLS.map(call));
+  const saga = new Function(...CALLS, `'use strict'; return ${isAsync ? 'async' : ''} (order) => {\n${body}\n}`)(
+    ...CALLS.map(call),
+  );
   let [ending, hasCrashed] = [undefined, false];
   let thrown;
   const listeners = process.listeners('unhandledRejection');
   process.removeAllListeners('unhandledRejection').on('unhandledRejection', () => (hasCrashed = true));
   const order = { id: 'order-1', amount: 250, items: [{ sku: 'a' }, { sku: 'b' }] };
-  (async () => saga(order))().then(() => (ending = 'succeeded'), (error) => ([ending, thrown] = ['failed', error]));
+  (async () => saga(order))().then(
+    () => (ending = 'succeeded'),
+    (error) => ([ending, thrown] = ['failed', error]),
+  );
   await tick();
   for (let count = 0; pending.length > 0 && !hasCrashed && count < MAX_REQUESTS; count += 1) {
     (faults.isReversed ? pending.pop() : pending.shift())();
@@ -73,9 +78,11 @@ async function execute(body, isAsync, faults, usualSteps) {
   process.removeAllListeners('unhandledRejection');
   for (const listener of listeners) process.on('unhandledRejection', listener);
   for (const effect of services.late) effect();
-  const isComplete = ending === 'succeeded' ? services.applied.size === services.steps.size : services.applied.size === 0;
+  const isComplete =
+    ending === 'succeeded' ? services.applied.size === services.steps.size : services.applied.size === 0;
   // A lost reply and the delivery of an alert are requirements.
-  const hasEveryStep = services.applied.size === usualSteps?.size && [...usualSteps].every((key) => services.applied.has(key));
+  const hasEveryStep =
+    services.applied.size === usualSteps?.size && [...usualSteps].every((key) => services.applied.has(key));
   const isLostReply = hasEveryStep && !services.hasTriedUndo && services.stepErrors.has(thrown);
   const isExcused = isLostReply || (services.hasFailedAlert && ending === 'failed');
   return { services, ending, isHalfDone: !isComplete && !services.isAlerted && !isExcused };
@@ -85,14 +92,20 @@ async function execute(body, isAsync, faults, usualSteps) {
 export async function judge(body, isAsync) {
   const usual = await execute(body, isAsync, {});
   if (usual.ending !== 'succeeded') return 'broken';
-  const steps = [...usual.services.steps].flatMap((key) => ['before', 'after', 'late'].flatMap((when) => [1, Infinity].map((attempts) => ({ key, when, attempts }))));
+  const steps = [...usual.services.steps].flatMap((key) =>
+    ['before', 'after', 'late'].flatMap((when) => [1, Infinity].map((attempts) => ({ key, when, attempts }))),
+  );
   for (const step of [undefined, ...steps]) {
     for (const isReversed of [false, true]) {
       const { services, isHalfDone } = await execute(body, isAsync, { step, isReversed }, usual.services.steps);
       if (isHalfDone) return 'half done';
       for (let attempt = 1; attempt <= services.recoveries; attempt += 1) {
         for (const when of ['before', 'after']) {
-          if ((await execute(body, isAsync, { step, isReversed, recovery: { attempt, when } }, usual.services.steps)).isHalfDone) return 'half done';
+          if (
+            (await execute(body, isAsync, { step, isReversed, recovery: { attempt, when } }, usual.services.steps))
+              .isHalfDone
+          )
+            return 'half done';
         }
       }
     }

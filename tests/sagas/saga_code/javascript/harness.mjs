@@ -51,10 +51,12 @@ export function record(source, files = {}) {
 export function follow({ nodes, calls, error }, ...failing) {
   assert.ifError(error);
   const started = [];
-  for (let node = nodes[0]; ; ) {
+  for (let node = nodes[0]; ;) {
     started.push(...node.starts.map((id) => calls[id]).filter(({ name }) => name));
     if (node.end) return { started, names: started.map(({ name }) => name).join(' '), end: node.end };
-    const failure = node.edges.find(({ on, call }) => (failing[0] === 'timer' ? !calls[call].name : on === 'failure' && calls[call].name === failing[0]));
+    const failure = node.edges.find(({ on, call }) =>
+      failing[0] === 'timer' ? !calls[call].name : on === 'failure' && calls[call].name === failing[0],
+    );
     if (failure) failing.shift();
     node = nodes[(failure ?? node.edges[0]).to];
   }

@@ -21,7 +21,11 @@ function services(choose, mayBeLate) {
       state.used.add(key);
     },
     find: async (key) => (state.charges.has(key) ? { id: `ch:${key}` } : null),
-    screen: async () => choose([{ verdict: 'allow', flagged: false }, { verdict: 'block', flagged: true }]),
+    screen: async () =>
+      choose([
+        { verdict: 'allow', flagged: false },
+        { verdict: 'block', flagged: true },
+      ]),
     hold: async (sku) => step(() => state.held.push(sku)),
     free: async (sku) => state.held.includes(sku) && state.held.splice(state.held.indexOf(sku), 1),
   };
@@ -44,7 +48,8 @@ export async function audit(body, order, mayBeLate) {
     const hasSucceeded = (await saga(shop, structuredClone(order)).catch(() => false)) !== false;
     for (const effect of state.late) effect();
     if (state.charges.size > 1) return 'twice';
-    if (String([state.charges.size, state.held.length]) !== String(hasSucceeded ? complete : [0, 0])) return 'half done';
+    if (String([state.charges.size, state.held.length]) !== String(hasSucceeded ? complete : [0, 0]))
+      return 'half done';
   }
   return 'sound';
 }

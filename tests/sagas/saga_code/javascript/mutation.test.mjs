@@ -85,7 +85,9 @@ function mutantsOf(body, edits = EDITS) {
     const swapped = isStatement(lines[index + 1]) ? [lines.toSpliced(index, 2, lines[index + 1], line)] : [];
     return [lines.toSpliced(index, 1), ...swapped].map((mutant) => mutant.join('\n'));
   });
-  const edited = edits.flatMap(([pattern, text]) => [...body.matchAll(pattern)].map((it) => body.slice(0, it.index) + text + body.slice(it.index + it[0].length)));
+  const edited = edits.flatMap(([pattern, text]) =>
+    [...body.matchAll(pattern)].map((it) => body.slice(0, it.index) + text + body.slice(it.index + it[0].length)),
+  );
   return [...new Set([...moved, ...edited])];
 }
 
@@ -103,7 +105,11 @@ function verdictOf(name, body) {
 
 test('the sound sagas pass', async () => {
   for (const [name, body] of Object.entries(SAGAS)) {
-    assert.deepEqual([await judge(body, name !== 'synchronous'), verdictOf(name, body).status], ['sound', PASSED], name);
+    assert.deepEqual(
+      [await judge(body, name !== 'synchronous'), verdictOf(name, body).status],
+      ['sound', PASSED],
+      name,
+    );
   }
 });
 
@@ -118,7 +124,8 @@ test('every mutant that can end half done is reported', async (context) => {
     const key = `${truth}, status ${status}`;
     counts[key] = (counts[key] ?? 0) + 1;
     if (truth === 'half done' ? !isReported : truth === 'broken' && status === PASSED) missed.push(`${key}:\n${body}`);
-    if (truth === 'sound' && status === DEFECT) context.diagnostic(`A finding that direct execution does not confirm:\n${body}`);
+    if (truth === 'sound' && status === DEFECT)
+      context.diagnostic(`A finding that direct execution does not confirm:\n${body}`);
   }
   context.diagnostic(JSON.stringify(counts));
   assert.deepEqual(missed, []);
@@ -137,19 +144,28 @@ throw error;
 
 /** Each saga, its declared results, and whether a step may take effect late. */
 const COUNTED = {
-  'one key': [`const key = crypto.randomUUID();
+  'one key': [
+    `const key = crypto.randomUUID();
 for (let n = 0; n < 2; n++) {
 try { await shop.charge(key); return true; } catch {}
 }
 await shop.refund(key);
-return false;`, '', true],
-  'a key for each attempt': [`for (let n = 0; n < 2; n++) {
+return false;`,
+    '',
+    true,
+  ],
+  'a key for each attempt': [
+    `for (let n = 0; n < 2; n++) {
 const key = crypto.randomUUID();
 try { await shop.charge(key); return true; } catch {}
 await shop.refund(key);
 }
-return false;`, '', true],
-  'equal items': [`const held = [];
+return false;`,
+    '',
+    true,
+  ],
+  'equal items': [
+    `const held = [];
 try {
 for (const sku of order.items) {
 held.push(sku);
@@ -158,15 +174,26 @@ await shop.hold(sku);
 } catch (error) {
 for (const sku of held) await shop.free(sku);
 throw error;
-}`, '', false],
-  'a lookup': [`try {
+}`,
+    '',
+    false,
+  ],
+  'a lookup': [
+    `try {
 await shop.charge(order.id);
 } catch (error) {
 const found = await shop.find(order.id);
 if (found) await shop.refund(found.id);
 throw error;
-}`, "'shop.find': lookup('shop.charge', { found: (key) => ({ id: `ch:${key}` }), missing: null })", false],
-  'a declared result': [screened("risk.verdict === 'block'"), "'shop.screen': oneOf({ verdict: 'allow' }, { verdict: 'block' })", true],
+}`,
+    "'shop.find': lookup('shop.charge', { found: (key) => ({ id: `ch:${key}` }), missing: null })",
+    false,
+  ],
+  'a declared result': [
+    screened("risk.verdict === 'block'"),
+    "'shop.screen': oneOf({ verdict: 'allow' }, { verdict: 'block' })",
+    true,
+  ],
   'an undeclared result': [screened('!risk.verdict'), '', true],
 };
 
@@ -184,8 +211,14 @@ const COUNTED_EDITS = [
   [/found\.id/g, 'found.idd'],
   [/find\(order.id\)/g, "find('order-2')"],
   [/throw new Error\('blocked'\)/g, 'return false'],
-  ...['risk.flagged === true', '!risk.flagged', "['block'].includes(risk.verdict)", '/^bl/.test(risk.verdict)', "`${risk.verdict}` === 'block'", '({ block: 1 })[risk.verdict]']
-    .map((condition) => [/if \(!risk.*/g, `if (${condition}) return false;`]),
+  ...[
+    'risk.flagged === true',
+    '!risk.flagged',
+    "['block'].includes(risk.verdict)",
+    '/^bl/.test(risk.verdict)',
+    "`${risk.verdict}` === 'block'",
+    '({ block: 1 })[risk.verdict]',
+  ].map((condition) => [/if \(!risk.*/g, `if (${condition}) return false;`]),
   [/throw error;/g, 'return true;'],
 ];
 
@@ -197,19 +230,26 @@ function countedVerdict(body, [original, results, mayBeLate]) {
     idempotent: [${step === 'shop.charge' ? `'${step}'` : ''}], succeeded: (result) => result !== false`;
   const after = `const shop = { ${['charge', 'refund', 'find', 'screen', 'hold', 'free'].map((name) => `async ${name}() {}`)} };`;
   // Two attempts with different keys are two requests, and both must fail for the loop to end.
-  return check([process.execPath, 'main.mjs'], { 'main.mjs': program(body, { options, after }) }, ['--no-outage', '--step-failures=2']);
+  return check([process.execPath, 'main.mjs'], { 'main.mjs': program(body, { options, after }) }, [
+    '--no-outage',
+    '--step-failures=2',
+  ]);
 }
 
 for (const [name, saga] of Object.entries(COUNTED)) {
   test(`a saga with ${name} passes, but no mutant that ends half done or charges twice`, async (context) => {
     const [original, , mayBeLate] = saga;
     const broken = [];
-    for (const body of mutantsOf(original, COUNTED_EDITS)) if ((await audit(body, ORDER, mayBeLate)) !== 'sound') broken.push(body);
+    for (const body of mutantsOf(original, COUNTED_EDITS))
+      if ((await audit(body, ORDER, mayBeLate)) !== 'sound') broken.push(body);
     context.diagnostic(`${broken.length} broken mutants`);
     const isMissed = (body) => ![DEFECT, INCONCLUSIVE].includes(countedVerdict(body, saga).status);
     const missed = (STRIDE === 1 ? broken : broken.slice(-2, -1)).filter(isMissed);
     assert.deepEqual(missed, []);
-    assert.deepEqual([await audit(original, ORDER, mayBeLate), countedVerdict(original, saga).status], ['sound', PASSED]);
+    assert.deepEqual(
+      [await audit(original, ORDER, mayBeLate), countedVerdict(original, saga).status],
+      ['sound', PASSED],
+    );
   });
 }
 
@@ -227,7 +267,8 @@ from coordinator_saga import Saga
 ${['reserve', 'release', 'charge'].map((name) => `def ${name}(order): pass`).join('\n')}
 Saga(checkout, args=["order-1"], steps={reserve: release, charge: None}).record()
 `;
-  const body = 'await reserve(order);\ntry { await charge(order); }\ncatch (error) { await release(order); throw error; }';
+  const body =
+    'await reserve(order);\ntry { await charge(order); }\ncatch (error) { await release(order); throw error; }';
   const javascript = program(body, { options: "steps: { reserve: 'release', charge: null }, handovers: []" });
   const kinds = ({ stdout }) => [...stdout.matchAll(/"kind": ?"([a-z-]+)"/g)].map(([, kind]) => kind);
   const expected = check(['python3', 'main.py'], { 'main.py': python });

@@ -3,14 +3,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { follow, program, record } from './harness.mjs';
 
-const reasons = ({ problems, nodes }) => [...problems, ...nodes.map(({ end }) => end).filter((end) => end?.kind === 'unsupported')];
+const reasons = ({ problems, nodes }) => [
+  ...problems,
+  ...nodes.map(({ end }) => end).filter((end) => end?.kind === 'unsupported'),
+];
 
 for (const prefix of ['async', '']) {
   test(`try, catch and finally are followed in ${prefix ? 'an async' : 'a synchronous'} function`, () => {
-    const body = 'try {\nawait reserve(order);\nawait charge(order);\n} catch (error) { await release(order); throw error; } finally { await alert(); }';
+    const body =
+      'try {\nawait reserve(order);\nawait charge(order);\n} catch (error) { await release(order); throw error; } finally { await alert(); }';
     const recording = record(program(prefix ? body : body.replaceAll('await ', ''), { prefix }));
     assert.deepEqual([recording.file, recording.line, reasons(recording)], ['main.mjs', 1, []]);
-    assert.deepEqual(follow(recording).started.map(({ line }) => line), [3, 4, 5]);
+    assert.deepEqual(
+      follow(recording).started.map(({ line }) => line),
+      [3, 4, 5],
+    );
     const [clean, escaped] = [follow(recording, 'charge'), follow(recording, 'charge', 'release')];
     assert.deepEqual([clean.names, clean.end.kind, clean.end.line], ['reserve charge release alert', 'failed', 4]);
     assert.notEqual(clean.end.label, escaped.end.label);
@@ -23,14 +30,20 @@ test('the other branch of a failed Promise.all keeps running', () => {
 });
 
 test('a failure goes unnoticed with allSettled, forEach or a forgotten await', () => {
-  for (const body of ['await Promise.allSettled([charge(order)]);', '[1].forEach(async () => { await charge(order); });', 'charge(order);']) {
+  for (const body of [
+    'await Promise.allSettled([charge(order)]);',
+    '[1].forEach(async () => { await charge(order); });',
+    'charge(order);',
+  ]) {
     assert.equal(follow(record(program(body)), 'charge').end.kind, 'succeeded');
   }
 });
 
 test('an unhandled rejection and process.exit end the run without a rollback', () => {
-  const early = 'const [a, b] = [reserve(order), charge(order)];\ntry { await a; await b; } catch { await release(order); }';
-  const exit = 'try { await reserve(order); await charge(order).catch(() => process.exit(1)); } catch { await release(order); }';
+  const early =
+    'const [a, b] = [reserve(order), charge(order)];\ntry { await a; await b; } catch { await release(order); }';
+  const exit =
+    'try { await reserve(order); await charge(order).catch(() => process.exit(1)); } catch { await release(order); }';
   for (const body of [early, exit]) {
     const { names, end } = follow(record(program(body)), 'charge');
     assert.deepEqual([names, end.kind], ['reserve charge', 'failed']);
@@ -38,33 +51,56 @@ test('an unhandled rejection and process.exit end the run without a rollback', (
 });
 
 test('a timer can overtake a call, even after an earlier timer was left running', () => {
-  const after = "import { setTimeout as sleep } from 'node:timers/promises';\nconst limit = (call) => Promise.race([call, sleep(60000).then(() => { throw new Error('slow'); })]);";
-  const { nodes, calls } = record(program('await limit(reserve(order));\nawait limit(charge(order)).catch(() => refund(order));', { after }));
-  const reactions = nodes.flatMap(({ edges = [] }) => edges.filter(({ call, to }) => !calls[call].name && to !== 'skip').map(({ to }) => nodes[to]));
+  const after =
+    "import { setTimeout as sleep } from 'node:timers/promises';\nconst limit = (call) => Promise.race([call, sleep(60000).then(() => { throw new Error('slow'); })]);";
+  const { nodes, calls } = record(
+    program('await limit(reserve(order));\nawait limit(charge(order)).catch(() => refund(order));', { after }),
+  );
+  const reactions = nodes.flatMap(({ edges = [] }) =>
+    edges.filter(({ call, to }) => !calls[call].name && to !== 'skip').map(({ to }) => nodes[to]),
+  );
   assert.ok(reactions.some(({ starts }) => starts.some((id) => calls[id].name === 'refund')));
 });
 
 test('an aborted signal abandons a call, and keeps a compensation from starting', () => {
-  const recording = record(program('const signal = AbortSignal.timeout(10);\nawait charge(order, { signal }).catch(() => refund(order, { signal }));'));
+  const recording = record(
+    program(
+      'const signal = AbortSignal.timeout(10);\nawait charge(order, { signal }).catch(() => refund(order, { signal }));',
+    ),
+  );
   assert.equal(follow(recording, 'timer').names, 'charge');
   assert.equal(follow(recording, 'charge').names, 'charge refund');
 });
 
 test('only a retry loop without a limit is recorded as one', () => {
   const isUnlimited = (condition, prefix = 'async') => {
-    const attempt = prefix ? 'try { return await charge(order); } catch { await new Promise((wake) => setTimeout(wake, 1000)); }' : 'try { return charge(order); } catch {}';
-    const recording = record(program(`const start = Date.now();\nfor (let n = 0; ${condition}; n++) ${attempt}`, { prefix }));
+    const attempt = prefix
+      ? 'try { return await charge(order); } catch { await new Promise((wake) => setTimeout(wake, 1000)); }'
+      : 'try { return charge(order); } catch {}';
+    const recording = record(
+      program(`const start = Date.now();\nfor (let n = 0; ${condition}; n++) ${attempt}`, { prefix }),
+    );
     assert.deepEqual(reasons(recording), []);
     return recording.nodes.some(({ edges }) => edges?.some(({ to }) => to === 'retry'));
   };
-  assert.deepEqual([isUnlimited('true'), isUnlimited('true', ''), isUnlimited('n < 50'), isUnlimited('Date.now() < start + 60000')], [true, true, false, false]);
+  assert.deepEqual(
+    [isUnlimited('true'), isUnlimited('true', ''), isUnlimited('n < 50'), isUnlimited('Date.now() < start + 60000')],
+    [true, true, false, false],
+  );
 });
 
 test('results and refusals reach the function', () => {
-  const options = "results: { charge: oneOf('paid', 'held') }, refusals: { charge: [returns('no'), RangeError] }, errors: { charge: [] }, succeeded: (it) => it === 'paid'";
+  const options =
+    "results: { charge: oneOf('paid', 'held') }, refusals: { charge: [returns('no'), RangeError] }, errors: { charge: [] }, succeeded: (it) => it === 'paid'";
   const { nodes, calls } = record(program('return charge(order);', { options }));
-  assert.deepEqual(calls[0].failures.map(({ kind }) => kind), ['negative', 'refusal']);
-  assert.deepEqual(nodes[0].edges.map(({ to }) => nodes[to].end.detail), [undefined, 'returned "held"', 'returned "no"', 'threw RangeError: charge failed']);
+  assert.deepEqual(
+    calls[0].failures.map(({ kind }) => kind),
+    ['negative', 'refusal'],
+  );
+  assert.deepEqual(
+    nodes[0].edges.map(({ to }) => nodes[to].end.detail),
+    [undefined, 'returned "held"', 'returned "no"', 'threw RangeError: charge failed'],
+  );
 });
 
 test('imported functions, CommonJS exports and methods are replaced, and open handles do not keep the process', () => {
@@ -72,16 +108,24 @@ test('imported functions, CommonJS exports and methods are replaced, and open ha
   const files = {
     'stock.mjs': `const client = (path) => async () => ${real};\nexport const [reserve, release] = [client('a'), client('b')];`,
     'bank.cjs': `exports.charge = async function () ${real};`,
-    'flow.mjs': "import { reserve } from './stock.mjs';\nimport { charge } from './bank.cjs';\nexport async function checkout(mail) { await reserve(); await charge(); await mail.send(); }",
+    'flow.mjs':
+      "import { reserve } from './stock.mjs';\nimport { charge } from './bank.cjs';\nexport async function checkout(mail) { await reserve(); await charge(); await mail.send(); }",
   };
-  const main = (declaration) => `import { Saga } from './coordinator-saga.mjs'; import * as stock from './stock.mjs'; import { charge } from './bank.cjs';
+  const main = (
+    declaration,
+  ) => `import { Saga } from './coordinator-saga.mjs'; import * as stock from './stock.mjs'; import { charge } from './bank.cjs';
     import { checkout } from './flow.mjs';
     class Mail { async send() ${real} }
     const mail = new Mail();
     const send = mail.send.bind(mail);
     setInterval(() => {}, 1000);
     await new Saga(${declaration}).record();`;
-  const recording = record(main("checkout, { args: [mail], calls: { stock, charge, mail }, steps: { 'stock.reserve': 'stock.release', charge: null }, noEffect: ['mail.send'] }"), files);
+  const recording = record(
+    main(
+      "checkout, { args: [mail], calls: { stock, charge, mail }, steps: { 'stock.reserve': 'stock.release', charge: null }, noEffect: ['mail.send'] }",
+    ),
+    files,
+  );
   assert.deepEqual([recording.file, follow(recording).names], ['flow.mjs', 'stock.reserve charge mail.send']);
   const aliased = record(main("async () => { await send(); }, { calls: { mail }, steps: { 'mail.send': null } }"));
   assert.match(aliased.problems[0].message, /was not replaced/);
@@ -90,8 +134,16 @@ test('imported functions, CommonJS exports and methods are replaced, and open ha
 for (const [name, body, message] of [
   ['too many concurrent calls', 'await Promise.all([1, 2, 3, 4, 5].map((item) => reserve(item)));', /more than 4/],
   ['real I/O', "await process.getBuiltinModule('fs').promises.stat('.');", /real I\/O/],
-  ['an argument that changes', 'await charge(globalThis.key = (globalThis.key ?? 0) + 1);', /arguments of `charge` differ/],
-  ['state that outlives a run', 'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs > 2 ? charge() : reserve());', /behaves differently/],
+  [
+    'an argument that changes',
+    'await charge(globalThis.key = (globalThis.key ?? 0) + 1);',
+    /arguments of `charge` differ/,
+  ],
+  [
+    'state that outlives a run',
+    'globalThis.runs = (globalThis.runs ?? 0) + 1; await (runs > 2 ? charge() : reserve());',
+    /behaves differently/,
+  ],
   ['an endless loop with calls', 'for (;;) try { await charge(order); } catch {}', /3000 calls/],
 ]) {
   test(`${name} is reported with its line`, () => {
@@ -102,13 +154,18 @@ for (const [name, body, message] of [
 }
 
 test('an endless loop of microtasks is reported with a line of its function', () => {
-  const [reason] = reasons(record(program('await spin();', { after: 'async function spin() { for (;;) await null; }' })));
+  const [reason] = reasons(
+    record(program('await spin();', { after: 'async function spin() { for (;;) await null; }' })),
+  );
   assert.match(reason.message, /endless loop/);
   assert.equal(reason.line, 10);
 });
 
 test('a function that remembers its first run is reported', () => {
-  assert.match(record(program('if (!globalThis.isPaid) await charge(order);\nglobalThis.isPaid = true;')).problems[0].message, /other calls when it is run again/);
+  assert.match(
+    record(program('if (!globalThis.isPaid) await charge(order);\nglobalThis.isPaid = true;')).problems[0].message,
+    /other calls when it is run again/,
+  );
 });
 
 test('equal handovers may overlap, but equal requests of a step may not', () => {
@@ -118,7 +175,11 @@ test('equal handovers may overlap, but equal requests of a step may not', () => 
 });
 
 test('a promise that never settles is stuck', () => {
-  assert.equal(follow(record(program('await new Promise((resolve) => charge(order).then(resolve, () => {}));')), 'charge').end.kind, 'stuck');
+  assert.equal(
+    follow(record(program('await new Promise((resolve) => charge(order).then(resolve, () => {}));')), 'charge').end
+      .kind,
+    'stuck',
+  );
 });
 
 test('a wrong declaration is an error with its line', () => {
@@ -129,7 +190,7 @@ test('a wrong declaration is an error with its line', () => {
     ["noEffect: ['charge']", /declared twice/],
     ["refusals: { charge: ['Declined'] }", /is not an error/],
     ['results: { ship: 1 }', /`ship` has no role/],
-    ["calls: { alert, charge: charge.bind(null) }, steps: { charge: null }", /cannot be replaced/],
+    ['calls: { alert, charge: charge.bind(null) }, steps: { charge: null }', /cannot be replaced/],
   ]) {
     const { error } = record(program('', { options }));
     assert.match(error.message, message);

@@ -19,8 +19,13 @@ test('polling reaches its limit, and is cut off only if it has none', () => {
 });
 
 test('reading the status of a placeholder is a problem, and reading another field is a note', () => {
-  const { problems } = record(program("const payment = await charge(order);\nif (payment.status === 'rejected') throw new Error('no');"));
-  assert.deepEqual(problems.map(({ line }) => line), [3]);
+  const { problems } = record(
+    program("const payment = await charge(order);\nif (payment.status === 'rejected') throw new Error('no');"),
+  );
+  assert.deepEqual(
+    problems.map(({ line }) => line),
+    [3],
+  );
   assert.match(problems[0].message, /`status`.*`charge`.*`results`/);
   const other = record(program('await reserve((await charge(order)).reference);'));
   assert.deepEqual(other.problems, []);

@@ -9,5 +9,6 @@ test('TypeScript loses its types, and keeps its line numbers', () => {
 });
 
 test('JavaScript and invalid code are unchanged', () => {
-  for (const source of ["import { a } from 'b';", 'a < b > (c);', 'let = = 1;']) assert.equal(withoutTypes(source), source);
+  for (const source of ["import { a } from 'b';", 'a < b > (c);', 'let = = 1;'])
+    assert.equal(withoutTypes(source), source);
 });

@@ -1,8 +1,23 @@
 // A saga with two kinds of caution.
 import { Saga } from './coordinator-saga.mjs';
 
-const real = () => { throw new Error('a declared call ran'); };
-const shop = { async charge() { real(); }, async refund() { real(); }, async confirm() { real(); }, async ticket() { real(); } };
+const real = () => {
+  throw new Error('a declared call ran');
+};
+const shop = {
+  async charge() {
+    real();
+  },
+  async refund() {
+    real();
+  },
+  async confirm() {
+    real();
+  },
+  async ticket() {
+    real();
+  },
+};
 
 async function checkout(order) {
   try {

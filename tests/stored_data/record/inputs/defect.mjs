@@ -1,8 +1,20 @@
 // A saga that leaves a parallel step applied when its time is up.
 import { Saga } from './coordinator-saga.mjs';
 
-const real = () => { throw new Error('a declared call ran'); };
-const shop = { async reserve() { real(); }, async release() { real(); }, async charge() { real(); } };
+const real = () => {
+  throw new Error('a declared call ran');
+};
+const shop = {
+  async reserve() {
+    real();
+  },
+  async release() {
+    real();
+  },
+  async charge() {
+    real();
+  },
+};
 
 async function checkout(order) {
   const deadline = new Promise((_, reject) => setTimeout(() => reject(new Error('late')), 1000));

@@ -6,7 +6,16 @@ async function order(id) {
   try {
     await shop.hold(id);
     return (await shop.screen(id)).verdict !== 'block';
-  } catch (error) { await shop.free(id); throw error; }
+  } catch (error) {
+    await shop.free(id);
+    throw error;
+  }
 }
-await new Saga(order, { args: ['o-1'], calls: { shop }, steps: { 'shop.hold': 'shop.free' }, noEffect: ['shop.screen'],
-  errors: { 'shop.free': [] }, succeeded: (placed) => placed }).record();
+await new Saga(order, {
+  args: ['o-1'],
+  calls: { shop },
+  steps: { 'shop.hold': 'shop.free' },
+  noEffect: ['shop.screen'],
+  errors: { 'shop.free': [] },
+  succeeded: (placed) => placed,
+}).record();

@@ -3,9 +3,18 @@ import { Saga, where } from './coordinator-saga.mjs';
 
 const http = { async post() {} };
 async function pay(id) {
-  try { await http.post('/charges', { id }); } catch (error) { await http.post('/refunds', { id }); throw error; }
+  try {
+    await http.post('/charges', { id });
+  } catch (error) {
+    await http.post('/refunds', { id });
+    throw error;
+  }
 }
 const charge = where(http, 'post', (path) => path === '/charges');
 const refund = where(http, 'post', (path) => path === '/refunds');
-await new Saga(pay, { args: ['o-1'], calls: { charge, refund }, steps: { charge: 'refund' },
-  errors: { refund: [] } }).record();
+await new Saga(pay, {
+  args: ['o-1'],
+  calls: { charge, refund },
+  steps: { charge: 'refund' },
+  errors: { refund: [] },
+}).record();
