@@ -28,7 +28,6 @@ const LIMIT_OF = /** @type {const} */ ({
   answer: 'search',
   finish: 'search',
   record: 'record',
-  survey: 'record',
   release: 'release',
 });
 /** Time is counted in ticks, so that a suspended computer or a busy page does not count against the program. */
@@ -42,7 +41,8 @@ const MAX_MESSAGES = 250_000;
  */
 const secondsFor = ({ method, request }) => timeLimits()[request ? 'reply' : LIMIT_OF[method]];
 
-const cannotStart = () => new RunError('This browser could not start the program runner. Update it, or use the command line.');
+const cannotStart = () =>
+  new RunError('This browser could not start the program runner. Update it, or use the command line.');
 
 /** Loads the frame that starts workers, and returns its window. */
 const frameWindow = once(async () => {
@@ -52,7 +52,8 @@ const frameWindow = once(async () => {
     // The application owns the body, and moving a frame would end its workers.
     document.head.append(frame);
   });
-  if (frame.contentWindow && frame.contentDocument?.documentElement.hasAttribute('data-ready')) return frame.contentWindow;
+  if (frame.contentWindow && frame.contentDocument?.documentElement.hasAttribute('data-ready'))
+    return frame.contentWindow;
   frame.remove();
   throw new RunError(
     'Could not load runner/runner.html. Check your connection and try again. If you host this site, allow that page in a frame.',
@@ -109,12 +110,11 @@ export class Engine {
   }
 
   /**
-   * Runs a program that records a saga or surveys pasted code, and returns its output.
-   * @param {'record' | 'survey'} method
-   * @param {object} job A `SagaJob` or a `SurveyJob`, without its time limit.
+   * Runs a program that records a saga, and returns its output.
+   * @param {object} job A `SagaJob`, without its time limit.
    */
-  runSaga(method, job) {
-    return this.call(method, { ...job, seconds: timeLimits().record });
+  record(job) {
+    return this.call('record', { ...job, seconds: timeLimits().record });
   }
 
   /**
@@ -171,7 +171,12 @@ export class Engine {
     if (call.silentTicks <= (seconds + grace) * TICKS_PER_SECOND) return;
     if (call.request || call.method === 'load' || LIMIT_OF[call.method] === 'record') this.end(this.#overrun(call));
     else if (call.method === 'start') this.end(cannotStart());
-    else this.end(new RunError(`The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`));
+    else
+      this.end(
+        new RunError(
+          `The runner did not respond for ${seconds} s. Remove any timers or background tasks from the program.`,
+        ),
+      );
   }
 
   /**
