@@ -20,9 +20,9 @@ const SCHEMA: &str =
 /// Formats the report or error of each file as one SARIF log. Paths should be relative to the root
 /// of the repository.
 ///
-/// A defect has the level `error`, and a requirement has the level `note`. A state machine that is
-/// not a saga is also a `note`. An invalid definition or an inconclusive search is a `warning`, and
-/// marks the invocation as unsuccessful.
+/// A defect has the level `error`, or `warning` if its check is inconclusive. A requirement is a
+/// `note`, as is a state machine that is not a saga. An invalid definition or an inconclusive
+/// search is a `warning`, and marks the invocation as unsuccessful.
 ///
 /// A report has no source and no questions, so each region is a whole line, and a fingerprint
 /// changes with its message. [`SarifLog`] has neither limitation.
@@ -184,7 +184,9 @@ impl SarifLog {
     }
 
     fn add_findings(&mut self, file: &File<'_>, machine: &MachineReport, subjects: &[String]) {
-        let defects = machine.defects.iter().map(|it| (it, "error"));
+        // A review tool may block a change for an error, so an uncertain defect must not be one.
+        let level = if machine.verdict == Verdict::Inconclusive { "warning" } else { "error" };
+        let defects = machine.defects.iter().map(|it| (it, level));
         let requirements = machine.requirements.iter().map(|it| (it, "note"));
         for (index, (finding, level)) in defects.chain(requirements).enumerate() {
             let entry = Entry::new(rules::of_finding(finding.kind), message(finding), finding.line);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::{Assumptions, Report, SarifLog, Settings, read, review, sarif};
+use coordinator_saga::{Assumptions, Checker, Report, SarifLog, Settings, read, review, sarif};
 use serde_json::{Value, json};
 
 use crate::{markdown::UNCLEAR, template};
@@ -133,4 +133,21 @@ fn a_message_has_no_direction_override() {
     let messages: String =
         results.iter().map(|result| result["message"]["text"].as_str().unwrap()).collect();
     assert!(messages.contains("U+202E") && !messages.contains('\u{202e}'), "{messages}");
+}
+
+#[test]
+fn the_defects_of_a_recording_with_unconfirmed_roles_are_warnings() {
+    let stored =
+        include_str!("../../../tests/stored_data/4eb60bd6/recordings/python/unconfirmed.py.json");
+    let confirmed = stored.replace(r#""unconfirmed":true"#, r#""unconfirmed":false"#);
+    for (recording, expected) in [(stored, "warning"), (confirmed.as_str(), "error")] {
+        let checked = Checker::of_code(recording, recording, Settings::default()).unwrap().finish();
+        let mut log = SarifLog::default();
+        log.add_review("main.py", "", &checked);
+
+        let log: Value = serde_json::from_str(&log.finish()).unwrap();
+        let results = log["runs"][0]["results"].as_array().unwrap();
+        let defect = results.iter().find(|it| it["ruleId"] == "no-compensation").unwrap();
+        assert_eq!(defect["level"], expected);
+    }
 }
