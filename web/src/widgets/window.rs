@@ -24,11 +24,6 @@ pub fn stage_room() -> Size {
     }
 }
 
-/// Estimates the space for a sequence diagram.
-pub fn diagram_room() -> Size {
-    Size { width: stage_room().width, height: size().height / 3 }
-}
-
 /// Returns whether the window uses the wide layout, as defined by `narrow.css`.
 pub fn is_wide() -> bool {
     !narrow_query().is_some_and(|query| query.matches())

@@ -103,7 +103,7 @@ pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
         ),
         Obstacle::Temporal(Language::JavaScript) => (
             "The command line checks Temporal workflows in Python only. To check this one, copy its logic into a \
-             plain function, or describe it in a saga file",
+             plain function with a declaration, or describe it in a saga file",
             None,
         ),
     };

@@ -57,12 +57,6 @@ impl MarkerKind {
         }
     }
 
-    /// Returns whether this is a decision, fault or repair, rather than an event that repeats while
-    /// processes wait.
-    pub const fn changes_the_outcome(self) -> bool {
-        !matches!(self, Self::TimedOut(_) | Self::Lost)
-    }
-
     /// Returns the marker's SVG path, 14 units high and centred on its position.
     pub const fn path(self) -> &'static str {
         match self {
@@ -153,25 +147,4 @@ fn kind(event: &Event, decided: &mut ProcessSet) -> Option<MarkerKind> {
         Event::Lost { .. } => MarkerKind::Lost,
         _ => return None,
     })
-}
-
-/// Returns the inclusive cursor ranges in which a process is blocked.
-pub fn blocked_stretches(trace: &Trace) -> Vec<(u32, u32)> {
-    let mut stretches: Vec<(u32, u32)> = Vec::new();
-    let mut since: Option<u32> = None;
-    for (cursor, blocked) in &trace.blocked {
-        match (since, blocked.is_empty()) {
-            (None, false) => since = Some(*cursor),
-            (Some(first), true) => {
-                stretches.push((first, *cursor));
-                since = None;
-            }
-            _ => {}
-        }
-    }
-
-    if let Some(first) = since {
-        stretches.push((first, trace.len()));
-    }
-    stretches
 }
