@@ -109,16 +109,13 @@ fn search(source: &str, limits: SearchLimits) -> Result<DesignReport, Vec<Diagno
         DesignProgress::Search(size) => {
             line.show(label, (size.states as u64, size.bytes as u64), Vec::new);
         }
-        DesignProgress::PassesAsWritten(_) => label = "Passes as written. Looking for caveats",
+        DesignProgress::PassesAsWritten(_) => label = "Searching weakened designs",
     })
 }
 
 fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
-    let rejection = report.caveats.first().and_then(|first| verdict.rejection(&first.sentence));
-    let mut lines = match rejection {
-        Some(headline) => vec![headline, "As written:".into()],
-        None => vec![verdict.headline(&report.sentence)],
-    };
+    let mut lines = vec![verdict.headline(&report.sentence)];
+    lines.extend((!report.caveats.is_empty()).then(|| "As written:".into()));
     for rule in &report.rules {
         let result = match rule.result {
             DesignResult::Holds => "holds",
@@ -156,7 +153,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
 
     lines.extend(found().map(|(name, it)| link(&format!("the run that breaks “{name}”"), &it.run)));
     for (number, caveat) in (1..).zip(&report.caveats) {
-        let name = format!("the run of caveat {number}");
+        let name = format!("the run of problem {number}");
         lines.extend(caveat.counterexample.iter().map(|found| link(&name, &found.run)));
     }
     if report.result != DesignResult::Broken {
@@ -177,13 +174,13 @@ fn story(counterexample: &Counterexample) -> impl Iterator<Item = String> {
 /// Returns the lines that state a caveat, its reason and its remedy.
 fn caveat(number: usize, caveat: &Caveat) -> Vec<String> {
     let status = if caveat.undecided { ", undecided" } else { "" };
-    let mut heading = vec![format!("\nCaveat {number} (line {}{status}):", caveat.line)];
+    let mut heading = vec![format!("\nProblem {number} (line {}{status}):", caveat.line)];
     // The verdict has stated the first caveat, and the sentence of one without a run contains its
     // explanation.
     if number > 1 {
         heading.push(caveat.sentence.clone());
     }
-    if number == 1 || caveat.counterexample.is_some() {
+    if caveat.counterexample.is_some() {
         heading.extend(caveat.explanation.clone());
     }
 

@@ -21,8 +21,8 @@ use crate::{
     simulate::{design_scenario, simulate, witness_scenario},
 };
 
-/// Parses a design, searches its runs, and replays a counterexample to each broken rule in the simulator. After a
-/// pass, it also searches each weakened design, to find the caveats.
+/// Parses a design, searches its runs, and replays a counterexample to each broken rule in the simulator. If every
+/// rule holds as written, it also looks for [caveats](Caveat), any of which prevents a pass.
 ///
 /// # Errors
 /// If the source is invalid, or a run reaches an error, such as `min` of an empty set.
@@ -69,13 +69,14 @@ pub enum DesignProgress<'a> {
 pub struct DesignReport {
     /// The title of the design.
     pub title: String,
-    /// `broken` if any rule is broken, and `holds` only if every rule holds.
+    /// `broken` if a rule is broken as written or in the run of a caveat, and `holds` only if every rule holds and
+    /// there is no caveat.
     pub result: DesignResult,
     /// The result as a sentence.
     pub sentence: String,
     /// The number of states that the search found.
     pub states: usize,
-    /// The result for each rule, in source order.
+    /// The result for each rule of the design as written, in source order.
     pub rules: Vec<RuleReport>,
     /// The faults, assumptions and bounds under which a rule holds.
     pub scope: String,
@@ -83,7 +84,7 @@ pub struct DesignReport {
     pub doubts: Vec<Remark>,
     /// The limit that left some rules undecided, if the caller can raise it.
     pub limit: Option<DesignLimit>,
-    /// The ways in which a pass rests on something that real code may not do, worst first.
+    /// The reasons why the design does not pass although its rules hold as written, worst first.
     #[serde(default)]
     pub caveats: Vec<Caveat>,
     /// The weaknesses of a design, such as a branch that never ran or an assumption without effect.
@@ -94,7 +95,8 @@ pub struct DesignReport {
     pub run: DesignLink,
 }
 
-/// A way in which a pass rests on something that real code may not do, or on a test that cannot matter.
+/// A way in which the rules rest on something that real code may not do, or on a test that cannot matter. It fails the
+/// check if it has a counterexample, and otherwise makes it inconclusive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
 pub struct Caveat {
@@ -108,7 +110,7 @@ pub struct Caveat {
     pub sentence: String,
     /// The values that explain a test that cannot matter, or the meaning of the names that a weakening adds to the story.
     pub explanation: Option<String>,
-    /// The change that removes the caveat, with code in backticks.
+    /// The change or assumption that removes the caveat, with code in backticks.
     pub advice: String,
     /// The line that it concerns.
     pub line: u32,
@@ -287,7 +289,7 @@ impl DesignReport {
             sentence,
             states: search.states,
             rules,
-            scope: design.scope(),
+            scope: design.scope(search.cutoffs),
             doubts,
             limit: DesignLimit::reached_by(search),
             caveats: Vec::new(),

@@ -21,6 +21,8 @@ pub struct Design {
     pub(crate) patient_blocks: Vec<u32>,
     /// Every assumption as written, once for each role of a joint declaration.
     pub(crate) assumed: Vec<Assumed>,
+    /// The number of identical calls that a search lets be late at once.
+    pub(crate) late_copies: usize,
     pub(crate) engine: &'static Engine,
 }
 
@@ -223,6 +225,16 @@ pub struct Rule {
     pub(crate) added_reads: usize,
     /// [`ExprKind::Variable`] is an index into `reads` here.
     pub(crate) condition: Expr,
+}
+
+impl Handler {
+    /// Returns whether a run can affect anything but its caller.
+    pub(crate) fn has_effect(&self) -> bool {
+        let is_effect = |op: &Op| {
+            matches!(op.kind, OpKind::Store { .. } | OpKind::Publish(_) | OpKind::Call { .. })
+        };
+        self.is_watched || self.code.iter().any(is_effect)
+    }
 }
 
 #[derive(Clone, Debug)]

@@ -5,9 +5,10 @@
 //! conditions of `if`, `when` and `where` on purpose: a rule that holds because of a condition
 //! tests that condition, and must not be reported.
 //!
-//! `vacuity` judges the rules by those values, with the help of `ranges`, and `handlers` judges the
-//! code. `wording` explains their findings, and `idle` judges the assumptions.
+//! `vacuity` judges the rules by those values, with the help of `cases` and `ranges`, and `handlers`
+//! judges the code. `wording` explains their findings, and `idle` judges the assumptions.
 
+mod cases;
 mod handlers;
 mod idle;
 mod numbers;

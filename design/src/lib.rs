@@ -38,7 +38,7 @@ pub use interpreter::{Advance, Frame, Message, Stop};
 pub use limit::{Halt, Limit};
 pub use moves::Origin;
 pub use patterns::{Bug, PATTERNS, Pattern, find_pattern, pattern_source};
-pub use report::{Doubt, Note, Report, Ruling, Witness};
+pub use report::{Cutoffs, Doubt, Note, Report, Ruling, Witness};
 pub use search::{Outlook, SearchLimits, SearchProgress, Situation};
 pub use tell::{Caption, Mark, MarkKind, Sentence, Story, Unsent};
 pub use value::Value;

@@ -7,6 +7,8 @@ use coordinator_lab::{Diagnostic, Severity, Span};
 
 /// The number of copies of one event that can be handled at once.
 pub(crate) const COPIES: usize = 2;
+/// The number of identical calls that can be late at once.
+pub(crate) const LATE_COPIES: usize = 2;
 pub(crate) const MAX_STATES: usize = 500_000;
 /// The number of values that one number can take while numbers are capped.
 pub(crate) const MAX_NUMBERS: usize = 16;

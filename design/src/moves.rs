@@ -9,7 +9,7 @@ use alloc::{format, vec, vec::Vec};
 use crate::{
     Act, ActKind, Advance, Assumption, Design, Frame, Halt, Limit, Message, Stop, Timeout, Value,
     code::{Op, OpKind},
-    limit::{MAX_BRANCHES, MAX_OPERATIONS},
+    limit::{LATE_COPIES, MAX_BRANCHES, MAX_OPERATIONS},
 };
 
 /// The origin of the first handler in a call stack.
@@ -67,7 +67,7 @@ pub(crate) struct Outcome {
     pub(crate) values: Option<Vec<Value>>,
     /// The stacks that replace the one that moved.
     pub(crate) stacks: Vec<Stack>,
-    /// The calls that become late. The outcome is withheld if an identical call is late already.
+    /// The calls that become late. The outcome is withheld if too many identical calls are then late.
     pub(crate) abandoned: Vec<Message>,
     pub(crate) published: Option<Message>,
     /// The event whose handler crashed or failed.
@@ -234,7 +234,9 @@ impl<'a> Move<'a> {
         }
 
         let role = self.design.role_of(&caller.top().1.message);
-        if !role.assumes(Assumption::NoLateCalls) && !outcome.abandoned.contains(&request) {
+        // One outcome beyond the bound tells the search that the bound has cut off a run.
+        let copies = outcome.abandoned.iter().filter(|call| **call == request).count();
+        if !role.assumes(Assumption::NoLateCalls) && copies <= LATE_COPIES {
             let mut late = outcome;
             late.abandoned.push(request);
             late.stacks.push(Stack::new(Origin::Late, run, frame));

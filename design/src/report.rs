@@ -24,6 +24,19 @@ pub struct Report {
     pub advice: Option<String>,
     /// The qualifications of a pass.
     pub notes: Vec<Note>,
+    /// The bounds that cut off a run.
+    pub cutoffs: Cutoffs,
+}
+
+/// Whether each bound of a search has cut off a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cutoffs {
+    /// An event had to wait, because too many copies of it were being handled.
+    pub event_copies: bool,
+    /// An event merged with an identical one that was waiting.
+    pub merged_events: bool,
+    /// A call could not become late, because too many identical calls were.
+    pub late_calls: bool,
 }
 
 /// The status of a rule over all runs.

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use crate::{
-    Assumption, Design, Handler, Note, RuleKind, Trigger, Value,
+    Assumption, Cutoffs, Design, Handler, Note, RuleKind, Trigger, Value,
     code::{Expr, ExprKind, Op, OpKind, Operator},
     limit::COPIES,
     words::list_distinct,
@@ -33,19 +33,19 @@ impl Expr {
 }
 
 impl Design {
-    /// Returns the faults, assumptions and bounds that a pass covers, and what it can miss, in a few
-    /// sentences.
-    pub fn scope(&self) -> String {
+    /// Returns the faults and assumptions that a pass covers, and the bounds that cut off a run of its
+    /// search, in a few sentences.
+    pub fn scope(&self, cutoffs: Cutoffs) -> String {
         let ops = || {
             self.handlers.iter().flat_map(|handler| {
                 handler.code.iter().map(move |op| (&self.roles[handler.role], &op.kind))
             })
         };
-        let receivers = || self.event_handlers().map(|handler| &self.roles[handler.role]);
+        let mut receivers = self.event_handlers().map(|handler| &self.roles[handler.role]);
 
         let crashes = ops().any(|(role, _)| !role.assumes(Assumption::NoCrashes));
         let timeouts = ops().any(|(_, op)| matches!(op, OpKind::Call { may_time_out: true, .. }));
-        let duplicates = receivers().any(|role| !role.assumes(Assumption::NoDuplicates));
+        let duplicates = receivers.any(|role| !role.assumes(Assumption::NoDuplicates));
         let faults = [(crashes, "crashes"), (timeouts, "timeouts"), (duplicates, "duplicates")];
         let faults =
             list_distinct(faults.into_iter().filter(|(occurs, _)| *occurs).map(|(_, name)| name));
@@ -58,18 +58,16 @@ impl Design {
         let assumed = self.assumed();
         let assumed = if assumed.is_empty() { assumed } else { format!(", assuming {assumed}") };
 
-        let overlaps = receivers()
-            .any(|role| !role.assumes(Assumption::InOrder) && !role.assumes(Assumption::OneWorker));
-        let abandons = ops().any(|(role, op)| {
-            !role.assumes(Assumption::NoLateCalls)
-                && matches!(op, OpKind::Call { may_time_out, .. } if *may_time_out || !role.assumes(Assumption::NoCrashes))
-        });
         let bounds = [
-            overlaps.then(|| format!("handles at most {COPIES} copies of an event at once")),
+            cutoffs
+                .event_copies
+                .then(|| format!("handles at most {COPIES} copies of an event at once")),
             // A duplicate makes up for a merged event, but only until faults stop.
-            (duplicates && self.demands_progress())
+            (cutoffs.merged_events && self.demands_progress())
                 .then(|| "lets identical waiting events merge".into()),
-            abandons.then(|| "lets at most one of identical overlapping calls become late".into()),
+            cutoffs.late_calls.then(|| {
+                format!("lets at most {} identical calls be late at once", self.late_copies)
+            }),
         ];
         let bounds = list_distinct(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };
@@ -82,8 +80,7 @@ impl Design {
 
         format!(
             "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}{livelock} \
-             It may overlook a condition that is always true or always false. For other ways to pass by mistake, see \
-             docs/designs.md#passing-by-mistake."
+             For ways to pass by mistake, see docs/designs.md#passing-by-mistake."
         )
     }
 

@@ -30,6 +30,7 @@ use self::{
     slice::Slice,
     state::State,
     strategy::Strategy,
+    table::Id,
 };
 use crate::{
     Budget, Design, Frame, Halt, Message, Origin, Report, Role, Value, limit::MAX_WORK,
@@ -156,6 +157,39 @@ pub(crate) fn outlook(
     situation: &Situation,
     budget: &Budget,
 ) -> Result<Vec<Outlook>, Halt> {
+    judge_endings(design, situation, budget, |graph, endings| {
+        let outlook = |rule| {
+            let bad = endings.iter().filter(|it| it.iter().any(|&node| graph.is_false(node, rule)));
+            match bad.map(|ending| ending[0]).min() {
+                Some(0) => Outlook::Stuck,
+                None if graph.limit.is_none() => Outlook::Holds,
+                _ => Outlook::AtRisk,
+            }
+        };
+        (0..design.rules.len()).map(outlook).collect()
+    })
+}
+
+/// Returns whether some choice of branches makes a rule true for good, without faults and `may`
+/// jobs.
+pub(crate) fn can_hold(
+    design: &Design,
+    situation: &Situation,
+    budget: &Budget,
+    rule: usize,
+) -> Result<bool, Halt> {
+    judge_endings(design, situation, budget, |graph, endings| {
+        endings.iter().any(|ending| ending.iter().all(|&node| !graph.is_false(node, rule)))
+    })
+}
+
+/// Passes to `judge` the endings that a situation can reach without faults and `may` jobs.
+fn judge_endings<T>(
+    design: &Design,
+    situation: &Situation,
+    budget: &Budget,
+    judge: impl FnOnce(&Graph<'_>, &[Vec<Id>]) -> T,
+) -> Result<T, Halt> {
     let slice = situation.ignores_unread.then(|| Slice::whole(design));
     let limits = SearchLimits { states: MAX_OUTLOOK_STATES, ..SearchLimits::default() };
     let scope = Scope { slice: slice.as_ref(), limits, caps_numbers: true };
@@ -166,15 +200,5 @@ pub(crate) fn outlook(
     graph.parts.spend(withheld);
     let endings = graph.next_level(&mut |_| {}).map(|level| graph.endings(&level));
     budget.spend((graph.parts.work - withheld) / OPERATION + graph.parts.bytes / 8);
-    let endings = endings?;
-
-    let outlook = |rule| {
-        let bad = endings.iter().filter(|it| it.iter().any(|&node| graph.is_false(node, rule)));
-        match bad.map(|ending| ending[0]).min() {
-            Some(0) => Outlook::Stuck,
-            None if graph.limit.is_none() => Outlook::Holds,
-            _ => Outlook::AtRisk,
-        }
-    };
-    Ok((0..design.rules.len()).map(outlook).collect())
+    Ok(judge(&graph, &endings?))
 }

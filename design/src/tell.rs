@@ -148,7 +148,7 @@ pub(crate) fn tell(design: &Design, rule: usize, acts: &[Act], cycle: &[Act]) ->
         phrases.push(narrator.follow(act));
     }
 
-    let mut cause = narrator.find_cause(index);
+    let mut cause = narrator.choice_cause(index).or_else(|| narrator.find_cause(index));
     if let Some((act, remark)) = cause.as_mut().and_then(|cause| cause.remark.take()) {
         phrases[act].blame(remark);
     }

@@ -35,6 +35,8 @@ pub struct Weakening {
     pub legend: Option<String>,
     /// The remedy if a rule breaks, with code in backticks.
     pub advice: String,
+    /// A sentence with the assumption that rules the weakening out, if there is one.
+    pub assumption: Option<String>,
     /// The rewritten source. It fails to parse if it exceeds a limit, such as that on locals.
     pub source: String,
     /// Some of the weakenings that this one combines. They need a search only if this one does not
@@ -53,6 +55,8 @@ impl Weakening {
     /// If the source exceeds a limit.
     pub fn parse(&self, original: &Design) -> Result<Design, Vec<Diagnostic>> {
         let mut design = Design::parse(&self.source)?;
+        // A second late copy on top of a weakening would multiply the states.
+        design.late_copies = 1;
         for (rule, written) in design.rules.iter_mut().zip(&original.rules) {
             rule.added_reads = rule.reads.len().saturating_sub(written.reads.len());
         }
@@ -107,6 +111,7 @@ fn compound(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> Option<W
     Some(Weakening {
         condition: format!("{} and {}", overlap.condition, divided.condition),
         legend: Some(legends.join(" ")),
+        assumption: overlap.assumption,
         parts: Vec::new(),
         is_compound: true,
         ..divided

@@ -152,3 +152,55 @@ fn a_false_guard_gets_no_advice_and_names_the_crash_that_reset_it() {
         assert!(diagnosis.ends_with(ending), "{diagnosis}");
     }
 }
+
+#[test]
+fn a_rule_that_is_true_by_logic_alone_is_found() {
+    let handlers = r#"saved s = {}, t = {}
+        may "a" for id in {1, 2} { n += 1; m -= 1; m += 3; bad = true; s += id; t += id }
+        may "b" { either { state = "a" } or { state = "b" } }"#;
+    for (condition, is_vacuous) in [
+        (r#"A.state != "a" or A.state != "b""#, true),
+        (r#"not (A.state == "a" and A.state == "b")"#, true),
+        ("A.bad or not A.bad", true),
+        ("A.n <= 70 or A.n > 50", true),
+        ("A.n <= A.m or A.m < A.n", true),
+        ("A.s == A.s", true),
+        ("A.s - A.t == {} or A.s != A.t", true),
+        ("count(A.s) < 2 or 1 in A.s", true),
+        (r#"A.state != "a" and A.state != "b""#, false),
+        ("A.n <= 50 or A.n > 51", false),
+        ("A.n < A.m or A.m < A.n", false),
+        ("not (500 < A.n and A.n < A.m and A.m < 503)", false),
+        ("not (500 < A.n and A.n < A.m)", false),
+        ("A.n + A.n != 1000", false),
+        ("A.s - A.t == {}", false),
+        ("A.n not in A.s or A.n < 2", false),
+    ] {
+        let expected = is_vacuous.then_some("No value that the design assigns can break “r”.");
+        assert_eq!(findings(&shop(handlers, condition)), expected.as_slice(), "{condition}");
+    }
+}
+
+#[test]
+fn a_branch_that_repeats_forever_is_the_cause_only_if_another_would_help() {
+    let diagnosis = |source: &str| {
+        let design = parsed(source);
+        let report = design.search().expect("it runs");
+        let Ruling::Broken(witness) = &report.rules[1] else { panic!("{report:?}") };
+        witness.tell(&design, 1).diagnosis.expect("a diagnosis")
+    };
+    let source = include_str!("advice/back-check-error.design");
+    let found = diagnosis(source);
+    assert!(found.contains("branch 1 of the `either` at line 15 forever"), "{found}");
+
+    let advised = source
+        .replace("on CHECK", r#"saved down = false  may "outage" { down = true }  on CHECK"#)
+        .replace(
+            r#"either { return "error" } or"#,
+            r#"if down { down = false; return "error" } else"#,
+        );
+    assert!(passes(&advised));
+
+    let hopeless = diagnosis(&source.replace("return barrier", r#"return "unknown""#));
+    assert!(hopeless.starts_with("App crashed"), "{hopeless}");
+}

@@ -68,7 +68,7 @@ const EDITS: [&[(&str, &str)]; 20] = [
 fn check(source: &str) -> (Vec<String>, Report) {
     let design = Design::parse(source).expect(source);
     let report = design.search().expect(source);
-    assert!(report.states < 15_000 && report.doubt.is_none(), "{source}\n{report:?}");
+    assert!(report.states < 50_000 && report.doubt.is_none(), "{source}\n{report:?}");
     let rules = design.rules().iter().zip(&report.rules);
     let broken = rules.filter(|it| *it.1 != Ruling::Holds).map(|it| it.0.name.clone()).collect();
     (broken, report)

@@ -21,7 +21,7 @@ fn broken(design: &Design) -> Option<Vec<bool>> {
 /// Parses a weakening, and checks that it has the lines and comments of the original.
 fn parsed(original: &Design, weakening: &Weakening) -> Design {
     let source = &weakening.source;
-    let weak = Design::parse(source).expect(source);
+    let weak = weakening.parse(original).expect(source);
     assert_eq!(source.lines().count(), original.source().lines().count(), "{source}");
     for (before, after) in original.source().lines().zip(source.lines()) {
         assert!(

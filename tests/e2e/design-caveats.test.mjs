@@ -1,4 +1,4 @@
-// The caveats of a design's pass, the progress of its check, and the hints of an exercise.
+// The caveats of a design, the progress of its check, and the hints of an exercise.
 import assert from 'node:assert/strict';
 import { assertAccessibleInBothThemes as assertAccessible } from './harness/axe.mjs';
 import { markedLines, setSource, source } from './harness/editor.mjs';
@@ -56,10 +56,7 @@ suite('the check of a design', (test) => {
       await open('lab.html#/design');
       await setSource(page, OVERSELL);
       await weakened.waitFor();
-      await says(
-        page,
-        /Pass, with caveats\. Passes as written, but .*overlap.*Caveat: .*Fix: .*In the weakened design/,
-      );
+      await says(page, /Fail\. .*overlap.*Broken: .*Fix: .*In the weakened design/);
       assert.equal(await page.locator(GREEN).count(), 0);
       await eventually(async () => assert.ok((await markedLines(page, 'is-cause')).includes(4)));
       await assertAccessible(page);
@@ -90,7 +87,7 @@ suite('the check of a design', (test) => {
         page,
         OVERSELL.replace('{ if stock > 0 { stock -= 1 } }', '{ transaction { if stock > 0 { stock -= 1 } } }'),
       );
-      await says(page, 'looking for caveats…');
+      await says(page, 'other weaknesses…');
       await assertUnfinished();
 
       await press(page, 'Stop');

@@ -75,7 +75,7 @@ suite(
         ["check('2pc-unilateral', { participants: 2, crashes: 1 })", ['fail', undefined]],
         ["check('2pc', { crashes: 1, states: 10 })", ['inconclusive', undefined]],
         ["check('2pc', { participants: 1, goal: 'blocked' })", [null, undefined]],
-        [design('A.n <= 1'), ['pass', true]],
+        [design('A.n <= 1'), ['inconclusive', undefined]],
         [design('A.n == 0'), ['fail', undefined]],
       ]) {
         const { check_status: status, has_caveats: hasCaveats } = await evaluate(page, expression);

@@ -37,7 +37,7 @@ pub(crate) struct CheckFlags {
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
-    /// Fails if a pass has a caveat.
+    /// Fails on a warning. A design has none, so its verdict is the same.
     #[arg(long)]
     pub(crate) strict: bool,
     #[arg(long, value_name = "N", help = states_help())]
@@ -51,7 +51,7 @@ pub(crate) struct CheckFlags {
 
 fn states_help() -> String {
     format!(
-        "The limit on the states of each search. The searches for caveats share twice this number [default: {}]",
+        "The limit on the states of each search. The searches of weakened designs share twice this number [default: {}]",
         SearchLimits::default().states
     )
 }

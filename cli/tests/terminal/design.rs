@@ -163,20 +163,41 @@ fn check_with(flags: &[&str], source: &str) -> Heard {
 }
 
 #[test]
-fn a_design_caveat_appears_in_the_headline_and_fails_only_a_strict_check() {
-    let out = check_with(&["--base-url=https://example.org"], OVERSELL).exits(0).out;
-    let headline = "Pass, with caveats. Passes as written, but “Never oversold” breaks if two runs of “buy” overlap.\n";
+fn a_design_whose_job_must_not_overlap_fails_until_it_states_that_assumption() {
+    let out = check_with(&["--base-url=https://example.org"], OVERSELL).exits(1).out;
+    let headline = "Fail. “Never oversold” breaks if two runs of “buy” overlap.\n";
     assert!(out.starts_with(headline) && out.contains("`assume one worker`"), "{out}");
-    assert!(out.contains("Link to the run of caveat 1: https://example.org/#/"), "{out}");
-    let strict = check_with(&["--strict"], OVERSELL).exits(1).out;
-    assert!(strict.starts_with("Fail. ") && strict.contains("With --strict"), "{strict}");
-    assert_eq!(check_with(&["--strict", "--json"], OVERSELL).json()["check_status"], "fail");
-    check_with(&["--strict"], &OVERSELL.replace("saved", "assume one worker saved")).exits(0);
+    assert!(out.contains("Link to the run of problem 1: https://example.org/#/"), "{out}");
+    assert_eq!(report(OVERSELL)["check_status"], "fail");
+    assert_eq!(report(OVERSELL)["result"], "broken");
+    check(&OVERSELL.replace("saved", "assume one worker saved")).exits(0);
 
     let caveat = &report(OVERSELL)["caveats"][0];
     assert_eq!((&caveat["kind"], &caveat["line"]), (&json!("overlap"), &json!(4)));
     let link = caveat["counterexample"]["run"]["link"].as_str().unwrap();
     say(&["design", "check", link]).exits(1);
+}
+
+#[test]
+fn a_faulty_design_does_not_pass_and_its_report_names_the_way_out() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/full_check/trusted");
+    for (name, status, words) in [
+        ("invoice", 1, "`assume one worker` to Billing"),
+        ("lost-once", 1, "`assume no crashes` to Accounts"),
+        ("capped-counter", 3, "Raise the cap"),
+        ("fence-deleted", 1, "BROKEN     Nothing stays reserved"),
+    ] {
+        let out = say(&["check", &format!("{folder}/{name}.design")]).exits(status).out;
+        assert!(out.contains(words) && !out.contains("Pass"), "{out}");
+    }
+}
+
+#[test]
+fn a_run_that_breaks_a_rule_outweighs_a_test_that_cannot_matter() {
+    let source = format!("{OVERSELL}always \"Idle\": Shop.stock == Shop.stock");
+    let out = check(&source).exits(1).out;
+    assert!(out.contains("overlap. There is 1 more problem.\n"), "{out}");
+    assert!(out.contains("No value that the design assigns can break “Idle”."), "{out}");
 }
 
 #[test]
@@ -207,21 +228,15 @@ fn mixed_step_and_lost_job_caveats_name_their_line_in_the_design() {
 }
 
 #[test]
-fn a_design_passes_with_an_undecided_caveat_if_its_weakened_version_cannot_be_searched() {
+fn a_design_is_inconclusive_if_its_weakened_version_cannot_be_searched() {
     let padded = format!("{OVERSELL}//{}", "x".repeat(16 * 1024 - OVERSELL.len() - 2));
     let empty_set = r#"design 1 "T" role A { saved s = {1}, bad = false
         may "take" { if s != {} { s -= min(s) } } once "test" { if s == {} and 1 in s { bad = true } } }
         always "R": not A.bad"#;
     for (source, reason) in [(padded.as_str(), "16 KiB"), (empty_set, "can be empty")] {
-        let out = check(source).exits(0).out;
-        assert!(
-            out.starts_with(
-                "Pass, with caveats. Passes as written, but the check could not decide"
-            ),
-            "{out}"
-        );
-        assert!(out.contains(reason), "{out}");
-        check_with(&["--strict"], source).exits(3);
+        let out = check(source).exits(3).out;
+        assert!(out.starts_with("Inconclusive. The check could not decide"), "{out}");
+        assert!(out.contains(reason) && out.contains("`assume one worker`"), "{out}");
     }
 }
 
@@ -231,11 +246,9 @@ fn a_design_check_that_reaches_the_state_limit_names_the_flag_that_raises_it() {
     assert!(check_with(&["--states=5"], source).exits(3).out.contains("raise --states"));
 
     let enough = format!("--states={}", report(source)["states"]);
-    let out = check_with(&[&enough, "--strict"], source).exits(3).out;
+    let out = check_with(&[&enough], source).exits(3).out;
     assert!(
-        out.starts_with(
-            "Inconclusive. With --strict, this caveat prevents a pass: The check could not"
-        ) && out.contains("raise --states"),
+        out.starts_with("Inconclusive. The check could not") && out.contains("raise --states"),
         "{out}"
     );
 
@@ -250,7 +263,8 @@ const MEMORY_KEY: &str = r#"design 1 "T" role Api { assume no crashes saved char
 
 #[test]
 fn a_job_that_writes_memory_and_saved_state_in_one_transaction_gets_an_overlap_caveat() {
-    let out = check_with(&["--strict"], MEMORY_KEY).exits(1).out;
+    let out = check(MEMORY_KEY).exits(1).out;
+    assert!(out.contains("`assume one worker`"), "{out}");
     assert!(out.contains("two runs of “pay” overlap and the transaction at line 2"), "{out}");
     for (old, new) in [("memory", "saved"), ("no crashes", "no crashes, one worker")] {
         check_with(&["--strict"], &MEMORY_KEY.replace(old, new)).exits(0);
@@ -293,7 +307,7 @@ fn the_guard_suggested_for_overlapping_jobs_removes_the_caveat_when_copied_liter
     let cron = r#"design 1 "T" assume no crashes, no timeouts
         role A { saved done = false every "bill" when not done { call CHARGE to Bank; done = true } }
         role Bank { saved n = 0 on CHARGE { n += 1 } } always "Once": Bank.n <= 1"#;
-    let out = check(cron).exits(0).out;
+    let out = check(cron).exits(1).out;
     assert!(out.contains("sending a key") && !out.contains("`transaction`"), "{out}");
 }
 
@@ -308,10 +322,9 @@ fn a_constant_comparison_or_an_unbreakable_rule_is_reported_once_as_a_caveat() {
             r#"design 1 "T" role A {{ saved n = 0, done = false once "go" {{ done = true }} }} {rule}"#
         );
         assert_eq!(report(&source)["caveats"][0]["kind"], kind);
-        check(&source).exits(0);
-        let out = check_with(&["--strict"], &source).exits(1).out;
+        let out = check(&source).exits(3).out;
         assert_eq!(out.matches(claim).count(), 1, "{out}");
-        assert!(out.contains("Caveat 1 (line 1): `A.n` is always 0.\n"), "{out}");
+        assert!(out.contains("because `A.n` is always 0.\n"), "{out}");
         assert!(!out.contains("cannot be broken") && !out.contains("was never false"), "{out}");
     }
 }

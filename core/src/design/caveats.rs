@@ -8,21 +8,15 @@ use coordinator_design::{
 use coordinator_lab::Diagnostic;
 
 use super::{
-    Caveat, CaveatKind, Counterexample, DesignLimit, DesignProgress, DesignReport, SearchLimits,
-    explained,
+    Caveat, CaveatKind, Counterexample, DesignLimit, DesignProgress, DesignReport, DesignResult,
+    SearchLimits, explained,
 };
 
 /// The number of weakened designs that one check searches.
 const MAX_SEARCHES: usize = 64;
 
-/// A caveat, and the words that follow "Passes as written, but" if it is the first.
-struct Finding {
-    caveat: Caveat,
-    clause: String,
-}
-
-/// Adds its caveats to the report of a pass, with the undecided ones last, and puts the first in
-/// its sentence.
+/// Adds its caveats to a report whose rules hold as written. The worst comes first, and decides the
+/// result.
 pub(super) fn add(
     report: &mut DesignReport,
     design: &Design,
@@ -35,29 +29,34 @@ pub(super) fn add(
     for (remark, note) in report.notes.iter_mut().zip(notes) {
         remark.repeats_caveat = vacuities.iter().any(|vacuity| explains(design, vacuity, note));
     }
-    let mut findings: Vec<_> = vacuities.into_iter().map(vacuous).collect();
+    let mut caveats: Vec<_> = vacuities.into_iter().map(vacuous).collect();
 
     let states = limits.states.saturating_mul(2);
     let mut searches = Searches { design, limits, states, count: 0, on_progress };
     for weakening in design.weakenings() {
-        let is_explained = |finding: &Finding| {
-            matches!(finding.caveat.kind, CaveatKind::Overlap | CaveatKind::MixedStep)
-        };
-        if !(weakening.is_compound && findings.iter().any(is_explained)) {
-            findings.extend(searches.findings(&weakening));
+        let is_explained =
+            |caveat: &Caveat| matches!(caveat.kind, CaveatKind::Overlap | CaveatKind::MixedStep);
+        if !(weakening.is_compound && caveats.iter().any(is_explained)) {
+            caveats.extend(searches.caveats(&weakening));
         }
     }
-    findings.sort_by_key(|finding| finding.caveat.undecided);
+    caveats.sort_by_key(|caveat| (caveat.counterexample.is_none(), caveat.undecided));
 
-    if let Some((first, others)) = findings.split_first() {
+    if let Some((first, others)) = caveats.split_first() {
         let others = match others.len() {
             0 => String::new(),
-            1 => " There is 1 more caveat.".into(),
-            count => format!(" There are {count} more caveats."),
+            1 => " There is 1 more problem.".into(),
+            count => format!(" There are {count} more problems."),
         };
-        report.sentence = format!("Passes as written, but {}.{others}", first.clause);
+        report.sentence = format!("{}{others}", first.sentence);
+        report.result = if first.counterexample.is_some() {
+            DesignResult::Broken
+        } else {
+            DesignResult::Undecided
+        };
+        report.reminders.clear();
     }
-    report.caveats = findings.into_iter().map(|finding| finding.caveat).collect();
+    report.caveats = caveats;
 }
 
 /// Returns whether a note says that the rule of a vacuity demands nothing.
@@ -66,13 +65,13 @@ fn explains(design: &Design, vacuity: &Vacuity, note: &Note) -> bool {
     design.rules().get(vacuity.rule).is_some_and(|rule| rule.name == *name && rule.lines.0 == *line)
 }
 
-fn vacuous(vacuity: Vacuity) -> Finding {
+fn vacuous(vacuity: Vacuity) -> Caveat {
     let kind = match vacuity.kind {
         VacuityKind::ConstantComparison => CaveatKind::ConstantComparison,
         VacuityKind::UnbreakableRule => CaveatKind::UnbreakableRule,
     };
-    let Vacuity { line, clause, sentence, reason, advice, .. } = vacuity;
-    let caveat = Caveat {
+    let Vacuity { line, sentence, reason, advice, .. } = vacuity;
+    Caveat {
         kind,
         undecided: false,
         limit: None,
@@ -81,8 +80,7 @@ fn vacuous(vacuity: Vacuity) -> Finding {
         advice,
         line,
         counterexample: None,
-    };
-    Finding { caveat, clause }
+    }
 }
 
 /// The searches of weakened designs, which share a budget.
@@ -99,13 +97,13 @@ struct Searches<'a> {
 impl Searches<'_> {
     /// Returns the caveats of the parts of a weakening if one of them breaks a rule alone, and
     /// otherwise its own.
-    fn findings(&mut self, weakening: &Weakening) -> Vec<Finding> {
-        let Some(whole) = self.finding(weakening) else { return Vec::new() };
-        let parts: Vec<_> = weakening.parts.iter().filter_map(|part| self.finding(part)).collect();
-        if parts.iter().any(|part| !part.caveat.undecided) { parts } else { Vec::from([whole]) }
+    fn caveats(&mut self, weakening: &Weakening) -> Vec<Caveat> {
+        let Some(whole) = self.caveat(weakening) else { return Vec::new() };
+        let parts: Vec<_> = weakening.parts.iter().filter_map(|part| self.caveat(part)).collect();
+        if parts.iter().any(|part| !part.undecided) { parts } else { Vec::from([whole]) }
     }
 
-    fn finding(&mut self, weakening: &Weakening) -> Option<Finding> {
+    fn caveat(&mut self, weakening: &Weakening) -> Option<Caveat> {
         let (design, search) = match self.search(weakening) {
             Ok(found) => found,
             Err(reason) => return Some(undecided(weakening, &reason, None)),
@@ -171,7 +169,7 @@ fn located(error: &Diagnostic) -> String {
     format!(" (line {}). {}", error.span.at.line, error.message)
 }
 
-fn broken(weakening: &Weakening, rule: &str, mut counterexample: Counterexample) -> Finding {
+fn broken(weakening: &Weakening, rule: &str, mut counterexample: Counterexample) -> Caveat {
     // The marks are shown in the design as written, which lacks the value that stands for a lost
     // job.
     if weakening.weakness == Weakness::LostJob {
@@ -181,33 +179,39 @@ fn broken(weakening: &Weakening, rule: &str, mut counterexample: Counterexample)
         }
     }
 
-    let clause = format!("“{rule}” breaks if {}", weakening.condition);
-    let caveat = Caveat {
+    Caveat {
         kind: kind(weakening),
         undecided: false,
         limit: None,
-        sentence: format!("{clause}."),
+        sentence: format!("“{rule}” breaks if {}.", weakening.condition),
         explanation: weakening.legend.clone(),
-        advice: weakening.advice.clone(),
+        advice: with_assumption(&weakening.advice, weakening),
         line: weakening.line,
         counterexample: Some(counterexample),
-    };
-    Finding { caveat, clause }
+    }
 }
 
-fn undecided(weakening: &Weakening, reason: &str, limit: Option<DesignLimit>) -> Finding {
-    let predicate = format!("could not decide whether the rules hold if {}", weakening.condition);
-    let caveat = Caveat {
+fn undecided(weakening: &Weakening, reason: &str, limit: Option<DesignLimit>) -> Caveat {
+    Caveat {
         kind: kind(weakening),
         undecided: true,
         limit,
-        sentence: format!("The check {predicate}."),
+        sentence: format!(
+            "The check could not decide whether the rules hold if {}.",
+            weakening.condition
+        ),
         explanation: None,
-        advice: reason.into(),
+        advice: with_assumption(reason, weakening),
         line: weakening.line,
         counterexample: None,
-    };
-    Finding { caveat, clause: format!("the check {predicate}") }
+    }
+}
+
+fn with_assumption(advice: &str, weakening: &Weakening) -> String {
+    weakening
+        .assumption
+        .as_ref()
+        .map_or_else(|| advice.into(), |assumption| format!("{advice} {assumption}"))
 }
 
 fn kind(weakening: &Weakening) -> CaveatKind {

@@ -1,14 +1,13 @@
 //! Decides the verdict of a design.
 
 use super::{DesignReport, DesignResult};
-use crate::checker::{Certainty, CheckVerdict};
+use crate::checker::CheckVerdict;
 
 impl DesignReport {
-    /// Returns the verdict of the check.
-    pub fn verdict(&self, is_strict: bool) -> CheckVerdict {
-        let caveats = self.caveats.iter().map(|caveat| Certainty::undecided_if(caveat.undecided));
+    /// Returns the verdict of the check. A design has no warnings, so a strict check has the same one.
+    pub const fn verdict(&self, _is_strict: bool) -> CheckVerdict {
         match self.result {
-            DesignResult::Holds => CheckVerdict::of_pass(caveats, is_strict),
+            DesignResult::Holds => CheckVerdict::Pass,
             DesignResult::Broken => CheckVerdict::Fail,
             DesignResult::Undecided => CheckVerdict::Inconclusive,
         }

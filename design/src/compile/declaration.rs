@@ -14,7 +14,7 @@ use crate::{
     code::{Assumed, Expr, ExprKind, OpKind, Operator, Place},
     engine::Engine,
     evaluate::Scope,
-    limit::MAX_MEMBERS,
+    limit::{LATE_COPIES, MAX_MEMBERS},
 };
 
 const TRIGGERS: [(Trigger, &str); 5] = [
@@ -66,6 +66,7 @@ impl Compiler<'_> {
             blocks: self.blocks.iter().map(|at| at.line).collect(),
             patient_blocks: take(&mut self.patient_blocks),
             assumed: take(&mut self.assumed),
+            late_copies: LATE_COPIES,
             engine: Engine::ALL,
         })
     }

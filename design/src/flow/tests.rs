@@ -45,7 +45,7 @@ fn a_word_of_another_value_is_named_with_its_near_miss() {
 
     let [finding] = &found[..] else { panic!("{found:?}") };
     assert_eq!((finding.kind, finding.line), (ConstantComparison, 6));
-    assert_eq!(finding.clause, r#"`Shop.state == "canceled"` can never be true"#);
+    assert!(finding.sentence.contains(r#"`Shop.state == "canceled"` can never be true"#));
     assert!(finding.sentence.ends_with(r#"`Shop.state` can only be `"cancelled"` or `"new"`."#));
     assert!(finding.advice.contains(r#"`"canceled"` stands for `"cancelled"`"#));
 }

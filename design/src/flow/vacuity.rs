@@ -2,11 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{Scope, Work, assignable, possible::Possible, ranges::Conjunctions, wording::Wording};
+use super::{
+    Scope, Work, assignable, cases::is_always_true, possible::Possible, ranges::Conjunctions,
+    wording::Wording,
+};
 use crate::{
     Design,
     code::{Expr, ExprKind, Operator},
 };
+
+const EVERY_CASE: &str = "The rule is true in every case. Look for `and` and `or` that are swapped, or a value that is \
+    compared with itself. Otherwise, add the code that assigns a value that the rule forbids.";
 
 /// A test in a rule or a handler that cannot matter. Its texts have code in backticks.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,8 +23,6 @@ pub struct Vacuity {
     pub rule: usize,
     /// The line of the comparison or rule.
     pub line: u32,
-    /// The finding as a clause that can follow "Passes as written, but ", without a full stop.
-    pub clause: String,
     /// The finding and its reason, as one sentence.
     pub sentence: String,
     /// The reason alone, as a sentence, if values explain the finding.
@@ -60,7 +64,6 @@ impl Comparison<'_> {
             line: self.sides[0].0.span.at.line,
             sentence: sentence(&format!("In “{place}”, {clause}"), reason.as_deref()),
             reason: reason.map(|reason| format!("{reason}.")),
-            clause,
             advice: wording.comparison_advice(self),
         }
     }
@@ -111,27 +114,33 @@ impl Design {
 
         let Constants { comparisons, flags } = found;
         let wording = Wording { design: self, reads: &rule.reads };
-        let is_unbreakable = scope.value(&rule.condition)?.constant() == Some(true);
-        if is_unbreakable && !comparisons.iter().any(Comparison::is_mismatch) {
-            let causes = comparisons.iter().flat_map(|comparison| &comparison.causes);
-            let reason = wording.reason(causes.chain(&flags));
-            let claim = format!("value that the design assigns can break “{}”", rule.name);
-            return Some(Vec::from([Vacuity {
+        let unbreakable = |reason: Option<String>, advice| {
+            let claim = format!("No value that the design assigns can break “{}”", rule.name);
+            Vacuity {
                 kind: VacuityKind::UnbreakableRule,
                 rule: index,
                 line: rule.lines.0,
-                clause: format!("no {claim}"),
-                sentence: sentence(&format!("No {claim}"), reason.as_deref()),
+                sentence: sentence(&claim, reason.as_deref()),
                 reason: reason.map(|reason| format!("{reason}.")),
-                advice: wording.rule_advice(&comparisons),
-            }]));
+                advice,
+            }
+        };
+        let is_constant = scope.value(&rule.condition)?.constant() == Some(true);
+        if is_constant && !comparisons.iter().any(Comparison::is_mismatch) {
+            let causes = comparisons.iter().flat_map(|comparison| &comparison.causes);
+            let reason = wording.reason(causes.chain(&flags));
+            return Some(Vec::from([unbreakable(reason, wording.rule_advice(&comparisons))]));
         }
 
         let conjunctions = Conjunctions::of(&self.source, &rule.condition);
         let mistakes = comparisons.iter().filter(|found| {
             !found.lists_every_value() && !conjunctions.completes_range(found, &comparisons)
         });
-        Some(mistakes.map(|found| found.report(&wording, index, &rule.name)).collect())
+        let mut found: Vec<_> = mistakes.map(|it| it.report(&wording, index, &rule.name)).collect();
+        if found.is_empty() && is_always_true(&rule.condition, &reads) == Some(true) {
+            found.push(unbreakable(None, EVERY_CASE.into()));
+        }
+        Some(found)
     }
 }
 

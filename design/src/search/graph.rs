@@ -11,7 +11,6 @@ use super::{
     slice::Slice,
     state::{Action, State},
     table::{Id, Table, id},
-    tally::Coverage,
 };
 use crate::{
     Design, Halt, Limit, Value,
@@ -74,7 +73,6 @@ pub(super) struct Graph<'a> {
     pub(super) limit: Option<Limit>,
     /// The name of the first number that reached the cap.
     pub(super) capped: Option<String>,
-    pub(super) coverage: Coverage,
     caps_numbers: bool,
     /// The values that each number of each role has taken.
     seen: Vec<Vec<Vec<Value>>>,
@@ -101,7 +99,6 @@ impl<'a> Graph<'a> {
             is_calm: false,
             limit: None,
             capped: None,
-            coverage: Coverage::none(design),
             caps_numbers: scope.caps_numbers,
             seen: design.roles.iter().map(|role| vec![Vec::new(); role.variables.len()]).collect(),
             visited: 0,
@@ -323,9 +320,9 @@ impl<'a> Graph<'a> {
         for (outcome, change) in self.parts.changes(stack, state.values[role])?.iter().enumerate() {
             let faults = change.faults + u32::from(action.is_fault());
             self.parts.spend(1 + change.blocks.len());
-            if faults == 0 || state.allows(&self.parts, change) && self.admits_fault(state) {
-                change.blocks.iter().for_each(|&block| self.coverage.ran[block] = true);
-                self.next.follow(state, &self.parts, action, role, change);
+            if faults == 0 || state.allows(&mut self.parts, change) && self.admits_fault(state) {
+                change.blocks.iter().for_each(|&block| self.parts.coverage.ran[block] = true);
+                self.next.follow(state, &mut self.parts, action, role, change);
                 found.push(Transition { from, action, outcome, faults, to: self.number_next() });
             }
         }
@@ -334,7 +331,7 @@ impl<'a> Graph<'a> {
 
     fn admits_fault(&mut self, state: &State) -> bool {
         let is_crowded = state.is_crowded();
-        self.coverage.was_crowded |= is_crowded;
+        self.parts.coverage.was_crowded |= is_crowded;
         !is_crowded && !self.is_calm
     }
 

@@ -6,6 +6,7 @@ use super::{
     limits::SearchLimits,
     slice::Slice,
     table::{Id, Map, Table},
+    tally::Coverage,
 };
 use crate::{
     Design, Halt, Limit, Message, Origin, Trigger, Value,
@@ -59,6 +60,7 @@ pub(super) struct Parts<'a> {
     pub(super) bytes: usize,
     /// An estimate of the search's time that is the same on every platform.
     pub(super) work: usize,
+    pub(super) coverage: Coverage,
 }
 
 pub(super) fn bytes<'a>(values: impl IntoIterator<Item = &'a Value>) -> usize {
@@ -81,6 +83,7 @@ impl<'a> Parts<'a> {
             jobs: Map::default(),
             bytes: 0,
             work: 0,
+            coverage: Coverage::none(design),
         }
     }
 

@@ -97,7 +97,7 @@ impl<'a> Proof<'a> {
 
             work = graph.parts.work;
             self.states += graph.nodes.len();
-            self.coverage.add(&graph.coverage);
+            self.coverage.add(&graph.parts.coverage);
             self.relations.push(relation?);
         }
         Ok(())

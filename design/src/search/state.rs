@@ -101,15 +101,19 @@ impl State {
             && work.any(|it| parts.role(it) == role)
     }
 
-    fn can_deliver(&self, parts: &Parts<'_>, position: usize) -> bool {
+    fn can_deliver(&self, parts: &mut Parts<'_>, position: usize) -> bool {
         let event = self.waiting[position];
         let role = parts.role(event);
-        let mut ahead =
-            self.roots(parts, Origin::Event).chain(self.waiting[..position].iter().copied());
+        let earlier = self.waiting[..position].iter().copied();
         let is_behind = parts.design.roles[role].assumes(Assumption::InOrder)
-            && ahead.any(|it| parts.role(it) == role);
+            && self.roots(parts, Origin::Event).chain(earlier).any(|it| parts.role(it) == role);
+        if is_behind || self.is_busy(parts, role) {
+            return false;
+        }
+
         let copies = self.roots(parts, Origin::Event).filter(|&it| it == event).count();
-        !is_behind && copies < COPIES && !self.is_busy(parts, role)
+        parts.coverage.cutoffs.event_copies |= copies >= COPIES;
+        copies < COPIES
     }
 
     /// Returns the watched handlers that are in progress.
@@ -159,16 +163,28 @@ impl State {
         Ok(actions)
     }
 
-    /// Returns whether a change stays within the bound of one late copy of each call.
-    pub(super) fn allows(&self, parts: &Parts<'_>, change: &Change) -> bool {
-        change.abandoned.iter().all(|&call| self.roots(parts, Origin::Late).all(|it| it != call))
+    /// Returns whether a change stays within the bound on the late copies of each call.
+    pub(super) fn allows(&self, parts: &mut Parts<'_>, change: &Change) -> bool {
+        change.abandoned.iter().all(|&call| {
+            let late = self.roots(parts, Origin::Late).chain(change.abandoned.iter().copied());
+            let copies = late.filter(|&it| it == call).count();
+            if copies == 1 {
+                return true;
+            }
+
+            // Further copies of a call that only reads add no runs that differ.
+            let has_effect = parts.design.handler_of(&parts.messages[call]).has_effect();
+            let is_beyond = copies > parts.design.late_copies;
+            parts.coverage.cutoffs.late_calls |= has_effect && is_beyond;
+            has_effect && !is_beyond
+        })
     }
 
     /// Becomes the state that follows `before` when an action of `role` ends in `change`.
     pub(super) fn follow(
         &mut self,
         before: &Self,
-        parts: &Parts<'_>,
+        parts: &mut Parts<'_>,
         action: Action,
         role: usize,
         change: &Change,
@@ -205,7 +221,7 @@ impl State {
         })
     }
 
-    fn apply(&mut self, parts: &Parts<'_>, role: usize, change: &Change) {
+    fn apply(&mut self, parts: &mut Parts<'_>, role: usize, change: &Change) {
         if let Some(values) = change.values {
             self.values[role] = values;
         }
@@ -220,7 +236,7 @@ impl State {
         }
     }
 
-    pub(super) fn enqueue(&mut self, parts: &Parts<'_>, event: Id, at_head: bool) {
+    pub(super) fn enqueue(&mut self, parts: &mut Parts<'_>, event: Id, at_head: bool) {
         let index = parts.role(event);
         let role = &parts.design.roles[index];
         let position = if role.assumes(Assumption::InOrder) {
@@ -235,6 +251,8 @@ impl State {
         let has_twin = before.last() == Some(&event) || after.first() == Some(&event);
         if !has_twin || role.assumes(Assumption::NoDuplicates) {
             self.waiting.insert(position, event);
+        } else {
+            parts.coverage.cutoffs.merged_events = true;
         }
     }
 }

@@ -5,7 +5,7 @@ use alloc::{vec, vec::Vec};
 use coordinator_lab::Diagnostic;
 
 use super::{graph::Graph, limits::SearchProgress, table::Id};
-use crate::{Design, Doubt, Halt, Limit, Note, Report, RuleKind, Ruling, code::OpKind};
+use crate::{Cutoffs, Design, Doubt, Halt, Limit, Note, Report, RuleKind, Ruling, code::OpKind};
 
 /// The code and the faults that a search has tried.
 pub(super) struct Coverage {
@@ -13,16 +13,24 @@ pub(super) struct Coverage {
     pub(super) ran: Vec<bool>,
     /// Whether faults were withheld because copies of an event had piled up.
     pub(super) was_crowded: bool,
+    pub(super) cutoffs: Cutoffs,
 }
 
 impl Coverage {
     pub(super) fn none(design: &Design) -> Self {
-        Self { ran: vec![false; design.blocks.len()], was_crowded: false }
+        Self {
+            ran: vec![false; design.blocks.len()],
+            was_crowded: false,
+            cutoffs: Cutoffs::default(),
+        }
     }
 
     pub(super) fn add(&mut self, other: &Self) {
         self.ran.iter_mut().zip(&other.ran).for_each(|(ran, other)| *ran |= other);
         self.was_crowded |= other.was_crowded;
+        self.cutoffs.event_copies |= other.cutoffs.event_copies;
+        self.cutoffs.merged_events |= other.cutoffs.merged_events;
+        self.cutoffs.late_calls |= other.cutoffs.late_calls;
     }
 }
 
@@ -80,7 +88,7 @@ impl<'a> Tally<'a> {
             Err(Halt::Limit(limit)) => graph.limit = Some(limit),
             Ok(()) => {}
         }
-        self.coverage.add(&graph.coverage);
+        self.coverage.add(&graph.parts.coverage);
         self.total_states += graph.nodes.len();
         Ok(())
     }
@@ -165,8 +173,10 @@ impl<'a> Tally<'a> {
             notes.insert(0, Note::Crowded);
         }
 
-        let Self { states, total_states, slices, rulings, .. } = self;
-        Report { states, total_states, slices, rules: rulings, doubt, advice: None, notes }
+        let Self {
+            states, total_states, slices, rulings, coverage: Coverage { cutoffs, .. }, ..
+        } = self;
+        Report { states, total_states, slices, rules: rulings, doubt, advice: None, notes, cutoffs }
     }
 
     fn idle_handlers(&self) -> Option<Doubt> {

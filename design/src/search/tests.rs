@@ -1,4 +1,9 @@
-use alloc::{format, string::ToString, vec, vec::Vec};
+use alloc::{
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
 
 use crate::{ActKind, Design, Doubt, Limit, Note, Outlook, Report, Ruling, Situation, Value};
 
@@ -8,6 +13,10 @@ fn design(body: &str) -> Design {
 
 fn search(body: &str) -> Report {
     design(body).search().expect("no run reaches an error")
+}
+
+fn scope(body: &str) -> String {
+    design(body).scope(search(body).cutoffs)
 }
 
 /// Returns the number of faults that break the first rule, or `None` if it holds.
@@ -144,23 +153,22 @@ fn a_pass_names_the_ways_to_pass_by_mistake() {
 
 #[test]
 fn the_scope_names_only_the_faults_that_were_tried() {
-    let design = design(
+    let scope = scope(
         r#"assume no crashes role A { assume no late calls  once "a" { call E to B } }
         role B { saved n = 0  on E { n = 1 }  every "b" when not running(E) { n = 0 } } always "r": B.n <= 1"#,
     );
     assert_eq!(
-        design.scope(),
+        scope,
         "The check covers every order of steps for the design's ids, with any number of timeouts, assuming \
          `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running. \
-         It may overlook a condition that is always true or always false. For other ways to pass by mistake, see \
-         docs/designs.md#passing-by-mistake."
+         For ways to pass by mistake, see docs/designs.md#passing-by-mistake."
     );
 }
 
 #[test]
 fn the_scope_of_an_eventually_rule_admits_a_livelock() {
-    let design = design(r#"role A { saved n = 0  once "a" { n = 1 } } eventually "r": A.n == 1"#);
-    assert!(design.scope().contains("a livelock can pass"));
+    let scope = scope(r#"role A { saved n = 0  once "a" { n = 1 } } eventually "r": A.n == 1"#);
+    assert!(scope.contains("a livelock can pass"));
 }
 
 #[test]
@@ -189,7 +197,7 @@ fn the_scope_names_the_runs_that_a_pass_leaves_out() {
         "role B { assume no crashes  saved n = 0  on E { n = 1 } } eventually \"r\": B.n == 1";
     for (caller, clause) in [
         (r#"assume no timeouts  once "a" { call E to B }"#, "first step or call of a `once` job"),
-        (r#"every "a" { call E to B }"#, "identical overlapping calls"),
+        (r#"every "a" { call E to B }"#, "2 identical calls be late"),
         (
             r#"assume no late calls  memory m = 0  every "a" { call E to B }"#,
             "A never crashes while",
@@ -197,8 +205,58 @@ fn the_scope_names_the_runs_that_a_pass_leaves_out() {
     ] {
         let body = format!("role A {{ {caller} }} {callee}");
         assert_eq!(faults(&body), None);
-        assert!(design(&body).scope().contains(clause), "{clause}");
+        assert!(scope(&body).contains(clause), "{clause}");
     }
+}
+
+#[test]
+fn the_scope_names_a_bound_only_if_it_cut_off_a_run() {
+    let [late, copies, merge] = ["calls be late", "copies of an event", "events merge"];
+    let rows: [(&str, &[&str]); 6] = [
+        (r#"role A { once "a" { call E to B else { call E to B } } }"#, &[]),
+        (
+            r#"role A { once "a" { call E to B else { call E to B else { call E to B } } } }"#,
+            &[late],
+        ),
+        (r#"role A { memory m = 0  every "a" { call E to B } }"#, &[late]),
+        (r#"assume no duplicates role A { once "a" { publish E to B } }"#, &[]),
+        (r#"assume no crashes role A { once "a" { publish E to B } }"#, &[copies]),
+        (r#"assume one worker role A { every "a" { publish E to B } }"#, &[merge]),
+    ];
+    for (sender, expected) in rows {
+        let scope = scope(&format!(
+            r#"{sender} role B {{ saved n = 0  on E {{ n = 1  n = 2 }} }} eventually "r": B.n >= 0"#
+        ));
+        let named = [late, copies, merge].into_iter().filter(|bound| scope.contains(bound));
+        assert_eq!(named.collect::<Vec<_>>(), expected, "{sender}");
+    }
+}
+
+#[test]
+fn two_identical_calls_can_be_late() {
+    for caller in [
+        r#"every "a" when not closed { call E to B }"#,
+        r#"once "a" when not closed { call E to B else { call E to B else { } } }"#,
+        r#"memory m = 0  every "a" when not closed { assume no timeouts  call E to B }"#,
+    ] {
+        let body = |most: u32| {
+            format!(
+                r#"role A {{ saved closed = false  {caller}
+                    once "close" when not running("a") {{ closed = true  publish CLOSE to B }} }}
+                role B {{ saved is_closed = false, late = 0
+                    on CLOSE {{ is_closed = true }}  on E {{ if is_closed {{ late += 1 }} }} }}
+                always "r": B.late <= {most}"#
+            )
+        };
+        assert_eq!([0, 1].map(|most| faults(&body(most))), [Some(1), Some(2)], "{caller}");
+    }
+}
+
+#[test]
+fn late_copies_of_a_call_that_only_reads_reach_no_bound() {
+    let body = r#"role A { every "a" { call E to B } } role B { saved n = 0  on E { return n } } always "r": B.n == 0"#;
+    assert!(!search(body).cutoffs.late_calls);
+    assert!(search(&body.replace("return n", "n = 0")).cutoffs.late_calls);
 }
 
 #[test]
@@ -223,7 +281,7 @@ fn the_scope_says_that_progress_can_rely_on_merged_events() {
     let pair = r#"assume one worker role A { saved n = 0  on E { n = min(n + 1, 2) }
         every "a" { n = 0  publish E to A  publish E to A } } eventually "r": A.n < 2"#;
     assert_eq!(faults(pair), None);
-    assert!(design(pair).scope().contains("events merge"));
+    assert!(scope(pair).contains("events merge"));
 }
 
 #[test]

@@ -10,7 +10,10 @@ use super::{
     phrase::{Tense, name},
     replay::Step,
 };
-use crate::{Act, ActKind, Message, Outlook, Rule, RuleKind, Stop, Timeout, Trigger, words::list};
+use crate::{
+    Act, ActKind, Message, Outlook, Rule, RuleKind, Situation, Stop, Timeout, Trigger, search,
+    words::{list, list_distinct},
+};
 
 /// The reason why a run breaks a rule.
 pub(super) struct Cause {
@@ -52,6 +55,38 @@ impl Narrator<'_> {
             .or_else(|| self.merge_cause(index))
             .or_else(|| self.repeat_cause(rule))
             .or_else(|| Some(self.gap_cause(self.gaps.iter().rfind(is_harmful)?, rule)))
+    }
+
+    /// Finds an `either` that keeps a rule false by taking the same branch in every round of the
+    /// cycle, whose acts are those still to be told.
+    pub(super) fn choice_cause(&self, index: usize) -> Option<Cause> {
+        let choices = || {
+            (self.at..self.acts.len()).filter_map(|act| match self.acts[act].kind {
+                ActKind::Choose(branch) => Some((act, branch + 1)),
+                _ => None,
+            })
+        };
+        let (first, branch) = choices().next()?;
+
+        // The situation has no place for a handler in progress.
+        let is_idle = self.runs.values().all(|run| run.progress != Progress::Running);
+        let waiting = self.waiting.clone();
+        let situation = Situation::new(self.values.clone(), Vec::new(), waiting, self.spent());
+        if !is_idle || !search::can_hold(self.design, &situation, &self.budget, index).ok()? {
+            return None;
+        }
+
+        let branches = list_distinct(choices().map(|(act, branch)| {
+            format!("branch {branch} of the `either` at line {}", self.acts[act].line)
+        }));
+        Some(Cause::new(
+            format!(
+                "The run can take {branches} forever, although another choice would make the rule true. For an error \
+                 that passes, replace the `either` with an `if` on a flag that a `may` job sets and the error clears, \
+                 because `may` jobs stop in the end."
+            ),
+            self.mark_at(MarkKind::Race, first, format!("This can take branch {branch} forever.")),
+        ))
     }
 
     /// Returns a cause for a run in which nothing more specific was found.

@@ -164,7 +164,7 @@ impl Narrator<'_> {
     }
 
     /// Returns the `once` jobs that have started.
-    fn spent(&self) -> Vec<Message> {
+    pub(super) fn spent(&self) -> Vec<Message> {
         let started = self.runs.values().map(|run| run.message.clone());
         started.filter(|message| self.design.handler_of(message).trigger.is_once()).collect()
     }

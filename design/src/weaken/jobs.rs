@@ -58,11 +58,11 @@ pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>) -> Option<Weakeni
         line: handler.line,
         condition: format!("two runs of “{name}” overlap"),
         legend: Some(format!("The added parameter `{worker}` tells the two runs apart.")),
-        advice: format!(
-            "Make “{name}” safe to run twice at once, for example by {example}. \
-             If your system never overlaps its runs{scope}, add {wait}, or `assume one worker` to {}.",
+        advice: format!("Make “{name}” safe to run twice at once, for example by {example}."),
+        assumption: Some(format!(
+            "If your system never overlaps the runs of “{name}”{scope}, add {wait}, or `assume one worker` to {}.",
             role.name
-        ),
+        )),
         source: text.finish(),
         parts: Vec::new(),
         is_compound: false,
@@ -161,11 +161,12 @@ pub(super) fn loss(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> O
             "The added job “{label}” stands for the moment in which “{name}” is due but has not started, \
              so a crash in it loses “{name}” for good."
         )),
-        advice: format!(
-            "Save the pending work in the transaction that causes it, and let an `every` job retry until it is done. \
-             If your system cannot lose the job, add `assume no crashes` to {}.",
+        advice: "Save the pending work in the transaction that causes it, and let an `every` job retry until it is done."
+            .into(),
+        assumption: Some(format!(
+            "If your system cannot lose the job, add `assume no crashes` to {}.",
             role.name
-        ),
+        )),
         source: text.finish(),
         parts: Vec::new(),
         is_compound: false,

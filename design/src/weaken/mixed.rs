@@ -43,6 +43,7 @@ pub(super) fn weakening(syntax: &Syntax<'_>, text: &Text<'_>) -> Option<Weakenin
             condition,
             legend: divider.legend(),
             advice: if let [site] = chosen { site.advice } else { STEP }.into(),
+            assumption: None,
             source: divider.text.finish(),
             parts,
             is_compound: false,

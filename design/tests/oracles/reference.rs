@@ -14,7 +14,7 @@ use std::{env, fs};
 use coordinator_design::{Design, Doubt, Note, Report, Ruling};
 use serde::Deserialize;
 
-/// The reference's limit for a design that is not mutated. No pattern reaches it.
+/// The reference's limit for a design that is not mutated.
 const SEED_STATES: &str = "20000";
 
 #[derive(Deserialize)]

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from compiler import RUNNING, Design, Op
 from values import DesignError, Message, Value, Values, need, ordered, show
 
-COPIES = 2  # Of one event being handled; of one call, counting the abandoned one and a retry.
+COPIES = 2  # Of one event being handled, and of one late call.
 
 
 class Frame(NamedTuple):
@@ -71,6 +71,13 @@ class Machine:
 
     def key(self, message: Message) -> tuple[str, str]:
         return self.role(message), self.handlers[message[0]].name
+
+    def late_copies(self, request: Message) -> int:
+        """Returns the most copies of a call that can be late. A second one matters only if its handler has an effect."""
+        entry = self.handlers[request[0]].entry
+        end = min((it.entry for it in self.handlers if it.entry > entry), default=len(self.code))
+        has_effect = any(op.kind in ("store", "publish", "call") for op in self.code[entry:end])
+        return COPIES if has_effect or self.key(request) in self.design.watched else 1
 
     def has_begun(self, frame: Frame) -> bool:
         return frame.pc != self.handlers[frame.message[0]].entry
@@ -142,7 +149,7 @@ class Machine:
             elif task.kind == "event":
                 step = self.enqueue(step, task.frames[0].message, True)
             for piece in filter(None, pieces[1:]):
-                if piece[0].message in late or "no late calls" in self.design.assumes[role]:
+                if late.count(piece[0].message) >= self.late_copies(piece[0].message) or "no late calls" in self.design.assumes[role]:
                     return
                 step = self.park(step, Task("late", tuple(piece)))
         yield step
@@ -226,7 +233,8 @@ class Machine:
         yield from self.crash(step, deeper, self.handlers[op.target].line)
         if self.assumes(task.frames[-1].message, "no late calls"):
             return
-        if sum(it.kind == "late" and it.frames[0].message == request for it in step.state.tasks) < COPIES - 1:
+        copies = sum(it.kind == "late" and it.frames[0].message == request for it in step.state.tasks)
+        if copies < self.late_copies(request):
             late = self.park(step, Task("late", (self.frame(request),)))
             if op.may_time_out:
                 yield from self.no_reply(late.tell(task, op.line, "FAULT: times out; the request lives on", 1), task)

@@ -31,7 +31,7 @@ pub(super) const TOO_LARGE: &str =
     "Your design is too large to back up, so it was not replaced. Shorten it first.";
 const SHARED_RUN: &str =
     "The link opens this design and its run. To embed the run, share it from Play.";
-const SHARED_AS_WRITTEN: &str = "The link opens this design as written, with its caveats. A download contains the run \
+const SHARED_AS_WRITTEN: &str = "The link opens this design as written, and checks it. A download contains the run \
                                  of the weakened design. To link to that run, share it from Play.";
 
 /// The part of a report that has a story, by its index.
@@ -154,10 +154,9 @@ impl State {
         if let Check::Done(report) = &self.check { Some(report) } else { None }
     }
 
-    /// Returns whether the final report is a pass without a caveat.
+    /// Returns whether the final report is a pass.
     pub(super) fn passes(&self) -> bool {
-        self.report()
-            .is_some_and(|report| report.result == DesignResult::Holds && report.caveats.is_empty())
+        self.report().is_some_and(|report| report.result == DesignResult::Holds)
     }
 
     pub(super) fn counterexample(&self) -> Option<&Counterexample> {

@@ -1,9 +1,6 @@
 //! The verdict on a design, which covers all its runs.
 
-use coordinator_core::{
-    checker::CheckVerdict,
-    design::{Caveat, DesignReport, DesignResult, Remark, RuleReport},
-};
+use coordinator_core::design::{Caveat, DesignReport, DesignResult, Remark, RuleReport};
 use yew::prelude::*;
 
 use super::{
@@ -21,11 +18,11 @@ use crate::{
     },
 };
 
-/// Returns the class, icon and word of a result. Only a final pass without a caveat is green.
+/// Returns the class, icon and word of a result. Only a final pass is green.
 fn look(state: &State, result: DesignResult) -> (&'static str, Icon, &'static str) {
     match (result, state.report()) {
         (DesignResult::Holds, None) => ("pending", Icon::Check, "Holds as written: "),
-        (DesignResult::Holds, Some(report)) if report.verdict(false) == CheckVerdict::Pass => {
+        (DesignResult::Holds, Some(report)) if report.result == DesignResult::Holds => {
             ("commit", Icon::Check, "Holds: ")
         }
         (DesignResult::Holds, Some(_)) => ("doubt", Icon::Warning, "Holds as written: "),
@@ -38,19 +35,20 @@ fn look(state: &State, result: DesignResult) -> (&'static str, Icon, &'static st
 pub(super) fn summary(state: &State) -> (&'static str, String) {
     let (class, words) = match &state.check {
         Check::Pending(Progress { as_written: None, .. }) => ("pending", "Checking…"),
-        Check::Pending(_) => ("pending", "Passes as written; looking for caveats…"),
-        Check::Stopped(Progress { as_written: None, .. }) => {
-            ("pending", "The check was stopped, so there is no verdict.")
-        }
-        Check::Stopped(_) => ("pending", "The check was stopped while it was looking for caveats."),
+        Check::Pending(_) => ("pending", "Checking overlapping jobs and other weaknesses…"),
+        Check::Stopped(_) => ("pending", "The check was stopped, so there is no verdict."),
         Check::Invalid(_) | Check::Halted(..) => ("doubt", "The design has an error."),
         Check::Failed(_) => ("doubt", "The check did not finish."),
-        Check::Done(report) => match report.verdict(false) {
-            verdict @ CheckVerdict::PassWithCaveats => {
-                return ("doubt", verdict.headline(&report.sentence));
-            }
-            _ => (look(state, report.result).0, &*report.sentence),
-        },
+        Check::Done(report) if report.caveats.is_empty() => {
+            (look(state, report.result).0, &*report.sentence)
+        }
+        // The sentence of a caveat does not state the verdict.
+        Check::Done(report) => {
+            return (
+                look(state, report.result).0,
+                report.verdict(false).headline(&report.sentence),
+            );
+        }
     };
     (class, words.into())
 }
@@ -115,7 +113,7 @@ fn unfinished(state: &Store, progress: &Progress) -> Html {
         (true, 0) => String::new(),
         (true, _) => format!("{states} states so far"),
         (false, _) if progress.as_written.is_some() => {
-            "The rules hold as written, but may have caveats.".into()
+            "The rules hold as written, but a weakened design may break one.".into()
         }
         (false, 0) => "A rule may still be broken.".into(),
         (false, _) => format!("The search had found {states} states. A rule may still be broken."),
@@ -182,7 +180,7 @@ fn caveat(state: &Store, (nth, caveat): (usize, &Caveat), on_line: &Callback<u32
         <div class={classes!("design-caveat", is_selected.then_some("is-selected"))}>
             <div>
                 <p>
-                    <b>{ if caveat.undecided { "Undecided: " } else { "Caveat: " } }</b>
+                    <b>{ if caveat.counterexample.is_some() { "Broken: " } else { "Undecided: " } }</b>
                     { quoting(&caveat.sentence) }{ place(Some(caveat.line), on_line) }
                 </p>
                 if is_selected && let Some(explanation) = &caveat.explanation {
@@ -194,7 +192,7 @@ fn caveat(state: &Store, (nth, caveat): (usize, &Caveat), on_line: &Callback<u32
             </div>
             if caveat.counterexample.is_some() {
                 <button type="button" aria-pressed={is_selected.to_string()} onclick={on(state, Action::Select(subject))}>
-                    { "Show run" }<span class="visually-hidden">{ format!(" of caveat {}", nth + 1) }</span>
+                    { "Show run" }<span class="visually-hidden">{ format!(" of problem {}", nth + 1) }</span>
                 </button>
             }
         </div>

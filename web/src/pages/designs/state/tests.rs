@@ -84,7 +84,10 @@ fn a_pass_is_final_only_after_the_search_for_caveats() {
     assert!(!as_written.is_last());
 
     let waiting = hear(state, as_written);
-    assert_eq!(summary(&waiting), ("pending", "Passes as written; looking for caveats…".into()));
+    assert_eq!(
+        summary(&waiting),
+        ("pending", "Checking overlapping jobs and other weaknesses…".into())
+    );
     assert!(waiting.check.is_pending() && !waiting.passes());
     assert!(hear(waiting.clone(), last.clone()).passes());
 
@@ -106,8 +109,8 @@ fn a_stopped_check_keeps_its_size_and_can_start_again() {
 fn a_caveat_plays_a_weakened_design_and_leaves_the_text() {
     let state = with_caveats(shop());
     assert_eq!(state.subject, Some(Subject::Caveat(1)));
-    assert_eq!(summary(&state).0, "doubt");
-    assert!(summary(&state).1.starts_with("Pass, with caveats. "));
+    let headline = "Fail. “Never oversold” breaks if two runs of “buy” overlap.";
+    assert_eq!(summary(&state), ("violation", headline.into()));
     assert!(state.weakened().is_some() && !state.has_other_run() && !state.passes());
     assert_eq!([&*state.text, &**state.saved.text()], [SHOP; 2]);
 
@@ -115,6 +118,17 @@ fn a_caveat_plays_a_weakened_design_and_leaves_the_text() {
     assert!(edited.current_run().is_none());
     let undone = with_caveats(edited.reduce(Action::Type(SHOP.into())));
     assert!(undone.weakened().is_some());
+}
+
+#[test]
+fn a_rule_that_cannot_break_is_inconclusive() {
+    let source = SHOP.replace("Shop.stock >= 0", "Shop.stock != 0 or Shop.stock != 1");
+    let state = finish(shop().reduce(Action::Type(source)), |_| {});
+    let (tone, words) = summary(&state);
+    assert!(
+        tone == "doubt" && words.starts_with("Inconclusive. No value") && !state.passes(),
+        "{words}"
+    );
 }
 
 #[test]
