@@ -105,7 +105,7 @@ const SCENES = [
   ['lab-checked', 'lab.html#/lab/', async (page) => {
     await page.locator('.lab-front button', { hasText: 'Check' }).dispatchEvent('click');
     await page.locator('.lab-check').getByRole('button', { name: 'Check', exact: true }).click();
-    await page.getByText(/^No property can be violated/).waitFor();
+    await page.getByText(/^No property is violated by/).waitFor();
     await page.getByRole('button', { name: 'Is each log write needed?' }).dispatchEvent('click');
     await page.getByText(/could be removed/).waitFor();
   }],

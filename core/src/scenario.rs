@@ -362,6 +362,19 @@ impl Scenario {
     pub fn is_undisturbed(&self) -> bool {
         self.interventions.is_empty()
     }
+
+    /// Returns this scenario without the faults of its own run, which a check would replay.
+    #[must_use]
+    pub fn undisturbed(&self) -> Self {
+        if self.is_undisturbed() && self.environment.slow.is_none() {
+            return self.clone();
+        }
+
+        let mut draft =
+            Draft { interventions: Vec::new(), notes: Notes::default(), ..self.draft() };
+        draft.environment.slow = None;
+        draft.build().unwrap_or_else(|_| self.clone())
+    }
 }
 
 impl Deref for Scenario {

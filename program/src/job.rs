@@ -10,9 +10,8 @@ mod task_run;
 mod whole_runs;
 
 use coordinator_core::{
-    explore::{Query, SearchSettings},
-    job::{self, Caveat, JobBuilder},
-    report::{CheckReport, NoteReport},
+    explore::SearchSettings,
+    job::{self, JobBuilder, JobReport},
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
 };
@@ -40,11 +39,11 @@ pub enum Request {
         #[serde(default = "three")]
         participants: u8,
     },
-    /// Searches every schedule and every combination of votes.
+    /// Runs the full check or a single search, with every combination of votes.
     Check {
         /// The number of participants.
         participants: u8,
-        /// The search settings, in the format of Check's URL.
+        /// The search settings, in the format of Check's URL. `full` selects the full check.
         query: String,
     },
     /// Runs the checks of a task.
@@ -70,8 +69,8 @@ pub enum Outcome {
         /// The link to the run.
         link: String,
     },
-    /// The verdict of a search.
-    Check(Box<CheckReport>),
+    /// The result of a check.
+    Check(Box<JobReport>),
     /// The results of a task's checks.
     Task(TaskOutcome),
 }
@@ -91,9 +90,6 @@ pub struct Job {
     work: Work,
     /// The results of the task, once its checks have finished.
     report: Option<Box<TaskReport>>,
-    /// The notes and the caveats of a finished search, for which [`Outcome`] has no room.
-    notes: Vec<NoteReport>,
-    caveats: Vec<Caveat>,
 }
 
 enum Work {
@@ -115,8 +111,9 @@ impl Job {
             Request::Run { link, participants } => run(session, link.as_deref(), *participants),
             Request::Check { participants, query } => {
                 let scenario = Draft::of_program(session.program(), *participants).build();
-                let query = every_vote(query, scenario.map_err(sentence)?)?;
-                JobBuilder::from(query)
+                let settings = SearchSettings::parse(query).map_err(sentence)?;
+                JobBuilder::new(scenario.map_err(sentence)?, settings)
+                    .all_votes()
                     .start()
                     .map(|job| Work::Check(Box::new(job)))
                     .map_err(sentence)
@@ -127,26 +124,14 @@ impl Job {
         };
 
         session.check()?;
-        Ok(Self {
-            session: session.clone(),
-            work: work?,
-            report: None,
-            notes: Vec::new(),
-            caveats: Vec::new(),
-        })
+        Ok(Self { session: session.clone(), work: work?, report: None })
     }
 
     /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline
     /// checks run.
     pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
         let work = Work::Task(TaskRun::new(session, task, baseline).map(Box::new));
-        Self {
-            session: session.clone(),
-            work,
-            report: None,
-            notes: Vec::new(),
-            caveats: Vec::new(),
-        }
+        Self { session: session.clone(), work, report: None }
     }
 
     /// Works for a short time. Returns `None` once the job has finished.
@@ -157,10 +142,7 @@ impl Job {
         let mut marking = None;
         let step = match &mut self.work {
             Work::Check(job) => {
-                let outcome = job.advance(SLICE).then(|| job.report()).map(|report| {
-                    (self.notes, self.caveats) = (report.notes, report.caveats);
-                    Outcome::Check(report.check.into())
-                });
+                let outcome = job.advance(SLICE).then(|| Outcome::Check(job.report().into()));
                 Ok((JobProgress { states: job.progress().states, check: None }, outcome))
             }
             Work::Task(Ok(task)) => {
@@ -292,13 +274,6 @@ fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
     }
 
     draft.build().ok()
-}
-
-/// Returns the search of every combination of votes with these settings.
-fn every_vote(settings: &str, scenario: Scenario) -> Result<Query, Error> {
-    let mut settings = SearchSettings::parse(settings).map_err(sentence)?;
-    settings.budget.all_votes = true;
-    Ok(settings.of(scenario))
 }
 
 /// Formats an error of the core as a sentence.

@@ -28,11 +28,18 @@ suite('every schedule', (test) => {
     await answer(page).getByRole('heading', { name: /^No property can be violated/ }).waitFor();
   });
 
-  test('a defect outside the bounds of a search is never shown as a pass', async ({ page, open }) => {
+  test('a search fails if its given run does, even with faults outside its bounds', async ({ page, open }) => {
     await open('#/check/m7?recoveries=1&goal=safety');
     await startSearch(page);
-    await answer(page).getByText(/^The current run violates “Isolation \(ISO\)”/).waitFor();
-    assert.equal(await answer(page).getByRole('heading', { name: /^Pass, with caveats\. No safety property/ }).getAttribute('class'), 'answer limit');
+    assert.equal(await answer(page).getByRole('heading', { name: /ISO/ }).first().getAttribute('class'), 'answer found');
+  });
+
+  test('the word `full` in a URL selects the full check', async ({ page, open }) => {
+    await open('#/check/3pc-commit?full');
+    await startSearch(page);
+    await answer(page).getByText(/^The given run itself violates no property/).waitFor();
+    await answer(page).getByText(/^This run needs a lost or late message/).waitFor();
+    assert.equal(await button(page, 'Find another').count(), 0);
   });
 
   test('a crash that blocks two-phase commit is found, and opens in Play', async ({ page, open }) => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { startSearch } from './harness/check.mjs';
+import { searchInLab, startSearch } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { block } from './harness/learn.mjs';
@@ -175,14 +175,17 @@ suite('a journey', (test) => {
 // The first part that `cargo xtask serve` builds has only the pages above.
 if (!process.env.ONLY_PLAY)
   suite('a journey', (test) => {
-    test('the Lab passes a correct protocol, and finds a violation after a forced write is made lazy', async ({
+    test('a single search in the Lab passes a correct protocol, and the full check finds a violation after a forced write is made lazy', async ({
       page,
       open,
     }) => {
       await open('lab.html#/lab/');
-      await button(check(page), 'Check').click();
+      await searchInLab(page);
       await check(page)
         .getByText(/^No property can be violated/)
+        .waitFor();
+      await check(page)
+        .getByText(/^This was a single search/)
         .waitFor();
 
       await setSource(page, (await source(page)).replace('force commit', 'append commit'));
@@ -192,6 +195,8 @@ if (!process.env.ONLY_PLAY)
         .getByText(/^A property can be violated/)
         .waitFor();
       await endsAs(page, 'Went wrong');
+      // The counterexample has two participants, but the next check has all three.
+      assert.equal(await page.getByRole('spinbutton', { name: 'Participants' }).inputValue(), '3');
     });
 
     test('the Lab finds a broken rule in a dual-write design, and passes the outbox design', async ({ page, open }) => {

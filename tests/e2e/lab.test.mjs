@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
+import { searchInLab } from './harness/check.mjs';
 import { caretAfter, editor, markedLines, select, selection, setSource, source } from './harness/editor.mjs';
 import { sharedLink } from './harness/header.mjs';
 import { PHONE } from './harness/layout.mjs';
@@ -69,7 +70,7 @@ suite('the Lab', (test) => {
     await button(page, 'Remove a participant').click();
     await eventually(async () => assert.equal(await stage(page).getByText('p3', { exact: true }).count(), 0));
     await button(page, 'Check').click();
-    await check(page).getByText(/^No property can be violated/).waitFor();
+    await check(page).getByText(/^No property is violated by/).waitFor();
     const advice = await page.locator('main').textContent();
     assert.match(advice, /set N to 1/);
     assert.doesNotMatch(advice, /--participants|in Play/);
@@ -205,7 +206,7 @@ suite('the Lab', (test) => {
     const parts = page.getByRole('group', { name: 'Lab panels' });
     await parts.getByRole('button', { name: 'Check' }).click();
     await check(page).getByRole('button', { name: 'Check' }).click();
-    await check(page).getByText(/^No property can be violated/).waitFor();
+    await check(page).getByText(/^No property is violated by/).waitFor();
     await settled(page);
     const width = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
     assert.ok(width[0] <= width[1], `${width[0]} of ${width[1]}`);
@@ -213,13 +214,12 @@ suite('the Lab', (test) => {
 
   test('marks what no schedule runs, and the log writes that nobody misses', async ({ page, open }) => {
     await open('lab.html#/lab/');
-    await button(page, 'Check').click();
+    await searchInLab(page, { Crashes: '1', Recoveries: '1' });
     await check(page).getByText(/^No property can be violated/).waitFor();
     const remarks = problems(page).getByRole('button', { name: /^Note, line \d+/ });
     await remarks.filter({ hasText: 'This code never ran during the check.' }).first().waitFor();
     const unreached = await remarks.count();
     assert.equal((await markedLines(page, 'has-remark')).length, unreached);
-    await check(page).getByText('More faults').click();
     await check(page).getByLabel('Lost logs').waitFor();
     await button(page, 'Is each log write needed?').click();
     await remarks.filter({ hasText: /force abort.*Not needed/ }).first().waitFor();

@@ -1,7 +1,7 @@
 // Checks with any number of faults, and the smaller cases of a large check.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { startSearch } from './harness/check.mjs';
+import { searchInLab, startSearch, unfoldFaults } from './harness/check.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, endsAs, fragment, process, said } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -59,10 +59,10 @@ suite('a check with any number of faults', (test) => {
   test('the Lab can check a protocol with any number of faults', async ({ page, open }) => {
     await open('lab.html#/lab/2pc');
     const panel = page.getByRole('region', { name: 'Check' });
-    await panel.getByText('More faults').click();
+    await unfoldFaults(page);
     await field(page, UNBOUNDED).selectOption('yes');
     await field(page, 'Crashes').waitFor({ state: 'detached' });
-    await button(panel, 'Check').click();
+    await searchInLab(page);
     await panel.getByText(PROVED).waitFor();
   });
 });
@@ -91,8 +91,7 @@ suite('the smaller cases of a large check', (test) => {
   test('the Lab lists the results for smaller cases until the settings change', async ({ page, open }) => {
     await open('lab.html#/lab/2pc');
     const panel = page.getByRole('region', { name: 'Check' });
-    await field(page, 'Lost messages').selectOption('2');
-    await button(panel, 'Check').click();
+    await searchInLab(page, { Crashes: '1', Recoveries: '1', 'Lost messages': '2' });
     await cases(page)
       .getByText(/^2 participants\. No property can be violated/)
       .waitFor();

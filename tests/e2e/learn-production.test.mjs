@@ -2,6 +2,7 @@
 // `tests/protocols/conformance/production.rs` searches for each bug.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { searchInLab } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { button } from './harness/play.mjs';
 import { STILL, check } from './harness/programs.mjs';
@@ -28,9 +29,14 @@ suite('the lesson on production systems', (test) => {
       await page.goto(`${url}${PAGE}`);
       await page.getByRole('link', { name: 'Percolator, with a bug' }).click();
       await button(page, 'Edit a copy').click();
-      assert.equal(await page.getByLabel('Lost messages').inputValue(), '1');
-      assert.equal(await page.getByLabel('Crashes').inputValue(), '0');
       await button(check(page), 'Check').click();
+      await check(page)
+        .getByText(/^A property can be violated/)
+        .waitFor();
+      await searchInLab(page, { 'Lost messages': '1' });
+      await check(page)
+        .getByText(/^This was a single search/)
+        .waitFor();
       await check(page)
         .getByText(/^A property can be violated/)
         .waitFor();

@@ -22,9 +22,9 @@ suite('a preset question', (test) => {
     await ask(page, BLOCK);
     await headline(page, 'Yes. A crash can block 2PC.').waitFor();
     await ask(page, SAFE);
-    const yes = headline(page, /^Yes\. With 3 participants, 2PC is safe under any number of crashes/);
+    const yes = headline(page, /^Yes\. No property is violated by .* safety is proved for any number of faults/);
     assert.equal(await yes.getAttribute('class'), 'answer none');
-    await eventually(async () => assert.match(await said(page), /^Yes\. With 3 participants/));
+    await eventually(async () => assert.match(await said(page), /^Yes\. No property is violated/));
     assert.ok(!(await page.getByRole('table', { name: 'Properties' }).isVisible()));
     await page.getByText('Properties and bounds').click();
     await page.getByRole('row', { name: /AC1 holds$/ }).waitFor();
@@ -81,7 +81,7 @@ suite('a preset question', (test) => {
     await ask(page, SAFE);
     await page.getByText(/^[1-9][\d,]* states in the current search$/).waitFor();
     await button(page, 'Stop').click();
-    await headline(page, 'Inconclusive: the search was stopped early.').waitFor();
+    await headline(page, 'Inconclusive. The search was stopped early.').waitFor();
     await ask(page, BLOCK);
     await headline(
       page,

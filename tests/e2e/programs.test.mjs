@@ -1,6 +1,7 @@
 // Python and JavaScript programs in the Lab: editing, running, checking and recordings.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { searchInLab } from './harness/check.mjs';
 import { editor, paste, select, selection, setSource } from './harness/editor.mjs';
 import { downloadAs } from './harness/header.mjs';
 import { tabTo } from './harness/learn.mjs';
@@ -63,7 +64,7 @@ suite('programs in the Lab', (test) => {
       await tabTo(page, button(page, 'Check'));
       await page.keyboard.press('Enter');
       await check(page)
-        .getByText(/^No property can be violated/)
+        .getByText(/^No property is violated by/)
         .waitFor();
       await assertAccessible(page);
       await page.getByLabel('Language').selectOption('Lab language');
@@ -80,7 +81,7 @@ suite('programs in the Lab', (test) => {
         page,
         insert(EXAMPLE, ON_START, "if (this.participants.length === 2) throw new Error('two');").source,
       );
-      await button(page, 'Check').click();
+      await searchInLab(page);
       await check(page)
         .getByText(/^No property can be violated/)
         .waitFor();

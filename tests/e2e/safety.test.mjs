@@ -50,15 +50,12 @@ suite('the tab "Is it safe?"', (test) => {
   }
 
   test(
-    '"Is it safe?" says if its counterexample also fails without the changed rule, and offers a run that needs the rule',
+    '"Is it safe?" shows the harm of a changed rule, although the protocol also fails without it',
     async ({ page, open }) => {
       // 3PC, with the mistake "Join elections after a restart".
       await open('#/play/1-TWbjAQAAzNwYwIGBAs2Dv-t-cMH');
       await tab(page, SAFE).click();
-      await question(page, SAFE)
-        .getByText(/That run fails under the right rules too/)
-        .waitFor();
-      await button(question(page, SAFE), 'Watch the harm of the changed rule').click();
+      await button(question(page, SAFE), 'Watch it happen').click();
 
       await button(page, 'Back to your run').waitFor();
       await button(page, 'Pause').waitFor();
@@ -66,7 +63,7 @@ suite('the tab "Is it safe?"', (test) => {
       await tab(page, 'Story').click();
       await endsAs(page, 'Went wrong');
       await page
-        .getByText(/Payment restart/)
+        .getByText(/restart/)
         .first()
         .waitFor();
     },
@@ -87,6 +84,9 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, SAFE, 'Yes');
     await page.getByText('What was searched').click();
     await page.getByRole('row', { name: /AC1 holds$/ }).waitFor();
+    await question(page, SAFE)
+      .getByText(/^No property is violated by/)
+      .waitFor();
     await assertAccessible(page);
 
     await button(page, 'Back to your run').click();
@@ -120,7 +120,7 @@ suite('the tab "Is it safe?"', (test) => {
     await family(page, '3PC').click();
     await answers(page, SAFE, 'Searching…');
     assert.equal(await page.locator('.safety-answer').count(), 0);
-    await button(page, 'Stop').click();
+    await button(question(page, SAFE), 'Stop').click();
     await answers(page, SAFE, 'Stopped');
 
     await page.evaluate(() => void globalThis.release());

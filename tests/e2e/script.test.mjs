@@ -123,14 +123,12 @@ suite('the verdict of a script', (test) => {
   });
 
   test(
-    'a script that passes with a caveat shows the caveat in the headline, and offers its run',
+    'a script that passes only as written fails, shows the cause in the headline, and offers its run',
     async ({ page, open }) => {
       await open(`#/check/${ORPHAN}?crashes=0&goal=violated(SER)`);
       await startSearch(page);
-      const headline = result(page).getByRole('heading', {
-        name: /^Pass, with caveats\. Passes as written, but .* T2's write of child matches no row/,
-      });
-      assert.equal(await headline.getAttribute('class'), 'answer limit');
+      const headline = result(page).getByRole('heading', { name: /^Fail\. .* T2's write of child matches no row/ });
+      assert.equal(await headline.getAttribute('class'), 'answer found');
       await result(page)
         .getByText(/^This result rests on/)
         .waitFor();

@@ -2,7 +2,7 @@
 // `cli/tests/terminal/timing.rs` covers which searches get a note.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { startSearch } from './harness/check.mjs';
+import { searchInLab, startSearch } from './harness/check.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { button, endsAs, lastStep, seek, stage } from './harness/play.mjs';
 import { STILL, check, showsSource } from './harness/programs.mjs';
@@ -19,10 +19,9 @@ async function playsTheNote(page, before, after) {
   const text = await source(page);
   assert.ok(text.includes(before), before);
   await setSource(page, text.replace(before, after));
-  await check(page).getByRole('combobox', { name: 'Crashes', exact: true }).selectOption('0');
-  await button(check(page), 'Check').click();
+  await searchInLab(page);
   await check(page)
-    .getByText(/^Pass, with caveats\. No property can be violated/)
+    .getByText(/^No property can be violated/)
     .waitFor();
   await note(page, EARLY).waitFor();
   await play(page).click();
@@ -39,7 +38,7 @@ suite('notes on timing', (test) => {
         .first()
         .waitFor();
       await startSearch(page);
-      await page.getByRole('heading', { name: /^Pass, with caveats\. No safety property can be violated/ }).waitFor();
+      await page.getByRole('heading', { name: /^No safety property can be violated/ }).waitFor();
       await note(page, EARLY).waitFor();
       await assertAccessible(page);
       await play(page).click();

@@ -1,7 +1,7 @@
 // The verdict table on Check, in the Lab and in Learn, and the votes, sizes and faults that a verdict covers.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { startSearch } from './harness/check.mjs';
+import { searchInLab, startSearch } from './harness/check.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { setSource, source } from './harness/editor.mjs';
 import { openCheck } from './harness/header.mjs';
@@ -26,7 +26,6 @@ import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
 const PASSES = /^No property can be violated/;
-const HAS_CAVEATS = /^Pass, with caveats\. No property can be violated/;
 const FAILS = /^A property can be violated/;
 
 const field = (page, name) => page.getByRole('combobox', { name, exact: true });
@@ -114,7 +113,7 @@ suite('a verdict on Check', (test) => {
   test('a verdict is marked as outdated when another run of the same protocol is opened', async ({ page, open }) => {
     await open('#/check/3pc-commit?crashes=0&goal=violated');
     await startSearch(page);
-    await headline(page, HAS_CAVEATS).waitFor();
+    await headline(page, PASSES).waitFor();
     await page.evaluate(() => location.assign('#/check/3pc-only-slow?crashes=0&goal=violated'));
     await page.getByText(/^The form has changed/).waitFor();
   });
@@ -206,30 +205,32 @@ suite('a verdict in the Lab', (test) => {
   );
 
   test(
-    'the Lab explains a passing verdict when the current run violates a property outside its bounds',
+    'a pass in the Lab is not green with a warning, or above a run that violates a property',
     async ({ page, open }) => {
+      const search = async (expected) => {
+        await searchInLab(page);
+        await panel(page).getByText(expected).waitFor();
+      };
       await openTemplate(page, open, 'saga-orchestrated');
-      await panel(page).getByText('More faults').click();
-      await assertChosen(page, 'Work failures', '1');
-      await field(page, 'Work failures').selectOption('0');
-      await field(page, 'Crashes').selectOption('0');
-      await checkInLab(page, PASSES);
+      await search(PASSES);
       const green = await colour(panel(page).getByText(PASSES));
 
       await edit(page, ['compensate(step + 1)', 'compensate(0)']);
-      await checkInLab(page, HAS_CAVEATS);
-      assert.notEqual(await colour(panel(page).getByText(HAS_CAVEATS)), green, 'an early timeout is a caveat');
+      await panel(page)
+        .getByText(/^The program or settings have changed/)
+        .waitFor();
+      await search(PASSES);
+      assert.notEqual(await colour(panel(page).getByText(PASSES)), green, 'an early timeout is a warning');
       await choose(page, process(page, 's2'), 'Crash here');
       await panel(page)
         .getByText(/^The current run violates .*\(S1\)\. The run has changed/)
         .waitFor();
-      assert.notEqual(await colour(panel(page).getByText(HAS_CAVEATS)), green);
-      await checkInLab(page, /outside the bounds of this check/);
+      assert.notEqual(await colour(panel(page).getByText(PASSES)), green);
       await field(page, 'Timing').selectOption('asynchronous');
       await bounds(page).waitFor({ state: 'detached' });
       await field(page, 'Partitions').selectOption('1');
       await field(page, 'Partial partitions').selectOption('yes');
-      await checkInLab(page, FAILS);
+      await search(FAILS);
       await bounds(page)
         .getByText(/^asynchronous/i)
         .waitFor();

@@ -8,18 +8,27 @@ impl JobReport {
     /// whether the properties hold, as a search for blocking does. A strict check fails on a warning.
     pub fn verdict(&self, query: &Query, is_strict: bool) -> Option<CheckVerdict> {
         let is_about_properties = query.target().is_ok_and(|target| target.is_about_properties());
-        let search = &self.check.search;
-        let verdict = match search.result {
-            SearchResult::Limit | SearchResult::Stopped => CheckVerdict::Inconclusive,
-            SearchResult::Found => search.is_violation().then_some(CheckVerdict::Fail)?,
-            // The run of a caveat fails a check only if it violates a property.
-            SearchResult::None => self
-                .verdict_of_unreached_goal(is_strict)
-                .filter(|verdict| is_about_properties || *verdict == CheckVerdict::Inconclusive)?,
-        };
+        let verdict = self.verdict_of_result(is_about_properties, is_strict)?;
 
         // The runs that were skipped violate a property.
         (query.skip == 0 || !verdict.is_pass()).then_some(verdict)
+    }
+
+    /// Like [`Self::verdict`], for a caller that lacks the query and has skipped no run.
+    pub fn verdict_of_result(
+        &self,
+        is_about_properties: bool,
+        is_strict: bool,
+    ) -> Option<CheckVerdict> {
+        let search = &self.check.search;
+        match search.result {
+            SearchResult::Limit | SearchResult::Stopped => Some(CheckVerdict::Inconclusive),
+            SearchResult::Found => search.is_violation().then_some(CheckVerdict::Fail),
+            // The run of a caveat fails a check only if it violates a property.
+            SearchResult::None => self
+                .verdict_of_unreached_goal(is_strict)
+                .filter(|verdict| is_about_properties || *verdict == CheckVerdict::Inconclusive),
+        }
     }
 
     /// Returns the verdict on the claim that no run reaches the goal, or `None` unless the search

@@ -8,7 +8,7 @@ use coordinator_core::{
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{Job, JobProgress, Outcome, sentence};
+use super::{Job, JobProgress, sentence};
 use crate::{Error, Session, Task};
 
 /// The key of a [`CrashMapRequest`] and of its reply.
@@ -124,8 +124,7 @@ impl JsonJob {
         }
     }
 
-    /// Returns the result as JSON, given the replies to [`Self::questions`]. The result of a search
-    /// has the fields of a [`JobReport`](coordinator_core::job::JobReport).
+    /// Returns the result as JSON, given the replies to [`Self::questions`].
     ///
     /// # Errors
     /// As for [`Job::finish`].
@@ -134,15 +133,7 @@ impl JsonJob {
             Work::Job(job) if job.report.is_some() => {
                 serde_json::to_string(&json!({ "task": job.finish_task(replies)? }))
             }
-            Work::Job(job) => match job.finish(replies)? {
-                outcome @ Outcome::Check(_) => {
-                    let mut reply = json!(outcome);
-                    reply["check"]["notes"] = json!(job.notes);
-                    reply["check"]["caveats"] = json!(job.caveats);
-                    serde_json::to_string(&reply)
-                }
-                outcome => serde_json::to_string(&outcome),
-            },
+            Work::Job(job) => serde_json::to_string(&job.finish(replies)?),
             Work::CrashMap(session, reply) => {
                 session.confirm(replies)?;
                 serde_json::to_string(reply)

@@ -127,7 +127,7 @@ for (const { name, isOldest, start } of ENGINES) {
     screen('the Lab checks a program', 'lab.html#/lab/', async () => {
       await visit.sees('protocol "Two-phase commit"');
       await visit.click('button', 'Check');
-      await visit.sees('No property can be violated');
+      await visit.sees('No property is violated by');
     });
   });
 }

@@ -1,4 +1,4 @@
-// The custom search of the Check page.
+// The custom searches of the Check page and of the Lab.
 import { button } from './play.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -19,3 +19,22 @@ export async function startButton(page) {
  * @param {Page} page
  */
 export const startSearch = async (page) => (await startButton(page)).click();
+
+/**
+ * Opens the Lab's fault controls.
+ * @param {Page} page
+ */
+export const unfoldFaults = (page) =>
+  page.locator('.lab-check details.more').evaluate((details) => details.setAttribute('open', ''));
+
+/**
+ * Starts a single search in the Lab, after choosing an option for each of these labels.
+ * @param {Page} page
+ * @param {Record<string, string>} choices
+ */
+export async function searchInLab(page, choices = {}) {
+  await unfoldFaults(page);
+  for (const [name, option] of Object.entries(choices))
+    await page.getByRole('combobox', { name, exact: true }).selectOption(option);
+  await button(page, 'Search with these faults').click();
+}

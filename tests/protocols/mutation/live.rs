@@ -1,7 +1,7 @@
 //! The crash map of a running Python program, as the browser's runner computes it.
 
 use coordinator_core::{
-    job::JobReport,
+    explore::Scope,
     protocol::{FactValue, ProcessId},
     scenario::{Link, Scenario},
     simulate::{Variables, simulate},
@@ -66,12 +66,20 @@ fn each_crash_in_the_crash_map_of_a_python_program_replays_with_the_predicted_ou
 }
 
 #[test]
-fn the_reply_to_a_check_request_parses_both_as_an_outcome_and_as_a_report_with_notes() {
+fn the_reply_to_a_check_request_has_its_notes_and_caveats() {
     let source = Language::Python.example().replace("self.inquire(again)", "self.abort()");
     let request = Request::Check { participants: 2, query: "crashes=0&goal=safety".into() };
     let reply = execute(&source, &serde_json::to_string(&request).unwrap()).unwrap();
     let Outcome::Check(check) = serde_json::from_str(&reply).unwrap() else { panic!("{reply}") };
-    let mut reply: serde_json::Value = serde_json::from_str(&reply).unwrap();
-    let report: JobReport = serde_json::from_value(reply["check"].take()).unwrap();
-    assert_eq!((report.check, report.notes.len()), (*check, 1));
+    assert_eq!((check.scope, check.notes.len(), check.caveats.len()), (Scope::Single, 1, 1));
+}
+
+#[test]
+fn a_check_request_can_ask_for_the_full_check() {
+    let source = Language::Python.example().replace("self.inquire(again)", "self.abort()");
+    let request = Request::Check { participants: 2, query: "full".into() };
+    let reply = execute(&source, &serde_json::to_string(&request).unwrap()).unwrap();
+    let Outcome::Check(report) = serde_json::from_str(&reply).unwrap() else { panic!("{reply}") };
+    assert_eq!(report.scope, Scope::Full);
+    assert!(report.check.search.is_violation(), "{reply}");
 }

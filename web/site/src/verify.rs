@@ -220,7 +220,7 @@ const MOST_STATES: u32 = 300_000;
 const VOTE_WORDS: [&str; 6] = ["YES", "NO", "READ", "succeed", "refused", "fails"];
 
 fn check_prove(prove: &Prove, references: &References<'_>, wrong: &mut Vec<String>) -> Checked {
-    let scenario = references.runs.get(&prove.run)?.scenario.clone();
+    let scenario = references.runs.get(&prove.run)?.scenario.undisturbed();
     if prove.keeps_votes() && !VOTE_WORDS.iter().any(|word| prove.claim.contains(word)) {
         let words = VOTE_WORDS.join(", ");
         wrong.push(format!("`claim`: with `votes=own`, name the votes, using one of: {words}"));

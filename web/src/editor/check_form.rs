@@ -1,10 +1,10 @@
-//! The form that configures and starts a model check of the program.
+//! The form that starts the full check of the program, or a single search with chosen faults.
 
 use std::rc::Rc;
 
 use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
-    fault::{BUDGET_KINDS, BudgetInfo, FaultKind},
+    fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
     protocol::{ProtocolFamily, ProtocolInfo},
 };
@@ -17,21 +17,20 @@ use crate::{
     widgets::{controls::field::SelectField, system_row::size_field},
 };
 
-/// The kinds of fault that are shown by default: those that every protocol must tolerate.
-const COMMON: [FaultKind; 4] =
-    [FaultKind::Crash, FaultKind::Recover, FaultKind::Drop, FaultKind::Duplicate];
 /// The maximum number of faults of each kind.
 const MAX_FAULTS: u8 = 3;
 /// The timing models and their labels.
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
 
-/// The settings of a model check, as a form edits them.
+/// The settings of a single search, as a form edits them.
 pub(crate) struct Form<'a> {
     pub(crate) settings: &'a SearchSettings,
     /// The protocol, which determines the goals on offer.
     pub(crate) info: &'a ProtocolInfo,
     pub(crate) on_change: Callback<SearchSettings>,
+    /// Starts the single search, or is `None` if that is not possible now.
+    pub(crate) on_search: Option<Callback<MouseEvent>>,
     /// The number of participants, which runs and checks share.
     pub(crate) size: u8,
     pub(crate) on_resize: Callback<u8>,
@@ -39,38 +38,36 @@ pub(crate) struct Form<'a> {
     pub(crate) on_error: Callback<Rc<str>>,
 }
 
-/// Renders the settings around a submit button.
+/// Renders the `button` that submits the form, the size, and the folded single search.
 pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: Html) -> Html {
     let is_unbounded = fields.settings.budget.unbounded;
     // An unbounded check always includes some kinds, so they need no field.
     let included = Budget { unbounded: is_unbounded, ..Budget::NONE }.with_counts();
-    let kinds = BUDGET_KINDS.iter().filter(|info| included.count(info.kind) == 0).copied();
-    let (common, more): (Vec<_>, Vec<_>) = kinds.partition(|info| COMMON.contains(&info.kind));
-
-    let more_faults = labels::more_faults(&fields.settings.budget, &more);
-    let timing_name = if is_unbounded { "asynchronous" } else { TIMINGS[timing_place(fields)].1 };
+    let kinds = BUDGET_KINDS.iter().filter(|info| included.count(info.kind) == 0);
 
     html! {
         <form {onsubmit}>
-            { goal(fields) }
-            if is_unbounded {
-                <p class="asked any-faults about">
-                    { "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }
-                </p>
-            } else {
-                { for common.iter().map(|info| faults(fields, info)) }
-            }
             { button }
+            { size(fields) }
             <details class="more">
-                <summary>{ format!("{more_faults} · Timing: {timing_name}") }</summary>
+                <summary>{ "Choose the faults" }</summary>
                 <div>
+                    { goal(fields) }
                     { switch(fields, UNBOUNDED_SWITCH) }
-                    if !is_unbounded { { timing(fields) } }
-                    <>{ for more.iter().map(|info| faults(fields, info)) }</>
+                    if is_unbounded {
+                        <p class="asked any-faults about">
+                            { "Any number of crashes, recoveries, lost and duplicated messages, partitions and timeouts" }
+                        </p>
+                    } else {
+                        { timing(fields) }
+                    }
+                    <>{ for kinds.map(|info| faults(fields, info)) }</>
                     if !is_unbounded { { for SWITCHES.map(|it| switch(fields, it)) } }
+                    <button type="button" disabled={fields.on_search.is_none()} onclick={fields.on_search.clone()}>
+                        { "Search with these faults" }
+                    </button>
                 </div>
             </details>
-            { size(fields) }
         </form>
     }
 }
@@ -138,13 +135,10 @@ fn goal(fields: &Form<'_>) -> Html {
     }
 }
 
-fn timing_place(fields: &Form<'_>) -> usize {
-    TIMINGS.iter().position(|(timing, _)| *timing == fields.settings.timing).unwrap_or(0)
-}
-
 /// Renders the selector of the timing model, which determines when timers may fire.
 fn timing(fields: &Form<'_>) -> Html {
     let choices: Vec<AttrValue> = TIMINGS.iter().map(|(_, name)| (*name).into()).collect();
+    let chosen = TIMINGS.iter().position(|it| it.0 == fields.settings.timing).unwrap_or(0);
     let onchange = ask(fields, |settings, place: usize| {
         settings.timing = TIMINGS.get(place).map_or(Timing::Synchronous, |(timing, _)| *timing);
     });
@@ -152,7 +146,7 @@ fn timing(fields: &Form<'_>) -> Html {
         <div class="asked timing"
             title="With asynchronous timing, a timeout can occur when a process is slow but has not crashed">
             <label for="lab-timing">{ "Timing" }</label>
-            <SelectField id="lab-timing" {choices} chosen={timing_place(fields)} {onchange} />
+            <SelectField id="lab-timing" {choices} {chosen} {onchange} />
         </div>
     }
 }

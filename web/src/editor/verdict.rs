@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::verdict::Verdict, report::PropertyResult};
+use coordinator_core::{analysis::verdict::Verdict, explore::Scope, report::PropertyResult};
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
@@ -10,13 +10,13 @@ use crate::{
     run::model::run::Run,
     widgets::{
         controls::icon::{Icon, icon},
-        verdict_table::{PASSED, UNSETTLED, explanation, headline_style, is_qualified_pass},
+        verdict_table::{PASSED, UNSETTLED, explanation, headline_style},
     },
 };
 
 /// The description of a check, shown until there is a result.
-pub(crate) const ABOUT: &str = "The checker tries every order of events and every combination of votes, \
-    injecting the selected faults at each step. If it finds a matching run, it opens that run in the player.";
+pub(crate) const ABOUT: &str = "The check tries every order of events and every vote, with crashes, restarts, \
+    lost and duplicated messages, partitions and early timeouts. A run that violates a property opens in the player.";
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct HeadlineProps {
@@ -29,20 +29,18 @@ pub(crate) struct HeadlineProps {
     pub(crate) is_same_run: bool,
 }
 
-/// The headline. It is never green while the run on screen violates a property, or if the pass has
-/// a caveat.
+/// The headline. It is never green while the run on screen violates a property.
 #[component]
 pub(crate) fn Headline(props: &HeadlineProps) -> Html {
     let HeadlineProps { run, show, checked, is_same_run } = props;
     let of_run =
         use_memo(run.clone(), |run| run.as_ref().map(|it| Verdict::at(&it.trace, it.end())));
-    let style = headline_style(&checked.report);
+    let style = headline_style(checked);
     let violated = match &*of_run {
         Some(verdict) if style == PASSED => verdict.violated(),
         _ => None,
     };
-    let (class, shape) =
-        if violated.is_some() || is_qualified_pass(checked) { UNSETTLED } else { style };
+    let (class, shape) = if violated.is_some() { UNSETTLED } else { style };
 
     html! {
         <>
@@ -55,6 +53,11 @@ pub(crate) fn Headline(props: &HeadlineProps) -> Html {
             }
             if let Some(why) = explanation(checked) {
                 <p>{ why }</p>
+            }
+            if checked.scope == Scope::Single {
+                <p class="about">
+                    { "This was a single search, with only the faults that you chose. For the full check, press Check." }
+                </p>
             }
         </>
     }
@@ -70,15 +73,8 @@ fn why_unreported(checked: &Checked, id: &str, is_same_run: bool) -> &'static st
     let holds =
         checked.properties.iter().any(|it| it.id == id && it.result == PropertyResult::Holds);
     match (holds, is_same_run) {
-        (false, _) => {
-            "This check does not cover that property. To check it, set “Look for” to “a violated property”."
-        }
-        (true, false) => {
-            "The run has changed since this check. Add its faults to the check settings and check again."
-        }
-        (true, true) => {
-            "The run is outside the bounds of this check. Add the run’s faults to the check settings or choose \
-             asynchronous timing, then check again."
-        }
+        (false, _) => "This search does not cover that property.",
+        (true, false) => "The run has changed since this check. Check again to include it.",
+        (true, true) => "The run is outside the bounds or the assumptions of this check.",
     }
 }

@@ -98,7 +98,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
 
     let shown = (
         state.run.clone(),
-        (state.screen, state.settings.clone(), state.options, state.is_playing()),
+        (state.screen, state.settings.clone(), state.is_playing()),
         (state.cursor, state.view, state.twin_place(), state.asked_twin),
         state.problem.is_none(),
     );

@@ -11,8 +11,8 @@ mod table;
 mod witness;
 
 use coordinator_core::{
-    explore::SearchSettings,
-    scenario::{Link, Scenario},
+    explore::{Scope, SearchSettings},
+    scenario::Link,
 };
 use yew::prelude::*;
 
@@ -94,7 +94,7 @@ pub fn Check(props: &CheckProps) -> Html {
     let settings = supported(state.settings.clone().fitting(state.run.scenario().info()));
 
     let smaller = use_smaller_case(worker, &check.state);
-    let code = use_memo(state.run.clone(), |run| code_of(run.scenario()));
+    let code = use_memo(state.run.clone(), |run| Link::new(run.scenario().undisturbed()).code());
     let status = use_preset(check);
     let advanced_open = use_advanced_open(&settings);
 
@@ -160,13 +160,6 @@ pub fn Check(props: &CheckProps) -> Html {
     }
 }
 
-/// Returns the link code of a scenario without its interventions.
-fn code_of(scenario: &Scenario) -> String {
-    let mut draft = scenario.draft();
-    draft.interventions.clear();
-    Link::new(draft.build().unwrap_or_else(|_| scenario.clone())).code()
-}
-
 /// Renders the switch between a single check and the fault matrix.
 fn kinds(state: &UseReducerHandle<State>) -> Html {
     let is_table = state.screen == Screen::Table;
@@ -219,7 +212,16 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
         }
         Stage::Idle | Stage::Done(_) | Stage::Failed(_) => {
             let variant = state.run.scenario().info().variant_of(&state.run.scenario().options);
-            format!("Advanced search of {}: looks for {}.", variant.name, settings.goal.name())
+            match settings.scope {
+                Scope::Full => format!("Full check of {}.", variant.name),
+                Scope::Single => {
+                    format!(
+                        "Advanced search of {}: looks for {}.",
+                        variant.name,
+                        settings.goal.name()
+                    )
+                }
+            }
         }
     };
 

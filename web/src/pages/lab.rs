@@ -79,6 +79,7 @@ pub(crate) fn LabLanguage() -> Html {
             state.document.program.clone(),
             state.run.run.clone(),
             state.settings.clone(),
+            state.origin.clone(),
             state.stage.clone(),
             checking.job.asked.clone(),
         ),

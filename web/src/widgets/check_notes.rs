@@ -1,6 +1,7 @@
 //! The notes on the timing that a verdict depends on, on allowed anomalies and on a store's script.
 
 use coordinator_core::report::{NoteKind, NoteReport};
+use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
 use super::verdict_table::{Counterexamples, run_link};
@@ -32,6 +33,13 @@ pub(crate) fn check_notes(notes: &[NoteReport], runs: &Counterexamples) -> Html 
             }
         </>
     }
+}
+
+/// Renders the notes of a result, without repeating the caveat in its headline.
+pub(crate) fn notes_below_headline(checked: &Checked, runs: &Counterexamples) -> Html {
+    let is_new =
+        |note: &&NoteReport| note.link.is_some() || Some(*note) != checked.deciding_caveat();
+    check_notes(&checked.notes.iter().filter(is_new).cloned().collect::<Vec<_>>(), runs)
 }
 
 /// Returns the accessible name of a note's link.

@@ -3,9 +3,9 @@
 
 use coordinator_core::{
     explore::{Condition, Goal},
-    report::{NoteKind, PropertyReport, PropertyResult, SearchReport, SearchResult},
+    report::{NoteKind, PropertyReport, PropertyResult, SearchResult},
 };
-use coordinator_worker::messages::Checked;
+use coordinator_worker::messages::{Checked, Verdict};
 use yew::prelude::*;
 
 use super::controls::{
@@ -27,8 +27,9 @@ pub const PASSED: (&str, Icon) = ("none", Icon::Check);
 /// The CSS class and the icon of a headline that is neither a pass nor a failure.
 pub const UNSETTLED: (&str, Icon) = ("limit", Icon::Open);
 
-/// Returns the CSS class and the icon of a report's headline.
-pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
+/// Returns the CSS class and the icon of a result's headline.
+pub fn headline_style(checked: &Checked) -> (&'static str, Icon) {
+    let report = &checked.report;
     // A reachable decision is not a defect, and only its author knows what an expression means.
     let is_harmless = matches!(
         report.goal,
@@ -37,6 +38,8 @@ pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
             | Goal::Expression(_)
     );
     match report.result {
+        _ if checked.verdict == Some(Verdict::Fail) => ("found", Icon::Warning),
+        SearchResult::None if is_qualified(checked) => UNSETTLED,
         SearchResult::Found if report.is_violation() || !is_harmless => ("found", Icon::Warning),
         SearchResult::None
             if matches!(
@@ -51,12 +54,12 @@ pub fn headline_style(report: &SearchReport) -> (&'static str, Icon) {
     }
 }
 
-/// Returns whether a pass has a caveat or a warning, and therefore gets no tick.
-pub(crate) fn is_qualified_pass(checked: &Checked) -> bool {
+/// Returns whether a search that found nothing has a caveat or a warning, and so gets no tick.
+fn is_qualified(checked: &Checked) -> bool {
     let has_warning = checked.notes.iter().any(|note| {
         matches!(note.kind, NoteKind::Caveat | NoteKind::EarlyTimeout | NoteKind::Warning)
     });
-    checked.has_caveats || (checked.report.result == SearchResult::None && has_warning)
+    has_warning || checked.verdict == Some(Verdict::Inconclusive)
 }
 
 /// How a screen opens a counterexample. Both fields take the link from the report.

@@ -10,7 +10,7 @@ use coordinator_core::{
     batch::{Batch, FaultRates, MachineFaults, Statistics},
     checker::Limits,
     explore::{
-        SearchSettings,
+        Budget, Scope, SearchSettings,
         fault_matrix::{CellSearch, FaultClass, ROWS, Row},
         shrink,
     },
@@ -276,6 +276,14 @@ fn goal(link: &str, settings: SearchSettings) -> Result<Reply, String> {
 }
 
 fn smaller_case(link: &str, settings: SearchSettings) -> Result<Reply, String> {
+    // The full check tries every vote, and its proof needs crashes between any two effects.
+    let settings = match settings.scope {
+        Scope::Full => {
+            let budget = Budget { all_votes: true, ..Budget::NONE };
+            SearchSettings { budget, ..settings }
+        }
+        Scope::Single => settings,
+    };
     let case = settings.of(parse_scenario(link)?).smaller_case();
     Ok(Reply::SmallerCase(case.map(|case| SmallerCase {
         link: Link::new(case.scenario).code(),

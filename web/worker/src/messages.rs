@@ -9,13 +9,13 @@ mod envelope;
 
 use coordinator_core::{
     batch::{FaultRates, MachineFaults, Statistics},
-    checker::CheckVerdict,
-    checker::{Progress, SearchOutcome},
-    explore::{Change, Grain, SearchSettings},
+    checker::{CheckStatus, CheckVerdict, Progress, SearchOutcome},
+    explore::{Change, Grain, Scope, SearchSettings},
+    job::JobReport,
     protocol::Convention,
     report::{
-        BoundReport, CaseReport, CellReport, CheckReport, NoteReport, PropertyReport, SearchReport,
-        SearchResult, ShrinkReport,
+        BoundReport, CaseReport, CellReport, CheckReport, NoteKind, NoteReport, PropertyReport,
+        SearchReport, SearchResult, ShrinkReport,
     },
 };
 use coordinator_learn::{
@@ -31,7 +31,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
 /// changes.
-pub const VERSION: u32 = 40;
+pub const VERSION: u32 = 41;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -61,10 +61,9 @@ pub enum Request {
         /// The script, which its parser has rejected.
         text: String,
     },
-    /// Searches every schedule.
+    /// Runs the full check or a single search.
     Check {
-        /// The run to vary, with its interventions: if it violates a property within the budget,
-        /// the check fails.
+        /// The run to vary. It is replayed too, so it may be the result, whatever its faults.
         link: String,
         /// Fault budget, goal and limits.
         settings: SearchSettings,
@@ -336,33 +335,79 @@ pub struct Checked {
     /// Remarks on the timing that the result depends on and on allowed anomalies, and a script's
     /// caveats and warnings.
     pub notes: Vec<NoteReport>,
-    /// Whether the [verdict](coordinator_core::job::JobReport::verdict) is a pass with caveats.
-    pub has_caveats: bool,
+    /// Whether this was the full check or a single search.
+    pub scope: Scope,
+    /// The [verdict](JobReport::verdict), unless the goal only asks whether something can happen.
+    pub verdict: Option<Verdict>,
+}
+
+/// A [`CheckVerdict`] in a form that can be decoded. Warnings are among the notes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Verdict {
+    /// The properties hold.
+    Pass,
+    /// A run violates a property.
+    Fail,
+    /// The check is incomplete, or has a blind spot.
+    Inconclusive,
+}
+
+impl From<CheckVerdict> for Verdict {
+    fn from(verdict: CheckVerdict) -> Self {
+        match verdict.status() {
+            CheckStatus::Fine => Self::Pass,
+            CheckStatus::Failed | CheckStatus::BadInput => Self::Fail,
+            CheckStatus::Inconclusive => Self::Inconclusive,
+        }
+    }
 }
 
 impl Checked {
-    /// Creates the reply for a report, without notes or caveats.
-    pub fn new(report: CheckReport, figures: Figures, remarks: Vec<Remark>) -> Self {
-        let CheckReport { search, properties, bounds, .. } = report;
+    /// Creates the reply for a report, without remarks. A deciding caveat becomes its sentence.
+    pub fn new(report: JobReport, verdict: Option<CheckVerdict>, figures: Figures) -> Self {
+        let caveat = report.deciding_caveat().map(|caveat| caveat.sentence.clone());
+        let mut notes = [report.script_notes(), report.notes].concat();
+        let CheckReport { mut search, properties, bounds, .. } = report.check;
+
+        if let Some(caveat) = caveat.filter(|caveat| *caveat != search.sentence) {
+            let sentence = format!("Apart from that: {}", search.sentence);
+            notes.push(NoteReport { kind: NoteKind::AsWritten, sentence, why: None, link: None });
+            search.sentence = caveat;
+        }
+        notes.sort_by_key(|note| match note.kind {
+            NoteKind::Caveat => 0,
+            NoteKind::AsWritten => 1,
+            _ => 2,
+        });
+
         Self {
             report: search,
             properties,
             bounds,
             figures,
-            remarks,
-            notes: Vec::new(),
-            has_caveats: false,
+            remarks: Vec::new(),
+            notes,
+            scope: report.scope,
+            verdict: verdict.map(Verdict::from),
         }
     }
 
-    /// Returns the result as a sentence, after the verdict if that is a pass with caveats.
+    /// Returns the result as a sentence, after the verdict if a caveat has decided that.
     pub fn headline(&self) -> String {
-        let sentence = &self.report.sentence;
-        if self.has_caveats {
-            CheckVerdict::PassWithCaveats.headline(sentence)
-        } else {
-            sentence.clone()
+        let SearchReport { result, sentence, .. } = &self.report;
+        match (result, self.verdict) {
+            (SearchResult::None, Some(Verdict::Fail)) => CheckVerdict::Fail.headline(sentence),
+            (SearchResult::None, Some(Verdict::Inconclusive)) => {
+                CheckVerdict::Inconclusive.headline(sentence)
+            }
+            _ => sentence.clone(),
         }
+    }
+
+    /// Returns the note on the caveat that keeps a search which found nothing from passing.
+    pub fn deciding_caveat(&self) -> Option<&NoteReport> {
+        let mut notes = self.notes.iter();
+        notes.find(|note| note.kind == NoteKind::Caveat && note.sentence == self.report.sentence)
     }
 
     /// Returns whether the search found a run or showed that there is none.

@@ -13,8 +13,8 @@ use crate::{
     hooks::use_search::SearchHandle,
     run::{
         model::{
-            preset::{Answer, Status, status},
-            search_state::{Preset, Question, Stage},
+            preset::{Answer, ShortAnswer, Status, status},
+            search_state::{Preset, Stage},
         },
         store::Dispatch,
     },
@@ -73,7 +73,7 @@ pub(super) fn preset_outcome(
                         <p>{ format!("Now checking {}.", search.description) }</p>
                     </>
                 },
-                Status::Answered(answer) => answered(answer, preset.question, applies(answer, scenario, current), dispatch),
+                Status::Answered(answer) => answered(answer, applies(answer, scenario, current), dispatch),
             } }
         </>
     }
@@ -90,9 +90,11 @@ fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
     asked == current || answer.link.as_ref().is_some_and(is_example)
 }
 
-fn answered(found: &Answer, question: Question, is_current: bool, dispatch: &Dispatch) -> Html {
+fn answered(found: &Answer, is_current: bool, dispatch: &Dispatch) -> Html {
     let (class, shape) = match found.verdict {
-        CheckVerdict::Fail if is_current && question == Question::Safety => ("wrong", Icon::Cross),
+        CheckVerdict::Fail if is_current && found.short == ShortAnswer::No => {
+            ("wrong", Icon::Cross)
+        }
         CheckVerdict::Fail if is_current => ("found", Icon::Warning),
         _ if is_current && found.is_plain_pass() => PASSED,
         _ => UNSETTLED,

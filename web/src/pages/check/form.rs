@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    explore::{Goal, Grain, SearchSettings, Timing},
+    explore::{Goal, Grain, Scope, SearchSettings, Timing},
     fault::{BUDGET_KINDS, Budget, BudgetInfo},
     num::bounded,
     protocols::ProtocolId,
@@ -114,7 +114,7 @@ impl Asking {
     fn edit<T: 'static>(&self, change: impl Fn(&mut SearchSettings, T) + 'static) -> Callback<T> {
         let (settings, dispatch) = (self.settings.clone(), self.dispatch.clone());
         Callback::from(move |value| {
-            let mut settings = settings.clone();
+            let mut settings = SearchSettings { scope: Scope::Single, ..settings.clone() };
             change(&mut settings, value);
             dispatch.dispatch(Action::Ask(settings));
         })

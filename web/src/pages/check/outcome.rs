@@ -2,10 +2,10 @@
 
 use coordinator_core::{
     analysis::verdict::{Blocking, Promise, Verdict},
-    explore::Goal,
+    explore::{Goal, Scope},
     report::{NoteKind, NoteReport, SearchResult},
 };
-use coordinator_worker::messages::{Checked, SmallerCase};
+use coordinator_worker::messages::{self, Checked, SmallerCase};
 use yew::prelude::*;
 
 use super::{
@@ -29,9 +29,7 @@ use crate::{
             term::term,
         },
         smaller_cases::{largest_case, smaller_cases},
-        verdict_table::{
-            Counterexamples, UNSETTLED, headline_style, is_qualified_pass, verdict_table,
-        },
+        verdict_table::{Counterexamples, UNSETTLED, headline_style, verdict_table},
     },
 };
 
@@ -156,13 +154,12 @@ fn done(
     let is_partial = search.state.holds_for_less() || (skips && report.link.is_none());
     let defect = is_current.then(|| undetected_defect(run, checked)).flatten();
     // A level that keeps a weak promise is not simply safe.
-    let is_weak_pass = report.result == SearchResult::None
+    let is_pass = checked.verdict == Some(messages::Verdict::Pass);
+    let is_weak_pass = is_pass
         && matches!(report.goal, Goal::Violated | Goal::Safety)
         && Promise::of(&run.trace.setup).is_some();
-    let is_qualified = is_qualified_pass(checked);
-    let is_settled =
-        is_current && !is_partial && !is_weak_pass && !is_qualified && defect.is_none();
-    let (class, shape) = if is_settled { headline_style(report) } else { UNSETTLED };
+    let is_settled = is_current && !is_partial && !is_weak_pass && defect.is_none();
+    let (class, shape) = if is_settled { headline_style(checked) } else { UNSETTLED };
 
     let runs = runs(dispatch);
     let table = verdict_table(checked, &runs);
@@ -175,6 +172,11 @@ fn done(
             }
             if !is_current {
                 <p class="scope">{ "The form has changed since this check. Press Start to check again." }</p>
+            }
+            if is_pass && checked.scope == Scope::Single {
+                <p class="about">
+                    { "This was a single search, with only the faults that you chose. “Is it safe?” runs the full check." }
+                </p>
             }
             { scope(&search.state) }
             { notes(checked, dispatch) }
@@ -220,6 +222,7 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     let report = &checked.report;
     let is_about_blocking = report.goal == Goal::Blocked;
     if report.result != SearchResult::None
+        || checked.deciding_caveat().is_some()
         || !(is_about_blocking || matches!(report.goal, Goal::Safety | Goal::Violated))
     {
         return None;

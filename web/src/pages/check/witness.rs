@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
+    explore::Scope,
     fault::Nature,
     num::bounded,
     report::SearchReport,
@@ -36,13 +37,14 @@ pub(super) fn witness(
     dispatch: &Dispatch,
 ) -> Html {
     let found = &checked.report;
-    // An unbounded check cannot skip a counterexample.
+    // An unbounded or full check cannot skip a counterexample.
     let is_unbounded =
         search.state.searched.as_ref().is_some_and(|(_, settings)| settings.budget.unbounded);
-    let another = (!found.faults.is_empty() && !is_unbounded).then(|| {
-        let search = search.clone();
-        Callback::from(move |_: MouseEvent| search.another())
-    });
+    let another = (!found.faults.is_empty() && !is_unbounded && checked.scope == Scope::Single)
+        .then(|| {
+            let search = search.clone();
+            Callback::from(move |_: MouseEvent| search.another())
+        });
 
     let (order, faults): (Vec<&String>, Vec<&String>) =
         found.faults.iter().partition(|fault| found.ordering.contains(fault));

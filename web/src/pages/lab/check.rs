@@ -1,5 +1,6 @@
 //! The model check of a program in the Lab's language.
 
+use coordinator_core::num::bounded;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
@@ -22,11 +23,16 @@ use crate::{
 /// Renders the check form and its result.
 pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
     let request = requests.check.as_ref();
+    let search = requests.search.clone().filter(|_| !job.job.is_running());
     let fields = Form {
         settings: &state.settings,
         info: state.run.run.scenario().info(),
         on_change: dispatching(state, Action::Ask),
-        size: state.run.run.trace.setup.participants,
+        on_search: search.map(|request| {
+            let job = job.clone();
+            Callback::from(move |_| job.start(&request))
+        }),
+        size: bounded(state.checked_run().votes.len()),
         on_resize: dispatching(state, Action::Resize),
         on_error: dispatching(state, Action::Say),
     };

@@ -3,22 +3,27 @@
 
 use coordinator_core::{
     explore::{Budget, SearchSettings},
-    protocol::Program,
+    protocol::{Program, ProtocolFamily},
     scenario::{Draft, Link},
 };
 use coordinator_learn::stage::PARTICIPANTS;
 use coordinator_worker::messages::{Remark, Reply, Request};
 
 use super::state::State;
-use crate::run::model::{job::Job, search_state::is_same_search};
+use crate::{
+    editor::defaults::full_check,
+    run::model::{job::Job, search_state::is_same_search},
+};
 
 /// The available worker requests. There are none if the source has errors.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Requests {
-    /// The model check configured by the user.
+    /// The full check.
     pub check: Option<Request>,
-    /// The last check, if the text, size and settings are unchanged. The run may have other faults
-    /// and votes by now.
+    /// The single search that the user has configured.
+    pub search: Option<Request>,
+    /// The last of those two, if the text, size and settings are unchanged. The run may have other
+    /// faults and votes by now.
     pub checked: Option<Request>,
     /// The check against the open stage.
     pub stage: Option<Request>,
@@ -35,9 +40,10 @@ impl Requests {
         }
 
         let stage = state.open_stage();
-        let link = Link::new(state.run.run.scenario().clone()).code();
+        let link = Link::new(state.checked_run().clone()).code();
         Self {
-            check: Some(Request::Check { link, settings: state.settings.clone() }),
+            check: Some(Request::Check { link: link.clone(), settings: full_check() }),
+            search: Some(Request::Check { link, settings: state.settings.clone() }),
             checked: last_check.filter(|request| still_applies(request, state)).cloned(),
             stage: stage.map(|stage| Request::Judge {
                 text: program.text().into(),
@@ -70,9 +76,9 @@ impl Requests {
 
 fn still_applies(request: &Request, state: &State) -> bool {
     let Request::Check { link, settings } = request else { return false };
-    *settings == state.settings
+    (*settings == state.settings || *settings == full_check())
         && Link::parse(link)
-            .is_ok_and(|link| is_same_search(&link.scenario, state.run.run.scenario(), settings))
+            .is_ok_and(|link| is_same_search(&link.scenario, state.checked_run(), settings))
 }
 
 /// Builds the request that analyses the log writes. It uses the faults of the stage, or else those
@@ -82,7 +88,13 @@ fn writes(program: &Program, state: &State) -> Option<Request> {
     let check = state.open_stage().and_then(|stage| stage.checks.last());
     let settings = match check {
         Some(check) => SearchSettings::of_query(&check.query),
-        None => state.settings.clone(),
+        None => {
+            // A saga writes some of its records only after a failed step.
+            let mut settings = state.settings.clone();
+            let least = u8::from(program.info().family == ProtocolFamily::Saga);
+            settings.budget.work_failures = settings.budget.work_failures.max(least);
+            settings
+        }
     };
 
     // A write may be needed only for termination, which an unbounded search cannot check.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    explore::SearchSettings,
+    explore::{Goal, SearchSettings},
     lab::TEMPLATES,
     protocol::Program,
     scenario::{Draft, Invalid, Link, Scenario},
@@ -16,7 +16,7 @@ use yew::Reducible;
 use super::{document::Document, model_run::ModelRun};
 use crate::{
     editor::{
-        defaults::{PARTICIPANTS, first_settings, reset_for},
+        defaults::{PARTICIPANTS, first_search},
         frame::Command,
         names,
         saved::SavedDocument,
@@ -38,7 +38,10 @@ pub struct State {
     pub document: Document,
     /// The run of the last valid source, with its cursor.
     pub run: Rc<RunState>,
-    /// The model check settings.
+    /// The run that a counterexample has replaced, without its faults. Checks continue from it,
+    /// because a counterexample may have fewer participants, or a fault that is assumed away later.
+    pub origin: Option<Scenario>,
+    /// The settings of the single search.
     pub settings: SearchSettings,
     /// The stage that the user is working on.
     pub stage: Option<OpenStage>,
@@ -100,7 +103,7 @@ pub enum Action {
     Replay,
     /// Applies an action to the run.
     Run(RunAction),
-    /// Changes the model check settings.
+    /// Changes the settings of the single search.
     Ask(SearchSettings),
     /// Changes the number of participants of the run, and so of the check.
     Resize(u8),
@@ -145,11 +148,11 @@ impl State {
             .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
             .unwrap_or_else(first_program);
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
-        let settings = planted_bug::settings_for(&program);
         Self {
             document,
             run,
-            settings,
+            origin: None,
+            settings: first_search(),
             stage: None,
             front: Part::default(),
             drawing: Drawing::default(),
@@ -161,6 +164,11 @@ impl State {
     pub fn is_followed(&self) -> bool {
         let played = &self.run.run.scenario().program;
         self.document.program.is_some() && *played == self.document.program
+    }
+
+    /// Returns the run to send with a check.
+    pub fn checked_run(&self) -> &Scenario {
+        self.origin.as_ref().unwrap_or_else(|| self.run.run.scenario())
     }
 
     /// Returns the definition of the stage that the current source belongs to.
@@ -205,6 +213,10 @@ impl State {
         }
         let Some(program) = self.document.program.clone() else { return };
 
+        self.origin = self.origin.take().map(|origin| {
+            with_program(&origin, &program).map_or_else(|_| first_run(&program), |(run, _)| run)
+        });
+
         let before = &self.run;
         let (scenario, lost) = with_program(before.run.scenario(), &program)
             .unwrap_or_else(|_| (first_run(&program), None));
@@ -225,6 +237,9 @@ impl State {
     }
 
     fn resize(&mut self, size: u8) {
+        if let Some(origin) = self.origin.take() {
+            self.act(RunAction::Open { link: Box::new(Link::new(origin)), play: false });
+        }
         if let Some(action) = (Acts::ALL.change)(&self.run.run, Change::Participants(size)) {
             self.act(action);
         }
@@ -242,6 +257,7 @@ impl State {
                 if let Some(program) = &link.scenario.program {
                     self.document.read(program.text());
                     self.run = Rc::new(RunState::new(&link));
+                    self.origin = None;
                 }
             }
             Opened::Stage(name) => {
@@ -273,6 +289,7 @@ impl State {
             return;
         }
 
+        self.origin = Some(self.checked_run().undisturbed());
         let cursor = link.cursor;
         self.act(RunAction::Open { link: Box::new(link), play: false });
         self.run.run.explain(&self.settings.goal.properties(self.run.run.scenario()));
@@ -360,9 +377,8 @@ impl Reducible for State {
 
         let family = next.run.run.scenario().info().family;
         if family != self.run.run.scenario().info().family {
-            reset_for(family, &mut next.settings);
+            next.settings.goal = Goal::Violated;
         }
-        planted_bug::update_settings(&self, &mut next);
         next.keep_beside();
         next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
@@ -370,7 +386,6 @@ impl Reducible for State {
 }
 
 mod beside;
-mod planted_bug;
 mod stages;
 #[cfg(test)]
 mod tests;

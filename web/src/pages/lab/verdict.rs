@@ -19,7 +19,7 @@ use crate::{
     routes::lab,
     run::store::Action as RunAction,
     widgets::{
-        check_notes::check_notes,
+        check_notes::notes_below_headline,
         smaller_cases::smaller_cases,
         verdict_table::{Counterexamples, verdict_table},
     },
@@ -35,7 +35,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
         _ => None,
     };
     let checked = checked.as_ref();
-    let is_same_run = requests.checked == requests.check;
+    let is_same_run = [&requests.check, &requests.search].contains(&&requests.checked);
     let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
 
     html! {
@@ -55,7 +55,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
                 { smaller_cases(&job.job.cases, job.job.is_running(), &runs) }
             }
             if let Some(checked) = checked {
-                { check_notes(&checked.notes, &runs) }
+                { notes_below_headline(checked, &runs) }
                 { verdict_table(checked, &runs) }
             }
         </>

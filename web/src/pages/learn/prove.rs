@@ -66,7 +66,8 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
         (Err(error), _) => return broken(&error.to_string()),
         (_, Err(error)) => return broken(&error.to_string()),
     };
-    let code = Link::new(scenario.clone()).code();
+    // The claim is about the listed faults, which those of the run may exceed.
+    let code = Link::new(scenario.undisturbed()).code();
 
     let setter = guess.setter();
     let choose = Callback::from(move |index| setter.set(Some(index)));

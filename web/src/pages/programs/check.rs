@@ -13,6 +13,7 @@ use super::{
 use crate::{
     editor::{
         check_form::{Form, form},
+        defaults::full_check,
         frame::Command,
         verdict::{ABOUT, Headline},
     },
@@ -20,7 +21,7 @@ use crate::{
     routes,
     run::model::labels,
     widgets::{
-        check_notes::check_notes,
+        check_notes::notes_below_headline,
         controls::footer::manual_link,
         smaller_cases::smaller_cases,
         verdict_table::{Counterexamples, verdict_table},
@@ -33,10 +34,15 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
         .played
         .as_ref()
         .map_or_else(|| FIRST.scenario(), |it| it.state.run.scenario().clone());
+    let can_search = state.can_run() && state.progress(Work::Check).is_none();
     let fields = Form {
         settings: &state.settings,
         info: scenario.info(),
         on_change: dispatching(state, Action::Ask),
+        on_search: can_search.then(|| {
+            let (state, jobs) = (state.clone(), jobs.clone());
+            Callback::from(move |_| jobs.check(&state, state.settings.clone()))
+        }),
         size: state.size,
         on_resize: dispatching(state, Action::Resize),
         on_error: dispatching(state, |why| Action::Frame(Command::Say(why))),
@@ -44,14 +50,15 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
 
     let is_current = |result: &&Of<Rc<CheckResult>>| {
         state.is_current(&result.source)
-            && result.value.settings == state.settings
+            && (result.value.settings == state.settings || result.value.settings == full_check())
             && result.value.size == state.size
     };
     let result = state.checked.as_ref().filter(is_current);
+    let onsubmit = on_submit(state, jobs, |jobs, state| jobs.check(state, full_check()));
 
     html! {
         <>
-            { form(&fields, on_submit(state, jobs, Jobs::check), start_button(state, "Check")) }
+            { form(&fields, onsubmit, start_button(state, "Check")) }
             <div class="verdict" role="status">
                 { match (pending(state), result) {
                     (Some(words), _) => words,
@@ -65,7 +72,7 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
             // Outside the live region, which would read out every cell.
             if let Some(Of { source, value }) = result {
                 { smaller_cases(&value.cases, false, &runs(state, source)) }
-                { check_notes(&value.checked.notes, &runs(state, source)) }
+                { notes_below_headline(&value.checked, &runs(state, source)) }
                 { verdict_table(&value.checked, &runs(state, source)) }
             }
         </>

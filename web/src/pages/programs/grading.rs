@@ -2,10 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    explore::SearchSettings, job::JobReport, protocol::ProtocolFamily, report::CheckReport,
-    simulate::simulate,
-};
+use coordinator_core::{explore::SearchSettings, simulate::simulate};
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},
@@ -19,7 +16,7 @@ use super::{
     state::{CheckResult, State, parse},
 };
 use crate::{
-    editor::{defaults::reset_for, names},
+    editor::names,
     platform::{runner::Error, solutions},
 };
 
@@ -156,54 +153,20 @@ impl TaskReport {
     }
 }
 
-/// Searches every schedule, and returns the report and the program's family.
-pub(super) async fn search(
-    program: &Program,
-    settings: &SearchSettings,
-) -> Result<(JobReport, ProtocolFamily), Error> {
-    let report = program.check(settings).await?;
-    let family = match family_of(&report.check) {
-        Some(family) => family,
-        None => parse(&program.run(None).await?)?.scenario.info().family,
-    };
-    Ok((report, family))
-}
-
-/// Returns the family whose properties a report lists. It lists none if the goal is not about
-/// properties.
-fn family_of(report: &CheckReport) -> Option<ProtocolFamily> {
-    let properties = |family: &ProtocolFamily| family.info().properties;
-    let is_listed = |id: &str| report.properties.iter().any(|listed| listed.id == id);
-    ProtocolFamily::ALL
-        .into_iter()
-        .filter(|family| properties(family).iter().all(|property| is_listed(property.id)))
-        .max_by_key(|family| properties(family).len())
-}
-
-/// Checks a program, and checks it again with reset settings if they were made for another family.
-/// Otherwise a saga could pass without any failed step.
+/// Runs the full check or a single search.
 pub(super) async fn check(
-    mut settings: SearchSettings,
-    size: u8,
-    made_for: ProtocolFamily,
-    search: impl AsyncFn(&SearchSettings) -> Result<(JobReport, ProtocolFamily), Error>,
+    program: &Program,
+    settings: SearchSettings,
 ) -> Result<CheckResult, Error> {
-    let (mut report, family) = search(&settings).await?;
+    let report = program.check(&settings).await?;
 
-    let asked = settings.clone();
-    if family != made_for {
-        reset_for(family, &mut settings);
-    }
-    if settings != asked {
-        report = search(&settings).await?.0;
-    }
-
-    let has_caveats = report.has_caveats();
-    let notes = [report.script_notes(), report.notes].concat();
-    let report = report.check;
-    let (cases, figures) = (report.smaller_cases.clone(), Figures::of_states(report.search.states));
-    let checked = Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) };
-    Ok(CheckResult { settings, size, family, checked, cases })
+    // The page lacks the query, but a report lists properties only if its goal is about them.
+    let is_about_properties = !report.check.properties.is_empty();
+    let verdict = report.verdict_of_result(is_about_properties, false);
+    let cases = report.check.smaller_cases.clone();
+    let figures = Figures::of_states(report.check.search.states);
+    let checked = Checked::new(report, verdict, figures);
+    Ok(CheckResult { settings, size: program.size, checked, cases })
 }
 
 /// Returns the user's saved solution of another task.
@@ -254,49 +217,4 @@ pub(super) async fn judge(
 
     report.comparison = comparison(&report, program, own.as_ref()).await;
     Ok(report.with_display_names())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::{
-        cell::RefCell,
-        pin::pin,
-        task::{Context, Poll, Waker},
-    };
-
-    use coordinator_core::{job::JobBuilder, protocols::ProtocolId, scenario::Draft};
-
-    use super::*;
-    use crate::editor::defaults::first_settings;
-
-    fn report(protocol: ProtocolId, settings: &SearchSettings) -> JobReport {
-        let scenario = Draft::new(protocol, 2).build().unwrap();
-        JobBuilder::from(settings.clone().of(scenario)).start().unwrap().report()
-    }
-
-    #[test]
-    #[cfg_attr(playground, ignore)]
-    fn a_program_is_checked_with_the_settings_of_its_family() {
-        let commit = ProtocolFamily::AtomicCommit;
-        for (family, expected) in [
-            (commit, &[0][..]),
-            (ProtocolFamily::Transactions, &[0]),
-            (ProtocolFamily::Saga, &[0, 1]),
-        ] {
-            let protocol = ProtocolId::all().find(|it| it.info().family == family).unwrap();
-            let failures = RefCell::new(vec![]);
-            let search = async |settings: &SearchSettings| {
-                failures.borrow_mut().push(settings.budget.work_failures);
-                let report = report(protocol, settings);
-                Ok((report.clone(), family_of(&report.check).unwrap()))
-            };
-            let checking = pin!(check(first_settings(commit), 3, commit, search));
-            let Poll::Ready(Ok(result)) = checking.poll(&mut Context::from_waker(Waker::noop()))
-            else {
-                panic!("the check has no result");
-            };
-            assert_eq!((result.family, result.settings), (family, first_settings(family)));
-            assert_eq!(*failures.borrow(), expected);
-        }
-    }
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::{
     Store,
-    grading::{TaskReport, check, judge, own_baseline, search},
+    grading::{TaskReport, check, judge, own_baseline},
     requests::{Checks, Program, TaskReply},
     state::{Action, Finished, Of, State, Work},
 };
@@ -64,12 +64,10 @@ impl Jobs {
         });
     }
 
-    /// Searches every schedule with the form's settings.
-    pub(super) fn check(&self, state: &State) {
-        let (settings, family) = (state.settings.clone(), state.family);
+    /// Runs the full check or a single search.
+    pub(super) fn check(&self, state: &State, settings: SearchSettings) {
         self.start(state, Work::Check, state.source(), async move |program: Program| {
-            let search = async |settings: &SearchSettings| search(&program, settings).await;
-            Ok(Finished::Check(Rc::new(check(settings, program.size, family, search).await?)))
+            Ok(Finished::Check(Rc::new(check(&program, settings).await?)))
         });
     }
 

@@ -58,17 +58,11 @@ impl Program {
         if let Outcome::Run { link } = reply { Ok(link) } else { Err(wrong_reply()) }
     }
 
-    /// Searches every schedule.
+    /// Runs the full check or a single search.
     pub(super) async fn check(&self, settings: &SearchSettings) -> Result<JobReport, Error> {
-        /// An [`Outcome::Check`] with its notes.
-        #[derive(Deserialize)]
-        struct Reply {
-            check: Option<JobReport>,
-        }
-
         let query = settings.query();
-        let reply: Reply = self.send(Request::Check { participants: self.size, query }).await?;
-        reply.check.ok_or_else(wrong_reply)
+        let reply = self.send(Request::Check { participants: self.size, query }).await?;
+        if let Outcome::Check(report) = reply { Ok(*report) } else { Err(wrong_reply()) }
     }
 
     /// Runs some of the checks of a task.

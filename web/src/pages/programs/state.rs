@@ -3,7 +3,10 @@
 use std::{mem, rc::Rc};
 
 use coordinator_core::{
-    explore::SearchSettings, program::ProgramSource, protocol::ProtocolFamily, report::CaseReport,
+    explore::{Goal, SearchSettings},
+    program::ProgramSource,
+    protocol::ProtocolFamily,
+    report::CaseReport,
     scenario::Scenario,
 };
 use coordinator_input::unix_line_ends;
@@ -18,7 +21,7 @@ use yew::Reducible;
 use super::{Content, grading::TaskReport, material::Material};
 use crate::{
     editor::{
-        defaults::{PARTICIPANTS, first_settings, reset_for},
+        defaults::{PARTICIPANTS, first_search},
         frame::Command,
         part::Part,
         python::Python,
@@ -59,10 +62,11 @@ pub(super) struct State {
     pub(super) played: Option<Played>,
     /// An edited run that needs replies that the recording lacks.
     pub(super) wanted: Option<Rc<RunState>>,
+    /// The settings of the single search.
     pub(super) settings: SearchSettings,
     /// The number of participants of a new run or check.
     pub(super) size: u8,
-    /// The kind of protocol that the settings were made for.
+    /// The kind of protocol that their goal was chosen for.
     pub(super) family: ProtocolFamily,
     pub(super) python: Python,
     /// The request that the runner is working on.
@@ -104,7 +108,6 @@ pub(super) enum Work {
 pub(super) struct CheckResult {
     pub(super) settings: SearchSettings,
     pub(super) size: u8,
-    pub(super) family: ProtocolFamily,
     pub(super) checked: Checked,
     pub(super) cases: Vec<CaseReport>,
 }
@@ -191,7 +194,7 @@ impl State {
             material: None,
             shows_answer: false,
             uses_own_baseline: true,
-            settings: first_settings(family),
+            settings: first_search(),
             size: played.as_ref().map_or(PARTICIPANTS, Played::size),
             family,
             front,
@@ -305,10 +308,10 @@ impl State {
         }
     }
 
-    /// Resets the settings that were made for another kind of protocol.
+    /// Resets a goal that was chosen for another kind of protocol.
     fn set_family(&mut self, family: ProtocolFamily) {
         if mem::replace(&mut self.family, family) != family {
-            reset_for(family, &mut self.settings);
+            self.settings.goal = Goal::Violated;
         }
     }
 
@@ -353,7 +356,6 @@ impl State {
             Finished::Run(link, like) => self.show_run(source.clone(), &link, like.as_deref()),
             Finished::Edit(link) => self.complete_edit(wanted.as_deref(), &link),
             Finished::Check(value) => {
-                self.set_family(value.family);
                 let report = value.checked.report.clone();
                 self.checked = Some(Of { source: source.clone(), value });
                 let Some(link) = &report.link else { return Ok(()) };

@@ -47,7 +47,9 @@ fn of_verdict(state: &State, machine: &Machine) -> (Tone, String) {
 
     let verdict = review.check_verdict(state.settings.strict);
     match verdict {
-        CheckVerdict::Pass => (tone_of_pass(state, machine), passed.into()),
+        CheckVerdict::Pass | CheckVerdict::PassWithWarnings => {
+            (tone_of_pass(state, machine), passed.into())
+        }
         CheckVerdict::PassWithCaveats => (Tone::Open, verdict.headline(passed)),
         CheckVerdict::RejectedCaveat => (Tone::Failed, verdict.headline(REJECTED)),
         CheckVerdict::Fail | CheckVerdict::Error => (Tone::Failed, review.headline.clone()),

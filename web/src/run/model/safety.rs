@@ -9,12 +9,12 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::{checker::CheckVerdict, report::NoteReport};
+use coordinator_core::report::NoteReport;
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
 use super::{
-    preset::{Answer, Search, Sizes, Status, is_stopped, status_of},
+    preset::{Answer, Search, Status, is_stopped, status_of},
     run::Run,
     search_state::Question,
 };
@@ -56,16 +56,13 @@ pub(crate) struct Report {
 pub(crate) struct Row {
     pub(crate) question: Question,
     pub(crate) progress: Progress,
-    /// The answer, which is only that of the smallest case until the progress is
-    /// [`Progress::Done`].
+    /// The answer, once the progress is [`Progress::Done`].
     pub(crate) answer: Option<Answer>,
 }
 
 /// The state of a question's searches.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Progress {
-    /// The other question gets its first answer before this one starts.
-    Waiting,
     Searching(Box<Search>),
     Halted(Halt),
     Done,
@@ -76,7 +73,7 @@ impl Row {
     pub(crate) fn search(&self) -> Option<Search> {
         match &self.progress {
             Progress::Searching(search) => Some((**search).clone()),
-            Progress::Waiting | Progress::Halted(_) | Progress::Done => None,
+            Progress::Halted(_) | Progress::Done => None,
         }
     }
 }
@@ -85,10 +82,8 @@ impl Report {
     /// Returns the notes on a store's script for each row. Both questions find the same deadlock,
     /// but only one shows it.
     pub(crate) fn script_advice(&self) -> [Vec<NoteReport>; 2] {
-        let [first, mut second] = self.rows.each_ref().map(|row| match &row.answer {
-            Some(answer) if row.progress == Progress::Done => answer.script_advice(),
-            _ => Vec::new(),
-        });
+        let advice = |row: &Row| row.answer.iter().flat_map(Answer::script_advice).collect();
+        let [first, mut second]: [Vec<_>; 2] = self.rows.each_ref().map(advice);
         second.retain(|note| first.iter().all(|earlier| earlier.kind != note.kind));
         [first, second]
     }
@@ -97,40 +92,22 @@ impl Report {
 impl Session {
     /// Returns the answers about `run`.
     pub(crate) fn report(&self, run: &Run) -> Report {
-        let safety = self.row(Question::Safety, run);
-        let mut blocking = self.row(Question::Blocking, run);
-        if safety.answer.is_none() && blocking.progress != Progress::Done {
-            blocking.progress = Progress::Waiting;
-        }
-        Report { rows: [safety, blocking] }
+        Report { rows: [Question::Safety, Question::Blocking].map(|it| self.row(it, run)) }
     }
 
     fn row(&self, question: Question, run: &Run) -> Row {
-        let status =
-            |sizes| status_of(question, &run.trace, sizes, &mut |search| self.result_of(search));
-        let full = match status(Sizes::LargestFirst) {
+        let search = match status_of(question, &run.trace, &mut |search| self.result_of(search)) {
             Status::Searching(search) => search,
             Status::Answered(answer) => {
                 return Row { question, progress: Progress::Done, answer: Some(answer) };
             }
         };
 
-        // A larger case can take several seconds, so the smallest gives the first answer.
-        let smallest =
-            if question == Question::Safety { Some(status(Sizes::Smallest)) } else { None };
-        let (search, answer) = match smallest {
-            Some(Status::Searching(search)) => (search, None),
-            Some(Status::Answered(answer)) if answer.verdict != CheckVerdict::Inconclusive => {
-                (full, Some(answer))
-            }
-            _ => (full, None),
-        };
-
         let progress = match self.halted.iter().find(|(halted, _)| *halted == *search) {
             Some((_, why)) => Progress::Halted(why.clone()),
             None => Progress::Searching(search),
         };
-        Row { question, progress, answer }
+        Row { question, progress, answer: None }
     }
 
     fn halt(&mut self, search: Search, why: Halt) {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    explore::{Change, Goal, Grain, QueryLimit, SearchSettings},
+    explore::{Change, Goal, Grain, QueryLimit, Scope, SearchSettings},
     report::{CaseReport, SearchResult},
     scenario::Scenario,
 };
@@ -129,9 +129,11 @@ pub fn differences(changes: &[Change]) -> String {
     changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Resets the settings that an unbounded check does not support, which the forms hide.
+/// Resets the settings that a full or an unbounded check does not support.
 pub(crate) fn supported(mut settings: SearchSettings) -> SearchSettings {
-    if settings.budget.unbounded {
+    if settings.scope == Scope::Full {
+        (settings.goal, settings.budget.all_votes) = (Goal::Violated, true);
+    } else if settings.budget.unbounded {
         // An expression may name a safety property. The checker rejects any other with an
         // explanation.
         if !matches!(settings.goal, Goal::Expression(_)) {
@@ -262,7 +264,8 @@ mod tests {
             figures: Figures::default(),
             remarks: vec![],
             notes: vec![],
-            has_caveats: false,
+            scope: Scope::Single,
+            verdict: None,
         };
         News::Heard(Ok(Reply::Checked(checked)))
     }

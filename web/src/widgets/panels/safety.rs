@@ -14,13 +14,7 @@ use crate::{
     platform::focus,
     routes::{self, Screen},
     run::{
-        model::{
-            at_cursor::AtCursor,
-            panel::Column,
-            run::Run,
-            safety::{Progress, Report},
-            system::Family,
-        },
+        model::{at_cursor::AtCursor, panel::Column, run::Run, safety::Report, system::Family},
         opening,
         store::{Action, Detour, Dispatch, State},
     },
@@ -163,9 +157,8 @@ fn watcher(start: Start, dispatch: Dispatch) -> Callback<String> {
 /// Renders the properties and the bounds of each search that a final answer rests on.
 fn evidence(report: &Report, play: Callback<String>) -> Html {
     let runs = Counterexamples { url: use_address::of_link, play };
-    let done = report.rows.iter().filter(|row| row.progress == Progress::Done);
-    let searches: Vec<_> =
-        done.filter_map(|row| row.answer.as_ref()).flat_map(|answer| &answer.evidence).collect();
+    let answers = report.rows.iter().filter_map(|row| row.answer.as_ref());
+    let searches: Vec<_> = answers.flat_map(|answer| &answer.evidence).collect();
 
     html! {
         if !searches.is_empty() {

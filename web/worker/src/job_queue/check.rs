@@ -3,7 +3,7 @@
 use coordinator_core::{
     checker::Progress,
     explore::SearchSettings,
-    job::{Job, JobBuilder, JobReport},
+    job::{Job, JobBuilder},
     report::{NoteKind, NoteReport, SearchResult},
     scenario::Link,
 };
@@ -41,39 +41,31 @@ impl Checking {
             return Some(Reply::Cases(cases));
         }
 
-        let finished = job.is_finished().then(|| job.report())?;
-        let mut notes = all_notes(&finished);
-        let has_caveats = !finished.caveats.is_empty();
-        let mut report = finished.check;
-        minimise(&mut report, query);
+        let mut report = job.is_finished().then(|| job.report())?;
+        minimise(&mut report.check, query);
+        let verdict = report.verdict(query, false);
+        let mut checked = Checked::new(report, verdict, figures);
 
         // The notes on a counterexample name its steps, which minimising has changed.
-        if let Some(Ok(link)) = report.search.link.as_deref().map(Link::parse) {
-            notes.retain(|note| {
-                matches!(note.kind, NoteKind::OneShard | NoteKind::Deadlock | NoteKind::ClientCopy)
-            });
+        if let Some(Ok(link)) = checked.report.link.as_deref().map(Link::parse) {
+            let notes = &mut checked.notes;
+            notes.retain(|it| !matches!(it.kind, NoteKind::TimerOrder | NoteKind::FalseSuspicion));
             notes.extend(NoteReport::of_counterexample(query, &link.scenario));
         }
 
         // The page has a field in place of the command line's flag.
-        for bound in &mut report.bounds {
+        for bound in &mut checked.bounds {
             bound.value = bound.value.replace("use --participants ", "set N to ");
         }
 
-        let is_exhaustive = report.search.result == SearchResult::None;
-        let remarks = match query.scenario.user_program() {
-            Some(program) if is_exhaustive => {
-                let mut remarks = programs::unreached(program, job.reached());
-                remarks.extend(programs::size_conditions(&query.scenario.setup(), job.reached()));
-                remarks
-            }
-            _ => Vec::new(),
-        };
-        Some(Reply::Checked(Checked {
-            notes,
-            has_caveats,
-            ..Checked::new(report, figures, remarks)
-        }))
+        if let Some(program) = query.scenario.user_program()
+            && checked.report.result == SearchResult::None
+        {
+            let (setup, reached) = (query.scenario.setup(), job.reached());
+            checked.remarks = programs::unreached(program, reached);
+            checked.remarks.extend(programs::size_conditions(&setup, reached));
+        }
+        Some(Reply::Checked(checked))
     }
 }
 
@@ -91,12 +83,8 @@ impl Work for Checking {
     /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller
     /// case.
     fn stopped(&self, latest: Figures) -> Reply {
-        let partial = self.job.report();
-        let notes = all_notes(&partial);
-        let has_caveats = !partial.caveats.is_empty();
-        let report = partial.check;
-
-        let search = &report.search;
+        let report = self.job.report();
+        let search = &report.check.search;
         let figures = if u64::from(latest.states) == search.states {
             latest
         } else {
@@ -109,18 +97,7 @@ impl Work for Checking {
             }
         };
 
-        Reply::Checked(Checked { notes, has_caveats, ..Checked::new(report, figures, vec![]) })
+        let verdict = report.verdict(self.job.query(), false);
+        Reply::Checked(Checked::new(report, verdict, figures))
     }
-}
-
-/// Returns the caveats, the warnings and the notes of a report, in the order in which the page
-/// shows them.
-fn all_notes(report: &JobReport) -> Vec<NoteReport> {
-    let mut notes = [report.script_notes(), report.notes.clone()].concat();
-    notes.sort_by_key(|note| match note.kind {
-        NoteKind::Caveat => 0,
-        NoteKind::AsWritten => 1,
-        _ => 2,
-    });
-    notes
 }

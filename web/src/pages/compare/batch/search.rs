@@ -3,6 +3,7 @@
 use coordinator_core::{
     explore::{Goal, SearchSettings, Timing},
     fault::Budget,
+    scenario::Link,
 };
 use yew::prelude::*;
 
@@ -37,7 +38,10 @@ pub(super) fn EverySchedule(props: &EveryScheduleProps) -> Html {
                 goal: Goal::Violated,
                 ..SearchSettings::default()
             };
-            search.start(link.clone(), settings);
+            // The run's own faults may exceed the budget.
+            let code =
+                routes::link::parse(&link).map(|it| Link::new(it.scenario.undisturbed()).code());
+            search.start(code.unwrap_or_else(|_| link.clone()), settings);
         })
     };
     let stop = {

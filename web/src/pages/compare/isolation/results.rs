@@ -68,7 +68,7 @@ pub(super) fn use_results(shards: u8) -> UseReducerHandle<Results> {
             (
                 place,
                 Request::Check {
-                    link: Link::new(cell.example()).code(),
+                    link: Link::new(cell.example().undisturbed()).code(),
                     settings: SearchSettings::of_anomaly(cell.anomaly),
                 },
             )

@@ -77,10 +77,30 @@ fn what_a_check_asks_stays_when_it_shows_what_it_found() {
 }
 
 #[test]
-fn sagas_are_checked_with_one_work_failure_by_default() {
-    let (commit, saga) = (template("2pc"), template("saga-orchestrated"));
-    let states = [page(commit), page(saga), typed(&page(commit), saga), typed(&page(saga), commit)];
-    assert_eq!(states.map(|state| state.settings.budget.work_failures), [0, 1, 1, 0]);
+fn a_smaller_counterexample_changes_neither_the_size_nor_the_run_of_the_next_check() {
+    let state = page(template("2pc"));
+    let asked = Requests::new(&state, None).check;
+    let pair = Draft::of_program(state.document.program.as_ref().unwrap(), 2);
+    let found = Link::new(pair.with(Trigger::Tick(1), CRASH).build().unwrap()).code();
+
+    let shown = state.reduce(Action::ShowFound(found));
+    assert_eq!(shown.run.run.scenario().votes.len(), 2);
+    let requests = Requests::new(&shown, asked.as_ref());
+    assert_eq!((&requests.checked, &requests.check), (&asked, &asked));
+
+    let edited = typed(&shown, template("2pc-pa"));
+    assert_eq!(edited.checked_run(), &first_run(edited.document.program.as_ref().unwrap()));
+    assert_eq!(edited.reduce(Action::Resize(4)).checked_run().votes.len(), 4);
+}
+
+#[test]
+fn the_fault_controls_do_not_change_the_full_check() {
+    let state = page(template("2pc"));
+    let before = Requests::new(&state, None);
+    let changed = state.reduce(Action::Ask(SearchSettings::of_query("losses=1&goal=safety")));
+
+    assert_eq!(Requests::new(&changed, before.check.as_ref()).checked, before.check);
+    assert_eq!(Requests::new(&changed, before.search.as_ref()).checked, None);
 }
 
 #[test]

@@ -13,13 +13,13 @@ fn after(storage: &'static Memory, actions: impl IntoIterator<Item = Action>) ->
 }
 
 #[test]
-fn the_settings_are_reset_only_when_the_family_changes() {
+fn the_goal_is_reset_only_when_the_family_changes() {
     let mut state = State::new(Memory::new(), &CONTENT);
+    state.settings.goal = Goal::Blocked;
+    state.set_family(ProtocolFamily::AtomicCommit);
+    assert_eq!(state.settings.goal, Goal::Blocked);
     state.set_family(ProtocolFamily::Saga);
-    assert_eq!(state.settings.budget.work_failures, 1);
-    state.settings.budget.work_failures = 2;
-    state.set_family(ProtocolFamily::Saga);
-    assert_eq!(state.settings.budget.work_failures, 2);
+    assert_eq!(state.settings.goal, Goal::Violated);
 }
 
 #[test]

@@ -1,15 +1,12 @@
-//! The sizes at which the preset questions are asked.
+//! The sizes at which "Can it block?" is asked.
 
 use coordinator_core::{
     analysis::verdict::Promise, explore::Change, protocol::ProtocolFamily, scenario::Scenario,
 };
 
-use crate::{
-    routes::variants::{FASTER_PAXOS_COMMIT, PAXOS_COMMIT, offered_for},
-    run::model::search_state::Question,
-};
+use crate::routes::variants::{FASTER_PAXOS_COMMIT, PAXOS_COMMIT, offered_for};
 
-/// The option of Paxos Commit that limits the ballots. No question finishes quickly with more than
+/// The option of Paxos Commit that limits the ballots. No search finishes quickly with more than
 /// one per leader.
 const BALLOTS: &str = "rounds";
 /// The option of Paxos Commit that sets F.
@@ -19,11 +16,8 @@ const MAX_LEADERS: u32 = 2;
 
 /// Returns the cases to try, the largest first. There is at least one, and none is larger than
 /// `scenario`.
-pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
-    let mut draft = scenario.draft();
-    draft.interventions = vec![];
-    draft.notes.list = vec![];
-    draft.environment.slow = None;
+pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
+    let mut draft = scenario.undisturbed().draft();
     if let Some(ballots) = scenario.info().option(BALLOTS) {
         draft.options.set(ballots, 1);
     }
@@ -35,7 +29,7 @@ pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
 
     let full = draft.votes.len();
     // A workflow has the participants that its definition names.
-    let (fewest, most) = match most_participants(scenario, question).min(full) {
+    let (fewest, most) = match most_participants(scenario).min(full) {
         _ if draft.user_program().is_some() => (full, full),
         // Readers that take no locks allow too many orders for a quick search of two shards with a
         // crash.
@@ -57,19 +51,17 @@ pub(super) fn all(scenario: &Scenario, question: Question) -> Vec<Scenario> {
     vec![(most..=full).find_map(with_size).unwrap_or_else(|| scenario.clone())]
 }
 
-/// Returns the largest number of participants for which a question takes at most about four seconds
+/// Returns the largest number of participants for which the question takes at most about four seconds
 /// natively.
-fn most_participants(scenario: &Scenario, question: Question) -> usize {
-    let info = scenario.info();
-    let is_usual = has_usual_options(scenario);
-    match (offered_for(info.variant_of(&scenario.options).id), question) {
+fn most_participants(scenario: &Scenario) -> usize {
+    match offered_for(scenario.info().variant_of(&scenario.options).id) {
         _ if is_concurrent(scenario) || option(scenario, "stuck") > 0 => 2,
-        ("saga-orchestrated" | "saga-choreographed", Question::Safety) if is_usual => 5,
-        ("2pc", Question::Safety) if is_usual => 4,
-        ("e3pc" | PAXOS_COMMIT, Question::Safety) if is_usual => 3,
-        (FASTER_PAXOS_COMMIT, Question::Blocking) => 1,
-        ("3pc-quorum" | "e3pc" | PAXOS_COMMIT | FASTER_PAXOS_COMMIT, _)
-        | ("saga-choreographed-bus" | "saga-choreographed-fan-out", Question::Blocking) => 2,
+        FASTER_PAXOS_COMMIT => 1,
+        "3pc-quorum"
+        | "e3pc"
+        | PAXOS_COMMIT
+        | "saga-choreographed-bus"
+        | "saga-choreographed-fan-out" => 2,
         _ => 3,
     }
 }
@@ -80,13 +72,13 @@ pub(super) fn has_usual_options(scenario: &Scenario) -> bool {
     scenario.options == info.options_of(info.variant_of(&scenario.options))
 }
 
-/// Returns whether several transactions or sagas may run at once. That leaves too many states for a
-/// proof, or for every combination of votes.
+/// Returns whether several transactions or sagas may run at once. That leaves too many states for
+/// every combination of votes.
 pub(super) fn is_concurrent(scenario: &Scenario) -> bool {
     scenario.info().family == ProtocolFamily::Transactions || option(scenario, "sagas") > 1
 }
 
-/// Returns whether the saga comes from a definition or a program. The questions do not try every
+/// Returns whether the saga comes from a definition or a program. The searches do not try every
 /// error of its steps.
 pub(super) fn is_users_saga(scenario: &Scenario) -> bool {
     scenario.user_program().is_some() && scenario.info().family == ProtocolFamily::Saga

@@ -5,24 +5,33 @@ use coordinator_core::{
         fault_matrix::{FaultClass, ROWS},
     },
     job::JobBuilder,
+    protocol::{ProcessId, WorkOutcome},
     protocols::ProtocolId,
     report::CellReport,
-    scenario::{Draft, LIBRARY, entry},
+    scenario::{Draft, Fault, LIBRARY, Trigger, entry},
     story::Ending,
 };
-use coordinator_worker::messages::Figures;
+use coordinator_worker::messages::{self, Figures};
 
 use super::*;
 
 pub(crate) fn searched(search: &Search) -> Checked {
-    let query = search.settings.clone().of(Link::parse(&search.link).unwrap().scenario);
-    let report = JobBuilder::from(query).goal_only().start().unwrap().finish();
-    Checked::new(report.check, Figures::default(), vec![])
+    let scenario = Link::parse(&search.link).unwrap().scenario;
+    let builder = JobBuilder::new(scenario, search.settings.clone());
+    let builder = if search.question == Question::Blocking { builder.goal_only() } else { builder };
+    let mut job = builder.start().unwrap();
+    let report = job.finish();
+    let verdict = report.verdict(job.query(), false);
+    Checked::new(report, verdict, Figures::default())
+}
+
+fn preset(question: Question, scenario: Scenario) -> Preset {
+    Preset { question, scenario, results: vec![] }
 }
 
 /// Asks a question, and lets `edit` change the result of each search.
 fn ask_with(question: Question, scenario: Scenario, edit: impl Fn(&mut Checked, usize)) -> Answer {
-    let mut preset = Preset { question, scenario, results: vec![] };
+    let mut preset = preset(question, scenario);
     loop {
         match status(&preset) {
             Status::Answered(answer) => return answer,
@@ -48,8 +57,13 @@ pub(crate) fn variant(id: &str) -> Scenario {
     draft(id).build().unwrap()
 }
 
+pub(crate) fn with_size(id: &str, participants: usize) -> Scenario {
+    Draft { votes: vec![WorkOutcome::Done; participants], ..draft(id) }.build().unwrap()
+}
+
 pub(crate) fn make_inconclusive(checked: &mut Checked) {
     (checked.report.result, checked.report.limit) = (SearchResult::Limit, Some(QueryLimit::Memory));
+    checked.verdict = Some(messages::Verdict::Inconclusive);
 }
 
 #[test]
@@ -86,24 +100,43 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn an_anomaly_of_the_run_counts_even_if_the_searched_case_is_too_small_for_it() {
+fn an_anomaly_of_the_run_is_named_even_if_no_search_finds_it() {
     let run = entry("kv-read-skew-across-shards").unwrap().scenario();
-    let settings =
-        SearchSettings { budget: Budget::NONE, goal: Goal::Safety, ..SearchSettings::default() };
-    let mut pass = searched(&Search {
-        question: Question::Safety,
-        link: Link::new(run.clone()).code(),
-        settings,
-        description: String::new(),
-    });
-    pass.notes.clear();
-    let mut preset = Preset { question: Question::Safety, scenario: run, results: vec![] };
-    preset.results.resize(3, pass);
-    let Status::Answered(answer) = status(&preset) else { panic!("three searches settle it") };
+    let Status::Searching(search) = status(&preset(Question::Safety, with_size("2pc", 1))) else {
+        panic!("2PC needs a search")
+    };
+    let results = vec![searched(&search)];
+    let asked = Preset { results, ..preset(Question::Safety, run) };
+    let Status::Answered(answer) = status(&asked) else { panic!("the full check settles it") };
     assert_eq!(
-        (answer.verdict, &*answer.remarks[0]),
-        (CheckVerdict::Fail, "The current run has read skew.")
+        (answer.short, &*answer.remarks[0]),
+        (ShortAnswer::InPart, "The current run has read skew.")
     );
+}
+
+#[test]
+fn safety_is_one_full_check_whose_result_outlasts_an_edit_of_the_faults() {
+    let search = |scenario| match status(&preset(Question::Safety, scenario)) {
+        Status::Searching(search) => search,
+        Status::Answered(answer) => panic!("{answer:?}"),
+    };
+    let crashed = |tick| {
+        let crash = Fault::Crash(ProcessId(1));
+        search(draft("2pc").with(Trigger::Tick(tick), crash).build().unwrap())
+    };
+    assert_eq!(search(variant("2pc")).settings, SearchSettings::full());
+    assert_eq!(crashed(1), crashed(2));
+}
+
+#[test]
+fn a_run_that_never_finishes_is_neither_unsafe_nor_a_yes() {
+    let runs = LIBRARY.iter().map(|entry| simulate(&entry.scenario()));
+    let mut unfinished = runs.filter(|run| {
+        Verdict::at(run, run.len()).violated().is_some()
+            && Monitor::at(run, run.len()).broken(&run.setup).is_none()
+    });
+    let answer = ask(Question::Safety, unfinished.next().unwrap().scenario);
+    assert_eq!((answer.verdict, answer.short), (CheckVerdict::Fail, ShortAnswer::Unfinished));
 }
 
 #[test]
@@ -118,30 +151,27 @@ fn an_answer_names_its_fault_or_its_bound() {
         headline(Question::Blocking, "e3pc"),
         "Yes. A partition can block E3PC. With 2 participants, one crash cannot."
     );
-    assert_eq!(
-        headline(Question::Safety, "2pc-pa"),
-        "Yes. With 3 participants, this variant of 2PC is safe under any number of crashes, lost messages, partitions and slow messages."
-    );
-    assert!(headline(Question::Safety, "saga-orchestrated").ends_with("but it is not isolated."));
+    let pass = ask(Question::Safety, with_size("saga-orchestrated", 2));
+    assert_eq!(pass.headline(), format!("Yes. {}", pass.evidence[0].report.sentence));
+    assert!(pass.remarks[0].contains("not isolated"), "{pass:?}");
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
 fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
-    let answer = ask_with(Question::Safety, variant("2pc"), |checked, number| {
+    let answer = ask_with(Question::Blocking, variant("2pc"), |checked, number| {
         if number == 0 {
             make_inconclusive(checked);
         }
     });
-    assert!(answer.headline().starts_with("Yes. With 2 participants,"), "{answer:?}");
-    assert!(answer.remarks.iter().any(|it| it.ends_with("participants reduced from 3 to 2.")));
+    assert!(answer.remarks[0].starts_with("The example has only 2 participants,"), "{answer:?}");
 
-    let pair = || Draft { votes: draft("2pc").votes[..2].into(), ..draft("2pc") }.build().unwrap();
+    let single = || with_size("2pc", 1);
     for question in [Question::Safety, Question::Blocking] {
-        let answer = ask_with(question, pair(), |checked, _| make_inconclusive(checked));
+        let answer = ask_with(question, single(), |checked, _| make_inconclusive(checked));
         assert_eq!(answer.verdict, CheckVerdict::Inconclusive);
         let stop = |checked: &mut Checked, _| checked.report.result = SearchResult::Stopped;
-        assert_eq!(ask_with(question, pair(), stop).verdict, CheckVerdict::Inconclusive);
+        assert_eq!(ask_with(question, single(), stop).verdict, CheckVerdict::Inconclusive);
     }
 }
 
@@ -165,7 +195,7 @@ fn a_library_run_that_is_unsafe_answers_the_question_itself() {
 #[test]
 #[cfg_attr(playground, ignore)]
 fn a_case_grows_to_the_size_that_its_options_need() {
-    let cases = cases::all(&entry("course-19-2-5-faster").unwrap().scenario(), Question::Blocking);
+    let cases = cases::all(&entry("course-19-2-5-faster").unwrap().scenario());
     assert_eq!(cases.iter().map(|it| it.votes.len()).collect::<Vec<_>>(), [2]);
 }
 
@@ -183,32 +213,29 @@ fn a_pass_is_qualified_if_the_protocol_has_another_defect() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_pass_has_caveats_exactly_if_one_of_its_searches_does() {
-    let single =
-        || Draft { votes: draft("2pc").votes[..1].into(), ..draft("2pc") }.build().unwrap();
-    assert!(ask(Question::Safety, single()).is_plain_pass());
+fn a_search_with_a_deciding_caveat_is_never_a_yes() {
+    assert!(ask(Question::Safety, with_size("2pc", 1)).is_plain_pass());
 
-    let answer = ask_with(Question::Safety, single(), |checked, _| checked.has_caveats = true);
-    assert_eq!(answer.verdict, CheckVerdict::PassWithCaveats);
-    assert!(answer.headline().starts_with("Yes, with caveats. "), "{answer:?}");
+    for (verdict, short) in [
+        (messages::Verdict::Fail, ShortAnswer::No),
+        (messages::Verdict::Inconclusive, ShortAnswer::Inconclusive),
+    ] {
+        let decide = |checked: &mut Checked, _| checked.verdict = Some(verdict);
+        assert_eq!(ask_with(Question::Safety, with_size("2pc", 1), decide).short, short);
+    }
 }
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_workflow_never_passes_because_its_task_errors_are_not_searched() {
+fn a_workflow_is_never_called_unblocked_because_its_task_errors_are_not_searched() {
     let mut draft = entry("workflow-cancellation").unwrap().scenario().draft();
     draft.interventions.clear();
     let scenario = draft.build().unwrap();
     // Any finished search without a violation serves as the result of every search.
-    let preset =
-        Preset { question: Question::Safety, scenario: variant("2pc-pa"), results: vec![] };
-    let Status::Searching(search) = status(&preset) else { panic!("2PC needs a search") };
-    let results = vec![searched(&search); 4];
-    for question in [Question::Safety, Question::Blocking] {
-        let preset = Preset { question, scenario: scenario.clone(), results: results.clone() };
-        let Status::Answered(answer) = status(&preset) else { panic!("four results suffice") };
-        assert_eq!(answer.verdict, CheckVerdict::Inconclusive, "{answer:?}");
-    }
+    let results = vec![ask(Question::Safety, with_size("2pc", 1)).evidence.remove(0); 3];
+    let asked = Preset { results, ..preset(Question::Blocking, scenario) };
+    let Status::Answered(answer) = status(&asked) else { panic!("three results suffice") };
+    assert_eq!(answer.verdict, CheckVerdict::Inconclusive, "{answer:?}");
 }
 
 #[test]
@@ -238,7 +265,7 @@ fn every_built_in_saga_can_stall_half_done() {
         if saga.info().family != ProtocolFamily::Saga || cases::is_users_saga(&saga) {
             continue;
         }
-        for case in cases::all(&saga, Question::Blocking) {
+        for case in cases::all(&saga) {
             let stall = Stall::find(&simulate(&saga), &case).expect(id);
             assert_eq!(stall.is_half_done, saga.votes.len() > 1, "{id}");
         }
@@ -246,14 +273,12 @@ fn every_built_in_saga_can_stall_half_done() {
 }
 
 #[test]
-fn three_leaders_are_answered_for_two() {
+fn three_leaders_are_searched_as_two() {
     let mut draft = draft("paxos-commit-replicated").with_option("faults", 2);
     draft.votes.truncate(1);
-    let answer = ask(Question::Safety, draft.build().unwrap());
+    let scenario = draft.build().unwrap();
 
-    assert_eq!(
-        answer.smaller_case.as_deref(),
-        Some("1 participant, F = 1 and one ballot per leader")
-    );
-    assert!(answer.remarks.iter().any(|remark| remark.contains("F reduced from 2 to 1")));
+    let cases = cases::all(&scenario);
+    let changes = cases::changes(&scenario, &cases[0]);
+    assert!(changes.iter().any(|it| it.to_string() == "F reduced from 2 to 1"), "{changes:?}");
 }

@@ -1,22 +1,19 @@
 //! The sentences of an answer.
 
 use coordinator_core::{
-    analysis::verdict::{Occurrence, Promise, Verdict},
+    analysis::verdict::{Monitor, Occurrence, Promise, Verdict},
     checker::CheckVerdict,
-    explore::{Timing, fault_matrix::ROWS},
+    explore::fault_matrix::ROWS,
     fault::{BUDGET_KINDS, FaultKind, Nature},
     protocol::{ProtocolFamily, WorkOutcome},
     report::{NoteKind, SearchResult},
     scenario::{Link, Scenario},
     trace::Trace,
 };
+use coordinator_worker::messages::{self, Checked};
 
 use super::{Answer, Attempt, ShortAnswer, Stall, cases, witness};
-use crate::run::model::{
-    labels,
-    search_state::{Question, differences},
-    words::listed,
-};
+use crate::run::model::{labels, search_state::differences, words::listed};
 
 fn plain(verdict: CheckVerdict, short: ShortAnswer, statement: String) -> Answer {
     Answer {
@@ -36,29 +33,76 @@ fn inconclusive(reason: &str) -> Answer {
 }
 
 pub(super) fn stopped() -> Answer {
-    inconclusive("the search was stopped early.")
+    inconclusive("The search was stopped early.")
 }
 
 /// Returns the answer for a run that violates the safety property with this id, or else blocks.
 pub(super) fn shown_by_run(run: &Trace, property: Option<&str>) -> Answer {
     // A workflow's cancellations are timeouts too, so its faults cannot be named by their kinds.
-    let causes = run.scenario.user_program().is_none().then(|| causes(run, Timing::Asynchronous));
+    let causes = run.scenario.user_program().is_none().then(|| causes(run, true));
     Answer {
         remarks: vec!["The current run shows it, so no search was needed.".into()],
         link: Some(Link::new(run.scenario.clone()).to_string()),
-        ..problem(&run.scenario, causes.as_deref(), property)
+        ..problem(&run.scenario, causes.as_deref(), property.map_or(Harm::Blocks, Harm::Violates))
     }
 }
 
-/// Returns the answer of the searches for a question about `run`. There is no attempt if all were
+/// Returns the answer of the full check to "Is it safe?". `is_healthy` is whether `run` itself
+/// violates no property.
+pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer {
+    let sentence = &checked.report.sentence;
+    let answer = match (checked.verdict, Promise::of(&run.setup)) {
+        (Some(messages::Verdict::Fail), _) => failure(&run.scenario, checked, is_healthy),
+        (Some(messages::Verdict::Pass), Some(promise)) => weak_pass(promise, run, checked),
+        (Some(messages::Verdict::Pass), None) => {
+            let remark = if run.scenario.info().family == ProtocolFamily::Saga {
+                "A saga is not isolated: others can read the data of a step that is later undone."
+            } else {
+                "Safe means that nothing goes wrong, not that no process waits for a repair."
+            };
+            let pass = plain(CheckVerdict::Pass, ShortAnswer::Yes, sentence.clone());
+            Answer { remarks: vec![remark.into()], ..pass }
+        }
+        // The short answer has this word already.
+        _ => inconclusive(sentence.trim_start_matches("Inconclusive. ")),
+    };
+    Answer { evidence: vec![checked.clone()], ..answer }
+}
+
+fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool) -> Answer {
+    let Some(found) = witness(checked) else {
+        return plain(CheckVerdict::Fail, ShortAnswer::No, checked.report.sentence.clone());
+    };
+
+    let note = |kind| checked.notes.iter().find(|note| note.kind == kind);
+    let causes = causes(&found, note(NoteKind::FalseSuspicion).is_some());
+    let broken = Monitor::at(&found, found.len()).broken(&found.setup);
+    let mut answer =
+        problem(scenario, Some(&causes), broken.map_or(Harm::NeverFinishes, Harm::Violates));
+
+    if is_healthy && !scenario.is_undisturbed() {
+        answer.remarks.push("The current run itself violates no property.".into());
+    }
+    if found.scenario.votes.len() < scenario.votes.len() {
+        answer.remarks.push(smaller_example(&size(&found.scenario)));
+    }
+    answer.remarks.extend(note(NoteKind::Assumption).map(|note| note.sentence.clone()));
+    Answer { link: checked.report.link.clone(), ..answer }
+}
+
+fn smaller_example(size: &str) -> String {
+    format!("The example has only {size}, which is enough to show the problem.")
+}
+
+/// Returns the answer of the searches to "Can it block?". There is no attempt if all were
 /// inconclusive.
-pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
+pub(super) fn blocking(run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
     let Some(attempt) = attempt else {
         let advice =
             "Simplify the options, or set your own bounds under Advanced on the Check page.";
         return Answer {
             remarks: vec![advice.into()],
-            ..inconclusive("a quick check cannot settle even the smallest case.")
+            ..inconclusive("A quick check cannot settle even the smallest case.")
         };
     };
 
@@ -68,15 +112,9 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     let scenario = &run.scenario;
     let size = size_with_limits(scenario, &attempt.case);
 
-    let mut answer = if let Some((faults, checked)) = attempt.found() {
-        // Any number of faults includes slow messages.
-        let timing = if faults.budget.unbounded { Timing::Asynchronous } else { faults.timing };
-        let causes = witness(checked).map(|run| causes(&run, timing));
-        let property = match question {
-            Question::Safety => Some(checked.report.property.as_deref().unwrap_or_default()),
-            Question::Blocking => None,
-        };
-        let mut found = problem(scenario, causes.as_deref(), property);
+    let mut answer = if let Some((_, checked)) = attempt.found() {
+        let causes = witness(checked).map(|run| causes(&run, false));
+        let mut found = problem(scenario, causes.as_deref(), Harm::Blocks);
         if !passed.is_empty() {
             found.statement =
                 format!("{} With {size}, {} cannot.", found.statement, listed(&passed, "or"));
@@ -85,12 +123,10 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     } else if cases::is_users_saga(scenario) {
         return Answer {
             remarks: vec!["Open its source in Check my saga, or in the Lab, for a verdict.".into()],
-            ..inconclusive("this question does not try every error of this saga's steps.")
+            ..inconclusive("This question does not try every error of this saga's steps.")
         };
-    } else if let (Question::Safety, Some(promise)) = (question, Promise::of(&run.setup)) {
-        weak_pass(promise, run, attempt, &size, &listed(&passed, "or"))
     } else {
-        pass(question, run, &size, &listed(&passed, "or"))
+        not_blocked(run, &size, &listed(&passed, "or"))
     };
 
     let changes = cases::changes(scenario, &attempt.case);
@@ -104,9 +140,7 @@ pub(super) fn answer(question: Question, run: &Trace, attempt: Option<&Attempt<'
     let is_smaller =
         attempt.case.votes.len() < scenario.votes.len() || cases::limits_faults(scenario);
     if passed.is_empty() && is_smaller {
-        answer
-            .remarks
-            .push(format!("The example has only {size}, which is enough to show the problem."));
+        answer.remarks.push(smaller_example(&size));
     }
     if !passed.is_empty() && cases::is_concurrent(scenario) {
         answer.remarks.push("Only the votes of this run were searched.".into());
@@ -136,15 +170,21 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
     let notes = answer.evidence.iter().flat_map(|checked| &checked.notes);
     let notes = notes.filter(|note| match note.kind {
         NoteKind::Caveat | NoteKind::Warning => answer.link.is_none(),
+        NoteKind::AsWritten => true,
         kind => kind == NoteKind::OneShard,
     });
     let notes: Vec<_> = notes.collect();
 
-    if let Some(caveat) =
-        notes.iter().find(|note| note.kind == NoteKind::Caveat && note.link.is_some())
+    // A caveat with a run reverses a pass, and any other leaves it open.
+    if let Some(caveat) = answer.evidence.iter().find_map(Checked::deciding_caveat)
+        && answer.link.is_none()
     {
-        answer.remarks.insert(0, format!("As written: {}", answer.headline()));
-        answer.short = ShortAnswer::Depends;
+        if answer.verdict == CheckVerdict::Pass {
+            (answer.verdict, answer.short) = match caveat.link {
+                Some(_) => (CheckVerdict::Fail, ShortAnswer::Yes),
+                None => (CheckVerdict::Inconclusive, ShortAnswer::Inconclusive),
+            };
+        }
         answer.statement.clone_from(&caveat.sentence);
         answer.link.clone_from(&caveat.link);
     }
@@ -158,27 +198,22 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
     answer
 }
 
-/// Gives a pass the caveats of its searches.
-pub(super) fn with_caveats(mut answer: Answer) -> Answer {
-    let with_caveats = || answer.evidence.iter().filter(|checked| checked.has_caveats);
-    if answer.verdict != CheckVerdict::Pass || with_caveats().next().is_none() {
-        return answer;
-    }
-
-    // The caveats of a script are among the remarks already.
-    let mut notes = with_caveats().flat_map(|checked| &checked.notes);
-    let early = notes.find(|note| note.kind == NoteKind::EarlyTimeout);
-    answer.remarks.extend(early.map(|note| note.sentence.clone()));
-    Answer { verdict: CheckVerdict::PassWithCaveats, ..answer }
+/// The problem that a run shows.
+#[derive(Clone, Copy)]
+enum Harm<'a> {
+    /// It violates the safety property with this id.
+    Violates(&'a str),
+    NeverFinishes,
+    Blocks,
 }
 
-/// States that the causes violate the safety property with this id, or else block. The causes may
-/// be unknown.
-fn problem(scenario: &Scenario, causes: Option<&[String]>, property: Option<&str>) -> Answer {
-    let (short, verb, outcome) = match property {
-        Some("AC1") => (ShortAnswer::No, "split", "split"),
-        Some(_) => (ShortAnswer::No, "break", "go wrong"),
-        None => (ShortAnswer::Yes, "block", "block"),
+/// States that the causes, which may be unknown, do this harm.
+fn problem(scenario: &Scenario, causes: Option<&[String]>, harm: Harm<'_>) -> Answer {
+    let (short, verb, outcome) = match harm {
+        Harm::Violates("AC1") => (ShortAnswer::No, "split", "split"),
+        Harm::Violates(_) => (ShortAnswer::No, "break", "go wrong"),
+        Harm::NeverFinishes => (ShortAnswer::Unfinished, "stall", "stall"),
+        Harm::Blocks => (ShortAnswer::Yes, "block", "block"),
     };
     let subject = subject(scenario);
     let sentence = match causes {
@@ -189,81 +224,52 @@ fn problem(scenario: &Scenario, causes: Option<&[String]>, property: Option<&str
     plain(CheckVerdict::Fail, short, format!("{}.", labels::capitalized(&sentence)))
 }
 
-fn pass(question: Question, run: &Trace, size: &str, faults: &str) -> Answer {
-    let scenario = &run.scenario;
-    let subject = subject(scenario);
-    let (statement, remark) = match (question, scenario.info().family == ProtocolFamily::Saga) {
-        (Question::Safety, false) => (
-            format!("With {size}, {subject} is safe under {faults}."),
-            "Safe means that nothing goes wrong, not that every transaction finishes.",
-        ),
-        (Question::Safety, true) => (
-            format!("With {size}, {subject} is safe under {faults}, but it is not isolated."),
-            "Each step is visible at once, so others can read data that is later undone.",
-        ),
-        (Question::Blocking, false) => (
-            format!("With {size}, {subject} is not blocked by {faults}."),
-            "This assumes that at least one process stays up, and that no timer fires early.",
-        ),
-        (Question::Blocking, true) => (
+fn not_blocked(run: &Trace, size: &str, faults: &str) -> Answer {
+    let subject = subject(&run.scenario);
+    let (statement, remark) = if run.scenario.info().family == ProtocolFamily::Saga {
+        (
             format!(
                 "With {size}, {subject} can always finish after {faults}, once the failure is repaired."
             ),
             "Meanwhile, others can see the steps that are done, and any semantic lock stays in place.",
-        ),
+        )
+    } else {
+        (
+            format!("With {size}, {subject} is not blocked by {faults}."),
+            "This assumes that at least one process stays up, and that no timer fires early.",
+        )
     };
 
-    let defect = known_defect(question, run);
+    let defect = known_defect(run);
     let has_warning = defect.is_some();
     let remarks = defect.into_iter().chain([remark.to_owned()]).collect();
-    let short = if question == Question::Safety { ShortAnswer::Yes } else { ShortAnswer::No };
-    Answer { has_warning, remarks, ..plain(CheckVerdict::Pass, short, statement) }
+    Answer { has_warning, remarks, ..plain(CheckVerdict::Pass, ShortAnswer::No, statement) }
 }
 
 /// Returns the answer for an isolation level that keeps its promises, but allows anomalies.
-fn weak_pass(
-    promise: Promise,
-    run: &Trace,
-    attempt: &Attempt<'_>,
-    size: &str,
-    faults: &str,
-) -> Answer {
-    let statement = format!("{} allows {}.", promise.name(), promise.allowed_in_words());
-    let kept = format!("With {size}, the level keeps its own promises under {faults}.");
-
-    let mut notes = attempt.searches.iter().flat_map(|(_, checked)| &checked.notes);
-    let found = notes.find(|note| note.kind == NoteKind::AllowedAnomaly);
-    // The searched case may have too few shards for the anomaly that the run itself has.
-    let own = || {
-        let phrase = Occurrence::allowed(run, run.len()).first()?.anomaly.phrase();
-        Some((
-            format!("The current run has {phrase}."),
+fn weak_pass(promise: Promise, run: &Trace, checked: &Checked) -> Answer {
+    let own = Occurrence::allowed(run, run.len()).first().map(|it| it.anomaly.phrase());
+    let found = checked.notes.iter().find(|note| note.kind == NoteKind::AllowedAnomaly);
+    let (remark, link) = match (own, found) {
+        (Some(anomaly), _) => (
+            format!("The current run has {anomaly}."),
             Some(Link::new(run.scenario.clone()).to_string()),
-        ))
+        ),
+        (None, Some(note)) => (note.sentence.clone(), note.link.clone()),
+        (None, None) => ("A brief search found none of them in these transactions.".into(), None),
     };
 
-    let Some((sentence, link)) =
-        found.map(|note| (note.sentence.clone(), note.link.clone())).or_else(own)
-    else {
-        let remarks = vec![
-            format!("With {size}, a brief search found none of them in these transactions."),
-            kept,
-        ];
-        return Answer {
-            has_warning: true,
-            remarks,
-            ..plain(CheckVerdict::Pass, ShortAnswer::InPart, statement)
-        };
-    };
+    let statement = format!("{} allows {}.", promise.name(), promise.allowed_in_words());
     Answer {
-        remarks: vec![sentence, kept],
+        has_warning: true,
+        remarks: vec![remark, checked.report.sentence.clone()],
         link,
-        ..plain(CheckVerdict::Fail, ShortAnswer::No, statement)
+        ..plain(CheckVerdict::Pass, ShortAnswer::InPart, statement)
     }
 }
 
 /// Describes a defect that a pass must not hide.
-fn known_defect(question: Question, run: &Trace) -> Option<String> {
+fn known_defect(run: &Trace) -> Option<String> {
     let scenario = &run.scenario;
     if let Some(property) = Verdict::at(run, run.len()).violated() {
         let name = property.name;
@@ -277,19 +283,13 @@ fn known_defect(question: Question, run: &Trace) -> Option<String> {
 
     let variant = scenario.info().variant_of(&scenario.options).id;
     let row = ROWS.iter().find(|row| row.variant == variant)?;
-    if row.published.iter().all(|cell| cell.safe) {
-        return None;
-    }
-    Some(match question {
-        Question::Safety => "However, the fault matrix has unsafe runs of this variant.".into(),
-        Question::Blocking => "However, it is not safe, as the other question shows.".into(),
-    })
+    let is_unsafe = row.published.iter().any(|cell| !cell.safe);
+    is_unsafe.then(|| "However, it is not safe, as the other question shows.".into())
 }
 
-/// Names the faults of a run, such as `two crashes`. A search under synchronous timing also
-/// schedules timeouts that are due, so timeouts count as slow messages only under asynchronous
-/// timing.
-pub(super) fn causes(run: &Trace, timing: Timing) -> Vec<String> {
+/// Names the faults of a run, such as `two crashes`. A search also schedules timeouts that are due,
+/// so they count as slow messages only if the run `may_be_slow`.
+fn causes(run: &Trace, may_be_slow: bool) -> Vec<String> {
     let places = run.steps.iter().filter_map(|step| step.intervention);
     let kinds: Vec<FaultKind> =
         places.map(|place| run.scenario.interventions[usize::from(place)].fault.kind()).collect();
@@ -313,7 +313,7 @@ pub(super) fn causes(run: &Trace, timing: Timing) -> Vec<String> {
         (kinds.contains(&FaultKind::Recover), "a restart"),
         (has_step(WorkOutcome::Refused), "a refused step"),
         (has_step(WorkOutcome::Failed), "a step that always fails"),
-        (timing == Timing::Asynchronous && has_delay, "slow messages"),
+        (may_be_slow && has_delay, "slow messages"),
     ];
     for (applies, cause) in others {
         if applies {

@@ -1,4 +1,7 @@
+use std::sync::LazyLock;
+
 use coordinator_core::{
+    checker::CheckVerdict,
     protocol::WorkOutcome,
     protocols::ProtocolId,
     report::SearchResult,
@@ -6,7 +9,10 @@ use coordinator_core::{
 };
 
 use super::*;
-use crate::run::model::preset::tests::{make_inconclusive, searched, variant};
+use crate::run::model::preset::{
+    ShortAnswer,
+    tests::{make_inconclusive, searched, variant},
+};
 
 fn draft(id: &str, participants: usize) -> Draft {
     Draft { votes: vec![WorkOutcome::Done; participants], ..variant(id).draft() }
@@ -24,7 +30,9 @@ fn next(session: &Session, run: &Run) -> Option<Search> {
 
 /// Returns a finished search without a violation, to use as the result of slower searches.
 fn pass() -> Checked {
-    searched(&next(&Session::default(), &run("2pc")).unwrap())
+    static PASS: LazyLock<Checked> =
+        LazyLock::new(|| searched(&next(&Session::default(), &run("2pc")).unwrap()));
+    PASS.clone()
 }
 
 /// Ends the next search with a pass, which `edit` may change.
@@ -50,22 +58,15 @@ fn answers(session: &Session, run: &Run) -> [Option<Answer>; 2] {
 }
 
 #[test]
-fn the_smallest_case_answers_first_but_does_not_settle_the_question() {
+fn the_full_check_alone_settles_safety_while_the_other_question_runs() {
     let run = Run::of(&variant("2pc"));
-    assert_eq!(Session::default().report(&run).rows[1].progress, Progress::Waiting);
+    assert!(Session::default().report(&run).rows.iter().all(|row| row.search().is_some()));
 
-    let session = step(Rc::default(), &run, |_| {});
-    let [safety, blocking] = session.report(&run).rows;
-    assert!(matches!(safety.progress, Progress::Searching(_)));
-    assert_eq!(safety.answer.unwrap().smaller_case.as_deref(), Some("2 participants"));
-    assert!(matches!(blocking.progress, Progress::Searching(_)));
+    let [passed, _] = step(Rc::default(), &run, |_| {}).report(&run).rows;
+    assert!(passed.progress == Progress::Done && passed.answer.unwrap().is_plain_pass());
 
-    let [full, _] = step(session.clone(), &run, |_| {}).report(&run).rows;
-    assert_eq!((full.progress, full.answer.unwrap().smaller_case), (Progress::Done, None));
-
-    let [limited, _] = step(session, &run, make_inconclusive).report(&run).rows;
-    assert_eq!(limited.progress, Progress::Done);
-    assert_eq!(limited.answer.unwrap().smaller_case.as_deref(), Some("2 participants"));
+    let [limited, _] = step(Rc::default(), &run, make_inconclusive).report(&run).rows;
+    assert_eq!(limited.answer.unwrap().verdict, CheckVerdict::Inconclusive);
 }
 
 #[test]
@@ -103,7 +104,8 @@ fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_sear
             all.into_iter().filter(|answer| answer.verdict != CheckVerdict::Fail)
         };
 
-        for answer in answers_with(&pass) {
+        // The full check names its own sizes.
+        for answer in answers_with(&pass).filter(|answer| answer.short == ShortAnswer::No) {
             let is_full =
                 answer.statement.starts_with(&format!("With {} ", run.scenario().votes.len()));
             assert!(is_full || answer.smaller_case.is_some(), "{}: {answer:?}", variant.id);
@@ -126,7 +128,8 @@ fn a_stopped_or_failed_search_answers_nothing_and_waits_for_the_user() {
     ];
 
     for session in sessions {
-        assert_eq!((next(&session, &first), answers(&session, &first)), (None, [None, None]));
+        let [safety, _] = session.report(&first).rows;
+        assert_eq!((safety.search(), safety.answer), (None, None));
         assert!(next(&session, &run("3pc")).is_some());
         assert_eq!(
             next(&session.reduce(Update::Resumed(Question::Safety)), &first).as_ref(),
@@ -139,7 +142,7 @@ fn a_stopped_or_failed_search_answers_nothing_and_waits_for_the_user() {
 fn each_question_is_stopped_and_continued_on_its_own() {
     let run = Run::of(&variant("2pc"));
     let searches = |session: &Session| session.report(&run).rows.each_ref().map(Row::search);
-    let mut session = step(Rc::default(), &run, |_| {});
+    let mut session = Rc::<Session>::default();
     let [safety, blocking] = searches(&session).map(Option::unwrap);
 
     for search in [safety, blocking.clone()] {

@@ -15,7 +15,6 @@ use crate::{
         labels,
         preset::{Answer, ShortAnswer},
         safety::{Halt, Progress, Row, Session, Update},
-        search_state::Question,
     },
 };
 
@@ -36,7 +35,7 @@ pub(super) fn view(
         <div class={classes!("safety-question", is_final.then_some("is-final"))} role="group" aria-label={title}>
             <h3 aria-live="polite" aria-atomic="true">{ title }{ " " }<span class={classes!("tag", class)}>{ word }</span></h3>
             if let Some(found) = &row.answer {
-                { answer(found, is_final, watch) }
+                { answer(found, watch) }
             }
             { notes }
             { progress(row, states, updates) }
@@ -47,20 +46,20 @@ pub(super) fn view(
 /// Returns the class and the words of a question's tag. Only an unqualified pass of the full case
 /// is green.
 fn tag(row: &Row) -> (&'static str, String) {
-    let answer = match (&row.progress, &row.answer) {
-        (Progress::Done, Some(answer)) => answer,
-        (Progress::Searching(_), _) => return ("", "Searching…".into()),
-        (Progress::Halted(Halt::Stopped), _) => return ("", "Stopped".into()),
-        (Progress::Halted(Halt::Failed(_)), _) => return ("", "Could not run".into()),
-        (Progress::Waiting | Progress::Done, _) => return ("", "Waiting".into()),
+    let Some(answer) = &row.answer else {
+        let word = match row.progress {
+            Progress::Halted(Halt::Stopped) => "Stopped",
+            Progress::Halted(Halt::Failed(_)) => "Could not run",
+            Progress::Searching(_) | Progress::Done => "Searching…",
+        };
+        return ("", word.into());
     };
 
-    let label = answer.label();
+    let label = answer.short.name().to_owned();
     let is_yes_or_no = matches!(answer.short, ShortAnswer::Yes | ShortAnswer::No);
     match answer.verdict {
-        CheckVerdict::Fail if row.question == Question::Safety => ("violation", label),
+        CheckVerdict::Fail if answer.short == ShortAnswer::No => ("violation", label),
         CheckVerdict::Fail => ("blocked", label),
-        CheckVerdict::PassWithCaveats => ("doubt", label),
         CheckVerdict::Pass if answer.has_warning && is_yes_or_no => {
             ("doubt", format!("{label}, with a warning"))
         }
@@ -73,13 +72,7 @@ fn tag(row: &Row) -> (&'static str, String) {
     }
 }
 
-fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
-    let size = answer.smaller_case.as_deref().unwrap_or("a smaller case");
-    // The statement of a pass says "is safe", which a larger case may yet refute.
-    if !is_final && answer.link.is_none() && answer.verdict != CheckVerdict::Fail {
-        return html! { <p class="safety-answer">{ format!("So far, no violation with {size}.") }</p> };
-    }
-
+fn answer(answer: &Answer, watch: &Callback<String>) -> Html {
     let class =
         classes!("safety-answer", (answer.verdict == CheckVerdict::Fail).then_some("is-problem"));
     let is_qualified = answer.verdict.status() == CheckStatus::Fine && !answer.is_plain_pass();
@@ -89,12 +82,8 @@ fn answer(answer: &Answer, is_final: bool, watch: &Callback<String>) -> Html {
             if let Some(link) = answer.link.clone() {
                 <Outcome {link} watch={watch.clone()} />
             }
-            if is_final {
-                for remark in &answer.remarks {
-                    <p class={(!is_qualified).then_some("about")}>{ remark }</p>
-                }
-            } else {
-                <p class="about">{ format!("So far, the search has covered only {size}.") }</p>
+            for remark in &answer.remarks {
+                <p class={(!is_qualified).then_some("about")}>{ remark }</p>
             }
         </>
     }
@@ -137,7 +126,7 @@ fn Outcome(OutcomeProps { link, watch }: &OutcomeProps) -> Html {
 /// focus.
 fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> Html {
     let (words, action) = match &row.progress {
-        Progress::Waiting | Progress::Done => return html! {},
+        Progress::Done => return html! {},
         Progress::Searching(search) => {
             let words = format!("Trying every order of events with {}.", search.description);
             (words, "Stop")

@@ -1,8 +1,9 @@
 //! Tests of the notes on timing and on scripts.
 
-use coordinator_core::{event::Event, report::NoteKind};
+use coordinator_core::{event::Event, protocol::Program, report::NoteKind};
 
 use super::*;
+use crate::messages::Verdict;
 
 fn check(settings: &str) -> Checked {
     let protocol = entry("3pc-commit").expect("it is in the library").scenario().protocol;
@@ -17,14 +18,26 @@ fn a_pass_keeps_its_note() {
 }
 
 #[test]
-fn only_a_pass_that_a_strict_check_rejects_says_with_caveats() {
-    let headline = check("crashes=0&goal=safety").headline();
-    assert!(headline.starts_with("Pass, with caveats. No safety property"), "{headline}");
+fn an_early_timeout_is_only_a_warning_of_a_single_search() {
+    let single = check("crashes=0&goal=safety");
+    assert_eq!(single.verdict, Some(Verdict::Pass));
+    assert!(single.headline().starts_with("No safety property"), "{single:?}");
 
-    for settings in ["crashes=0&goal=safety&async", "crashes=0&goal=diverged"] {
-        assert!(!check(settings).has_caveats, "{settings}");
-    }
-    assert!(!checked(code("2pc-commit"), SearchSettings::default()).has_caveats);
+    let full = check("full");
+    assert_eq!((full.scope, full.verdict), (Scope::Full, Some(Verdict::Fail)));
+    assert!(full.notes.iter().any(|note| note.kind == NoteKind::Assumption), "{full:?}");
+}
+
+#[test]
+fn a_blind_spot_is_the_headline_of_a_search_that_found_nothing() {
+    let source = include_str!("../../../../../tests/protocols/verdicts/textbook/saga-log.lab");
+    let run = Draft::of_program(&Program::parse(source).expect("it is valid"), 2).build();
+    let settings = SearchSettings::parse("crashes=0&goal=violated").expect("they are valid");
+
+    let checked = checked(Link::new(run.expect("it is valid")).code(), settings);
+    assert_eq!(checked.report.result, SearchResult::None);
+    let caveat = checked.deciding_caveat().expect("it has a blind spot");
+    assert_eq!(checked.headline(), format!("Inconclusive. {}", caveat.sentence));
 }
 
 #[test]
