@@ -9,7 +9,7 @@ mod with;
 use std::time::Instant;
 
 use coordinator_core::{
-    analysis::verdict::Anomaly,
+    analysis::verdict::{Anomaly, Promise},
     checker::Progress,
     explore::{Goal, Query, QueryError, QueryLimit},
     job::{Job, JobBuilder, JobReport},
@@ -82,6 +82,7 @@ pub(crate) fn check(
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
     let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
     let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
+    let query = Query { judges_script: args.script.is_given(), ..query };
     let mut report = match args.engine {
         Engine::Ours => Report::of(&args.settings.job(&query), args.settings.threads(), base)?.0,
         Engine::Stateright if let Some(why) = beyond_stateright(&args.settings) => {
@@ -197,7 +198,7 @@ impl Report {
         let query = job.query();
         let is_pass = report.check.search.result == SearchResult::None
             && matches!(query.goal, Goal::Violated | Goal::Safety);
-        let allowed = if is_pass { Anomaly::allowed(&query.scenario.setup()) } else { Vec::new() };
+        let allowed = query.promise().filter(|_| is_pass).map(Promise::allowed).unwrap_or_default();
         let sentence =
             job.why_inconclusive().unwrap_or_else(|| report.check.search.sentence.clone());
         let next_steps = hint::after_pass(job, &report);

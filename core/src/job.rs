@@ -97,7 +97,7 @@ pub struct JobReport {
     /// The findings that keep a search which found no violation from being a plain pass.
     #[serde(default)]
     pub caveats: Vec<Caveat>,
-    /// The warnings about a store's script, and about the run that was found.
+    /// The warnings about the writes of a store's script in the run that was found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<ScriptWarning>,
     /// The warnings about the source of a Lab program.

@@ -96,7 +96,8 @@ impl<P: Machine> World<P> {
             Action::Begin => {
                 self.begun = true;
                 out.see(Event::Began);
-                for id in setup.ids() {
+                let reader = setup.last_reader();
+                for id in setup.ids().filter(|id| Some(*id) != reader) {
                     self.input(setup, id, Input::Start, out);
                 }
                 Ok(())

@@ -129,9 +129,6 @@ suite('the verdict of a script', (test) => {
       await startSearch(page);
       const headline = result(page).getByRole('heading', { name: /^Fail\. .* T2's write of child matches no row/ });
       assert.equal(await headline.getAttribute('class'), 'answer found');
-      await result(page)
-        .getByText(/^This result rests on/)
-        .waitFor();
 
       await button(page, 'Play the run').click();
       await stage(page).waitFor();

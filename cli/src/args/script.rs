@@ -17,6 +17,10 @@ pub(crate) struct StoreScript {
 }
 
 impl StoreScript {
+    pub(crate) const fn is_given(&self) -> bool {
+        self.script.is_some()
+    }
+
     /// Returns the scenario with the script replaced. Its interventions must still name existing processes.
     pub(crate) fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
         let Some(argument) = &self.script else { return Ok(scenario.clone()) };

@@ -172,7 +172,10 @@ impl Report {
 
         add("With the fix", self.shown_fix().map(|fix| &fix.link));
         for (number, caveat) in (1..).zip(self.caveats(CaveatKind::SkippedWrite)) {
-            add(&format!("Caveat {number}"), caveat.link.as_ref());
+            add(&format!("Skipped write {number}"), caveat.link.as_ref());
+        }
+        for caveat in self.caveats(CaveatKind::NeverCommits) {
+            add("A run without that commit", caveat.link.as_ref());
         }
         for note in &self.job.notes {
             match note.kind {

@@ -29,6 +29,7 @@ mod rules;
 mod rust;
 mod sheets;
 mod slips;
+mod stores;
 mod tasks;
 mod textbook;
 mod timing;

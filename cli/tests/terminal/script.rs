@@ -14,7 +14,8 @@ fn run_explain_and_check_accept_a_transaction_script_with_values() {
     let explained = say(&["explain", "kv-no-locks", "--script", DEPOSITS]).out;
     assert!(explained.contains("savings"), "{explained}");
     say(&["check", "kv-no-locks", "--script", DEPOSITS, "--json"]).finds("SER");
-    say(&["check", "kv-no-locks", "--script", "r(one); w(other = 5)"]).exits(0);
+    say(&["check", "kv-no-locks", "--script", "r(one); w(other = 5)", "--participants", "1"])
+        .exits(0);
 }
 
 #[test]
@@ -46,29 +47,45 @@ fn text(value: &Value) -> &str {
 }
 
 #[test]
-fn a_script_that_passes_only_because_a_write_with_a_false_condition_locks_has_a_caveat() {
-    let report = check("kv-snapshot", ORPHAN, SER, &["--json"]).exits(0).json();
-    let headline = "Passes as written, but the serialisable (SER) property can be violated \
-        if T2's write of child matches no row.";
-    assert_eq!((text(&report["result"]), text(&report["sentence"])), ("none", headline));
-    assert_eq!(kinds(&report), ["conditional-writes"]);
+fn a_script_that_passes_only_because_a_write_with_a_false_condition_locks_fails() {
+    let report = check("kv-snapshot", ORPHAN, SER, &["--json"]).exits(1).json();
+    let finding =
+        "The serialisable (SER) property can be violated if T2's write of child matches no row.";
+    assert_eq!((text(&report["result"]), text(&report["sentence"])), ("none", finding));
     assert_eq!(report["caveats"].as_array().map(Vec::len), Some(1));
+    assert_eq!(report["caveats"][0]["sentence"], finding);
 
     let run = say(&["explain", text(&report["caveats"][0]["link"]), "--json"]).json();
     assert_eq!(run["anomaly"], "Write skew");
     assert!(kinds(&run).is_empty(), "{run}");
-    let strict = check("kv-snapshot", ORPHAN, SER, &["--strict"]).exits(1).out;
-    let rejected = headline
-        .replace("Passes as written, but", "Fail. With --strict, this caveat prevents a pass:");
-    assert!(strict.starts_with(&rejected), "{strict}");
+    let full = say(&["check", "kv-snapshot", "--participants", "1", "--script", ORPHAN]).exits(1);
+    assert!(full.out.starts_with(&format!("Fail. {finding}")), "{}", full.out);
 }
 
 #[test]
-fn a_strict_check_fails_if_a_skipped_conditional_write_would_contradict_expect() {
+fn a_skipped_conditional_write_contradicts_expect() {
     let ordered = format!("{ORPHAN}; order: T1 T1 T1 T1 T2 T2 T2 T2");
-    check("kv-snapshot", &ordered, SER, &["--expect", "none"]).exits(0);
-    check("kv-snapshot", &ordered, SER, &["--expect", "none", "--strict"]).exits(1);
-    check("kv-snapshot", &ordered, SER, &["--expect", "found", "--strict"]).exits(1);
+    check("kv-snapshot", &ordered, SER, &["--expect", "none"]).exits(1);
+    check("kv-snapshot", &ordered, SER, &["--expect", "found"]).exits(1);
+}
+
+#[test]
+fn a_script_must_be_serialisable_but_a_bare_protocol_only_keeps_the_promise_of_its_level() {
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../tests/protocols/full_check/trusted/lost-update.txt"
+    );
+    for flags in [&[][..], &["--crashes", "1"], &["--goal", "safety"]] {
+        let out = say(&[&["check", file], flags].concat()).exits(1).out;
+        assert!(out.starts_with("Fail. ") && out.contains("Lost update: Both commit"), "{out}");
+    }
+
+    let level = ["check", "kv-read-committed", "--participants", "1"];
+    let bare = say(&[&level[..], &["--crashes", "0"]].concat()).exits(0).out;
+    assert!(bare.contains("that read committed promises"), "{bare}");
+    let locked = "n = 0; T1: r(n for update) w(n); T2: r(n for update) w(n)";
+    let out = say(&[&level[..], &["--script", locked]].concat()).exits(0).out;
+    assert!(out.contains("only for these transactions: read committed allows"), "{out}");
 }
 
 #[test]
@@ -76,18 +93,18 @@ fn a_write_whose_condition_is_always_true_causes_no_caveat() {
     let script = ORPHAN.replace("if child = 1", "if child >= 0");
     let report = check("kv-snapshot", &script, SER, &["--json", "--strict"]).exits(0).json();
     assert_eq!(report["caveats"], json!([]));
-    assert_eq!(kinds(&report), ["conditional-writes"]);
+    assert!(kinds(&report).is_empty(), "{report}");
 }
 
 #[test]
-fn conditional_transfers_pass_a_strict_check_only_if_the_balance_covers_both() {
+fn conditional_transfers_pass_only_if_the_balance_covers_both() {
     let transfer = |sum| format!("w(a = a - {sum} if a >= {sum}) w(b = b + {sum})");
     for (balance, first, second, status) in
         [(100, 10, 20, 0), (100, 20, 10, 0), (30, 10, 20, 0), (29, 10, 20, 3)]
     {
         let script =
             format!("a = {balance}; b = 100; T1: {}; T2: {}", transfer(first), transfer(second));
-        check("kv-read-committed", &script, SER, &["--strict"]).exits(status);
+        check("kv-read-committed", &script, SER, &[]).exits(status);
     }
 }
 
@@ -99,7 +116,7 @@ fn a_conditional_write_caveat_does_not_depend_on_how_the_transactions_are_number
         transactions[place] = "w(quota = 0)";
         let [first, second, third] = transactions;
         let script = format!("quota = 1; n = 0; T1: {first}; T2: {second}; T3: {third}");
-        let out = check("kv-read-committed", &script, LOST_UPDATE, &["--strict"]).exits(1).out;
+        let out = check("kv-read-committed", &script, LOST_UPDATE, &[]).exits(1).out;
         assert!(out.contains("(LOST-UPDATE) can occur if"), "{out}");
     }
 }
@@ -108,7 +125,7 @@ fn a_conditional_write_caveat_does_not_depend_on_how_the_transactions_are_number
 fn a_write_whose_condition_is_false_only_at_a_boundary_value_still_causes_a_caveat() {
     for condition in ["0 < child", "1 - child <= 0", "child != 0", "child >= 1", "child > 0"] {
         let script = ORPHAN.replace("if child = 1", &format!("if {condition}"));
-        check("kv-snapshot", &script, SER, &["--strict"]).exits(1);
+        check("kv-snapshot", &script, SER, &[]).exits(1);
     }
 }
 
@@ -125,7 +142,7 @@ fn a_script_passes_if_it_locks_before_reading_its_condition_and_fails_if_it_lock
     let early = script("r(lock for update) r(a) r(b)");
     let report = check("kv-read-committed", &early, SER, &["--json", "--strict"]).exits(0).json();
     assert_eq!(report["caveats"], json!([]));
-    assert_eq!(kinds(&report), ["conditional-writes"]);
+    assert!(kinds(&report).is_empty(), "{report}");
 }
 
 #[test]
@@ -147,7 +164,7 @@ fn an_anomaly_that_involves_a_write_with_a_false_condition_has_a_warning() {
 }
 
 #[test]
-fn a_missing_transaction_label_or_a_misspelt_key_gets_a_warning_also_through_a_link() {
+fn a_missing_transaction_label_or_a_misspelt_key_is_a_warning_in_a_run_and_an_error_in_a_check() {
     let cases = [
         (
             "n = 0; T1: r(n for update) w(n); T2: r(n); w(n)",
@@ -159,10 +176,12 @@ fn a_missing_transaction_label_or_a_misspelt_key_gets_a_warning_also_through_a_l
     for (script, words) in cases {
         let run = ["run", "kv", "--participants", "1", "--script", script, "--json"];
         let run = say(&run).exits(0).json();
-        for command in ["run", "explain", "check"] {
+        for command in ["run", "explain"] {
             let out = say(&[command, text(&run["link"])]).exits(0).out;
             assert_eq!(out.matches(words).count(), 1, "{out}");
         }
+        say(&["check", text(&run["link"])]).is_refused_with(&[words]);
+        check("kv", script, LOST_UPDATE, &[]).is_refused_with(&[words]);
     }
     for script in ["r(x); w(x)", "r(n); T2: w(n)", "T1: r(seats); T2: r(seat)"] {
         assert!(kinds(&say(&["run", "kv", "--script", script, "--json"]).json()).is_empty());
@@ -182,6 +201,13 @@ fn an_anomaly_that_needs_several_shards_says_so() {
     let replay = say(&["explain", text(&report["explanation"]["one_shard"]["link"]), "--json"]);
     assert_eq!(replay.json()["anomaly"], Value::Null);
 
+    let replayed = say(&["check", text(&report["link"]), "--json"]).exits(1).json();
+    let sentence = text(&replayed["sentence"]);
+    assert!(
+        sentence.starts_with("The given run") && sentence.ends_with("several shards."),
+        "{sentence}"
+    );
+
     let unlocked = LOCKED_PARENT.replace(" for update", "");
     let report = check("kv-read-committed", &unlocked, LOST_UPDATE, &two).exits(1).json();
     assert!(!report["sentence"].to_string().contains("shards"), "{report}");
@@ -191,7 +217,7 @@ fn an_anomaly_that_needs_several_shards_says_so() {
 #[test]
 fn a_caveat_is_undecided_if_the_search_that_skips_a_conditional_write_reaches_a_limit() {
     // The script as written has just fewer states than this.
-    let more = ["--states", "1130", "--json", "--strict"];
+    let more = ["--states", "1130", "--json"];
     let report = check("kv-snapshot", ORPHAN, SER, &more).exits(3).json();
     assert_eq!(
         (&report["result"], &report["caveats"][0]["undecided"]),
@@ -203,45 +229,49 @@ fn a_caveat_is_undecided_if_the_search_that_skips_a_conditional_write_reaches_a_
 fn a_conditional_write_caveat_names_every_write_whose_condition_is_false() {
     let script = "a = 1; b = 0; c = 0; T1: r(a) r(b) r(c) w(b = 1) w(c = 1 if c = 9); \
         T2: r(b) w(a = 0) w(b = 0 if b = 1)";
-    let out = check("kv-snapshot", script, SER, &[]).exits(0).out;
+    let out = check("kv-snapshot", script, SER, &[]).exits(1).out;
     assert!(out.contains("if T1's write of c and T2's write of b match no row."), "{out}");
 }
 
 #[test]
-fn a_pass_has_a_caveat_if_it_fails_only_when_two_conditional_writes_are_both_skipped() {
+fn a_script_fails_if_it_has_an_anomaly_only_when_two_conditional_writes_are_both_skipped() {
     let script =
         "a = 0; b = 0; T1: w(a = 0 if a > 0) w(b = b + 1); T2: w(b = 0 if b > 0) w(a = a + 1)";
-    let out = check("kv-snapshot", script, SER, &["--strict"]).exits(1).out;
+    let out = check("kv-snapshot", script, SER, &[]).exits(1).out;
     assert!(out.contains("if T1's write of a and T2's write of b match no row."), "{out}");
 }
 
 #[test]
-fn too_many_conditional_writes_make_a_strict_check_inconclusive() {
+fn too_many_conditional_writes_make_a_check_inconclusive() {
     let script = format!("T1: r(n){}", " w(n = 1 if n = 1)".repeat(5));
-    let report = check("kv-snapshot", &script, SER, &["--json", "--strict"]).exits(3).json();
-    assert_eq!(kinds(&report), ["conditional-writes", "unsettled-condition"]);
+    let report = check("kv-snapshot", &script, SER, &["--json"]).exits(3).json();
+    assert!(text(&report["sentence"]).contains("Keep at most 4 "), "{report}");
 }
 
 #[test]
-fn a_strict_check_finds_a_lost_update_behind_a_conditional_write_that_matches_no_row() {
+fn a_check_finds_a_lost_update_behind_a_conditional_write_that_matches_no_row() {
     let script = "n = 0; T1: w(n = 5 if n > 9) r(n) w(n = n + 1); T2: w(n = n + 1)";
-    check("kv-read-committed", script, LOST_UPDATE, &["--strict"]).exits(1);
+    check("kv-read-committed", script, LOST_UPDATE, &[]).exits(1);
 }
 
 #[test]
-fn a_strict_check_is_inconclusive_if_the_script_with_a_skipped_write_is_too_long() {
+fn a_check_is_inconclusive_if_the_script_with_a_skipped_write_is_too_long() {
     let reads = " r(n)".repeat(6);
     let script = format!("n = 0; T1: w(n = 5 if n > 9) w(n = n + 1){reads}; T2: w(n = n + 1)");
-    let out = check("kv-read-committed", &script, SER, &["--strict"]).exits(3).out;
+    let out = check("kv-read-committed", &script, SER, &[]).exits(3).out;
     assert!(out.contains("too many operations"), "{out}");
 }
 
 #[test]
-fn several_write_conditions_that_the_check_cannot_decide_share_one_warning() {
+fn undecided_write_conditions_share_one_caveat_whose_remedy_settles_them() {
     let order = "w(n = n - 1 if n > 0) w(sold = sold + 1)";
     let script = format!("n = 1; sold = 0; T1: {order}; T2: {order}");
-    let report = check("kv-read-committed", &script, SER, &["--json"]).exits(0).json();
-    assert_eq!(kinds(&report), ["conditional-writes", "unsettled-condition"]);
+    let report = check("kv-read-committed", &script, SER, &["--json"]).exits(3).json();
+    assert_eq!(report["caveats"].as_array().map(Vec::len), Some(1));
+    assert!(text(&report["sentence"]).contains("Read the key “for update”"), "{report}");
+
+    let locked = script.replace("w(n =", "r(n for update) w(n =");
+    check("kv-read-committed", &locked, SER, &[]).exits(0);
 }
 
 const OPPOSITE: &str = "a = 10; b = 10; T1: r(a for update) r(b for update) w(a = a - 1); \
@@ -326,7 +356,7 @@ fn a_deadlock_note_says_when_it_involves_a_write_with_a_false_condition() {
 fn an_anomaly_in_a_script_with_a_version_check_suggests_the_optimistic_locking_design() {
     for (level, goal, status) in [
         ("kv-read-committed", LOST_UPDATE, 1),
-        ("kv-read-committed", "violated", 0),
+        ("kv-read-committed", "violated", 1),
         ("kv-no-locks", "violated", 1),
     ] {
         let out = check(level, VERSION_CHECK, goal, &[]).exits(status).out;

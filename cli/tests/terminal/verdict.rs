@@ -108,10 +108,9 @@ fn a_weak_isolation_level_is_reported_with_the_anomalies_that_it_allows() {
     );
     assert!(command("run kv-no-locks --json").json().get("isolation").is_none());
 
-    let check = command("check kv-lost-update --crashes 0").exits(0).out;
-    assert!(check.contains("Note: The given run has a lost update"), "{check}");
+    let check = command("check kv-read-committed --participants 1 --crashes 0").exits(0).out;
     assert!(check.contains("`--goal 'violated(WRITE-SKEW)'`"), "{check}");
-    command("check kv-lost-update --crashes 0 --goal violated(SER)").exits(1);
+    command("check kv-lost-update --crashes 0").exits(1);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Warnings about a store's script that may not mean what its author intended.
 
-use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
@@ -10,13 +10,11 @@ use crate::{
         Workload,
         workload::{Condition, ConditionalWrite},
     },
-    protocol::Operation,
     scenario::Scenario,
     trace::Trace,
-    words,
 };
 
-/// A warning to show beside a verdict. It does not change the verdict.
+/// A warning to show beside a run. A check refuses a script that has one about [its text](Self::of_script).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 pub struct ScriptWarning {
@@ -37,16 +35,8 @@ pub enum ScriptWarningKind {
     UndeclaredKey,
     /// The run has a write whose condition is false.
     FalseCondition,
-    /// A check found no run, but the script has writes with `if`.
-    ConditionalWrites,
-    /// The searches without the conditional writes have neither shown a caveat nor ruled it out.
-    UnsettledCondition,
     /// A transaction and its retry have both committed.
     NeedlessRetry,
-    /// A user's store has passed, but no single transaction reads all the keys that another transaction writes.
-    UnreadWrites,
-    /// A user's store has passed, but a committed transaction may have read an overwritten value.
-    StaleRead,
 }
 
 impl ScriptWarning {
@@ -79,34 +69,6 @@ impl ScriptWarning {
         });
 
         unlabelled.chain(undeclared).collect()
-    }
-
-    /// Returns a warning if the script of a user's store cannot show that a transaction is atomic. A
-    /// shard that loses its part of a commit is seen only by a transaction that reads every part.
-    pub(crate) fn of_unread_writes(scenario: &Scenario) -> Option<Self> {
-        let info = scenario.info().script.filter(|_| scenario.setup().has_source())?;
-        let keys = |operations: &[Operation], verb: &str| -> BTreeSet<&str> {
-            let own = operations.iter().filter(|it| info.verbs[usize::from(it.verb)] == verb);
-            own.map(|it| info.objects[usize::from(it.object)]).collect()
-        };
-
-        let all = &scenario.script.transactions;
-        let (writer, written) = (0..all.len()).find_map(|writer| {
-            let written = keys(&all[writer], "w");
-            let sees_all =
-                |reader: usize| reader != writer && keys(&all[reader], "r").is_superset(&written);
-            (written.len() > 1 && !(0..all.len()).any(sees_all)).then_some((writer + 1, written))
-        })?;
-
-        let written: Vec<_> = written.into_iter().collect();
-        let reads: Vec<_> = written.iter().map(|key| format!("r({key})")).collect();
-        let sentence = format!(
-            "T{writer} writes {}, but no other transaction reads all of those keys, so the check may miss a commit \
-             that loses some of its writes. Let a second transaction read them all, with “{}”.",
-            words::list(&written),
-            reads.join(" "),
-        );
-        Some(Self { kind: ScriptWarningKind::UnreadWrites, sentence })
     }
 
     /// Returns the warnings about a run's script, and about the writes in its first `cursor` steps.

@@ -62,6 +62,9 @@ impl EarlyTimeouts {
 
         let target = match target {
             Target::Violated => Target::Safety,
+            _ if query.goal == Goal::Violated => {
+                Query { goal: Goal::Safety, ..query.clone() }.target().ok()?
+            }
             target if target.is_about_safety_only(&query.scenario) => target.clone(),
             _ => return None,
         };

@@ -26,7 +26,7 @@ use crate::{
     protocol::{Assumption, Reached},
     scenario::Scenario,
 };
-pub(crate) use failure::{Failure, Source, is_run};
+pub(crate) use failure::{Failure, Source, is_run, judged_mistakes};
 use plan::{BRIEF, Effort, Row, Size};
 use search::RunningSearch;
 pub use search::{FinishedSearch, PlannedSearch};
@@ -248,7 +248,10 @@ impl FullCheck {
     fn rows(&self) -> Vec<Row> {
         // A proof needs reductions, and crashes a process between any two effects.
         let can_prove = self.query.method == Method::Automatic && self.query.grain == Grain::Effect;
-        let rows = plan::rows(&self.query.scenario).iter().filter_map(|row| {
+        let scenario = &self.query.scenario;
+        let rows = plan::rows(scenario).iter();
+        let rows = rows.filter(|row| row.script.is_none() || !scenario.has_own_script());
+        let rows = rows.filter_map(|row| {
             let row = self.assumptions.iter().try_fold(*row, |row, it| row.assuming(*it))?;
             Some(if row.is_proof() && !can_prove { row.without_proof() } else { row })
         });
@@ -285,10 +288,12 @@ impl FullCheck {
         let is_limit_given = limits.states != Limits::default().states;
         let required = if is_limit_given { limits.states } else { plan::REQUIRED };
 
+        let case = cases::with_script(case, row.script).with_read_back();
+        let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
         let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
         let query = Query {
             scenario: refused.unwrap_or(case),
-            budget: Budget { all_votes: budget.all_votes, ..row.faults },
+            budget: Budget { all_votes, ..row.faults },
             timing: row.timing,
             goal: row.goal(),
             // Crashes and proofs rule symmetry out, and it would replace better reductions.

@@ -65,7 +65,8 @@ impl Claim {
         let may_block = budget.halts() || budget.cuts > 0 || *timing == Timing::Synchronous;
         let is_commit = scenario.info().family == ProtocolFamily::AtomicCommit;
         match target {
-            _ if query.skip > 0 => None,
+            // A proof cannot tell when everything has ended, so it never starts a read-back.
+            _ if query.skip > 0 || scenario.setup().reads_back() => None,
             Target::Blocked if is_commit && !may_block => Some(Self::NonBlocking),
             target => target.is_about_safety_only(scenario).then_some(Self::Safety),
         }

@@ -1,13 +1,13 @@
 //! Looks for the transactions of a user's store that can never commit, after a check has passed.
 //!
 //! No property requires a commit, so a store that aborts everything would pass. Only runs without
-//! faults are searched, each transaction for a fixed amount of work. An unfinished search shows
-//! nothing, and is not reported.
+//! faults are searched.
 
 use alloc::{boxed::Box, format, vec::Vec};
 
 use super::{
-    Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing, strategy::Strategy,
+    Budget, Check, Exploration, Goal, Method, Query, QueryResult, Target, Timing, Witness,
+    strategy::Strategy,
 };
 use crate::{
     analysis::verdict::Monitor,
@@ -16,9 +16,7 @@ use crate::{
     simulate::simulate,
 };
 
-/// The limit on the work for each transaction, in states.
-const STATES: u64 = 50_000;
-/// The number of states to search between two tests of that limit.
+/// The number of states to search between two tests of the query's limit.
 const SLICE: u32 = 256;
 
 /// The searches for a run in which each transaction commits.
@@ -30,6 +28,10 @@ pub(crate) struct NeverCommitting {
     search: Option<Box<Strategy>>,
     /// The transactions that commit in no run without faults.
     pub(crate) found: ProcessSet,
+    /// One of those runs, if there is such a transaction.
+    pub(crate) run: Option<Witness>,
+    /// The transactions whose searches have reached a limit.
+    pub(crate) undecided: ProcessSet,
 }
 
 impl NeverCommitting {
@@ -50,9 +52,11 @@ impl NeverCommitting {
             timing: Timing::Synchronous,
             goal: Goal::Expression(format!("decided(commit) by {}", setup.name(client)).into()),
             method: Method::Exact,
+            limits: query.limits,
             ..Query::new(scenario.clone())
         };
         let clients = setup.with_role(Role::Client).into_iter();
+        let clients = clients.filter(|id| setup.last_reader() != Some(*id));
         Self { waiting: clients.map(|id| (id, query_for(id))).collect(), ..Self::default() }
     }
 
@@ -63,13 +67,15 @@ impl NeverCommitting {
     /// Searches about `states` more states.
     pub(crate) fn advance(&mut self, states: u32) {
         for _ in 0..states.div_ceil(SLICE) {
-            let Some((_, query)) = self.waiting.last() else { return };
+            let Some(&(client, ref query)) = self.waiting.last() else { return };
             let program = query.scenario.program.clone();
             // A reply that a program withholds here must not make the check itself inconclusive.
             match program.as_ref().and_then(Program::external) {
                 Some(external) => {
                     if !external.replies.speculate_aside(&mut || self.search_slice()) {
-                        *self = Self::default();
+                        let clients = self.waiting.iter().map(|(id, _)| *id).chain([client]);
+                        let undecided = self.undecided.union(self.found).union(clients.collect());
+                        *self = Self { undecided, ..Self::default() };
                     }
                 }
                 None => self.search_slice(),
@@ -82,12 +88,18 @@ impl NeverCommitting {
         if let Some(mut search) = self.search.take().or_else(|| start(*client, query)) {
             search.advance(SLICE);
             match search.answer() {
-                QueryResult::Unfinished if search.work() < STATES => {
+                QueryResult::Unfinished if search.is_within_states() => {
                     self.search = Some(search);
                     return;
                 }
-                QueryResult::None => _ = self.found.insert(*client),
-                _ => {}
+                QueryResult::None => {
+                    self.found.insert(*client);
+                    self.run = Some(Witness::of(&Target::Violated, query.scenario.clone(), 0));
+                }
+                QueryResult::Unfinished | QueryResult::Limit(_) => {
+                    _ = self.undecided.insert(*client)
+                }
+                QueryResult::Found(_) => {}
             }
         }
         self.waiting.pop();

@@ -2,10 +2,14 @@
 
 use alloc::boxed::Box;
 
-use super::{Check, Exploration, Query, QueryResult, Witness, strategy::Strategy};
+use super::{
+    Check, Exploration, Query, QueryResult, Witness, early_timeouts::has_early_timeout,
+    strategy::Strategy,
+};
 use crate::{
     analysis::verdict::Anomaly,
     checker::Progress,
+    fault::Nature,
     protocol::{Level, WorkOutcome},
     scenario::{Draft, Environment, Notes},
     simulate::{on_one_shard, simulate},
@@ -26,7 +30,7 @@ impl OneShardSearch {
         let is_anomaly = run.property.is_some_and(|id| id == "SER" || Anomaly::named(id).is_some());
         let scenario = &check.query.scenario;
         if !is_anomaly
-            || check.is_replayed
+            || (check.is_replayed && has_failure(run))
             || scenario.votes.len() < 2
             || Level::of(&scenario.setup()).is_none()
         {
@@ -65,4 +69,11 @@ impl OneShardSearch {
         }
         Some(progress)
     }
+}
+
+/// Returns whether a run has a fault or an early timeout. The search may not allow those of a
+/// replayed run, and could then miss the anomaly for that reason alone.
+fn has_failure(run: &Witness) -> bool {
+    let mut faults = run.scenario.interventions.iter().map(|it| it.fault.kind().info().nature);
+    faults.any(|nature| nature != Nature::Order) || has_early_timeout(run)
 }

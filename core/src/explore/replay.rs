@@ -195,6 +195,10 @@ impl<P: Protocol> Replay<'_, P> {
             }
         }
 
+        if matches!(step, ScheduleStep::Fault(Fault::Rival(id)) if self.setup.last_reader() == Some(*id))
+        {
+            self.left = Budget::NONE;
+        }
         // Only the faults that stop a machine determine which effects are one step.
         if let Some(kind) = step.fault().filter(|kind| kind.info().halts)
             && self.plan.is_exact

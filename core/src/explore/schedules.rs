@@ -24,6 +24,7 @@ mod packed;
 mod pause;
 mod processes;
 mod protocol_processes;
+mod read_back;
 mod reduced;
 mod repeated_records;
 mod repeated_work;
@@ -134,6 +135,8 @@ pub(super) struct Schedules {
     symmetry: Symmetry,
     /// The processes of each machine.
     machines: Vec<ProcessSet>,
+    /// The client of the [read-back](read_back), if there is one.
+    last_reader: Option<ProcessId>,
     outcomes: WorkOutcomes,
     /// Every cut that the budget allows.
     cuts: Vec<cuts::Cut>,
@@ -213,6 +216,7 @@ impl Schedules {
                 Symmetry::none()
             },
             outcomes,
+            last_reader: setup.last_reader(),
             is_truncated: false,
             // Tables already merge the states that differ only in such records.
             forgets_repeats: RepeatRule::new(&setup, &query.budget) == RepeatRule::Capped

@@ -24,9 +24,6 @@ use crate::{
     simulate::simulate,
 };
 
-/// The largest number of conditional writes whose combinations are searched, which takes 11 more
-/// searches.
-const MAX_COMBINED: usize = 4;
 /// The number of states that take about as long as one simulation.
 const STATES_PER_ORDER: u32 = 256;
 
@@ -63,6 +60,10 @@ enum Stage {
 }
 
 impl SkippedWrites {
+    /// The largest number of conditional writes whose combinations are searched, which takes 11
+    /// more searches.
+    pub(crate) const MAX_COMBINED: usize = 4;
+
     /// Prepares the searches for a finished check, if that has shown that no run reaches its goal.
     pub(crate) fn after(check: &Check) -> Option<Self> {
         let workload = check.query.scenario.setup().workload()?.clone();
@@ -94,7 +95,7 @@ impl SkippedWrites {
     /// combinations.
     pub(crate) fn has_too_many_writes(&self) -> bool {
         self.is_finished()
-            && self.candidates > MAX_COMBINED
+            && self.candidates > Self::MAX_COMBINED
             && self.results.iter().all(|(_, result)| matches!(result, Skipped::Harmless))
     }
 
@@ -256,7 +257,7 @@ impl SkippedWrites {
 
 /// Returns the sets of writes to leave out, smallest first.
 fn sets(writes: &[ConditionalWrite]) -> Vec<Vec<ConditionalWrite>> {
-    if writes.len() > MAX_COMBINED {
+    if writes.len() > SkippedWrites::MAX_COMBINED {
         return writes.iter().map(|write| vec![*write]).collect();
     }
 

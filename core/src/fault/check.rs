@@ -19,8 +19,11 @@ impl Fault {
         if let Some(process) = self.process() {
             known(setup, *process)?;
             let works = setup.processes[process.index()].role.works();
+            let starts_read_back =
+                matches!(self, Self::Rival(_)) && setup.last_reader() == Some(*process);
             if let Target::Worker { otherwise } = self.kind().info().target
                 && !works
+                && !starts_read_back
             {
                 return Err(format!("{} {otherwise}", setup.name(*process)));
             }

@@ -35,9 +35,9 @@ impl Job {
         }
 
         let search = report.check.search;
-        let mut paragraphs = Vec::from([search.sentence]);
+        let mut paragraphs = Vec::from([search.sentence.clone()]);
         if let Some(witness) = self.witness() {
-            let asked = self.query().goal.properties(&witness.scenario);
+            let asked = search.asked_properties(&witness.scenario);
             paragraphs.push(witness.why.clone());
             paragraphs.push(Explanation::about(&simulate(&witness.scenario), &asked).summary());
             paragraphs.push(search.link.map_or_else(|| witness.scenario.to_text(), labelled));

@@ -5,9 +5,12 @@ use core::fmt::Display;
 
 use super::Job;
 use crate::{
+    analysis::script_warning::ScriptWarning,
     explore::{
         Budget, Check, Goal, Method, Query, QueryError, Scope, SearchSettings, SettingsError,
-        Target, Timing, full_check::FullCheck, with_refusals,
+        Target, Timing,
+        full_check::{FullCheck, is_run},
+        with_refusals,
     },
     protocol::{Assumption, Program},
     scenario::Scenario,
@@ -185,28 +188,52 @@ impl JobBuilder {
         assumptions.sort();
         assumptions.dedup();
 
+        let query = self.users_query()?;
         if self.scope == Scope::Full {
             let query = Query {
                 budget: Budget { all_votes: !self.keeps_votes, ..Budget::NONE },
                 timing: Timing::Synchronous,
                 goal: Goal::Violated,
-                ..self.query.clone()
+                ..query
             };
             return Job::of_full_check(FullCheck::new(&query, assumptions)?);
         }
 
-        let query = self.single_query()?;
+        let query = self.single_query(query)?;
         let job = Job::from(Check::planned(&query, self.has_table)?);
         let trusts_timers =
             self.trusts_timers || assumptions.contains(&Assumption::ReliableNetwork);
         Ok(Job { has_notes: self.has_table, trusts_timers, ..job })
     }
 
-    fn single_query(&self) -> Result<Query, QueryError> {
+    /// Returns the query with the rules for a user's script. A task asks only for its own goal.
+    fn users_query(&self) -> Result<Query, QueryError> {
         let mut query = self.query.clone();
+        if !self.has_table {
+            return Ok(query);
+        }
+
+        let slips = ScriptWarning::of_script(&query.scenario);
+        if !slips.is_empty() {
+            let sentences: Vec<_> = slips.into_iter().map(|slip| slip.sentence).collect();
+            return Err(QueryError::Script(sentences.join(" ")));
+        }
+        query.judges_script |= query.scenario.has_own_script() || is_run(&query.scenario);
+        Ok(query)
+    }
+
+    fn single_query(&self, mut query: Query) -> Result<Query, QueryError> {
         if let Some(refusals) = self.refusals {
             query.scenario =
                 with_refusals(&query.scenario, refusals).ok_or(QueryError::Refusals)?;
+        }
+
+        // A proof has no moment at which everything has ended, and a rival would share its intervention.
+        let can_read_back = !query.budget.unbounded
+            && query.method != Method::Monotonic
+            && query.budget.rivals == 0;
+        if self.has_table && can_read_back && matches!(query.goal, Goal::Violated | Goal::Safety) {
+            query.scenario = query.scenario.with_read_back();
         }
 
         // Such a goal would be reachable, or unreachable, only by a slip.

@@ -6,8 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use super::Job;
 use crate::{
-    analysis::verdict::BlindSpots, checker::CheckVerdict, explore::QueryResult, protocol::Role,
-    report::NoteReport, story::agree,
+    analysis::verdict::BlindSpots,
+    checker::CheckVerdict,
+    explore::{NeverCommitting, QueryResult, full_check::judged_mistakes},
+    protocol::Role,
+    report::NoteReport,
+    story::agree,
 };
 
 /// A way in which a protocol or a store's script may go wrong although its search has found nothing.
@@ -88,19 +92,28 @@ impl Job {
     }
 
     fn commit_caveat(&self) -> Option<Caveat> {
-        let clients = Some(self.never_committing.found).filter(|found| !found.is_empty())?;
+        let NeverCommitting { found, ref run, undecided: open, .. } = self.never_committing;
+        let setup = self.query().scenario.setup();
+        let Some(run) = run else {
+            let sentence = format!(
+                "The search for a run in which {} can commit did not finish. Raise the limit on states, or shorten the script.",
+                setup.names(open)
+            );
+            return (!open.is_empty()).then(|| undecided(CaveatKind::NeverCommits, sentence));
+        };
+
         let sentence = format!(
-            "{} {} in no run without faults. No property requires a commit, so a store that always aborts passes. \
-             Look for a transaction that conflicts with its own locks.",
-            self.query().scenario.setup().names(clients),
-            agree(clients, "commits", "commit"),
+            "{} {} in no run without faults. Look for a transaction that conflicts with its own locks.",
+            setup.names(found),
+            agree(found, "commits", "commit"),
         );
-        Some(undecided(CaveatKind::NeverCommits, sentence))
+        let link = run.link().shareable();
+        Some(Caveat { undecided: false, link, ..undecided(CaveatKind::NeverCommits, sentence) })
     }
 
     fn mistake_caveat(&self) -> Option<Caveat> {
         let scenario = &self.full.as_ref()?.query.scenario;
-        let mistake = scenario.protocol.mistakes(scenario.options).next()?;
+        let mistake = judged_mistakes(scenario).next()?;
         let sentence = format!(
             "With these options, no run was found that exposes the known mistake {}. \
              Remove the mistake, or check its example, `{}`.",

@@ -4,10 +4,7 @@ use alloc::{boxed::Box, format, string::String, vec::Vec};
 
 use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
 use crate::{
-    analysis::{
-        script_warning::{ScriptWarning, ScriptWarningKind},
-        verdict::Anomaly,
-    },
+    analysis::{narrate::capitalized, script_warning::ScriptWarning, verdict::Anomaly},
     checker::Progress,
     explore::{Check, OneShardSearch, QueryResult, Skipped, SkippedWrites, Witness},
     program::{Workload, workload::ConditionalWrite},
@@ -87,18 +84,9 @@ impl ScriptSearches {
     /// if they qualify it.
     pub(super) fn add_to(&self, report: &mut JobReport, check: &Check) {
         let scenario = &check.query.scenario;
-        report.warnings = ScriptWarning::of_script(scenario);
-        match (&check.result, scenario.setup().workload()) {
-            (QueryResult::Found(run), Some(_)) => {
-                let trace = simulate(&run.scenario);
-                report.warnings.extend(ScriptWarning::of_false_conditions(&trace, trace.len()));
-            }
-            (QueryResult::None, Some(workload)) => report.warnings.extend(rests_on(workload)),
-            (QueryResult::None, None) if check.target.is_about_properties() => {
-                report.warnings.extend(ScriptWarning::of_unread_writes(scenario));
-                report.warnings.extend(check.blind_spots.has_stale_read.then(stale_read));
-            }
-            _ => {}
+        if let (QueryResult::Found(run), Some(_)) = (&check.result, scenario.setup().workload()) {
+            let trace = simulate(&run.scenario);
+            report.warnings.extend(ScriptWarning::of_false_conditions(&trace, trace.len()));
         }
 
         match self {
@@ -127,47 +115,42 @@ fn if_unmatched(workload: &Workload, writes: &[ConditionalWrite]) -> String {
     format!("if {} {verb} no row", names(workload, writes))
 }
 
-fn stale_read() -> ScriptWarning {
-    let sentence = "A transaction can commit after reading a value that a committed transaction had already overwritten. \
-        That is serialisable, because the reader counts as the earlier transaction. Unless your store keeps old versions on purpose, \
-        it has lost a write. To see that run, let both transactions read and then write the key.";
-    ScriptWarning { kind: ScriptWarningKind::StaleRead, sentence: sentence.into() }
-}
-
-fn rests_on(workload: &Workload) -> Option<ScriptWarning> {
+fn rests_on(workload: &Workload) -> Option<String> {
     let writes = workload.conditional_writes();
     let sentence = format!(
         "This result rests on {}. A write with “if” locks and writes its row even if the condition is false, \
          unlike an SQL UPDATE that matches no row.",
         names(workload, &writes)
     );
-    (!writes.is_empty())
-        .then_some(ScriptWarning { kind: ScriptWarningKind::ConditionalWrites, sentence })
+    (!writes.is_empty()).then_some(sentence)
 }
 
 fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) {
     let workload = &searches.workload;
-    let lead = if check.target.is_about_properties() { "Passes" } else { "Unreachable" };
-    let undecided = |writes: &[ConditionalWrite], reason: &str| {
+    let undecided = |writes: &[ConditionalWrite], reason: &str, remedy: &str| {
         let names = names(workload, writes);
-        let sentence =
-            format!("{lead} as written, but the search without {names} is inconclusive: {reason}.");
-        open_caveat(sentence)
+        open_caveat(format!("The search without {names} did not finish: {reason}. {remedy}"))
     };
 
     for (writes, result) in &searches.results {
         let caveat = match result {
             Skipped::Harmless | Skipped::Unsettled => continue,
-            Skipped::Inconclusive(None) => {
-                undecided(writes, "the script would have too many operations")
-            }
-            Skipped::Inconclusive(Some(limit)) => undecided(writes, &limit.explained(&check.query)),
+            Skipped::Inconclusive(None) => undecided(
+                writes,
+                "the script would have too many operations",
+                "Shorten the transaction.",
+            ),
+            Skipped::Inconclusive(Some(limit)) => undecided(
+                writes,
+                &limit.explained(&check.query),
+                "Raise the limit, or shorten the script.",
+            ),
             Skipped::Confirmed(writes, run) => Caveat {
                 kind: CaveatKind::SkippedWrite,
                 undecided: false,
                 sentence: format!(
-                    "{lead} as written, but {} {}.",
-                    harm(check, run),
+                    "{} {}.",
+                    capitalized(&harm(check, run)),
                     if_unmatched(workload, writes)
                 ),
                 why: Some(run.why.clone()),
@@ -179,14 +162,11 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
         }
     }
 
-    let stopped = searches.waiting.first().map(|writes| undecided(writes, "it was stopped"));
-    report.caveats.extend(stopped);
-    if let Some(warning) = unsettled(searches) {
-        report.warnings.push(warning);
-        report.caveats.push(open_caveat(format!(
-            "{lead} as written, but the check could not decide whether that holds if a write with “if” matches no row."
-        )));
-    }
+    let stopped = searches.waiting.first();
+    report
+        .caveats
+        .extend(stopped.map(|it| undecided(it, "it was stopped", "Let the check finish.")));
+    report.caveats.extend(unsettled(searches).map(open_caveat));
     report.caveats.sort_by_key(|caveat| caveat.undecided);
 
     if let Some(first) = report.caveats.first() {
@@ -212,25 +192,24 @@ fn harm(check: &Check, run: &Witness) -> String {
     }
 }
 
-/// Returns one warning for all the writes about which the searches have settled nothing.
-fn unsettled(searches: &SkippedWrites) -> Option<ScriptWarning> {
+/// Describes all the writes about which the searches have settled nothing, and the remedy.
+fn unsettled(searches: &SkippedWrites) -> Option<String> {
     let open = searches.results.iter().filter(|(_, result)| matches!(result, Skipped::Unsettled));
     let cases: Vec<_> = open.map(|(writes, _)| if_unmatched(&searches.workload, writes)).collect();
 
-    let sentence = if searches.has_too_many_writes() {
-        "It is not known whether this result holds if several writes match no row in the same run. \
-         The script has too many writes with “if” to search their combinations."
-            .into()
-    } else if cases.is_empty() {
-        return None;
-    } else {
-        format!(
-            "It is not known whether this result holds {}. The search, which has no values, then finds a run, \
-             but no simulation with the script's values has confirmed it.",
-            cases.join(", or ")
-        )
-    };
-    Some(ScriptWarning { kind: ScriptWarningKind::UnsettledCondition, sentence })
+    if searches.has_too_many_writes() {
+        return Some(format!(
+            "The script has too many writes with “if” to search the runs in which several match no row. \
+             Keep at most {} whose conditions can be false.",
+            SkippedWrites::MAX_COMBINED
+        ));
+    }
+    let sentence = format!(
+        "The check could not decide whether its result holds {}. \
+         Read the key “for update” before such a write, or remove the “if” if the row is always written.",
+        cases.join(", or ")
+    );
+    (!cases.is_empty()).then_some(sentence)
 }
 
 fn add_one_shard(report: &mut JobReport, search: &OneShardSearch) {
@@ -251,8 +230,8 @@ fn add_one_shard(report: &mut JobReport, search: &OneShardSearch) {
             *headline = format!("{}, but it needs several shards.", headline.trim_end_matches('.'));
 
             let mut sentence = String::from("On one database, the same search finds no such run.");
-            if let Some(warning) = scenario.setup().workload().and_then(rests_on) {
-                sentence.extend([" ", &warning.sentence]);
+            if let Some(proviso) = scenario.setup().workload().and_then(rests_on) {
+                sentence.extend([" ", &proviso]);
             }
             (sentence, None, Link::new(scenario.clone()))
         }
@@ -285,7 +264,7 @@ mod tests {
 
         let early = job.report();
         assert!(early.caveats.iter().any(|caveat| caveat.undecided));
-        assert!(early.check.search.sentence.ends_with("it was stopped."));
+        assert!(early.check.search.sentence.ends_with("it was stopped. Let the check finish."));
         assert!(early.notes.iter().any(|note| note.kind == NoteKind::Unfinished));
         assert_eq!(job.finish().caveats, []);
     }

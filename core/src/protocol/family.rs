@@ -83,7 +83,7 @@ impl ProtocolFamily {
     /// and an unknown code is returned unchanged.
     pub fn property_label(self, id: &str) -> String {
         let families = [self].into_iter().chain(Self::ALL);
-        let others = ANOMALIES.iter().chain(&DESIGN_RULES);
+        let others = ANOMALIES.iter().chain(&DESIGN_RULES).chain([&DURABLE]);
         let mut properties = families.flat_map(|family| family.info().properties).chain(others);
         match properties.find(|property| property.id == id) {
             Some(PropertyInfo { name, .. }) if name.contains(' ') => format!("“{name}” ({id})"),
@@ -110,6 +110,9 @@ const COMPLETED: Ended = Ended { commit: "completed", abort: "compensated", open
 const fn property(id: &'static str, name: &'static str) -> PropertyInfo {
     PropertyInfo { id, name }
 }
+
+/// The property of a store that is judged only in a run with a read-back.
+pub(crate) const DURABLE: PropertyInfo = property("DURABLE", "committed writes can be read back");
 
 /// Bernstein, Hadzilacos, Goodman (1987), section 7.3; agreement in its uniform reading. When a
 /// coordinator may forget: Mohan, Lindsay, Obermarck (1986).

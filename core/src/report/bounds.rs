@@ -81,6 +81,9 @@ pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
 
 /// Returns the script of a store, without the order of statements that a search ignores.
 fn transactions(scenario: &Scenario) -> Option<String> {
+    if scenario.setup().reads_back() {
+        return Some(format!("{}; then one that reads every key back", scenario.script_text()?));
+    }
     let workload = Workload::of(&scenario.setup())?.with_order(&[]).ok()?;
     Some(format!("only {workload}"))
 }

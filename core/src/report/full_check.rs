@@ -34,7 +34,8 @@ impl FullCheck {
         // Whether a property was tested at all depends on the faults of all searches together.
         let faults = largest(self.passed().filter(|query| query.goal == Goal::Violated));
         let budget = Budget { all_votes: self.query.budget.all_votes, ..faults };
-        let together = Query { budget, symmetry: false, ..self.query.clone() };
+        let scenario = self.query.scenario.clone().with_read_back();
+        let together = Query { scenario, budget, symmetry: false, ..self.query.clone() };
 
         let mut report = CheckReport::stopped(&self.as_check(&together));
         match &self.failure {
@@ -108,7 +109,11 @@ impl FullCheck {
         let searches = self.finished.iter().zip(1..).map(|(search, number)| {
             let query = &search.planned.query;
             let ending = if search.result == QueryResult::None { "" } else { " (not finished)" };
-            let words = format!("{}; {}{ending}", size_and_retries(&query.scenario), faults(query));
+            let script = Some(&query.scenario).filter(|it| it.script != self.query.scenario.script);
+            let script =
+                script.and_then(|it| it.script_text()).map(|it| format!("; script “{it}”"));
+            let (size, script) = (size_and_retries(&query.scenario), script.unwrap_or_default());
+            let words = format!("{size}{script}; {}{ending}", faults(query));
             bound(&format!("Search {number}"), words)
         });
         // Each search has its own timing.
@@ -142,7 +147,7 @@ impl FullCheck {
             return None;
         }
 
-        let promise = Promise::of(&self.query.scenario.setup());
+        let promise = self.query.promise();
         let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
         let mut sentence = format!(
             "No property{} is violated {}",
@@ -162,6 +167,13 @@ impl FullCheck {
         }
         if let Some(promise) = promise {
             sentence += &format!(", but the level allows {}", promise.allowed_in_words());
+        }
+        if promise.is_none()
+            && let Some(weak) = Promise::of(&self.query.scenario.setup())
+        {
+            let (level, allowed) = (weak.name().to_lowercase(), weak.allowed_in_words());
+            sentence +=
+                &format!(". That holds only for these transactions: {level} allows {allowed}");
         }
         Some(sentence + ".")
     }

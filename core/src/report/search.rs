@@ -86,6 +86,10 @@ impl SearchReport {
     pub fn asked_properties(&self, scenario: &Scenario) -> Vec<&str> {
         match self.goal {
             Goal::Blocked | Goal::Undecided => self.property.as_deref().into_iter().collect(),
+            // A weak level does not promise it, but its script must keep it.
+            Goal::Violated | Goal::Safety if self.property.as_deref() == Some("SER") => {
+                ["SER"].into()
+            }
             _ => self.goal.properties(scenario),
         }
     }
@@ -184,6 +188,10 @@ fn sentence(
     let (a, can) = if is_found { ("A", "can") } else { ("No", "cannot") };
     let promise = if is_found { None } else { Promise::of(&query.scenario.setup()) };
     let claim = match query.target().expect("a search for it was begun") {
+        Target::Properties(_) if matches!(query.goal, Goal::Violated | Goal::Safety) => {
+            let kind = if query.goal == Goal::Safety { " safety" } else { "" };
+            format!("{a}{kind} property can be violated")
+        }
         target @ (Target::Violated | Target::Safety) if let Some(promise) = promise => {
             return weak_pass(query, &target, promise);
         }

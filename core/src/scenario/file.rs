@@ -32,8 +32,8 @@ use super::{
 };
 use crate::{
     protocol::{
-        OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo, REFUSALS, Setup,
-        WorkOutcome,
+        OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo, READ_BACK, REFUSALS,
+        Setup, WorkOutcome,
     },
     protocols::ProtocolId,
 };
@@ -299,8 +299,11 @@ fn options_to_file(info: &ProtocolInfo, options: &Options) -> BTreeMap<String, V
     info.options
         .iter()
         .enumerate()
-        // Few runs change this option, so a file omits its default.
-        .filter(|(place, option)| option.id != REFUSALS.id || options.get(*place) != option.default)
+        // Few runs change these options, so a file omits their defaults.
+        .filter(|(place, option)| {
+            ![REFUSALS.id, READ_BACK.id].contains(&option.id)
+                || options.get(*place) != option.default
+        })
         .map(|(place, option)| (option.id.into(), value(place, option)))
         .collect()
 }

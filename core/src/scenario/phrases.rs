@@ -120,6 +120,9 @@ phrases! { Fault, FAULTS, fault, read_fault;
 /// Returns the template to use for a run. In a design's run, [`Fault::Fail`] crashes one handler.
 fn worded(phrase: &'static str, names: Names<'_>) -> &'static str {
     match phrase {
+        "another transaction requests the rows of {process}" if names.setup.reads_back() => {
+            "{process} starts to read every key back"
+        }
         _ if names.info.id != DESIGN => phrase,
         "the next local work of {process} fails" => "the latest handler of {process} crashes",
         "the next {times} pieces of local work of {process} fail" => {

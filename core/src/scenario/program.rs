@@ -105,9 +105,13 @@ impl Draft {
             return setup;
         }
 
+        setup.program = Some(program.clone());
+        if setup.reads_back() {
+            setup.script.transactions.push(self.script.read_back());
+        }
         let processes =
             program.processes(setup.participants, bounded(setup.script.transactions.len()));
-        Setup { processes, program: self.program.clone(), ..setup }
+        Setup { processes, ..setup }
     }
 
     pub(super) fn check_program(&self) -> Result<(), Invalid> {

@@ -5,11 +5,11 @@ mod tests;
 
 use alloc::{string::String, vec::Vec};
 
-use super::{Draft, Invalid};
+use super::{Draft, Invalid, Scenario};
 use crate::{
     nearest::nearest,
     program::{Workload, WorkloadError, workload::Key},
-    protocol::{Program, ProtocolInfo, Script, ScriptError, ScriptInfo},
+    protocol::{Program, ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo},
 };
 
 impl Draft {
@@ -127,6 +127,25 @@ impl Draft {
             None if self.info().script.is_none() && self.script == Script::default() => Ok(()),
             None => Ok(self.script_info()?.check(&self.script)?),
         }
+    }
+}
+
+impl Scenario {
+    /// Returns whether the script differs from the protocol's default.
+    pub(crate) fn has_own_script(&self) -> bool {
+        self.workload_program().is_some() || self.script != initial(self.info())
+    }
+
+    /// Returns this scenario with a read-back, if it is an undisturbed run of a user's running store.
+    /// The extra client would change the processes that an intervention names.
+    pub(crate) fn with_read_back(self) -> Self {
+        let is_running = self.user_program().is_some_and(|it| !it.is_recording());
+        let mut draft = self.draft();
+        if is_running && self.is_undisturbed() && draft.set_option(READ_BACK.id, 1).is_ok() {
+            draft.notes.list.clear();
+            return draft.build().unwrap_or(self);
+        }
+        self
     }
 }
 

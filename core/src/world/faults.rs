@@ -8,7 +8,7 @@ use crate::{
     event::{Event, Loss, MessageId, WorldFault},
     fault::{ActionError, Fault},
     num::bounded,
-    protocol::{Context, Effect, Machine, ProcessId, Setup, Status},
+    protocol::{Context, Effect, Input, Machine, ProcessId, Setup, Status},
     snapshot::Rival,
 };
 
@@ -208,6 +208,13 @@ impl<P: Machine> World<P> {
         }
         if node.rival != Rival::Absent {
             return Err(ActionError::Wanted(id));
+        }
+
+        if setup.last_reader() == Some(id) {
+            node.rival = Rival::Wrote;
+            out.see(Event::Fault { process: id, fault: Fault::Rival(id) });
+            self.input(setup, id, Input::Start, out);
+            return Ok(());
         }
 
         node.rival = Rival::Waiting;

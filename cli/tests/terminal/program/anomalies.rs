@@ -32,5 +32,5 @@ fn a_store_without_read_locks_has_lost_updates_but_no_dirty_reads() {
     assert_eq!(check("violated(DIRTY-READ)").exits(0).property("DIRTY-READ")["result"], "holds");
     let default = check("violated").exits(1).json();
     let ids = default["properties"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap());
-    assert_eq!(ids.collect::<Vec<_>>(), ["RUNS", "AC1", "SER", "DIRTY", "RYW", "AC5"]);
+    assert_eq!(ids.collect::<Vec<_>>(), ["RUNS", "AC1", "SER", "DIRTY", "RYW", "AC5", "DURABLE"]);
 }

@@ -11,7 +11,7 @@ fn check_store(mistakes: &str, script: &str) -> Heard {
     let mode = format!("MODE = set({mistakes:?}.split())");
     let source = edited(STORE, &[("MODE = set()", mode)]);
     let name = format!("store-{mistakes}-{}", script.len());
-    let flags = ["check", "--json", "--strict", "--participants", "1", "--script", script];
+    let flags = ["check", "--json", "--crashes", "0", "--participants", "1", "--script", script];
     Project::new(&name, Language::Python, &source).run_with(&flags)
 }
 
@@ -42,7 +42,8 @@ fn a_store_that_reports_reading_a_transactions_own_later_write_fails() {
 #[test]
 fn a_client_that_ends_without_a_decision_is_inconclusive() {
     check_store("drops", "T1: w(x)").finds("AC1");
-    for mistakes in ["drops client-over", "drops client-over late-report"] {
+    check_store("drops client-over", "T1: w(x)").finds("DURABLE");
+    for mistakes in ["client-over", "client-over late-report"] {
         assert_caveat(check_store(mistakes, "T1: w(x)"), "A client");
     }
 }

@@ -289,6 +289,8 @@ fn a_store_program_that_reports_wrong_or_missing_read_values_fails() {
             "check",
             "--participants",
             "1",
+            "--crashes",
+            "0",
             "--script",
             script,
             "--json",

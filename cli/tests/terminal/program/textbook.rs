@@ -256,47 +256,28 @@ fn grading_is_inconclusive_if_the_orchestrator_logs_steps_in_place_of_the_servic
 
 const TRANSFER: &str = "T1: r(x) w(x) r(y) w(y)";
 
-fn warnings(report: &Value) -> Vec<&Value> {
-    report["warnings"].as_array().into_iter().flatten().map(|it| &it["kind"]).collect()
-}
-
 #[test]
-fn a_script_whose_reads_could_not_detect_a_partial_commit_gets_a_warning() {
+fn the_read_back_finds_a_partial_commit_that_no_transaction_of_the_script_reads() {
+    let flags = format!("{CRASH} --script '{TRANSFER}'");
     let store = Source::of("locking-store.py");
+    store.passes(&flags);
+
     let unlogged = store.with("            self.force(\"prepare\", txn=src, locks=mine)\n", "");
-    let report = unlogged.passes(&format!("{CRASH} --script '{TRANSFER}'"));
-    assert_eq!(warnings(&report), ["unread-writes"]);
-    assert!(report["warnings"][0]["sentence"].to_string().contains("“r(x) r(y)”"));
-    unlogged.check(&format!("{CRASH} --script 'T1: w(x) w(y); T2: r(x) r(y)'")).exits(1);
-
-    for (script, count) in [
-        ("T1: w(x) w(y); T2: r(x); T3: r(y)", 1),
-        ("T1: w(x) w(y) r(x) r(y)", 1),
-        ("T1: w(x) w(y); T2: w(x) w(y) r(x) r(y)", 1),
-        ("T1: w(x) w(y); T2: r(y) r(x)", 0),
-        ("T1: w(x) w(x)", 0),
-    ] {
-        let report = store.passes(&format!("--participants 1 --script '{script}'"));
-        assert_eq!(warnings(&report).len(), count, "{script}");
-    }
+    unlogged.check(&flags).finds("DURABLE");
 }
 
 #[test]
-fn neither_the_default_script_nor_a_built_in_store_gets_the_unread_writes_warning() {
-    assert!(warnings(&Source::of("locking-store.py").passes("--participants 2")).is_empty());
-    let built_in = say(&["check", "kv", "--json", "--script", TRANSFER]).exits(0).json();
-    assert!(warnings(&built_in).is_empty());
-}
-
-#[test]
-fn a_transaction_that_can_never_commit_is_a_caveat() {
+fn a_transaction_that_can_never_commit_fails_the_check_with_a_run() {
     let flags = "--participants 1 --script 'T1: r(x); T2: r(x) w(x); T3: r(x) w(x)'";
     let store = Source::of("locking-store.py");
     store.passes(flags);
 
-    let own_lock = store.with("t != src and k == key", "k == key");
-    let sentence = own_lock.caveat(flags, "never-commits");
+    let report = store.with("t != src and k == key", "k == key").check(flags).exits(1).json();
+    let caveat = &report["caveats"][0];
+    assert_eq!(caveat["kind"], "never-commits");
+    let sentence = caveat["sentence"].as_str().unwrap();
     assert!(sentence.starts_with("T2 and T3 commit in no run without faults"), "{sentence}");
+    say(&["run", caveat["link"].as_str().unwrap()]).exits(0);
 }
 
 const FIRST_STATE: &str = "restarted with an empty log, and stays in its first state";
@@ -403,16 +384,16 @@ fn a_disagreement_from_forgetting_a_transaction_early_is_explained_at_the_forget
 }
 
 #[test]
-fn a_store_that_loses_a_committed_write_gets_a_warning() {
+fn a_store_that_loses_a_committed_write_fails() {
     let flags = "--participants 1 --crashes 1 --recoveries 1 --script 'T1: w(x); T2: r(x)'";
     let store = Source::of("locking-store.py");
-    assert!(warnings(&store.passes(flags)).is_empty());
+    store.passes(flags);
 
     let forgetful = store.with(
         "        self.refresh()\n    def refresh",
         "        self.data = {}\n        self.refresh()\n    def refresh",
     );
-    assert_eq!(warnings(&forgetful.passes(flags)), ["stale-read"]);
+    forgetful.check(flags).finds("DURABLE");
 }
 
 #[test]

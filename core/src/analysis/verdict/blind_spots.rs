@@ -14,9 +14,6 @@ pub(crate) struct BlindSpots {
     pub(crate) second_hand_recorder: Option<Role>,
     /// Whether a last resource has committed work that a crash could still lose.
     pub(crate) has_volatile_commit: bool,
-    /// Whether a transaction has committed after reading a value that a committed transaction had
-    /// already overwritten. That is serialisable, but a lost write looks the same.
-    pub(crate) has_stale_read: bool,
 }
 
 impl BlindSpots {
@@ -25,6 +22,5 @@ impl BlindSpots {
         self.undeclared_decider = self.undeclared_decider.or(other.undeclared_decider);
         self.second_hand_recorder = self.second_hand_recorder.or(other.second_hand_recorder);
         self.has_volatile_commit |= other.has_volatile_commit;
-        self.has_stale_read |= other.has_stale_read;
     }
 }

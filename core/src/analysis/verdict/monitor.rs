@@ -345,11 +345,9 @@ impl Monitor {
                 has_volatile_commit: observed.has_volatile_commit,
                 ..none
             },
-            Memory::Transactions(observed) => BlindSpots {
-                undeclared_decider: observed.undeclared_decider(),
-                has_stale_read: observed.has_stale_read(),
-                ..none
-            },
+            Memory::Transactions(observed) => {
+                BlindSpots { undeclared_decider: observed.undeclared_decider(), ..none }
+            }
             Memory::Saga(observed) => BlindSpots {
                 undeclared_decider: observed.undeclared_decider(),
                 second_hand_recorder: observed.second_hand_recorder,

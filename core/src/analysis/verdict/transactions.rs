@@ -7,6 +7,7 @@ mod conflicts;
 mod judged;
 mod observations;
 mod promise;
+mod read_back;
 mod reason;
 mod versions;
 
@@ -27,9 +28,10 @@ use crate::{
     trace::Trace,
 };
 
-const COUNT: usize = ProtocolFamily::Transactions.info().properties.len() + ANOMALIES.len();
+const COUNT: usize = ProtocolFamily::Transactions.info().properties.len() + ANOMALIES.len() + 1;
 
-/// The definition of each property of the family, in the family's order, and then of each anomaly.
+/// The definition of each property of the family, in the family's order, then of each anomaly, and
+/// then of the read-back.
 const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| agreement(observed).into()),
     (Safety, |observed, _, _| serialisability(observed).into()),
@@ -47,6 +49,7 @@ const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| absence(observed, Anomaly::LostUpdate)),
     (Safety, |observed, _, _| absence(observed, Anomaly::ReadSkew)),
     (Safety, |observed, _, _| absence(observed, Anomaly::WriteSkew)),
+    (Safety, |observed, _, _| observed.durability().into()),
 ];
 
 impl From<TransactionReason> for Judgement {

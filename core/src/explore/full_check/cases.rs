@@ -4,9 +4,12 @@ use alloc::{vec, vec::Vec};
 
 use super::plan::Size;
 use crate::{
+    analysis::verdict::Monitor,
+    event::Event,
     explore::{Query, smaller_case::FEWEST},
-    protocol::WorkOutcome,
+    protocol::{Decision, WorkOutcome},
     scenario::{Draft, Environment, Notes, Scenario},
+    simulate::simulate,
 };
 
 /// The option of Paxos Commit that sets F, and with it the number of acceptors.
@@ -43,6 +46,22 @@ pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
         }
     }
     vec![query.scenario.clone()]
+}
+
+/// Returns a case with the script of its row, if the row has one.
+pub(super) fn with_script(case: Scenario, script: Option<&str>) -> Scenario {
+    let scripted = script.and_then(|text| case.draft().with_script(text).ok()?.build().ok());
+    scripted.unwrap_or(case)
+}
+
+/// Returns whether a user's store commits without local work, whose result is the vote. Each
+/// combination of votes would then repeat the same search.
+pub(super) fn ignores_votes(case: &Scenario) -> bool {
+    case.setup().reads_back() && {
+        let trace = simulate(case);
+        !Monitor::at(&trace, trace.len()).decided(Decision::Commit).is_empty()
+            && !trace.events.iter().any(|event| matches!(event, Event::WorkBegan { .. }))
+    }
 }
 
 /// Returns a scenario without the faults and notes of its own run.

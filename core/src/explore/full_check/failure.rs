@@ -7,7 +7,8 @@ use crate::{
     explore::{Query, Target, Witness, early_timeouts::has_early_timeout, with_refusals},
     fault::FaultKind,
     protocol::{
-        Assumption, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work, WorkOutcome,
+        Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work,
+        WorkOutcome,
     },
     scenario::{Draft, Scenario, entry},
     simulate::simulate,
@@ -36,8 +37,8 @@ impl Failure {
     pub(super) fn of_replay(query: &Query) -> Option<Self> {
         let given = &query.scenario;
         let replay = |scenario: Scenario, source| {
-            let run = Box::new(Witness::of(&Target::Violated, scenario.clone(), 0));
             let query = Query { scenario, ..query.clone() };
+            let run = Box::new(Witness::of(&query.target().ok()?, query.scenario.clone(), 0));
             run.property.is_some().then_some(Self { query, run, source })
         };
 
@@ -55,7 +56,7 @@ impl Failure {
         };
 
         let own = is_run(given).then(|| replay(given.clone(), Source::GivenRun)).flatten();
-        own.or_else(|| given.protocol.mistakes(given.options).find_map(of_example))
+        own.or_else(|| judged_mistakes(given).find_map(of_example))
     }
 
     /// Returns the assumption that rules out this run, if it is one to suggest.
@@ -101,6 +102,14 @@ impl Failure {
         };
         &steps(WorkOutcome::Refused) & &steps(WorkOutcome::Done)
     }
+}
+
+/// Returns the mistakes that keep a scenario from passing. Taking no locks is also an isolation
+/// level, at which a user asks only about their own script.
+pub(crate) fn judged_mistakes(scenario: &Scenario) -> impl Iterator<Item = &'static MistakeInfo> {
+    let is_level =
+        scenario.has_own_script() && Level::of(&scenario.setup()) == Some(Level::NoIsolation);
+    scenario.protocol.mistakes(scenario.options).filter(move |_| !is_level)
 }
 
 /// Returns whether a scenario is a particular run, rather than just a protocol with its settings.

@@ -17,6 +17,8 @@ pub(super) struct Row {
     pub(super) timing: Timing,
     /// Whether work that a program was refused succeeds when it is performed again.
     pub(super) has_refusal: bool,
+    /// The script that replaces the default one of a user's store.
+    pub(super) script: Option<&'static str>,
     pub(super) effort: Effort,
 }
 
@@ -57,7 +59,7 @@ const CRASH: Budget = Budget { crashes: 1, recoveries: 1, ..NONE };
 const TWO_CRASHES: Budget = Budget { crashes: 2, recoveries: 2, ..NONE };
 const ANY_NUMBER: Budget = Budget { unbounded: true, ..NONE };
 
-const VOTES: Row = row(Size::Given, NONE);
+pub(super) const VOTES: Row = row(Size::Given, NONE);
 const WORK: Row = row(Size::Small, Budget { work_failures: 3, rivals: 1, ..NONE });
 const PROOF: Row = row(Size::Small, Budget { work_failures: 1, ..ANY_NUMBER }).with_refusal();
 const RESTART: Row =
@@ -99,6 +101,30 @@ const BUILT_IN_STORE: [Row; 4] = [
     row(Size::Given, CRASH).best_effort(100_000),
 ];
 
+/// The default script never has two writers of one key.
+const SAME_KEYS: &str = "T1: w(x) w(y); T2: w(y) w(x)";
+/// Nor does it write two keys of one shard.
+const ALL_KEYS: &str = "T1: w(x) w(y) w(z); T2: r(x) r(y) r(z)";
+
+/// A store has no proof, and every state costs a program a reply, so a required row has one fault.
+const USERS_STORE: [Row; 15] = [
+    VOTES,
+    row(Size::Small, NONE).with_script(SAME_KEYS),
+    row(Size::Small, NONE).with_script(ALL_KEYS),
+    row(Size::Small, Budget { work_failures: 3, ..NONE }),
+    row(Size::Small, Budget { work_failures: 1, ..CRASH }).with_refusal(),
+    costly(CRASH).with_script(SAME_KEYS),
+    costly(CRASH).with_script(ALL_KEYS),
+    row(Size::Small, Budget { total_failure: true, ..TWO_CRASHES }).best_effort(60_000),
+    costly(Budget { losses: 1, ..NONE }),
+    costly(Budget { duplicates: 1, ..NONE }),
+    costly(NONE).with_early_timeouts(),
+    row(Size::Small, Budget { cuts: 1, heals: 1, ..NONE }).best_effort(100_000),
+    REPEATS.best_effort(60_000),
+    row(Size::Small, Budget { losses: 1, ..CRASH }).best_effort(60_000),
+    row(Size::Given, Budget { work_failures: 1, ..CRASH }).with_refusal().best_effort(100_000),
+];
+
 /// The search that shows whether a program means anything with two participants.
 pub(super) const SMALL_CASE: Row = row(Size::Small, NONE);
 
@@ -113,6 +139,7 @@ pub(super) const DUPLICATES: [Row; 2] = [
 pub(super) fn rows(scenario: &Scenario) -> &'static [Row] {
     let info = scenario.info();
     match (info.id, info.family) {
+        (_, ProtocolFamily::Transactions) if scenario.user_program().is_some() => &USERS_STORE,
         _ if !scenario.is_built_in() => &USUAL,
         (_, ProtocolFamily::Transactions) => &BUILT_IN_STORE,
         ("paxos-commit", _) => &PAXOS_COMMIT,
@@ -122,7 +149,14 @@ pub(super) fn rows(scenario: &Scenario) -> &'static [Row] {
 }
 
 const fn row(size: Size, faults: Budget) -> Row {
-    Row { size, faults, timing: Timing::Synchronous, has_refusal: false, effort: Effort::Required }
+    Row {
+        size,
+        faults,
+        timing: Timing::Synchronous,
+        has_refusal: false,
+        script: None,
+        effort: Effort::Required,
+    }
 }
 
 const fn costly(faults: Budget) -> Row {
@@ -132,6 +166,10 @@ const fn costly(faults: Budget) -> Row {
 impl Row {
     const fn with_refusal(self) -> Self {
         Self { has_refusal: true, ..self }
+    }
+
+    const fn with_script(self, script: &'static str) -> Self {
+        Self { script: Some(script), ..self }
     }
 
     const fn with_early_timeouts(self) -> Self {

@@ -218,16 +218,15 @@ impl Tabulation {
             && self.query.timing == Timing::Synchronous
             && !self.query.budget.unbounded;
 
+        let has_rival = (is_worker && budget.rivals > 0) || self.setup.last_reader() == Some(id);
+
         let simple = [
             (Stimulus::Advance, is_up && !is_idle),
             (Stimulus::Stop { kept: false }, stops),
             (Stimulus::Stop { kept: true }, stops && view.lazy),
             (Stimulus::Flush, view.lazy && budget.halts()),
             (Stimulus::Restart, !is_up && budget.recoveries > 0),
-            (
-                Stimulus::Rival,
-                is_up && is_worker && budget.rivals > 0 && view.rival == Rival::Absent,
-            ),
+            (Stimulus::Rival, is_up && has_rival && view.rival == Rival::Absent),
             (Stimulus::Wait, waits && (is_idle || !is_up) && view.work.is_empty()),
         ];
         let mut stimuli: Vec<_> = simple.iter().filter(|it| it.1).map(|it| it.0).collect();

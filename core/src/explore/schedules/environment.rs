@@ -48,6 +48,8 @@ pub(super) enum EnvironmentStep {
     Cut(Cut),
     /// The network heals.
     Heal,
+    /// The rest of the budget is given up.
+    EndFaults,
     /// A timer fires; `is_idle` if nothing else could happen.
     Timeout { is_idle: bool },
     /// The facts that can no longer affect a run are discarded. Holds the processes that are down
@@ -255,6 +257,10 @@ impl EnvironmentState {
                 self.left.spend(FaultKind::Heal);
                 self.cuts.clear();
                 self.monitor.see(setup, &Event::Healed);
+            }
+            EnvironmentStep::EndFaults => {
+                (self.left, self.crashed) = (Budget::NONE, ProcessSet::EMPTY);
+                self.lost.clear();
             }
             EnvironmentStep::Remember(envelope) => {
                 if let Err(place) = self.delivered.binary_search(&envelope) {

@@ -14,7 +14,8 @@ use crate::{
     program::{ACCEPTORS, ANY_PROGRAM, STEPS, VOTES_AND_READ},
     protocol::{
         Assumption, Costs, Decision, Note, OutcomeStatus, Phase, Process, ProtocolFamily,
-        ProtocolInfo, Purpose, Role, ScriptInfo, TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
+        ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo, Variant,
+        WorkOutcome, WorkOutcomeInfo,
     },
 };
 
@@ -28,6 +29,7 @@ pub(crate) const ANY_EXTERNAL: ProtocolInfo = ProtocolInfo {
     about: "A protocol implemented in a programming language. The run replays its recorded replies.",
     source: "The recording included in this run.",
     how_it_fails: "Run the model checker on this program to find out how it can fail.",
+    options: &[REFUSALS, READ_BACK],
     variants: &[Variant { id: EXTERNAL, name: "Recorded program", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a program."),
     ..ANY_PROGRAM
@@ -315,6 +317,7 @@ impl Declarations {
             },
             timers: self.timers.iter().map(timer).collect(),
             states: states.into(),
+            options: if is_store { ANY_EXTERNAL.options } else { ANY_PROGRAM.options },
             script: is_store.then_some(SCRIPT),
             participants: if is_store { (1, 8) } else { ANY_EXTERNAL.participants },
             ..ANY_EXTERNAL

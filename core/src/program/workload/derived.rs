@@ -72,7 +72,8 @@ pub(super) fn workload(script: &Script) -> Option<Workload> {
         transactions.push(statements);
     }
 
-    (!keys.is_empty()).then_some(Workload {
+    // A read-back can exceed the limit on transactions.
+    (!keys.is_empty() && transactions.len() == script.transactions.len()).then_some(Workload {
         keys,
         transactions,
         order: Vec::new(),

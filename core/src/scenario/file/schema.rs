@@ -11,7 +11,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{VERSION, Vote};
 use crate::{
-    protocol::{OptionKind, REFUSALS, WorkOutcome},
+    protocol::{OptionKind, READ_BACK, REFUSALS, WorkOutcome},
     protocols::ProtocolId,
 };
 
@@ -41,7 +41,9 @@ pub(super) fn protocols(_: &mut SchemaGenerator) -> Schema {
 /// schema allows all of them, but the reader accepts only those of the file's protocol.
 pub(super) fn options(_: &mut SchemaGenerator) -> Schema {
     let mut values: BTreeMap<&str, Vec<Json>> = BTreeMap::new();
-    for option in ProtocolId::all().flat_map(|protocol| protocol.info().options).chain([&REFUSALS])
+    for option in ProtocolId::all()
+        .flat_map(|protocol| protocol.info().options)
+        .chain([&REFUSALS, &READ_BACK])
     {
         let own = match option.kind {
             OptionKind::Choice(choices) => choices

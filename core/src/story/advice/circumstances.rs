@@ -112,6 +112,7 @@ fn of_fault(trace: &Trace, fault: Fault) -> Option<Happening> {
             of_network(format!("cuts {} off from {}", group(setup, from), group(setup, to)))
         }
         Fault::Heal => of_network("heals".into()),
+        Fault::Rival(id) if setup.last_reader() == Some(id) => own(id, "reads every key back"),
         Fault::Rival(id) => Happening {
             subject: "another transaction".into(),
             verb: format!("asks {} for the same row", setup.display_name(id)),

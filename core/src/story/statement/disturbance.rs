@@ -227,6 +227,9 @@ fn other(trace: &Trace, fault: Fault) -> String {
     let name = |id| trace.setup.display_name(id);
     match fault {
         Fault::Heal => "The network healed".into(),
+        Fault::Rival(id) if trace.setup.last_reader() == Some(id) => {
+            format!("{} started to read every key back", name(id))
+        }
         Fault::Rival(id) => format!("Another transaction asked for the rows of {}", name(id)),
         Fault::Fail { process, .. } => format!("The local work of {} began to fail", name(process)),
         Fault::Flush(id) => format!("The unforced log records of {} reached the disk", name(id)),

@@ -17,7 +17,7 @@ pub fn of_property(id: &str) -> String {
         "ISO" => "isolation".into(),
         "SER" => "serializability".into(),
         "DIRTY" => "dirty-read".into(),
-        "RUNS" => "property".into(),
+        "RUNS" | "DURABLE" => "property".into(),
         "RYW" => "read-your-writes".into(),
         _ => id.to_ascii_lowercase(),
     }

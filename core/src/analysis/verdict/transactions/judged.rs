@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::{Anomaly, Observations, Promise, RULES};
 use crate::{
     analysis::verdict::{PropertySet, rule::Rule},
-    protocol::{ANOMALIES, PropertyInfo, ProtocolFamily, Setup},
+    protocol::{ANOMALIES, DURABLE, PropertyInfo, ProtocolFamily, Setup},
 };
 
 /// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of
@@ -26,6 +26,7 @@ impl Judged {
         let promised = select(|id| match (Anomaly::named(id), weak) {
             (Some(anomaly), Some(promise)) => promise.prevents(anomaly),
             (Some(_), None) => false,
+            (None, _) if id == DURABLE.id => setup.reads_back(),
             (None, _) => weak.is_none() || id != "SER",
         });
         Self { promised, asked: 0 }
@@ -52,7 +53,7 @@ impl Judged {
 
 /// Returns every property of a store, in the order of [`RULES`].
 fn properties() -> impl DoubleEndedIterator<Item = PropertyInfo> {
-    ProtocolFamily::Transactions.info().properties.iter().copied().chain(ANOMALIES)
+    ProtocolFamily::Transactions.info().properties.iter().copied().chain(ANOMALIES).chain([DURABLE])
 }
 
 fn select(is_so: impl Fn(&str) -> bool) -> PropertySet {

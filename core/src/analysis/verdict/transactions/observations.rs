@@ -4,8 +4,9 @@
 use alloc::{vec, vec::Vec};
 
 use super::{
-    Anomaly, Judged, Occurrence, anomaly,
+    Anomaly, Judged, Occurrence, TransactionReason, anomaly,
     conflicts::{Access, Conflict, Operation},
+    read_back::ReadBack,
     versions,
 };
 use crate::{
@@ -48,8 +49,7 @@ pub(in super::super) struct Observations {
     concluded: ProcessSet,
     /// The other clients of a user's store that are `not involved`.
     absent: ProcessSet,
-    /// The clients of a user's store that have read a version older than a committed version.
-    stale_readers: ProcessSet,
+    read_back: ReadBack,
 }
 
 /// The reads of one key by one transaction, by whose value they return.
@@ -72,13 +72,18 @@ impl Observations {
             occurrences: vec![],
             concluded: ProcessSet::EMPTY,
             absent: ProcessSet::EMPTY,
-            stale_readers: ProcessSet::EMPTY,
+            read_back: ReadBack::new(setup),
         }
     }
 
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
+        let is_over = || self.unfinished().is_none() && self.faults.unrepaired().is_none();
+        self.read_back = self.read_back.after(event, is_over);
         self.faults.observe(event);
+
         match event {
+            // A message can show the state in which that client has booted.
+            Event::Changed { process, .. } if self.read_back == ReadBack::Waiting(*process) => {}
             Event::Changed { process, status, .. } => {
                 let is_client = setup.processes[process.index()].role == Role::Client;
                 if is_client && let OutcomeStatus::Decided(decision) = status.outcome_status {
@@ -90,15 +95,7 @@ impl Observations {
                 let is_in_doubt = status.outcome_status == OutcomeStatus::InDoubt;
                 self.unfinished.set(*process, status.locks || is_in_doubt);
             }
-            Event::Noted { process, note } => {
-                if let Note::Read { transaction, key, of } = *note
-                    && !setup.is_built_in()
-                    && self.is_overwritten(key, of.map(ProcessId))
-                {
-                    self.stale_readers.insert(ProcessId(transaction));
-                }
-                self.noted(*process, *note, step);
-            }
+            Event::Noted { process, note } => self.noted(*process, *note, step),
             Event::Crashed { process, .. } => self.unfinished.set(*process, false),
             _ => {}
         }
@@ -122,18 +119,24 @@ impl Observations {
         self.absent.into_iter().any(has_begun).then_some(Role::Client)
     }
 
-    /// Returns whether a key has a committed version after that of this writer.
-    fn is_overwritten(&self, key: u8, writer: Option<ProcessId>) -> bool {
-        let Some((_, operations)) = self.history.iter().find(|(it, _)| *it == key) else {
-            return false;
-        };
-        let committed = versions::order(operations, self.deciders(Decision::Commit));
-        versions::newer(&committed, writer).is_some_and(|newer| !newer.is_empty())
-    }
+    /// Judges the read-back. Its reads count once it has committed, since a store may validate them then.
+    pub(super) fn durability(&self) -> TransactionReason {
+        let ReadBack::Begun(reader) = self.read_back else { return TransactionReason::NoWriteLost };
+        if self.deciders(Decision::Abort).contains(reader) {
+            return TransactionReason::ReadBackAborted { reader };
+        }
 
-    /// See [`BlindSpots::has_stale_read`](super::super::BlindSpots::has_stale_read).
-    pub(in super::super) fn has_stale_read(&self) -> bool {
-        !self.stale_readers.intersection(self.deciders(Decision::Commit)).is_empty()
+        let committed = self.deciders(Decision::Commit);
+        let stale = self.history.iter().find_map(|(key, operations)| {
+            let last = versions::order(operations, committed).pop();
+            operations.iter().find_map(|it| match it.access {
+                Access::Read(found) if it.by == reader && found != last => {
+                    Some(TransactionReason::StaleReadBack { reader, key: *key, found, last })
+                }
+                _ => None,
+            })
+        });
+        stale.filter(|_| committed.contains(reader)).unwrap_or(TransactionReason::NoWriteLost)
     }
 
     fn noted(&mut self, at: ProcessId, note: Note, step: u32) {
@@ -246,7 +249,10 @@ impl Observations {
 
     pub(super) fn undecided(&self) -> ProcessSet {
         let ends = (0..).map(ProcessId).zip(&self.ends);
-        ends.filter(|(_, made)| made.first().is_none()).map(|(id, _)| id).collect()
+        let has_begun = |id| self.read_back != ReadBack::Waiting(id);
+        ends.filter(|(id, made)| has_begun(*id) && made.first().is_none())
+            .map(|(id, _)| id)
+            .collect()
     }
 
     /// Returns the transactions that are undecided, or else the processes that still hold locks.

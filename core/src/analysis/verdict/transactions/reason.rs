@@ -32,6 +32,13 @@ pub enum TransactionReason {
     OwnWriteUnseen { reader: ProcessId, key: u8 },
     /// RYW: every committed transaction read its own writes.
     OwnWritesSeen,
+    /// DURABLE is violated: the read-back got the value of `key` that `found` wrote, although `last`
+    /// committed that key last. `None` stands for the initial value.
+    StaleReadBack { reader: ProcessId, key: u8, found: Option<ProcessId>, last: Option<ProcessId> },
+    /// DURABLE is violated: the read-back aborted.
+    ReadBackAborted { reader: ProcessId },
+    /// DURABLE: no read-back has missed a committed write.
+    NoWriteLost,
     /// The status of termination (AC5).
     Termination(Termination),
 }
@@ -40,12 +47,16 @@ impl TransactionReason {
     /// Returns the ruling that this reason implies.
     pub const fn ruling(&self) -> Ruling {
         match self {
-            Self::Agreed | Self::SerialOrder(_) | Self::NoDirtyRead | Self::OwnWritesSeen => {
-                Ruling::Holds
-            }
+            Self::Agreed
+            | Self::SerialOrder(_)
+            | Self::NoDirtyRead
+            | Self::OwnWritesSeen
+            | Self::NoWriteLost => Ruling::Holds,
             Self::Diverged { .. }
             | Self::Cycle(_)
             | Self::DirtyRead { .. }
+            | Self::StaleReadBack { .. }
+            | Self::ReadBackAborted { .. }
             | Self::OwnWriteUnseen { .. } => Ruling::Violated,
             Self::Termination(reason) => reason.ruling(),
         }
@@ -102,6 +113,26 @@ impl TransactionReason {
                 )
             }
             Self::OwnWritesSeen => "Every committed transaction read its own writes.".into(),
+            Self::StaleReadBack { reader, key: at, found, last } => {
+                let value = |writer: Option<ProcessId>| {
+                    writer.map_or_else(
+                        || "the initial value".into(),
+                        |it| format!("the value of {}", name(it)),
+                    )
+                };
+                format!(
+                    "{} read {} after the other transactions had ended, and got {} instead of {}.",
+                    name(*reader),
+                    key(trace, *at),
+                    value(*found),
+                    value(*last)
+                )
+            }
+            Self::ReadBackAborted { reader } => format!(
+                "{} only read, after the other transactions had ended and with no failure left, but it aborted.",
+                name(*reader)
+            ),
+            Self::NoWriteLost => "The read-back has missed no committed write.".into(),
             Self::Termination(reason) => {
                 reason.sentence(trace, "Every transaction has ended, and no lock is held.")
             }
