@@ -175,7 +175,7 @@ fn committing_after(trigger: &str) -> Program {
 fn a_search_with_too_many_vote_permutations_is_inconclusive() {
     let program = committing_after("HELLO");
     assert_eq!(search(&query(&program, 2, "votes=all")).0, QueryResult::None);
-    assert_eq!(search(&query(&program, 8, "votes=all")).0, QueryResult::Limit(QueryLimit::Engine));
+    assert_eq!(search(&query(&program, 8, "votes=all")).0, QueryResult::Limit(QueryLimit::Votes));
 }
 
 #[test]

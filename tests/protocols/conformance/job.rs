@@ -31,10 +31,6 @@ fn report(job: &JobBuilder) -> CheckReport {
     job.start().expect("it can be searched").finish().check
 }
 
-fn given_run(report: &CheckReport) -> &str {
-    &report.bounds.iter().find(|it| it.name == "Given run").expect("the run violates").value
-}
-
 #[test]
 #[cfg_attr(playground, ignore)]
 fn a_job_configured_by_setting_names_gives_the_same_report_as_the_check_api() {
@@ -66,9 +62,10 @@ fn assert_passes_panics_on_a_violation_a_caveat_or_an_inconclusive_result() {
     for (job, cause, has_run) in [
         (job(library("m5-majority"), &[]), "voted NO", true),
         (job(two_phase(1), &[("crashes", "1"), ("goal", "blocked")]), "blocked", true),
-        (job(three_phase, &[]), "Caveat: This result assumes that no timer fires early", true),
+        (job(three_phase.clone(), &[]), "assuming a reliable network would exclude it", true),
+        (job(three_phase, &[("crashes", "0")]), "This result assumes that no timer fires early", true),
         (job(two_phase(3), &[("crashes", "1"), ("states", "100")]), "Inconclusive", false),
-        (job(two_phase(1), &[("skip", "1")]), "excluded faults", false),
+        (job(two_phase(1), &[("crashes", "0"), ("skip", "1")]), "excluded faults", false),
     ] {
         let message = failure(&job);
         assert!(message.contains(cause), "{message}");
@@ -94,7 +91,7 @@ fn an_ampersand_in_the_value_of_a_setting_does_not_start_a_second_setting() {
 fn a_boolean_setting_can_be_turned_off_again() {
     let settings = [("async", "true"), ("step", "true"), ("Async", "false"), ("step", "false")];
     let job = job(two_phase(2), &settings).start().unwrap();
-    assert_eq!(job.query(), Job::check(two_phase(2)).start().unwrap().query());
+    assert_eq!(job.query(), Job::check(two_phase(2)).crashes(0).start().unwrap().query());
 }
 
 #[test]
@@ -112,11 +109,13 @@ fn the_state_limit_makes_a_check_inconclusive() {
 }
 
 #[test]
-fn a_report_says_why_the_search_did_not_find_the_violation_of_the_given_run() {
-    let split = |settings| report(&job(library("3pc-split-brain"), settings));
-    assert!(given_run(&split(&[])).ends_with("but it has more partitions than this search allows"));
-    let stopped = split(&[("cuts", "2"), ("heals", "1"), ("crashes", "1"), ("states", "10")]);
-    assert!(given_run(&stopped).ends_with("but this search ended without finding that"));
+fn a_single_search_that_finds_nothing_reports_the_violation_of_the_given_run() {
+    let run = library("3pc-split-brain");
+    for settings in [&[("crashes", "0")][..], &[("crashes", "1"), ("states", "10")]] {
+        let search = report(&job(run.clone(), settings)).search;
+        assert!(search.is_violation() && search.sentence.starts_with("The given run violates"));
+        assert_eq!(Link::parse(&search.link.unwrap()).unwrap().scenario, run);
+    }
 }
 
 #[test]
@@ -141,9 +140,12 @@ fn a_missing_reply_is_not_reported_as_too_many_states() {
         "wire": 1, "name": "Silent", "judge": "commit", "roles": {"participant": {"INITIAL": "undecided"}}
     });
     let program = Program::connected(&greeting, Arc::new(Silent)).unwrap();
-    let search = report(&Job::check(Draft::of_program(&program, 2).build().unwrap())).search;
-    assert_eq!(search.sentence, "Inconclusive: the program did not reply to a request.");
-    assert_eq!((search.result, search.limit), (SearchResult::Limit, Some(QueryLimit::Engine)));
+    let full = Job::check(Draft::of_program(&program, 2).build().unwrap());
+    for job in [full.clone().crashes(0), full] {
+        let search = report(&job).search;
+        assert!(search.sentence.contains(": the program did not reply to a request."));
+        assert_eq!((search.result, search.limit), (SearchResult::Limit, Some(QueryLimit::NoReply)));
+    }
 }
 
 #[test]

@@ -14,6 +14,8 @@ mod decisive_acts;
 mod disk;
 mod endless;
 mod examples;
+#[cfg(not(playground))]
+mod full_check;
 mod goal_expressions;
 mod job;
 mod mistakes;

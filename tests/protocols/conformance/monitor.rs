@@ -2,6 +2,7 @@
 #![cfg(not(playground))]
 
 use coordinator_core::{
+    explore::Timing,
     analysis::verdict::{Monitor, Verdict},
     job::{Job, JobReport},
     lab::TEMPLATES,
@@ -37,7 +38,7 @@ fn edited(source: &str, edits: &[(&str, &str)]) -> Scenario {
 
 fn check(scenario: &Scenario, settings: &str) -> JobReport {
     let mut job = Job::check(scenario.clone())
-        .timing(coordinator_core::explore::Timing::Synchronous)
+        .timing(Timing::Synchronous)
         .set("votes", "all")
         .expect("the setting is valid");
     for setting in settings.split_whitespace() {

@@ -286,7 +286,7 @@ fn a_state_with_an_extra_message_in_flight_is_not_subsumed_by_the_state_without_
 fn the_monotonic_method_rejects_a_blocking_goal_with_crashes_partitions_or_synchronous_timing() {
     for settings in ["goal=blocked", "goal=blocked&async&crashes=1", "goal=blocked&async&cuts=1"] {
         let search = explore_with(&query(&two_phase(&[]), settings), Method::Monotonic);
-        assert!(matches!(search, Err(QueryError::GoalNotApplicable(_))), "{settings}");
+        assert!(matches!(search, Err(QueryError::Conflict(_))), "{settings}");
     }
 }
 

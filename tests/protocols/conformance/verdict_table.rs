@@ -48,7 +48,7 @@ fn faults_of(scenario: &Scenario) -> Budget {
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn no_library_run_with_a_violation_passes_a_check_with_its_own_fault_budget() {
+fn no_library_run_with_a_violation_passes_a_search_with_its_own_fault_budget() {
     let (mut found, mut inconclusive) = (0, 0);
     for entry in LIBRARY {
         let scenario = entry.scenario();
@@ -58,18 +58,17 @@ fn no_library_run_with_a_violation_passes_a_check_with_its_own_fault_budget() {
         }
         let limits = Limits { states: 30_000, ..Limits::default() };
         let query = Query { budget: faults_of(&scenario), limits, ..Query::new(scenario) };
-        match Check::new(&query).expect("it can be searched").finish().0 {
+        // A check would report the run itself, so the search has to do without it.
+        match explore(&query).expect("it can be searched").finish().0 {
             QueryResult::Found(_) => found += 1,
-            QueryResult::Limit(QueryLimit::Run) => {
-                // The advice that comes with this answer has to work, without the help of the run.
+            QueryResult::None => {
                 let budget = Budget { total_failure: true, partial_cuts: true, ..query.budget };
                 let wider = Query { budget, timing: Timing::Asynchronous, ..query };
                 let (result, _) = explore(&wider).expect("it can be searched").finish();
                 assert_ne!(result, QueryResult::None, "{}", entry.id);
                 inconclusive += 1;
             }
-            QueryResult::Limit(_) => inconclusive += 1,
-            result => panic!("{}: {result:?}", entry.id),
+            QueryResult::Limit(_) | QueryResult::Unfinished => inconclusive += 1,
         }
     }
     println!("{found} found, {inconclusive} inconclusive");

@@ -68,6 +68,13 @@ impl PlannedSearch {
     }
 }
 
+impl FinishedSearch {
+    /// Returns whether the search has found a violation.
+    pub const fn has_failed(&self) -> bool {
+        matches!(self.result, QueryResult::Found(_))
+    }
+}
+
 impl RunningSearch {
     /// Searches about `states` more states, and returns the result once there is one.
     pub(super) fn advance(&mut self, states: u32) -> Option<FinishedSearch> {
