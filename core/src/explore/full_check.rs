@@ -23,7 +23,7 @@ use super::{
 use crate::{
     analysis::verdict::{BlindSpots, RUNS},
     checker::{Limits, Progress},
-    protocol::{Assumption, Reached},
+    protocol::{Assumption, ProtocolFamily, Reached},
     scenario::Scenario,
 };
 pub(crate) use failure::{Failure, Source, is_run, judged_mistakes};
@@ -218,8 +218,9 @@ impl FullCheck {
             rows.extend(plan::DUPLICATES);
         }
 
+        let states = if tests_suggestion { plan::BEFORE_SUGGESTING } else { BRIEF };
         let searches = self.searches(rows).into_iter();
-        searches.map(|it| if it.is_required { it.shortened(BRIEF) } else { it }).collect()
+        searches.map(|it| if it.is_required { it.shortened(states) } else { it }).collect()
     }
 
     /// Continues at the given size, because the program may need more participants than a small
@@ -249,11 +250,16 @@ impl FullCheck {
         // A proof needs reductions, and crashes a process between any two effects.
         let can_prove = self.query.method == Method::Automatic && self.query.grain == Grain::Effect;
         let scenario = &self.query.scenario;
+        let capabilities = scenario.capabilities();
+        let is_users_saga =
+            capabilities.has_source() && capabilities.family() == Some(ProtocolFamily::Saga);
+
         let rows = plan::rows(scenario).iter();
         let rows = rows.filter(|row| row.script.is_none() || !scenario.has_own_script());
         let rows = rows.filter_map(|row| {
             let row = self.assumptions.iter().try_fold(*row, |row, it| row.assuming(*it))?;
-            Some(if row.is_proof() && !can_prove { row.without_proof() } else { row })
+            let row = if row.is_proof() && !can_prove { row.without_proof() } else { row };
+            Some(if is_users_saga { row.with_work_failure() } else { row })
         });
         rows.collect()
     }

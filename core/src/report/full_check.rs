@@ -189,6 +189,10 @@ impl FullCheck {
 
 fn describe_failure(Failure { query, run, source }: &Failure, report: &mut CheckReport) {
     let subject = match source {
+        Source::Search if query.timing == Timing::Asynchronous && !query.budget.can_fail() => {
+            report.search.sentence = "A property can be violated by an early timeout.".into();
+            return;
+        }
         Source::Search => return,
         Source::GivenRun => "the given run".into(),
         Source::Example(id) => format!("the example of the known mistake {id}"),

@@ -23,7 +23,9 @@ fn scenario<T: Twist>(participants: u8) -> Scenario {
 /// Returns a check with settings such as `crashes=1 goal=blocked`.
 fn check(scenario: Scenario, settings: &str) -> JobBuilder {
     let settings = settings.split_whitespace().filter_map(|it| it.split_once('='));
-    settings.fold(Job::check(scenario).crashes(0), |job, (name, value)| job.set(name, value).expect(name))
+    settings.fold(Job::check(scenario).crashes(0), |job, (name, value)| {
+        job.set(name, value).expect(name)
+    })
 }
 
 fn finished(check: &JobBuilder) -> Job {

@@ -63,7 +63,11 @@ fn assert_passes_panics_on_a_violation_a_caveat_or_an_inconclusive_result() {
         (job(library("m5-majority"), &[]), "voted NO", true),
         (job(two_phase(1), &[("crashes", "1"), ("goal", "blocked")]), "blocked", true),
         (job(three_phase.clone(), &[]), "assuming a reliable network would exclude it", true),
-        (job(three_phase, &[("crashes", "0")]), "This result assumes that no timer fires early", true),
+        (
+            job(three_phase, &[("crashes", "0")]),
+            "This result assumes that no timer fires early",
+            true,
+        ),
         (job(two_phase(3), &[("crashes", "1"), ("states", "100")]), "Inconclusive", false),
         (job(two_phase(1), &[("crashes", "0"), ("skip", "1")]), "excluded faults", false),
     ] {

@@ -2,8 +2,8 @@
 #![cfg(not(playground))]
 
 use coordinator_core::{
-    explore::Timing,
     analysis::verdict::{Monitor, Verdict},
+    explore::Timing,
     job::{Job, JobReport},
     lab::TEMPLATES,
     protocol::{Decision, Program, WorkOutcome},

@@ -53,6 +53,8 @@ pub(super) const REQUIRED: u32 = 4_000_000;
 pub(super) const WITHOUT_SMALL_CASE: u32 = 150_000;
 /// The budget of a search that only looks for a violation, because the check can no longer pass.
 pub(super) const BRIEF: u32 = 60_000;
+/// The budget of a search that tests whether an assumption would be enough.
+pub(super) const BEFORE_SUGGESTING: u32 = 500_000;
 
 const NONE: Budget = Budget::NONE;
 const CRASH: Budget = Budget { crashes: 1, recoveries: 1, ..NONE };
@@ -190,6 +192,15 @@ impl Row {
         Self { faults, ..self.with_early_timeouts() }
     }
 
+    /// Returns this row with at least one work failure. A saga exists to handle failed steps, so a
+    /// user's saga has one in every search.
+    pub(super) fn with_work_failure(self) -> Self {
+        Self {
+            faults: Budget { work_failures: self.faults.work_failures.max(1), ..self.faults },
+            ..self
+        }
+    }
+
     /// Returns the goal. A run that has used up its timeouts cannot finish, so a row that limits
     /// them checks only safety.
     pub(super) const fn goal(&self) -> Goal {
@@ -211,7 +222,7 @@ impl Row {
         match assumption {
             Assumption::ReliableNetwork if self.disturbs_network() => None,
             // No proof covers elections now, and without restarts the search gets further into them.
-            Assumption::ReliableNetwork if self.faults == TWO_CRASHES => {
+            Assumption::ReliableNetwork if self.size == Size::Given && self.faults.crashes == 2 => {
                 Some(Self { faults: Budget { recoveries: 0, ..self.faults }, ..self })
             }
             Assumption::NoCrashes if self.is_proof() => Some(self.without_proof()),
