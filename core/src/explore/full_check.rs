@@ -110,6 +110,11 @@ impl FullCheck {
         self.finished.iter().find(|it| it.planned.is_required && it.result != QueryResult::None)
     }
 
+    /// Returns whether the program has shown that it needs all the participants that were given.
+    pub(crate) fn needs_given_size(&self) -> bool {
+        !self.has_small_case && self.query.scenario.votes.len() > FEWEST
+    }
+
     /// Returns the assumption that would exclude the failure, once nothing has refuted it.
     pub(crate) fn suggestion(&self) -> Option<Assumption> {
         self.suggestion.filter(|_| self.is_finished())
@@ -147,7 +152,7 @@ impl FullCheck {
         self.running = None;
         self.progress = together(&self.progress, search.progress);
 
-        let PlannedSearch { row, ref query, is_required } = search.planned;
+        let PlannedSearch { row, ref query, is_required, .. } = search.planned;
         match search.result {
             QueryResult::Found(run) => {
                 self.found(row, Failure { query: query.clone(), run, source: Source::Search });
@@ -292,7 +297,12 @@ impl FullCheck {
             Effort::Required | Effort::RequiredIfSmall => None,
         };
         let is_limit_given = limits.states != Limits::default().states;
-        let required = if is_limit_given { limits.states } else { plan::REQUIRED };
+        let (required, stored) = if is_limit_given {
+            (limits.states, limits.states)
+        } else {
+            (plan::REQUIRED, plan::STORED)
+        };
+        let work = required.min(best_effort.unwrap_or(u32::MAX));
 
         let case = cases::with_script(case, row.script).with_read_back();
         let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
@@ -304,9 +314,9 @@ impl FullCheck {
             goal: row.goal(),
             // Crashes and proofs rule symmetry out, and it would replace better reductions.
             symmetry: false,
-            limits: Limits { states: required.min(best_effort.unwrap_or(u32::MAX)), ..limits },
+            limits: Limits { states: stored.min(work), ..limits },
             ..self.query.clone()
         };
-        PlannedSearch { row, query, is_required: best_effort.is_none() }
+        PlannedSearch { row, query, budget: work, is_required: best_effort.is_none() }
     }
 }

@@ -68,8 +68,8 @@ impl FullCheck {
 
         let mut smaller = query.scenario.draft();
         smaller.votes.pop();
-        sentences
-            .extend(smaller.build().ok().map(|it| format!("Try the check with {}.", size(&it))));
+        let smaller = smaller.build().ok().filter(|_| !self.needs_given_size());
+        sentences.extend(smaller.map(|it| format!("Try the check with {}.", size(&it))));
         Some(sentences.join(" "))
     }
 

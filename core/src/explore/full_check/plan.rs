@@ -48,7 +48,10 @@ pub(super) enum Effort {
 
 /// The states that a required search may take by default. Every budget here counts all the work
 /// of a search, including its reductions and each combination of votes.
-pub(super) const REQUIRED: u32 = 4_000_000;
+pub(super) const REQUIRED: u32 = 40_000_000;
+/// The states that a search may store at once by default. This bounds its memory, and ends a
+/// hopeless search early.
+pub(super) const STORED: u32 = 1_000_000;
 /// The budget of a costly row at the given size.
 pub(super) const WITHOUT_SMALL_CASE: u32 = 150_000;
 /// The budget of a search that only looks for a violation, because the check can no longer pass.
@@ -74,7 +77,7 @@ const USUAL: [Row; 12] = [
     VOTES,
     WORK,
     PROOF,
-    Row { size: Size::Given, ..PROOF }.best_effort(60_000),
+    Row { size: Size::Given, ..PROOF }.best_effort(300_000),
     RESTART,
     costly(Budget { total_failure: true, ..TWO_CRASHES }),
     costly(Budget { cuts: 1, heals: 1, ..NONE }),

@@ -18,8 +18,9 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlannedSearch {
     pub(super) row: Row,
-    /// The query, whose limit on states applies to all the work of the search together.
     pub(crate) query: Query,
+    /// The limit on all the work of the search, in states.
+    pub(super) budget: u32,
     /// Whether the check is inconclusive unless this search finishes.
     pub(crate) is_required: bool,
 }
@@ -64,7 +65,7 @@ impl PlannedSearch {
     /// Returns this search with at most this many states, as one that a pass does not need.
     pub(super) fn shortened(mut self, states: u32) -> Self {
         self.query.limits.states = self.query.limits.states.min(states);
-        Self { is_required: false, ..self }
+        Self { budget: self.budget.min(states), is_required: false, ..self }
     }
 }
 
@@ -85,7 +86,7 @@ impl RunningSearch {
         for _ in 0..states.div_ceil(TURN) {
             self.progress = strategy.advance(TURN);
             match strategy.answer() {
-                QueryResult::Unfinished if strategy.is_within_states() => {}
+                QueryResult::Unfinished if strategy.work() < self.planned.budget.into() => {}
                 QueryResult::Unfinished => return Some(self.finished(TOO_LARGE)),
                 result => return Some(self.finished(result)),
             }
