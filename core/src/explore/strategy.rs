@@ -164,6 +164,11 @@ impl Strategy {
         self.turns * TURN as u64
     }
 
+    /// Returns whether all the work so far is within the query's limit on states.
+    pub(super) fn is_within_states(&self) -> bool {
+        self.work() < u64::from(self.query.limits.states)
+    }
+
     /// Returns whether symmetry reduction was requested, and has not been given up.
     pub(super) const fn uses_symmetry(&self) -> bool {
         self.query.symmetry
