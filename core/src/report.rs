@@ -36,7 +36,7 @@ use crate::{
     protocol::Decision,
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
-    trace::{self, Trace},
+    trace::{self, End, Trace},
 };
 
 /// A simulated run, analysed up to a cursor.
@@ -158,7 +158,7 @@ impl Played {
         let cursor = link.cursor.unwrap_or(0);
         let played = Self::judged(link, None)?;
         let steps = played.trace.len();
-        if cursor > steps && !played.trace.is_endless {
+        if cursor > steps && played.trace.end != End::Endless {
             return Err(Unplayable::Beyond { cursor, steps });
         }
         Ok(played)

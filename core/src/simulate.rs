@@ -203,7 +203,7 @@ impl<'a> Simulation<'a> {
             _ if is_cut_off => None,
             // While a process is down, no ruling depends on the outlook.
             _ if self.world.nodes().iter().any(|node| node.running.is_none()) => None,
-            End::Patience | End::StepLimit => {
+            End::Patience | End::Endless | End::StepLimit => {
                 outlook::outlook(&self.setup, &self.world, &self.scheduler.work, &mut spent)
             }
         };
@@ -276,8 +276,7 @@ impl<'a> Simulation<'a> {
                     break End::Patience;
                 }
                 Some(Entry { at, due, .. }) if due.is_retry() && self.has_come_full_circle(at) => {
-                    self.trace.is_endless = true;
-                    break End::Patience;
+                    break End::Endless;
                 }
                 Some(_) => self.execute_next(),
             }

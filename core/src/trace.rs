@@ -59,8 +59,6 @@ pub struct Trace {
     pub(crate) outlook: Option<Vec<Event>>,
     /// The step count at which the run was first extended beyond `patience_ticks`.
     pub(crate) prolonged_at: Option<u32>,
-    /// Whether the run ended because its retries would repeat forever.
-    pub(crate) is_endless: bool,
     /// The waits of each process. Each entry applies from its cursor until the next entry.
     waits: Vec<Vec<(u32, Waiting)>>,
     /// The time at which each message of a built-in protocol was due when it was sent.
@@ -146,12 +144,20 @@ impl Fate {
 pub enum End {
     /// No events remain to be executed, or a design has broken an `always` rule.
     Quiet,
-    /// Only retries remain and nothing has changed for `patience_ticks`, or retries lead back to
-    /// the same states forever.
+    /// Only repeats remain that change nothing: retries for `patience_ticks`, or a design's last steps.
     Patience,
+    /// Retries keep changing states, but lead back to the same ones forever.
+    Endless,
     /// The run reached the step limit, a process's log or pending work grew beyond 4,096 entries,
     /// or a recording lacks a reply.
     StepLimit,
+}
+
+impl End {
+    /// Returns whether the run was stopped because it only repeats itself.
+    pub const fn is_repetitive(self) -> bool {
+        matches!(self, Self::Patience | Self::Endless)
+    }
 }
 
 /// An intervention that did not take effect.
@@ -184,7 +190,6 @@ impl Trace {
             refused: Vec::new(),
             outlook: None,
             prolonged_at: None,
-            is_endless: false,
             dues: Vec::new(),
             citations: Vec::new(),
             asides: Vec::new(),
@@ -303,7 +308,7 @@ impl Trace {
     /// Returns a notice for the reader if this is the run of `link`, but the link expects more of
     /// its endless retries. Releases up to 0.1.9 played them until the limit on steps.
     pub fn shortening_notice(&self, link: &Link) -> Option<&'static str> {
-        if !self.is_endless {
+        if self.end != End::Endless {
             return None;
         }
 

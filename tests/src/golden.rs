@@ -53,7 +53,7 @@ pub fn golden(head: &str, scenario: &Scenario) -> String {
     steps(&mut text, &trace);
     let end = match trace.end {
         End::Quiet => "quiet",
-        End::Patience => "patience",
+        End::Patience | End::Endless => "patience",
         End::StepLimit => "step-limit",
     };
     let _ = writeln!(text, "end {end}");

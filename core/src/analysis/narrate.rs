@@ -375,7 +375,7 @@ pub fn end(trace: &Trace) -> String {
     let patience = trace.scenario.environment.patience_ticks;
     match trace.end {
         End::Quiet => "The run ends: no events remain.".into(),
-        End::Patience if trace.is_endless => {
+        End::Endless => {
             "The simulation stops because the same retries would repeat forever.".into()
         }
         End::Patience => {

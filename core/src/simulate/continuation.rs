@@ -111,7 +111,7 @@ fn may_continue(trace: &Trace) -> bool {
     };
     let may_change = trace.outlook.as_ref().is_none_or(|events| events.iter().any(is_change));
 
-    trace.end == End::Patience && !trace.is_endless && can_replay && may_change
+    trace.end == End::Patience && can_replay && may_change
 }
 
 const fn is_change(event: &Event) -> bool {

@@ -32,7 +32,7 @@ use crate::{
     fault::FaultKind,
     protocol::{Phase, ProcessId, ProcessSet, Role},
     simulate::early_stop,
-    trace::{End, TallyKind, Trace},
+    trace::{TallyKind, Trace},
 };
 
 /// A range of steps that one caption describes.
@@ -116,7 +116,7 @@ impl Beat {
             remains::sentence(trace, verdict, store)
         };
         let finale =
-            Finale { remains: &remains, is_endless: trace.end == End::Patience && !is_early };
+            Finale { remains: &remains, is_endless: trace.end.is_repetitive() && !is_early };
 
         match store {
             Some(store) => store::all(store, breach.as_ref(), finale),
@@ -128,11 +128,7 @@ impl Beat {
     /// [`Beat::all`], but it links less code into the first load of the page.
     pub fn of_correct_commit(trace: &Trace) -> Vec<Self> {
         let remains = remains::of_commit(trace, ProcessSet::EMPTY);
-        Self::told(
-            trace,
-            None,
-            Finale { remains: &remains, is_endless: trace.end == End::Patience },
-        )
+        Self::told(trace, None, Finale { remains: &remains, is_endless: trace.end.is_repetitive() })
     }
 
     fn told(trace: &Trace, breach: Option<&Breach>, finale: Finale<'_>) -> Vec<Self> {

@@ -25,7 +25,7 @@ fn a_run_whose_compensation_always_fails_ends_early_as_an_endless_loop() {
         let mut draft = parsed(&format!("{REFUSED}{UNDO_FAILS}")).draft();
         draft.environment.latency = latency;
         let scenario = draft.build().expect("it is valid");
-        assert_eq!(simulate_prefix(&scenario, 100).end, End::Patience, "{latency}");
+        assert_eq!(simulate_prefix(&scenario, 100).end, End::Endless, "{latency}");
 
         let trace = simulate(&scenario);
         assert_eq!(Ending::of_run(&trace), Ending::Undecided);
@@ -41,7 +41,7 @@ fn a_run_whose_compensation_always_fails_ends_early_as_an_endless_loop() {
 #[test]
 fn a_run_whose_step_after_the_pivot_always_fails_ends_early_as_an_endless_loop() {
     let run = "protocol: saga-orchestrated\npivot: 2\nretriable-from: 3\nvotes: yes, yes, fail";
-    assert_eq!(simulate_prefix(&parsed(run), 100).end, End::Patience);
+    assert_eq!(simulate_prefix(&parsed(run), 100).end, End::Endless);
 }
 
 #[test]

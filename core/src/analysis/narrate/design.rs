@@ -51,7 +51,7 @@ pub(super) fn end(trace: &Trace, run: &DesignRun) -> &'static str {
     match trace.end {
         _ if run.halt().is_some() => "The run stops, because the design's code cannot continue.",
         End::Quiet => "The run ends.",
-        End::Patience => "The run stops, because its last steps can repeat forever.",
+        End::Patience | End::Endless => "The run stops, because its last steps can repeat forever.",
         End::StepLimit => "The run stops, because it has reached a limit of the simulator.",
     }
 }

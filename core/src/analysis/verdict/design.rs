@@ -64,7 +64,7 @@ pub(crate) fn undecided_because(trace: &Trace) -> String {
         (Some(id), _) => &format!("{} is still down", trace.setup.name(id)),
         _ if !last.cuts.is_empty() => "the network is still cut",
         (_, End::Quiet) => "the run stopped when another rule broke",
-        (_, End::Patience) => {
+        (_, End::Patience | End::Endless) => {
             "the last steps repeat, and another order or branch could end differently"
         }
     };

@@ -216,7 +216,9 @@ fn last_remark(trace: &Trace, beat: &Beat, description: &str) -> String {
     match (beat.remark(), beat.kind(), trace.end) {
         (Some(own), ..) => own.into(),
         // The picture shows what becomes of the retries.
-        (_, BeatKind::Round, End::Patience) => sentences(description).take(1).collect(),
+        (_, BeatKind::Round, End::Patience | End::Endless) => {
+            sentences(description).take(1).collect()
+        }
         _ => description.into(),
     }
 }

@@ -135,7 +135,7 @@ impl Search {
     fn played_to_horizon(&self, mut draft: Draft) -> Option<Trace> {
         let trace = played(&draft.clone().build().ok()?);
         let shortfall = self.original.doubt.horizon.0.saturating_sub(trace.at(trace.len()).0);
-        if trace.end != End::Patience || shortfall == 0 {
+        if !trace.end.is_repetitive() || shortfall == 0 {
             return Some(trace);
         }
 

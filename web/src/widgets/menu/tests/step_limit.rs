@@ -121,7 +121,7 @@ fn work_that_always_fails_never_reaches_the_limit_on_steps() {
 fn the_released_link_of_an_endless_run_opens_with_a_notice() {
     let code = "1VtdzpgYAEXNhZ2Etb3JjaGVzdHJhdGVkAQIDAQEKBQEAAQALAQALwJoMDtCBhosC";
     let link = Link::parse(code).unwrap();
-    assert_eq!(simulate_prefix(&link.scenario, 100).end, End::Patience);
+    assert_eq!(simulate_prefix(&link.scenario, 100).end, End::Endless);
 
     let state = State::new(&link);
     assert_eq!(state.cursor, state.run.end());
