@@ -310,6 +310,13 @@ impl Program {
         self.state_code(role, state).is_some_and(|code| code.keeps)
     }
 
+    /// Returns whether a role's state of this name is `parked`.
+    pub fn is_parked(&self, role: Role, state: &str) -> bool {
+        let mut states =
+            self.roles.iter().filter(|info| info.role == role).flat_map(|info| &info.states);
+        states.any(|info| *info.name == *state && info.standing == Standing::Parked)
+    }
+
     /// Returns the outcome that a role's state of this name `presumes`.
     pub fn presumption(&self, role: Role, state: &str) -> Option<Decision> {
         self.state_code(role, state)?.presumes

@@ -266,7 +266,9 @@ impl FullCheck {
             let row = if row.is_proof() && !can_prove { row.without_proof() } else { row };
             Some(if is_users_saga { row.with_work_failure() } else { row })
         });
-        rows.collect()
+        let has_only_crashes =
+            self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in();
+        rows.chain(has_only_crashes.then_some(plan::TOTAL_FAILURE)).collect()
     }
 
     /// Returns the searches of these rows, in order.
@@ -307,10 +309,16 @@ impl FullCheck {
         let case = cases::with_script(case, row.script).with_read_back();
         let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
         let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
+        let is_reliable = self
+            .assumptions
+            .iter()
+            .chain(&self.suggestion)
+            .any(|it| *it == Assumption::ReliableNetwork);
         let query = Query {
             scenario: refused.unwrap_or(case),
             budget: Budget { all_votes, ..row.faults },
             timing: row.timing,
+            trusts_timer_lengths: is_reliable && !row.disturbs_network(),
             goal: row.goal(),
             // Crashes and proofs rule symmetry out, and it would replace better reductions.
             symmetry: false,

@@ -77,6 +77,14 @@ pub(super) fn scenario<P: Protocol>(
     steer(&without_order(&query.scenario), &replay.actions)
 }
 
+/// Returns the flush that follows these events in every run of a search. A rival that writes also
+/// commits, which forces the log, so no later crash loses the record that released the locks.
+pub(super) fn rival_flush<P: Protocol>(world: &World<P>, events: &[Event]) -> Option<Action> {
+    let id = events.iter().find(|it| matches!(it, Event::RivalWrote { .. }))?.process()?;
+    let log = &world.node(id).log;
+    (log.stable() < log.records().len()).then_some(Action::Fault(Fault::Flush(id)))
+}
+
 struct Replay<'a, P: Protocol> {
     setup: Setup,
     outcomes: WorkOutcomes,
@@ -125,6 +133,9 @@ impl<P: Protocol> Replay<'_, P> {
             self.pause(&events);
         }
         self.actions.push(action);
+        if let Some(flush) = rival_flush(&self.world, &events) {
+            self.take(flush);
+        }
     }
 
     /// Notes whether each process that has caused some of these events [pauses].

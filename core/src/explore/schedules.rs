@@ -208,6 +208,7 @@ impl Schedules {
             Reduction::Tables(tables) => tables.processes.clone(),
         };
 
+        let timer_rule = timing::TimerRule::of(query);
         let outcomes = query.scenario.work_outcomes(&setup);
         let mut schedules = Self {
             symmetry: if query.symmetry {
@@ -226,12 +227,16 @@ impl Schedules {
             recipe: recipe.clone(),
             networks: Interner::new(),
             deliveries: Memo::new(),
-            environments: EnvironmentTable::new(query.timing.into()),
-            timer_rule: query.timing.into(),
+            environments: EnvironmentTable::new(timer_rule),
+            timer_rule,
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
             covered: target.covered(&target.monitor(&query.scenario, &setup)),
-            copies: Copies::capped(1),
+            copies: Copies::capped(if timer_rule == timing::TimerRule::Due {
+                MAX_COPIES
+            } else {
+                1
+            }),
             left_out: Vec::new(),
             successors: Vec::new(),
             query: query.clone(),

@@ -7,10 +7,9 @@ use alloc::collections::BTreeMap;
 
 use crate::{
     event::Event,
-    fault::Fault,
-    protocol::{Erased, ProcessId, ProcessSet},
+    protocol::{ProcessId, ProcessSet},
+    simulate::forced_timeouts,
     trace::Trace,
-    world::{Action, World},
 };
 
 /// A timer of a process, identified by its kind.
@@ -72,49 +71,8 @@ pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
 /// Returns the first forced timeout that suspects a live process, other than the one in the step
 /// `except`.
 pub(crate) fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion> {
-    // A trace does not record which processes a timer awaits, so the processes are replayed.
-    let (setup, mut world) = (&trace.setup, World::<Erased>::new(&trace.setup));
-    let last = trace.steps.iter().rposition(|step| step.intervention.is_some())?;
-
-    for (step, about) in (0..).zip(&trace.steps[..=last]) {
-        let Some(action) = action(trace.events_of(step)) else { continue };
-        if let Action::Fire(process, kind) = action
-            && about.intervention.is_some()
-            && except != Some(step)
-            && !trace.scenario.info().is_interrupt(kind)
-        {
-            let mut awaited = world.node(process).running.as_ref()?.awaits(setup, process, kind);
-            awaited.remove(process);
-            if let Some(suspicion) = Suspicion::of(trace, step, process, awaited) {
-                return Some(suspicion);
-            }
-        }
-        world.apply(setup, &action, &mut ()).ok()?;
-    }
-
-    None
-}
-
-/// Returns the action that causes the events of a step, unless no process can notice it.
-fn action(events: &[Event]) -> Option<Action> {
-    // An uncertain write reports its record before the fault.
-    let fault = events.iter().find(|event| matches!(event, Event::Fault { .. }));
-    fault.into_iter().chain(events).find_map(|event| {
-        Some(match *event {
-            Event::Began => Action::Begin,
-            Event::Sent { from: process, .. }
-            | Event::Wrote { process, .. }
-            | Event::WorkBegan { process, .. } => Action::Advance(process),
-            Event::Received { message, .. } => Action::Deliver(message),
-            Event::WorkEnded { process, work, outcome } => Action::Finish(process, work, outcome),
-            Event::TimedOut { process, timer } => Action::Fire(process, timer.kind),
-            Event::Duplicated { message, .. } => Action::Fault(Fault::Duplicate(message)),
-            Event::Crashed { process, .. } => Action::Fault(Fault::Crash(process)),
-            Event::Recovered { process } => Action::Fault(Fault::Recover(process)),
-            Event::Fault { fault, .. } => Action::Fault(fault),
-            _ => return None,
-        })
-    })
+    let mut others = forced_timeouts(trace).into_iter().filter(|it| except != Some(it.step));
+    others.find_map(|it| Suspicion::of(trace, it.step, it.process, it.awaited))
 }
 
 impl Suspicion {
@@ -151,31 +109,5 @@ impl Suspicion {
             suspected,
             is_in_flight,
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{scenario::LIBRARY, simulate::simulate};
-
-    #[test]
-    fn the_actions_of_a_trace_lead_to_its_final_states() {
-        for entry in LIBRARY {
-            let trace = simulate(&entry.scenario());
-            let mut world = World::<Erased>::new(&trace.setup);
-            for action in (0..trace.len()).filter_map(|step| action(trace.events_of(step))) {
-                assert_eq!(
-                    world.apply(&trace.setup, &action, &mut alloc::vec![]),
-                    Ok(()),
-                    "{}",
-                    entry.id
-                );
-            }
-            let (replayed, end) = (world.snapshot(), trace.snapshot(trace.len()));
-            for id in trace.setup.ids().filter(|id| end.status(*id).is_some()) {
-                assert_eq!(replayed.status(id), end.status(id), "{}", entry.id);
-            }
-        }
     }
 }

@@ -316,6 +316,11 @@ impl Budget {
         self.unbounded || FAULTS.iter().any(|info| info.halts && self.count(info.kind) > 0)
     }
 
+    /// Returns whether the budget allows a message to be lost, duplicated or cut off.
+    pub(crate) const fn disturbs_network(&self) -> bool {
+        self.unbounded || self.losses > 0 || self.duplicates > 0 || self.cuts > 0
+    }
+
     /// Returns whether the budget allows a forced write to fail, or to end with an unknown result.
     pub(crate) const fn fails_writes(&self) -> bool {
         self.failed_writes > 0 || self.uncertain_writes > 0

@@ -199,10 +199,11 @@ impl JobBuilder {
             return Job::of_full_check(FullCheck::new(&query, assumptions)?);
         }
 
-        let query = self.single_query(query)?;
+        let is_reliable = assumptions.contains(&Assumption::ReliableNetwork);
+        let mut query = self.single_query(query)?;
+        query.trusts_timer_lengths |= is_reliable && !query.budget.disturbs_network();
         let job = Job::from(Check::planned(&query, self.has_table)?);
-        let trusts_timers =
-            self.trusts_timers || assumptions.contains(&Assumption::ReliableNetwork);
+        let trusts_timers = self.trusts_timers || is_reliable;
         Ok(Job { has_notes: self.has_table, trusts_timers, ..job })
     }
 

@@ -146,6 +146,18 @@ impl Setup {
         }
     }
 
+    /// Returns whether a program declares the named state of a process as `parked`.
+    pub(crate) fn is_parked(&self, id: ProcessId, state: &str) -> bool {
+        let Some(program) = &self.program else { return false };
+        let own = self.processes[id.index()].role;
+        match program.external() {
+            Some(external) => {
+                external.declarations.entry_notes(own, state).contains(&Note::Parked { saga: 0 })
+            }
+            None => lab_role(own).is_some_and(|role| program.checked().is_parked(role, state)),
+        }
+    }
+
     /// Returns the outcome that a program's process `presumes` in the named state.
     pub(crate) fn presumption(&self, id: ProcessId, state: &str) -> Option<Decision> {
         let (program, own) = (self.program.as_ref()?, self.processes[id.index()].role);

@@ -302,6 +302,8 @@ fn timing(query: &Query) -> String {
             "alone, a live leader times out before the processes that wait for it",
             "; otherwise timer lengths are ignored",
         ]);
+    } else if has_timers && query.follows_timer_lengths() {
+        words.push_str("; timers fire in the order of their declared lengths");
     } else if has_timers {
         words.push_str("; timer lengths are ignored");
     }

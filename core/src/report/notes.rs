@@ -87,7 +87,8 @@ impl NoteReport {
         let trace = simulate(run);
         // Asynchronous timing lets timers fire in any order on purpose.
         let is_synchronous = query.timing == Timing::Synchronous && !query.budget.unbounded;
-        let overtaking = if is_synchronous { timeouts::overtaking(&trace) } else { None };
+        let ignores_lengths = is_synchronous && !query.follows_timer_lengths();
+        let overtaking = if ignores_lengths { timeouts::overtaking(&trace) } else { None };
         let suspicion = timeouts::suspicion(&trace, overtaking.as_ref().map(|it| it.step));
         let suspicion = suspicion.map(|it| Self::false_suspicion(&trace, &it));
         suspicion.into_iter().chain(overtaking.map(|it| Self::timer_order(&trace, &it))).collect()

@@ -34,6 +34,8 @@ mod schedule;
 mod second_opinion;
 mod story;
 mod templates;
+mod timer_lengths;
+mod trusted;
 mod verdict_table;
 mod vocabulary;
 mod waiting;

@@ -406,10 +406,15 @@ fn confirming_a_reservation_that_a_crash_has_lost_is_a_violation() {
 }
 
 #[test]
-fn tree_2pc_gets_advice_on_its_presumption_if_a_process_never_contacts_the_coordinator() {
+fn a_coordinators_presumption_concerns_only_the_processes_that_turn_to_it() {
     let tree = Source::of("tree.lab");
-    tree.fails_with(CRASH, "p2 never exchanged a message with C. If a process never asks C");
-    Source { text: tree.text.replace(", presumes abort", ""), ..tree }.passes(CRASH);
+    tree.passes(CRASH);
+    tree.passes("--participants 2 --unbounded");
+
+    let asks_root = tree.with("{ send INQUIRE to parent;", "{ send INQUIRE to coordinator;");
+    for flags in ["--participants 2 --losses 1", "--participants 2 --unbounded"] {
+        asks_root.check(flags).exits(1);
+    }
 
     let hasty = Source::template("2pc-pa").with("if silent == {} {", "if true {");
     let forget = hasty.check("--participants 2").property("FORGET").to_string();

@@ -12,8 +12,6 @@ pub(crate) struct BlindSpots {
     /// The role of a saga's leader that has recorded the effect of a step. It records only the
     /// effects that it has heard of, so no rule sees a step whose reply is lost.
     pub(crate) second_hand_recorder: Option<Role>,
-    /// Whether a last resource has committed work that a crash could still lose.
-    pub(crate) has_volatile_commit: bool,
 }
 
 impl BlindSpots {
@@ -21,6 +19,5 @@ impl BlindSpots {
     pub(crate) fn extend(&mut self, other: Self) {
         self.undeclared_decider = self.undeclared_decider.or(other.undeclared_decider);
         self.second_hand_recorder = self.second_hand_recorder.or(other.second_hand_recorder);
-        self.has_volatile_commit |= other.has_volatile_commit;
     }
 }

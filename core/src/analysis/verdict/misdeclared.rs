@@ -56,7 +56,7 @@ pub(super) fn advice(trace: &Trace, reason: &Reason) -> Option<String> {
 }
 
 /// Returns the advice for a process that has forgotten its decision, if it had no contact with the
-/// processes in doubt, as the root of a tree has none with the leaves.
+/// processes in doubt, as an inner node of a tree has none with other branches.
 fn strangers(trace: &Trace, process: ProcessId, in_doubt: ProcessSet) -> Option<String> {
     let connects = |one, other| one == process && in_doubt.contains(other);
     if trace.messages.iter().any(|it| connects(it.from, it.to) || connects(it.to, it.from)) {

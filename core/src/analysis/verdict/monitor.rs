@@ -106,10 +106,15 @@ impl Monitor {
         if let Event::Planned { plan, .. } = event {
             return atomic_commit::has_read_vote(setup, plan);
         }
+        // FORGET needs to know which processes turn to a program's leader.
+        if let Event::Sent { vote: None, to, .. } = event {
+            let family = setup.program.as_ref().map(|it| it.info().family);
+            return family == Some(ProtocolFamily::AtomicCommit)
+                && setup.processes[to.index()].role.leads();
+        }
         !matches!(
             event,
             Event::Began
-                | Event::Sent { vote: None, .. }
                 | Event::Received { .. }
                 | Event::Duplicated { .. }
                 | Event::Delayed { .. }
@@ -340,11 +345,9 @@ impl Monitor {
     pub(crate) fn blind_spots(&self) -> BlindSpots {
         let none = BlindSpots::default();
         match &self.memory {
-            Memory::AtomicCommit(observed) => BlindSpots {
-                undeclared_decider: observed.undeclared_decider,
-                has_volatile_commit: observed.has_volatile_commit,
-                ..none
-            },
+            Memory::AtomicCommit(observed) => {
+                BlindSpots { undeclared_decider: observed.undeclared_decider, ..none }
+            }
             Memory::Transactions(observed) => {
                 BlindSpots { undeclared_decider: observed.undeclared_decider(), ..none }
             }

@@ -62,7 +62,7 @@ fn all_or_none(observed: &Observations) -> SagaReason {
 }
 
 fn at_most_once(observed: &Observations) -> SagaReason {
-    match observed.doubled {
+    match observed.doubled.or_else(|| observed.redone.map(|place| (place, false))) {
         Some((place, compensation)) => SagaReason::Repeated { place, compensation },
         None => SagaReason::NoneRepeated,
     }
@@ -77,7 +77,7 @@ fn reverse_order(observed: &Observations) -> SagaReason {
 }
 
 fn termination(observed: &Observations, future: Future) -> SagaReason {
-    let parked = observed.sagas.iter().find(|(_, saga)| saga.is_parked());
+    let parked = observed.sagas.iter().find(|(_, saga)| observed.is_parked(saga));
     match (observed.unfinished(), parked) {
         (None, Some((saga, _))) => SagaReason::Parked(*saga),
         (None, None) if observed.sagas.is_empty() => SagaReason::NoneBegun,
@@ -124,8 +124,8 @@ fn non_triviality(observed: &Observations, future: Future) -> SagaReason {
 /// locks.
 fn release(observed: &Observations, future: Future) -> SagaReason {
     let sagas = || observed.sagas.iter().map(|(_, saga)| saga);
-    let reserved = sagas().filter(|saga| !saga.is_parked()).find_map(steps::Saga::reserved);
-    let is_parked = sagas().any(steps::Saga::is_parked);
+    let reserved = sagas().filter(|saga| !observed.is_parked(saga)).find_map(steps::Saga::reserved);
+    let is_parked = sagas().any(|saga| observed.is_parked(saga));
     let locking =
         if is_parked { None } else { Unfinished::of(Unfinished::KeepsLocks, observed.locking) };
     let held = reserved.map(Unfinished::Reserved).or(locking);

@@ -30,7 +30,7 @@ impl Summary {
     pub(super) const ABORTED: u16 = 1 << 1;
     /// A participant has not voted to commit, or its vote does not match its work.
     pub(super) const LACKS_VOTE: u16 = 1 << 2;
-    /// A coordinator has forgotten a decision other than its presumption.
+    /// A process that does not lead has forgotten a decision other than its presumption.
     pub(super) const FORGOT: u16 = 1 << 3;
     pub(super) const IN_DOUBT: u16 = 1 << 4;
     /// A coordinator is waiting for acknowledgements.
@@ -39,8 +39,10 @@ impl Summary {
     /// The coordinator's matters only to a process in doubt.
     pub(super) const PARTICIPANT_LEFT: u16 = 1 << 6;
     pub(super) const COORDINATOR_LEFT: u16 = 1 << 7;
-    /// See [`BlindSpots::has_volatile_commit`].
-    pub(super) const VOLATILE_COMMIT: u16 = 1 << 8;
+    /// Like [`Self::FORGOT`], for a leader.
+    pub(super) const LEADER_FORGOT: u16 = 1 << 8;
+    /// A process is in doubt, and relies on a leader's presumption.
+    pub(super) const RELIES_ON_LEADER: u16 = 1 << 9;
 
     /// Returns the summary of both groups of processes.
     pub(crate) const fn union(self, other: Self) -> Self {
@@ -52,7 +54,9 @@ impl Summary {
     pub(crate) const fn for_safety(self, possible: Self) -> Self {
         let needs_doubt = possible.facts & (Self::FORGOT | Self::COORDINATOR_LEFT) != 0;
         let doubt = if needs_doubt { 0 } else { Self::IN_DOUBT };
-        Self { facts: self.facts & !(doubt | Self::KEEPS), ..self }
+        let reliance =
+            if possible.facts & Self::LEADER_FORGOT == 0 { Self::RELIES_ON_LEADER } else { 0 };
+        Self { facts: self.facts & !(doubt | reliance | Self::KEEPS), ..self }
     }
 
     /// Like [`Monitor::blind_spots`], given the union of the summaries of all processes.
@@ -64,8 +68,7 @@ impl Summary {
         } else {
             None
         };
-        let has_volatile_commit = self.facts & Self::VOLATILE_COMMIT != 0;
-        BlindSpots { undeclared_decider, has_volatile_commit, ..BlindSpots::default() }
+        BlindSpots { undeclared_decider, ..BlindSpots::default() }
     }
 
     /// Removes everything but the facts that [`Self::is_waiting`] reads.
@@ -81,7 +84,7 @@ impl Summary {
 
 /// The pairs of facts that violate a property.
 #[derive(Clone, Copy)]
-pub(crate) struct Conflicts([(u16, PropertySet); 3]);
+pub(crate) struct Conflicts([(u16, PropertySet); 4]);
 
 impl Conflicts {
     /// Returns the conflicts, with properties numbered as in `monitor`.
@@ -92,6 +95,7 @@ impl Conflicts {
             (Summary::COMMITTED | Summary::ABORTED, set("AC1")),
             (Summary::COMMITTED | Summary::LACKS_VOTE, set("AC3")),
             (Summary::FORGOT | Summary::IN_DOUBT, set("FORGET")),
+            (Summary::LEADER_FORGOT | Summary::RELIES_ON_LEADER, set("FORGET")),
         ])
     }
 

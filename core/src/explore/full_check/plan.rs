@@ -130,6 +130,11 @@ const USERS_STORE: [Row; 15] = [
     row(Size::Given, Budget { work_failures: 1, ..CRASH }).with_refusal().best_effort(100_000),
 ];
 
+/// The search in which every process restarts. It takes the place of the proof on a reliable network.
+pub(super) const TOTAL_FAILURE: Row =
+    row(Size::Small, Budget { crashes: 3, recoveries: 3, total_failure: true, ..NONE })
+        .best_effort(400_000);
+
 /// The search that shows whether a program means anything with two participants.
 pub(super) const SMALL_CASE: Row = row(Size::Small, NONE);
 
@@ -205,9 +210,12 @@ impl Row {
     }
 
     /// Returns the goal. A run that has used up its timeouts cannot finish, so a row that limits
-    /// them checks only safety.
+    /// them checks only safety. So does [`TOTAL_FAILURE`], after which no process may know the outcome.
     pub(super) const fn goal(&self) -> Goal {
-        if self.is_proof() || self.faults.timeouts.is_some() {
+        if self.is_proof()
+            || self.faults.timeouts.is_some()
+            || self.faults.crashes == TOTAL_FAILURE.faults.crashes
+        {
             Goal::Safety
         } else {
             Goal::Violated
@@ -215,8 +223,7 @@ impl Row {
     }
 
     pub(super) fn disturbs_network(&self) -> bool {
-        let Budget { losses, duplicates, cuts, .. } = self.faults.with_counts();
-        losses > 0 || duplicates > 0 || cuts > 0 || self.timing == Timing::Asynchronous
+        self.faults.disturbs_network() || self.timing == Timing::Asynchronous
     }
 
     /// Returns this row without the faults that an assumption excludes, or `None` if the other rows

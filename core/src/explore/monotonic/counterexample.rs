@@ -166,7 +166,7 @@ fn steps(tables: &Tables, outcomes: &WorkOutcomes, transitions: &[Concrete]) -> 
             Stimulus::Rival => fault(Fault::Rival(id)),
             Stimulus::Disk(at_disk) => fault(at_disk.widened()),
             Stimulus::Flush => fault(Fault::Flush(id)),
-            Stimulus::Wait => continue,
+            Stimulus::Wait | Stimulus::Tick => continue,
         };
 
         steps.push(step);

@@ -247,7 +247,7 @@ impl Builder {
         stimulus: Stimulus,
     ) -> Vec<(Option<WorkOutcome>, bool)> {
         match stimulus {
-            Stimulus::Wait => vec![],
+            Stimulus::Wait | Stimulus::Tick => vec![],
             Stimulus::Advance
             | Stimulus::Receive(_)
             | Stimulus::Fire(_)

@@ -217,6 +217,7 @@ impl Tabulation {
         let waits = !self.setup.is_built_in()
             && self.query.timing == Timing::Synchronous
             && !self.query.budget.unbounded;
+        let wait = if self.query.follows_timer_lengths() { Stimulus::Tick } else { Stimulus::Wait };
 
         let has_rival = (is_worker && budget.rivals > 0) || self.setup.last_reader() == Some(id);
 
@@ -227,7 +228,7 @@ impl Tabulation {
             (Stimulus::Flush, view.lazy && budget.halts()),
             (Stimulus::Restart, !is_up && budget.recoveries > 0),
             (Stimulus::Rival, is_up && has_rival && view.rival == Rival::Absent),
-            (Stimulus::Wait, waits && (is_idle || !is_up) && view.work.is_empty()),
+            (wait, waits && (is_idle || !is_up) && view.work.is_empty()),
         ];
         let mut stimuli: Vec<_> = simple.iter().filter(|it| it.1).map(|it| it.0).collect();
 

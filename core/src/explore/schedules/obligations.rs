@@ -20,7 +20,7 @@ pub(in crate::explore) struct Obligations(u64);
 
 /// Something other than a process in doubt has yet to end.
 const UNFINISHED: u64 = 1 << 32;
-/// An armed timer is not allowed to fire yet.
+/// An armed timer is not allowed to fire yet, and no time can pass.
 const TIMER: u64 = 1 << 33;
 
 impl Obligations {
@@ -93,7 +93,7 @@ impl Schedules {
         let waits = |id| {
             self.node(state, id).timers.iter().any(|it| !self.may_fire(state, id, *it, flights))
         };
-        if self.tracks_overdue_timers() && any(&waits) {
+        if self.tracks_overdue_timers() && any(&waits) && !self.is_idle(state) {
             open.0 |= TIMER;
         }
 

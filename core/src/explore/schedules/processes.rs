@@ -67,6 +67,8 @@ pub(in crate::explore) enum Stimulus {
     Flush,
     /// The system is idle, so that its armed timers become overdue.
     Wait,
+    /// One timeout passes, so that the timers of that age become overdue.
+    Tick,
 }
 
 impl Stimulus {
@@ -104,6 +106,7 @@ impl Stimulus {
             Self::Rival => (6, 0),
             Self::Flush => (6, 1),
             Self::Wait => (6, 2),
+            Self::Tick => (6, 3),
             Self::Disk(fault) => {
                 (7, fault.number().unwrap_or_default() << 8 | u32::from(fault.kind() as u8))
             }
@@ -144,7 +147,8 @@ pub(in crate::explore) struct NodeView {
     pub(in crate::explore) uncounted_work: usize,
     /// The kinds of the armed timers.
     pub(in crate::explore) timers: Vec<u8>,
-    /// The kinds of the timers that were already armed when the system was last idle.
+    /// The kinds of the timers that were already armed when the system was last idle, or, if
+    /// lengths count, that have reached their length.
     pub(in crate::explore) overdue: Vec<u8>,
     /// The kinds of the timers that have stayed armed from one idle moment to the next, if any
     /// timer is shorter.

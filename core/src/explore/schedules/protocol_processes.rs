@@ -18,7 +18,7 @@ use crate::{
     event::Event,
     explore::{
         query::Query,
-        replay::{self, Plan},
+        replay::{self, Plan, rival_flush},
     },
     fault::{Budget, Fault},
     program::{AttemptHorizons, wire::EXTERNAL},
@@ -37,6 +37,8 @@ struct Local<P: Protocol> {
     is_paused: bool,
     overdue: Vec<u8>,
     survivors: Vec<u8>,
+    /// The kinds of the timers that are partway through their length, and the timeouts that have passed.
+    ages: Vec<(u8, u8)>,
     refusals: RefusalsLeft,
     uncounted_work: UncountedWork,
     capped_log: Option<CappedLog>,
@@ -54,6 +56,21 @@ impl<P: Protocol> Local<P> {
             |kind: &u8| timers.iter().any(|it| it.timeouts < timers[usize::from(*kind)].timeouts);
         self.survivors = self.overdue.iter().copied().filter(is_long).collect();
         self.overdue = self.timers();
+        self.ages.clear();
+    }
+
+    /// Lets one timeout pass.
+    fn tick(&mut self, setup: &Setup) {
+        let timers = setup.user_info().map_or(&[][..], |it| &it.timers);
+        let (ages, overdue) = (core::mem::take(&mut self.ages), core::mem::take(&mut self.overdue));
+        for kind in self.timers() {
+            let age = 1 + ages.iter().find(|it| it.0 == kind).map_or(0, |it| it.1);
+            if overdue.contains(&kind) || age >= timers[usize::from(kind)].timeouts {
+                self.overdue.push(kind);
+            } else {
+                self.ages.push((kind, age));
+            }
+        }
     }
 
     fn forget_display(&mut self, cx: Context<'_, P>) {
@@ -83,6 +100,7 @@ impl<P: Protocol> Local<P> {
             events.iter().any(|it| matches!(it, Event::Armed { timer, .. } if timer.kind == kind))
         };
         self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
+        self.ages.retain(|(kind, _)| armed.contains(kind) && !is_restarted(*kind));
         self.survivors.retain(|kind| self.overdue.contains(kind));
         if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
             self.is_paused = pauses(events, &self.node);
@@ -218,6 +236,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
             is_paused: pauses(&[Event::Began], world.node(id)),
             overdue: Vec::new(),
             survivors: Vec::new(),
+            ages: Vec::new(),
             refusals: RefusalsLeft::new(setup),
             uncounted_work: UncountedWork::default(),
             capped_log: None,
@@ -242,6 +261,8 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
         let (mut events, mut sent) = (Vec::new(), Vec::new());
         if stimulus == Stimulus::Wait {
             local.wait(setup);
+        } else if stimulus == Stimulus::Tick {
+            local.tick(setup);
         } else {
             // A crash changes the other processes too, so it needs its own copy of the world.
             let halts = matches!(stimulus, Stimulus::Stop { .. } | Stimulus::Disk(_));
@@ -393,7 +414,7 @@ fn apply<P: Protocol>(
             }
             Action::Fault(Fault::Crash(id))
         }
-        Stimulus::Wait => return true,
+        Stimulus::Wait | Stimulus::Tick => return true,
         Stimulus::Flush => Action::Fault(Fault::Flush(id)),
         Stimulus::Restart => Action::Fault(Fault::Recover(id)),
         Stimulus::Rival => Action::Fault(Fault::Rival(id)),
@@ -403,6 +424,9 @@ fn apply<P: Protocol>(
     let done = world.apply(setup, &action, events);
     let may_fail = matches!(stimulus, Stimulus::Disk(_));
     debug_assert!(done.is_ok() || may_fail, "the stimulus is enabled: {action:?}, {done:?}");
+    if let Some(flush) = rival_flush(world, events) {
+        let _ = world.apply(setup, &flush, events);
+    }
     done.is_ok() || !may_fail
 }
 

@@ -120,7 +120,8 @@ fn of_saga(trace: &Trace, at: u32, property: &Property) -> Option<String> {
             if count == 1 && !compensation && trace.setup.workflow().is_some() {
                 return Some(format!("Both {name} and an earlier request are in effect."));
             }
-            format!("Now {name} has been {did} {}.", times(count))
+            // A program need not record the work that it repeats.
+            format!("Now {name} has been {did} {}.", times(count.max(2)))
         }
         Saga::OutOfOrder { later, .. } => {
             let (name, undid) = words(later, true);

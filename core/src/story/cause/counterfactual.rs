@@ -8,7 +8,7 @@ use core::cmp::Reverse;
 
 use turn::Turn;
 
-use super::suspects::Run;
+use super::{suspects::Run, waits::behind_forced_timeouts};
 use crate::{
     analysis::verdict::Verdict,
     event::Event,
@@ -73,9 +73,15 @@ impl Replays {
 
         let mut removed = Vec::new();
         let mut found = Self { calm: replayer.without(all), ..Self::default() };
+        // A replay forces the same timeouts even without their causes, so it cannot test those.
+        let untestable = behind_forced_timeouts(trace);
         for step in order {
             let without = [&removed[..], &[step]].concat();
-            let replay = if is_known { replayer.without(&without) } else { None };
+            let replay = if is_known && !untestable.contains(&step) {
+                replayer.without(&without)
+            } else {
+                None
+            };
             let is_stuck =
                 replay.as_ref().is_some_and(|replay| is_stuck_alike(trace, &wanted, replay));
             if !is_stuck && replay.as_ref().is_none_or(|replay| !recurs(replay)) {

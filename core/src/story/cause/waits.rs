@@ -8,6 +8,7 @@ use crate::{
     event::{Event, Loss},
     fault::Fault,
     protocol::{Level, Phase, ProcessId},
+    simulate::{ForcedTimeout, forced_timeouts},
     story::{
         beats::act::{Act, Kind},
         facts::{
@@ -61,11 +62,24 @@ pub(super) fn hindrances<'a>(
         for timeout in timeouts(run, index, placed) {
             for peer in trace.waiting(timeout.process, timeout.step).awaits {
                 all.extend(delay(trace, timeout, peer, told));
-                all.extend(silencer(trace, timeout, peer, told));
+                all.extend(silencer(trace, (timeout.process, timeout.step), peer, told));
             }
         }
     }
     all
+}
+
+/// Returns the steps of the faults that silenced a process which a forced timeout awaited.
+pub(super) fn behind_forced_timeouts(trace: &Trace) -> Vec<u32> {
+    let mut steps = Vec::new();
+    for ForcedTimeout { step, process, awaited } in forced_timeouts(trace) {
+        let now = trace.snapshot(step);
+        for peer in awaited {
+            steps.extend(silencer(trace, (process, step), peer, &[]).map(|found| found.step));
+            steps.extend(last_crash(trace, peer, step).filter(|_| !now.processes[peer.index()].up));
+        }
+    }
+    steps
 }
 
 /// Returns the first decision sent to a blocked process. A shard serves several clients, and does
@@ -150,27 +164,27 @@ fn delay<'a>(
 /// last message, or the first crash of the peer after that message.
 fn silencer<'a>(
     trace: &'a Trace,
-    timeout: &Reaction<'_>,
+    (process, timeout): (ProcessId, u32),
     peer: ProcessId,
     told: &[u32],
 ) -> Option<Hindrance<'a>> {
-    let links = [(timeout.process, peer), (peer, timeout.process)];
+    let links = [(process, peer), (peer, process)];
     // A shard's inquiry does not replace its lost vote.
     let is_inquiry = |sent: &MessageView| {
         Level::of(&trace.setup).is_some() && sent.from == peer && sent.phase == Phase::Recovery
     };
     let last = trace.messages.iter().filter(|sent| !is_inquiry(sent)).rfind(|sent| {
-        sent.sent_in < timeout.step && sent.copy == 0 && links.contains(&(sent.from, sent.to))
+        sent.sent_in < timeout && sent.copy == 0 && links.contains(&(sent.from, sent.to))
     })?;
-    if !matches!(last.fate, Fate::Received(at) if at < timeout.step) {
-        return stopper(trace, last, timeout.step, told);
+    if !matches!(last.fate, Fate::Received(at) if at < timeout) {
+        return stopper(trace, last, timeout, told);
     }
 
     let start = match last.fate {
         Fate::Received(at) if last.to == peer => at,
         _ => last.sent_in,
     };
-    let step = (start..timeout.step).find(|step| crashed(trace.events_of(*step)).contains(peer))?;
+    let step = (start..timeout).find(|step| crashed(trace.events_of(*step)).contains(peer))?;
     Some(Hindrance { step, message: None })
 }
 

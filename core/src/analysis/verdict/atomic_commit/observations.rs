@@ -38,12 +38,13 @@ pub(in super::super) struct Observations {
     expects_placeholder: bool,
     /// The processes whose state has a presumption.
     presuming: ProcessSet,
+    /// The processes that rely on a leader's presumption, because they have sent a leader a message
+    /// while undecided. The leaves of a tree never do. Only a program that presumes starts with none.
+    askers: ProcessSet,
     /// The leaders of a user's protocol that have logged a decision, but have never decided.
     logged_only: ProcessSet,
     /// The role of a process that has left with [an undeclared decision](super::super::BlindSpots::undeclared_decider).
     pub(in super::super) undeclared_decider: Option<Role>,
-    /// See [`BlindSpots::has_volatile_commit`](super::super::BlindSpots::has_volatile_commit).
-    pub(in super::super) has_volatile_commit: bool,
     /// The coordinators that keep a decision until it is acknowledged. After a crash, the log
     /// determines this again.
     keeping: ProcessSet,
@@ -76,6 +77,7 @@ pub(in super::super) struct Observations {
 impl Observations {
     pub(in super::super) fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let processes = setup.processes.len();
+        let tracks_askers = setup.program.is_some() && !setup.declares_no_forgetting();
         Self {
             decisions: vec![DecisionTimes::NONE; processes],
             faults: Faults::default(),
@@ -86,9 +88,9 @@ impl Observations {
             booting: ProcessSet::EMPTY,
             expects_placeholder: false,
             presuming: ProcessSet::EMPTY,
+            askers: setup.ids().filter(|_| !tracks_askers).collect(),
             logged_only: ProcessSet::EMPTY,
             undeclared_decider: None,
-            has_volatile_commit: false,
             keeping: ProcessSet::EMPTY,
             locking: ProcessSet::EMPTY,
             unprotected: ProcessSet::EMPTY,
@@ -123,7 +125,7 @@ impl Observations {
             Event::Noted { process, note: Note::Keeps } => self.keeping.set(process, true),
             Event::Noted { process, note: Note::Forgot { presumption } } => {
                 self.keeping.remove(process);
-                self.presume(process, presumption, step);
+                self.presume(setup, process, presumption, step);
             }
             Event::Wrote { process, purpose: Purpose::Decision, .. }
                 if !setup.is_built_in() && setup.leaders().contains(process) =>
@@ -163,6 +165,14 @@ impl Observations {
             }
             _ => {}
         }
+
+        // A process that has decided needs no answer, and recording its messages would only add states.
+        if let Event::Sent { from, to, .. } = *event
+            && setup.processes[to.index()].role.leads()
+            && (self.decisions[from.index()].first().is_none() || self.in_doubt().contains(from))
+        {
+            self.askers.insert(from);
+        }
     }
 
     fn change(&mut self, setup: &Setup, process: ProcessId, status: &Status, step: u32) {
@@ -197,7 +207,7 @@ impl Observations {
         let is_entry = now != was || !self.presuming.contains(process);
         self.presuming.set(process, presumption.is_some());
         if is_entry && let Some(presumption) = presumption {
-            self.presume(process, presumption, step);
+            self.presume(setup, process, presumption, step);
         }
 
         // Only a decision may end doubt, so a return to `Undecided` can hide a decision.
@@ -242,11 +252,11 @@ impl Observations {
 
         let participants = setup.with_role(Role::Participant);
         // A participant that decides needs no message to vote, provided that no crash can lose its work.
-        if self.votes.is_durable(process) {
+        // If a last resource can lose its work, a run with a crash shows the harm.
+        if self.votes.is_durable(process)
+            || (participants.contains(process) && setup.is_last_resource(process))
+        {
             self.votes.yes.insert(process);
-        } else if participants.contains(process) && setup.is_last_resource(process) {
-            self.votes.yes.insert(process);
-            self.has_volatile_commit = true;
         }
         let missing = participants.without(self.votes.yes).without(self.votes.read);
         for (first, set) in
@@ -258,14 +268,17 @@ impl Observations {
         }
     }
 
-    /// Judges a process that now answers with a presumption. If any process is still in doubt, the
-    /// presumption must match the forgotten decision.
-    fn presume(&mut self, process: ProcessId, presumption: Decision, step: u32) {
+    /// Judges a process that now answers with a presumption. If a process that relies on it is
+    /// still in doubt, the presumption must match the forgotten decision.
+    fn presume(&mut self, setup: &Setup, process: ProcessId, presumption: Decision, step: u32) {
         // A search has no times, so it cannot tell which of two decisions came first. A reversal
         // violates stability instead.
         let made = self.decisions[process.index()];
         let is_contradicted = made.first().is_some() && made.of(presumption).is_none();
-        let in_doubt = self.in_doubt();
+        let mut in_doubt = self.in_doubt();
+        if setup.processes[process.index()].role.leads() {
+            in_doubt = in_doubt.intersection(self.askers);
+        }
         if is_contradicted && !in_doubt.is_empty() {
             self.forgotten.get_or_insert((process, step, in_doubt));
         }
@@ -306,6 +319,7 @@ impl Observations {
     /// Assumes that every process but `id` is in doubt. See [`Summary`].
     pub(in super::super) fn isolate(&mut self, setup: &Setup, id: ProcessId) {
         self.promised = setup.ids().filter(|other| *other != id).collect();
+        self.askers = self.askers.union(self.promised);
     }
 
     /// Returns the [`Summary`] facts of an [isolated](Self::isolate) process, and removes the
@@ -313,16 +327,20 @@ impl Observations {
     pub(in super::super) fn summarise(&mut self, setup: &Setup, id: ProcessId) -> u16 {
         let has_voted = self.votes.yes.union(self.votes.read).without(self.votes.untrue());
         let lacks_vote = setup.with_role(Role::Participant).without(has_voted).contains(id);
+        let leads = setup.processes[id.index()].role.leads();
         let facts = [
             (Summary::COMMITTED, self.decisions[id.index()].commit.is_some()),
             (Summary::ABORTED, self.decisions[id.index()].abort.is_some()),
             (Summary::LACKS_VOTE, lacks_vote),
-            (Summary::FORGOT, self.forgotten.is_some()),
+            (
+                if leads { Summary::LEADER_FORGOT } else { Summary::FORGOT },
+                self.forgotten.is_some(),
+            ),
             (Summary::IN_DOUBT, self.in_doubt().contains(id)),
             (Summary::KEEPS, self.keeping.contains(id)),
             (Summary::PARTICIPANT_LEFT, self.undeclared_decider == Some(Role::Participant)),
             (Summary::COORDINATOR_LEFT, self.undeclared_decider.is_some_and(Role::leads)),
-            (Summary::VOLATILE_COMMIT, self.has_volatile_commit),
+            (Summary::RELIES_ON_LEADER, self.in_doubt().intersection(self.askers).contains(id)),
         ];
 
         for violation in [&mut self.unfounded, &mut self.unprepared, &mut self.forgotten] {
@@ -351,6 +369,7 @@ impl Observations {
         for set in [promised, booting, presuming, logged_only, unprotected, keeping, locking] {
             *set = names.of_all(*set);
         }
+        self.askers = names.of_all(self.askers);
         faults.down = names.of_all(faults.down);
 
         let Self { reversed, trespass, overwritten, false_read, committed_lost_work, .. } = self;

@@ -46,6 +46,8 @@ pub(in super::super) struct Observations {
     pub(super) half_done: Option<HalfDone<u32>>,
     /// An effect that occurred a second time, and whether it was a compensation.
     pub(super) doubled: Option<(Place<u32>, bool)>,
+    /// A program's step whose work succeeded again although its effect was recorded.
+    pub(super) redone: Option<Place<u32>>,
     /// A compensation that came too early, and the later step that was not compensated.
     pub(super) disordered: Option<(Place<u32>, u8)>,
     /// An effect that came after its compensation.
@@ -57,6 +59,8 @@ pub(in super::super) struct Observations {
     pub(super) isolation: Isolation,
     /// The role of the process that leads a kit's saga, while that process is `not involved`.
     absent_leader: Option<Role>,
+    /// Whether the leader of a program's saga is in a state that is not `parked`.
+    is_leader_active: bool,
     /// See [`BlindSpots::second_hand_recorder`](super::super::BlindSpots::second_hand_recorder).
     pub(in super::super) second_hand_recorder: Option<Role>,
 }
@@ -92,12 +96,14 @@ impl Observations {
             gave_up_needlessly: false,
             half_done: None,
             doubled: None,
+            redone: None,
             disordered: None,
             late: None,
             reversed: None,
             unfounded: None,
             isolation: Isolation::default(),
             absent_leader: None,
+            is_leader_active: false,
             second_hand_recorder: None,
         }
     }
@@ -143,11 +149,12 @@ impl Observations {
                 if setup.program.is_some()
                     && let Some(saga) = led_by(process)
                 {
+                    self.is_leader_active = !setup.is_parked(process, &status.state);
                     self.lead(setup, saga, process, status.outcome_status, at);
                 }
             }
             Event::WorkEnded { process, work, outcome } if setup.workers().contains(process) => {
-                self.work_ended(process, work, outcome, at);
+                self.work_ended(setup, process, work, outcome, at);
             }
             _ => {}
         }
@@ -170,7 +177,14 @@ impl Observations {
         self.absent_leader.filter(|_| !self.sagas.is_empty() && self.unfinished().is_some())
     }
 
-    fn work_ended(&mut self, process: ProcessId, work: Work, outcome: WorkOutcome, at: u32) {
+    fn work_ended(
+        &mut self,
+        setup: &Setup,
+        process: ProcessId,
+        work: Work,
+        outcome: WorkOutcome,
+        at: u32,
+    ) {
         match outcome {
             WorkOutcome::Refused => self.refused.set(process, true),
             WorkOutcome::Failed => self.disturbance.fail(at),
@@ -181,11 +195,18 @@ impl Observations {
         let (Work::Step(step) | Work::Compensate(step)) = work else { return };
         let Some(known) = self.work.get_mut(usize::from(step)) else { return };
         if work == Work::Step(step) {
+            // A program can skip the record of a repeated effect, so its work counts too.
+            let is_repeat =
+                setup.program.is_some() && known.succeeded && outcome == WorkOutcome::Done;
             known.succeeded |= !failed;
             known.failed = failed;
             known.done_by.set(process, !failed);
-            for (_, saga) in &mut self.sagas {
-                saga.step(step).released &= failed;
+            for (id, saga) in &mut self.sagas {
+                let counts = saga.step(step);
+                counts.released &= failed;
+                if is_repeat && counts.applied > 0 {
+                    self.redone.get_or_insert(Place { saga: *id, step, at });
+                }
             }
         } else {
             known.undone = !failed;
@@ -236,7 +257,7 @@ impl Observations {
                 let is_justified = (self.disturbance.has_occurred()
                     && setup.leaders().contains(process))
                     || setup.program.is_none();
-                self.saga(setup, saga).parked |= is_justified;
+                self.saga(setup, saga).was_parked |= is_justified;
             }
             // A `goto` emits its note at once, but the saga ends only with the change of state, after
             // the handler's records. The note cannot move, because digests include it.
@@ -358,12 +379,18 @@ impl Observations {
         &mut self.sagas[place].1
     }
 
+    /// Returns whether an operator has taken a saga over, and its leader has not resumed it.
+    pub(super) const fn is_parked(&self, saga: &Saga) -> bool {
+        saga.was_parked && saga.ended.is_none() && !self.is_leader_active
+    }
+
     /// Returns the first saga that has begun and is neither ended nor parked.
     pub(in super::super) fn unfinished(&self) -> Option<Unfinished> {
         if self.sagas.is_empty() {
             return self.is_requested.then_some(Unfinished::Saga(0));
         }
-        let open = self.sagas.iter().find(|(_, saga)| saga.ended.is_none() && !saga.parked);
+        let open =
+            self.sagas.iter().find(|(_, saga)| saga.ended.is_none() && !self.is_parked(saga));
         open.map(|(saga, _)| Unfinished::Saga(*saga))
     }
 

@@ -53,7 +53,7 @@ pub struct HalfDone<At> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Saga {
     pub(super) ended: Option<Decision>,
-    pub(super) parked: bool,
+    pub(super) was_parked: bool,
     pub(super) steps: Vec<StepCounts>,
 }
 
@@ -86,10 +86,6 @@ impl Saga {
     fn find(&self, is_meant: &dyn Fn(u8, StepCounts) -> bool) -> Option<u8> {
         let mut steps = (0..=u8::MAX).zip(&self.steps);
         steps.find(|(step, counts)| is_meant(*step, **counts)).map(|(step, _)| step)
-    }
-
-    pub(super) const fn is_parked(&self) -> bool {
-        self.parked && self.ended.is_none()
     }
 
     /// Returns the first step whose effects contradict the outcome, if the saga has ended.
