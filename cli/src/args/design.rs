@@ -42,7 +42,8 @@ pub(crate) struct CheckFlags {
     pub(crate) strict: bool,
     #[arg(long, value_name = "N", help = states_help())]
     #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
-    states: Option<String>,
+    #[arg(value_parser = numbers::dependent::<u32>("of states from 1 to 4294967295"))]
+    states: Option<u32>,
     #[arg(long, value_name = "MB", help = memory_help())]
     #[arg(help_heading = heading::SEARCH, hide_short_help = true)]
     #[arg(value_parser = numbers::dependent::<u32>("of MiB from 1 to 4294967295"))]
@@ -65,8 +66,8 @@ impl CheckFlags {
     /// Returns the limits of a search. They are validated here, because `check` allows 0 for a protocol.
     pub(crate) fn limits(&self) -> Result<SearchLimits, Problem> {
         let mut limits = SearchLimits::default();
-        if let Some(states) = &self.states {
-            limits.states = positive("states", "states", states.parse().ok())?;
+        if self.states.is_some() {
+            limits.states = positive("states", "states", self.states)?;
         }
         if self.memory.is_some() {
             limits.bytes = positive("memory", "MiB", self.memory)?.saturating_mul(1 << 20);
