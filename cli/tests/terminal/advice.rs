@@ -76,7 +76,7 @@ fn advice(line: usize, size: u8) -> String {
 fn a_lab_pass_suggests_the_participant_count_at_which_an_untested_branch_fails() {
     let (source, line) = two_phase_with("if count(participants) > 1 { force commit }");
     let check = |flags: &str| {
-        let command = format!("lab check - --crashes 1 --recoveries 1 --strict {flags}");
+        let command = format!("lab check - --crashes 1 --recoveries 1 {flags}");
         say_with(&command.split(' ').collect::<Vec<_>>(), &source)
     };
 

@@ -55,7 +55,7 @@ fn a_check_that_finds_a_violation_reports_no_pass_even_with_expect_skip_or_a_cus
 fn a_finished_search_for_a_reachability_goal_reports_neither_pass_nor_fail() {
     assert_verdict("check 2pc --participants 2 --crashes 1 --goal blocked", "", 0, None);
     assert_verdict("check 2pc --participants 1 --goal blocked --expect found", "", 1, None);
-    assert_verdict("check 2pc --crashes 1 --goal commit --states 5", "", 3, Some("inconclusive"));
+    assert_verdict("check 2pc --crashes 1 --goal blocked --states 5", "", 3, Some("inconclusive"));
 }
 
 #[test]

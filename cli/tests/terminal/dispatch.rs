@@ -39,7 +39,6 @@ fn check_prints_the_same_output_as_design_check_or_saga_check_for_their_inputs()
         for flags in ["", "--json --strict", "--memory=64 --base-url https://example.org/"] {
             let expected = piped(&format!("{group} check - {flags}"), text);
             assert_alike(&piped(&format!("check {flags} -"), text), &expected);
-            assert_alike(&piped(&format!("{flags} check -"), text), &expected);
         }
         let path = file(&format!("dispatch {group}"), text.as_bytes());
         assert_alike(&say(&["check", &path]), &say(&[group, "check", &path]));

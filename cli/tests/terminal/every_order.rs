@@ -104,7 +104,7 @@ role service {
 
     let careless =
         source.replace("ignore step refused,", "on step refused { force did(0) }\n ignore");
-    check(&careless, "--votes yes,no").finds("S7");
+    check(&careless, "--votes yes,no --crashes 0").finds("S7");
 }
 
 #[test]
@@ -145,7 +145,9 @@ fn the_full_check_exposes_each_mistake() {
         let example = entry(mistake.scenario).unwrap().scenario();
         let calm =
             Draft { interventions: vec![], environment: Environment::default(), ..example.draft() };
-        check(&calm.build().unwrap().to_json(), "").finds(mistake.breaks);
+        let report = check(&calm.build().unwrap().to_json(), "").exits(1).json();
+        let run = say(&["run", report["link"].as_str().unwrap(), "--json"]);
+        assert_eq!(run.property(mistake.breaks)["ruling"], "violated", "{}", mistake.id);
         exposed += 1;
     }
     assert!(exposed > 25, "{exposed}");
@@ -161,7 +163,7 @@ fn a_goal_that_names_a_state_of_another_role_is_an_error() {
             say_with(&[&["check", "-", "--expect", "none", "--goal", goal], flags].concat(), input)
         };
         unreached(slip, &[]).is_refused_with(&["p1 has no state "]);
-        unreached(own, &["--strict"]).exits(0);
+        unreached(own, &[]).exits(0);
 
         let negated = format!("not {slip}");
         say_with(&["check", "-", "--expect", "found", "--goal", &negated], input).exits(2);

@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::heard::{Heard, command, say, say_with};
 
 const SINGLE: &str = "This was a single search";
-const HEALTHY: &str = "The given run itself violates no property";
+const HEALTHY: &str = "itself violates no property, but its protocol";
 
 fn check(arguments: &str) -> Heard {
     let words = shlex::split(arguments).unwrap();
@@ -91,7 +91,7 @@ fn a_failure_says_whether_the_given_run_is_the_counterexample() {
     assert!(broken.starts_with("Fail. The given run violates agreement (AC1)."), "{broken}");
     assert!(!broken.contains(HEALTHY), "{broken}");
 
-    let healthy = check("3pc-commit --participants 2").exits(1).out;
+    let healthy = check("3pc-commit").exits(1).out;
     assert!(healthy.split_once("\n\n").unwrap().0.contains(HEALTHY), "{healthy}");
 
     let protocol = check("3pc --participants 2").exits(1).out;

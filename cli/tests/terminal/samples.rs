@@ -143,7 +143,10 @@ fn check_folder(folder: &str, least: usize) {
     for path in files.iter().map(|file| file.display().to_string()) {
         let text = std::fs::read_to_string(&path).expect("it is text");
         let header = |key| text.lines().find_map(|it| it.strip_prefix(key)).expect(&path).trim();
-        let flags = header("// Check:").split_whitespace();
+        // The expected result is that of a single search, even if the file names no fault.
+        let flags = header("// Check:");
+        let has_crashes = flags.contains("--crashes") || flags.contains("--unbounded");
+        let flags = flags.split_whitespace().chain((!has_crashes).then_some("--crashes=0"));
         let report =
             say(&["lab", "check", "--json", &path].into_iter().chain(flags).collect::<Vec<_>>())
                 .json();

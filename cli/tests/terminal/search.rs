@@ -26,7 +26,7 @@ fn the_states_flag_limits_a_search_and_is_validated() {
     assert_eq!(found("check 2pc-commit --crashes 1 --states 10", 3)["limit"], "states");
     let heard = say(&["check", "2pc-commit", "--states", "many"]);
     assert_eq!(heard.status, 2);
-    assert!(heard.err.contains("'--states': expected a whole number"), "{}", heard.err);
+    assert!(heard.err.contains("'--states <K>': expected a whole number"), "{}", heard.err);
     let heard = say(&["program", "check", "--task", "1", "--states", "1", "--", "unused"]);
     assert!(heard.err.contains("cannot be used with '--states"), "{}", heard.err);
 }

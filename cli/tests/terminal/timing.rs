@@ -86,11 +86,13 @@ fn a_bug_that_needs_a_peer_and_several_early_timeouts_is_a_warning() {
         let heard = lab_check(source, "--participants 2 --crashes 0 --strict --json").exits(1);
         assert_eq!(kinds(&heard), ["early-timeout"], "{source}");
         let report = heard.json();
+        assert_eq!(report["caveats"][0]["kind"], "early-timeout");
         let run = say(&["run", report["notes"][0]["link"].as_str().unwrap(), "--json"]).exits(1);
         assert_eq!(run.property("AC1")["ruling"], "violated");
     }
 
-    lab_check(small, "--participants 2 --strict --timing sync").exits(0);
+    let trusting = lab_check(small, "--participants 2 --timing sync --json").exits(0).json();
+    assert_eq!(trusting["caveats"], serde_json::json!([]));
 }
 
 #[test]

@@ -34,7 +34,7 @@ const SAMPLES: &[(&str, &str)] = &[
     ("check", "2pc --participants 2 --crashes 1 --goal blocked"),
     ("check", "2pc --participants 2 --crashes 1 --states 10"),
     ("check", "kv-lost-update --crashes 0"),
-    ("check", "3pc-commit --participants 2"),
+    ("check", "3pc-commit"),
     ("shrink", "m6"),
     ("table", "--protocol 2pc --memory 1"),
     ("spec", "TCommit"),
