@@ -37,7 +37,7 @@ suite('every schedule', (test) => {
   test('the word `full` in a URL selects the full check', async ({ page, open }) => {
     await open('#/check/3pc-commit?full');
     await startSearch(page);
-    await answer(page).getByText(/^The given run itself violates no property/).waitFor();
+    await answer(page).getByText(/itself violates no property, but its protocol/).waitFor();
     await answer(page).getByText(/^This run needs a lost or late message/).waitFor();
     assert.equal(await button(page, 'Find another').count(), 0);
   });

@@ -21,7 +21,7 @@ use crate::{
     },
     fault::BUDGET_KINDS,
     protocol::{Assumption, RefusalsLeft},
-    scenario::Scenario,
+    scenario::{Scenario, entry_of},
     words::{alternatives, list},
 };
 
@@ -80,9 +80,12 @@ impl FullCheck {
 
         let is_healthy = failure.source != Source::GivenRun && is_run(scenario);
         let healthy = is_healthy.then(|| {
+            // The name of a protocol stands for a library run too, which the user has not given.
+            let run = entry_of(scenario)
+                .map_or_else(|| "The given run".into(), |entry| format!("The run `{}`", entry.id));
             let sentence =
-                "The given run itself violates no property, but its protocol has a run that does.";
-            NoteReport::plain(NoteKind::HealthyRun, sentence.into())
+                format!("{run} itself violates no property, but its protocol has a run that does.");
+            NoteReport::plain(NoteKind::HealthyRun, sentence)
         });
         let assumption = self.suggestion().map(|it| suggestion(it, scenario));
         let advice = assumption.into_iter().chain(retriable(&self.endlessly_refused, scenario));

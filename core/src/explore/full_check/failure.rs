@@ -10,7 +10,7 @@ use crate::{
         Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work,
         WorkOutcome,
     },
-    scenario::{Draft, Scenario, entry},
+    scenario::{Draft, Scenario, entry, entry_of},
     simulate::simulate,
 };
 
@@ -114,7 +114,7 @@ pub(crate) fn judged_mistakes(scenario: &Scenario) -> impl Iterator<Item = &'sta
 
 /// Returns whether a scenario is a particular run, rather than just a protocol with its settings.
 pub(crate) fn is_run(scenario: &Scenario) -> bool {
-    !scenario.is_undisturbed() || !scenario.notes.title.is_empty()
+    !scenario.is_undisturbed() || !scenario.notes.title.is_empty() || entry_of(scenario).is_some()
 }
 
 /// Returns whether a protocol prepares for crashes at all. If it does, a failure after a crash is
