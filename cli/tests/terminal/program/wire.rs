@@ -22,7 +22,7 @@ for line in sys.stdin:
         reply = {"id": request["id"], "is": now, "state": {"state": now}, "awaits": {}, "do": effects}
     print(json.dumps(reply), flush=True)
 "#;
-const CHECK: &str = "check --participants 1 --json";
+const CHECK: &str = "check --participants 1 --crashes 0 --json";
 const PRINT: &str = "print(json.dumps(reply), flush=True)";
 
 fn alone(name: &str, old: &str, new: &str) -> Project {
