@@ -95,7 +95,7 @@ fn a_failure_says_whether_the_given_run_is_the_counterexample() {
     assert!(healthy.split_once("\n\n").unwrap().0.contains(HEALTHY), "{healthy}");
 
     let protocol = check("3pc --participants 2").exits(1).out;
-    assert!(!protocol.contains(HEALTHY), "{protocol}");
+    assert!(!protocol.contains("given run"), "{protocol}");
 }
 
 #[test]

@@ -113,7 +113,7 @@ fn a_timer_that_the_task_does_not_ask_for_is_a_warning_that_fails_only_strict_gr
     def on_start(self): self.arm(\"patience\"); self.begin()
     def begin(self):
         self.begin_round(";
-    let start = "    def on_start(self):\n        self.begin_round(";
+    let start = "    def on_start(self) -> None:\n        self.begin_round(";
     let project = solution("extra-timer", 1, &[(start, timer)]);
     assert_eq!(check_rules(&project, 1).exits(0).json()["has_caveats"], true);
 
