@@ -15,7 +15,7 @@
 // - `program`: the opaque handle to what a user wrote
 // - `self`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
 //   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
-// - `roles`, `refusals`: helpers for protocols and for the code that runs them
+// - `roles`, `refusals`, `read_back`: helpers for protocols and for the code that runs them
 mod assumption;
 mod citation;
 mod compaction;

@@ -13,7 +13,7 @@ fn run_explain_and_check_accept_a_transaction_script_with_values() {
     assert!(run.contains("READ savings"), "{run}");
     let explained = say(&["explain", "kv-no-locks", "--script", DEPOSITS]).out;
     assert!(explained.contains("savings"), "{explained}");
-    say(&["check", "kv-no-locks", "--script", DEPOSITS, "--json"]).finds("SER");
+    say(&["check", "kv-no-locks", "--script", DEPOSITS, "--crashes", "0", "--json"]).finds("SER");
     say(&["check", "kv-no-locks", "--script", "r(one); w(other = 5)", "--participants", "1"])
         .exits(0);
 }

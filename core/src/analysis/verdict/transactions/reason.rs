@@ -9,6 +9,9 @@ use crate::{
     trace::Trace,
 };
 
+const ONLY_READ: &str =
+    "only read, after the other transactions had ended and with no failure left, but it aborted.";
+
 /// The reason for a ruling on concurrent transactions. A transaction is identified by its client,
 /// and steps are counted from 0.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,30 +117,36 @@ impl TransactionReason {
             }
             Self::OwnWritesSeen => "Every committed transaction read its own writes.".into(),
             Self::StaleReadBack { reader, key: at, found, last } => {
-                let value = |writer: Option<ProcessId>| {
-                    writer.map_or_else(
-                        || "the initial value".into(),
-                        |it| format!("the value of {}", name(it)),
-                    )
-                };
-                format!(
-                    "{} read {} after the other transactions had ended, and got {} instead of {}.",
-                    name(*reader),
-                    key(trace, *at),
-                    value(*found),
-                    value(*last)
-                )
+                stale_read_back(trace, *reader, *at, (*found, *last))
             }
-            Self::ReadBackAborted { reader } => format!(
-                "{} only read, after the other transactions had ended and with no failure left, but it aborted.",
-                name(*reader)
-            ),
+            Self::ReadBackAborted { reader } => format!("{} {ONLY_READ}", name(*reader)),
             Self::NoWriteLost => "The read-back has missed no committed write.".into(),
             Self::Termination(reason) => {
                 reason.sentence(trace, "Every transaction has ended, and no lock is held.")
             }
         }
     }
+}
+
+fn stale_read_back(
+    trace: &Trace,
+    reader: ProcessId,
+    at: u8,
+    (found, last): (Option<ProcessId>, Option<ProcessId>),
+) -> String {
+    let value = |writer: Option<ProcessId>| {
+        writer.map_or_else(
+            || "the initial value".into(),
+            |it| format!("the value of {}", trace.setup.name(it)),
+        )
+    };
+    format!(
+        "{} read {} after the other transactions had ended, and got {} instead of {}.",
+        trace.setup.name(reader),
+        key(trace, at),
+        value(found),
+        value(last)
+    )
 }
 
 /// Explains why one transaction precedes another.
