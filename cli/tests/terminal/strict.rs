@@ -99,7 +99,7 @@ fn inputs() -> TempDir {
             "lint.lab",
             &lab.replace("  timer request", "  timer spare awaits coordinator\n  timer request"),
         ),
-        ("hasty.lab", &lab.replace("in READY { inquire() }", "in READY { abort() }")),
+        ("hasty.lab", &lab.replace("if yes == participants {", "if no == {} {")),
         ("sound.design", pattern_source("outbox").unwrap()),
         ("broken.design", pattern_source("outbox-dual-write").unwrap()),
         ("vacuous.design", VACUOUS),
