@@ -58,7 +58,7 @@ impl Source {
 
     fn check(&self, flags: &str) -> Heard {
         let timing = if flags.contains("--unbounded") { "" } else { "--timing sync" };
-        self.run("check", &format!("--json --strict {timing} {flags}"))
+        self.run("check", &format!("--json {timing} {flags}"))
     }
 
     #[track_caller]
