@@ -35,7 +35,7 @@ suite('every schedule', (test) => {
   });
 
   test('the word `full` in a URL selects the full check', async ({ page, open }) => {
-    await open('#/check/3pc-commit?full');
+    await open('#/check/3pc-coordinator-crash?full');
     await startSearch(page);
     await answer(page).getByText(/itself violates no property, but its protocol/).waitFor();
     await answer(page).getByText(/^This run needs a lost or late message/).waitFor();

@@ -63,7 +63,8 @@ suite('the tab "Is it safe?"', (test) => {
       await tab(page, 'Story').click();
       await endsAs(page, 'Went wrong');
       await page
-        .getByText(/restart/)
+        .getByText(/restarted/)
+        .filter({ visible: true })
         .first()
         .waitFor();
     },

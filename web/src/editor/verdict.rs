@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{analysis::verdict::Verdict, explore::Scope, report::PropertyResult};
-use coordinator_worker::messages::Checked;
+use coordinator_worker::messages::{self, Checked};
 use yew::prelude::*;
 
 use crate::{
@@ -36,8 +36,9 @@ pub(crate) fn Headline(props: &HeadlineProps) -> Html {
     let of_run =
         use_memo(run.clone(), |run| run.as_ref().map(|it| Verdict::at(&it.trace, it.end())));
     let style = headline_style(checked);
+    let is_pass = style == PASSED || checked.verdict == Some(messages::Verdict::Pass);
     let violated = match &*of_run {
-        Some(verdict) if style == PASSED => verdict.violated(),
+        Some(verdict) if is_pass => verdict.violated(),
         _ => None,
     };
     let (class, shape) = if violated.is_some() { UNSETTLED } else { style };

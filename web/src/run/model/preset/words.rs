@@ -58,7 +58,7 @@ pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer
             let remark = if run.scenario.info().family == ProtocolFamily::Saga {
                 "A saga is not isolated: others can read the data of a step that is later undone."
             } else {
-                "Safe means that nothing goes wrong, not that no process waits for a repair."
+                "Safe means that nothing goes wrong. A process may still wait for a repair."
             };
             let pass = plain(CheckVerdict::Pass, ShortAnswer::Yes, sentence.clone());
             Answer { remarks: vec![remark.into()], ..pass }
