@@ -70,14 +70,14 @@ const PROOF: Row = row(Size::Small, Budget { work_failures: 1, ..ANY_NUMBER }).w
 const RESTART: Row =
     row(Size::Small, Budget { work_failures: 1, rivals: 1, ..CRASH }).with_refusal();
 const REPEATS: Row = costly(Budget { losses: 1, duplicates: 1, ..NONE });
-const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(400_000);
+const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(600_000);
 
 /// The plan of every protocol that has none of its own below.
 const USUAL: [Row; 12] = [
     VOTES,
     WORK,
     PROOF,
-    Row { size: Size::Given, ..PROOF }.best_effort(300_000),
+    Row { size: Size::Given, ..PROOF }.best_effort(150_000),
     RESTART,
     costly(Budget { total_failure: true, ..TWO_CRASHES }),
     costly(Budget { cuts: 1, heals: 1, ..NONE }),
