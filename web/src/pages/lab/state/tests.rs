@@ -1,5 +1,3 @@
-#![cfg(not(playground))]
-
 use coordinator_core::{
     compare::Parting,
     protocol::ProcessId,
