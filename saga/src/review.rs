@@ -65,6 +65,7 @@ pub struct Review {
 
 /// The result of checking one state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct MachineReview {
     /// The verdict and the findings. Its defects are those that hold whatever the answers to the
     /// questions.

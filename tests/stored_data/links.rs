@@ -165,7 +165,7 @@ fn a_shared_link_keeps_its_changed_rule() {
 #[test]
 fn saga_links_keep_their_run_and_attachment() {
     let mut count = 0;
-    for Site { links, attachments, .. } in releases_with("site.json").iter().map(site) {
+    for Site { links, attachments } in releases_with("site.json").iter().map(site) {
         for (name, content) in attachments {
             let link = run_in(&links[&name]);
             assert_eq!(Some(simulate(&link.scenario).digest()), link.check, "{name}");

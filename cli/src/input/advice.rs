@@ -64,7 +64,7 @@ pub(crate) fn advice(path: &str, kind: Kind) -> Option<String> {
         Kind::OtherCode => "check a protocol with `coordinator program check -- COMMAND`, where COMMAND starts it, \
             or describe a saga in a saga file, which `coordinator saga new` starts"
             .into(),
-        _ => return None,
+        Kind::Unknown => return None,
     })
 }
 

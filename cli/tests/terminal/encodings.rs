@@ -21,7 +21,7 @@ fn utf16(text: &str, order: fn(u16) -> [u8; 2]) -> Vec<u8> {
 
 fn with_file(name: &str, bytes: impl AsRef<[u8]>) -> Project {
     let project = Project::new(&[]);
-    fs::write(project.path(name), bytes).unwrap();
+    fs::write(project.path(name), bytes).expect("the folder is writable");
     project
 }
 
@@ -45,7 +45,7 @@ fn edits() -> [(&'static str, &'static str, String); 2] {
 fn edited(line: &str, name: &str, bytes: impl AsRef<[u8]>) -> (String, String) {
     let project = with_file(name, bytes);
     let err = project.run(line).err;
-    (fs::read_to_string(project.path(name)).unwrap(), err)
+    (fs::read_to_string(project.path(name)).expect("the file is UTF-8"), err)
 }
 
 #[test]

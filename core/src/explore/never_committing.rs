@@ -97,7 +97,7 @@ impl NeverCommitting {
                     self.run = Some(Witness::of(&Target::Violated, query.scenario.clone(), 0));
                 }
                 QueryResult::Unfinished | QueryResult::Limit(_) => {
-                    _ = self.undecided.insert(*client)
+                    self.undecided.insert(*client);
                 }
                 QueryResult::Found(_) => {}
             }

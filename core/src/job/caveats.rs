@@ -73,7 +73,7 @@ impl Job {
             return Vec::new();
         }
 
-        let BlindSpots { undeclared_decider, second_hand_recorder, .. } = self.check.blind_spots;
+        let BlindSpots { undeclared_decider, second_hand_recorder } = self.check.blind_spots;
         let caveats = [
             self.commit_caveat(),
             undeclared_decider.map(undeclared_decision),

@@ -152,33 +152,32 @@ impl FullCheck {
 
         let promise = self.query.promise();
         let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
-        let mut sentence = format!(
-            "No property{} is violated {}",
-            promised.unwrap_or_default(),
-            clauses.join(", or ")
-        );
+        let promised = promised.unwrap_or_default();
+        let mut parts =
+            Vec::from([format!("No property{promised} is violated {}", clauses.join(", or "))]);
 
         let proofs = self.passed().filter(|query| query.budget.unbounded);
         if let Some(proof) = proofs.max_by_key(|query| query.scenario.votes.len()) {
-            sentence += &format!(
+            parts.push(format!(
                 ", and safety is proved for any number of faults with {}",
                 size(&proof.scenario)
-            );
+            ));
         }
         if !self.assumed().is_empty() {
-            sentence += &format!(", assuming {}", self.assumed());
+            parts.push(format!(", assuming {}", self.assumed()));
         }
         if let Some(promise) = promise {
-            sentence += &format!(", but the level allows {}", promise.allowed_in_words());
+            parts.push(format!(", but the level allows {}", promise.allowed_in_words()));
         }
         if promise.is_none()
             && let Some(weak) = Promise::of(&self.query.scenario.setup())
         {
             let (level, allowed) = (weak.name().to_lowercase(), weak.allowed_in_words());
-            sentence +=
-                &format!(". That holds only for these transactions: {level} allows {allowed}");
+            parts.push(format!(
+                ". That holds only for these transactions: {level} allows {allowed}"
+            ));
         }
-        Some(sentence + ".")
+        Some(parts.concat() + ".")
     }
 
     fn assumed(&self) -> String {

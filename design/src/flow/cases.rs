@@ -94,7 +94,7 @@ fn cases(possible: &Possible, samples: Option<&BTreeSet<i64>>) -> Option<Vec<Val
             return None;
         }
 
-        let mut subsets = vec![Vec::from_iter(sets.certain.iter().cloned())];
+        let mut subsets = vec![sets.certain.iter().cloned().collect::<Vec<_>>()];
         for member in optional {
             let larger = subsets.clone().into_iter();
             subsets.extend(larger.map(|subset| [subset, vec![member.clone()]].concat()));

@@ -53,7 +53,7 @@ fn group(outcome: &Outcome<'_>) -> (u8, &'static str) {
         Status::BadInput => (1, "with errors"),
         Status::Fine if machines.any(|it| !it.accepted.is_empty()) => (3, "with accepted defects"),
         Status::Fine => (4, "passed"),
-        _ => (2, "inconclusive"),
+        Status::Inconclusive => (2, "inconclusive"),
     }
 }
 

@@ -88,7 +88,7 @@ fn a_program_is_told_in_its_own_language_to_declare_a_step_retriable() {
                 "self.perform(work, step)".into(),
             ),
         ];
-        Project::new(name, Language::Python, &edited(&example, &edits))
+        Project::new(name, Language::Python, &edited(example, &edits))
     };
 
     let out = project("retries", "").run("check --participants 1").exits(1).out;

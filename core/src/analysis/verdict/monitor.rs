@@ -354,7 +354,6 @@ impl Monitor {
             Memory::Saga(observed) => BlindSpots {
                 undeclared_decider: observed.undeclared_decider(),
                 second_hand_recorder: observed.second_hand_recorder,
-                ..none
             },
             Memory::Workflow(_) => none,
         }

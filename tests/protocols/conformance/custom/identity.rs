@@ -1,6 +1,6 @@
 //! A custom protocol is never confused with another protocol, whatever id it declares.
 
-use std::collections::HashSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use coordinator_core::{
     analysis::verdict::Verdict,
@@ -68,7 +68,8 @@ fn protocols_with_the_same_id_but_different_code_are_not_equal() {
     for (place, one) in all.iter().enumerate() {
         assert!(all[..place].iter().all(|other| other != one), "{place}");
     }
-    assert_eq!(all.iter().chain(&all).collect::<HashSet<_>>().len(), all.len());
+    let hash = |id| BuildHasherDefault::<DefaultHasher>::default().hash_one(id);
+    assert_eq!(hash(all[2]), hash(handle::<Honest>()));
     assert_eq!(scenario::<Broken>(2), scenario::<Broken>(2));
     assert_ne!(scenario::<Broken>(2), scenario::<Honest>(2));
 }

@@ -86,15 +86,14 @@ fn still_applies(request: &Request, state: &State) -> bool {
 /// because on their own they never make a process read its log.
 fn writes(program: &Program, state: &State) -> Option<Request> {
     let check = state.open_stage().and_then(|stage| stage.checks.last());
-    let settings = match check {
-        Some(check) => SearchSettings::of_query(&check.query),
-        None => {
-            // A saga writes some of its records only after a failed step.
-            let mut settings = state.settings.clone();
-            let least = u8::from(program.info().family == ProtocolFamily::Saga);
-            settings.budget.work_failures = settings.budget.work_failures.max(least);
-            settings
-        }
+    let settings = if let Some(check) = check {
+        SearchSettings::of_query(&check.query)
+    } else {
+        // A saga writes some of its records only after a failed step.
+        let mut settings = state.settings.clone();
+        let least = u8::from(program.info().family == ProtocolFamily::Saga);
+        settings.budget.work_failures = settings.budget.work_failures.max(least);
+        settings
     };
 
     // A write may be needed only for termination, which an unbounded search cannot check.

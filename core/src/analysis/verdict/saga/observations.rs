@@ -19,6 +19,7 @@ use crate::{
 
 /// The facts observed so far, including the first occurrence of each violation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(in super::super) struct Observations {
     pub(in super::super) decisions: Vec<Option<Decision>>,
     pub(in super::super) faults: Faults,
