@@ -48,6 +48,8 @@ pub(crate) struct FullCheck {
     /// The assumption under which the failure would not occur, until another violation shows that
     /// it is not enough.
     suggestion: Option<Assumption>,
+    /// The size that a failing program probably needs.
+    pub(crate) larger_case: Option<Scenario>,
     /// The steps for which `retriable` would exclude the failure.
     pub(crate) endlessly_refused: BTreeSet<u8>,
     blind_spots: BlindSpots,
@@ -75,6 +77,7 @@ impl FullCheck {
             finished: Vec::new(),
             failure: Failure::of_replay(query),
             suggestion: None,
+            larger_case: None,
             endlessly_refused: BTreeSet::new(),
             blind_spots: BlindSpots::default(),
             reached: Reached::new(),
@@ -188,6 +191,7 @@ impl FullCheck {
 
         if self.failure.is_none() {
             self.suggestion = failure.assumption().filter(|it| !self.assumptions.contains(it));
+            self.larger_case = failure.larger_case();
             self.endlessly_refused = failure.endlessly_refused_steps();
             self.waiting = self.after_failure(row);
             self.failure = Some(failure);

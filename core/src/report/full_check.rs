@@ -89,6 +89,7 @@ impl FullCheck {
         });
         let assumption = self.suggestion().map(|it| suggestion(it, scenario));
         let advice = assumption.into_iter().chain(retriable(&self.endlessly_refused, scenario));
+        let advice = advice.chain(self.larger_case.as_ref().map(larger_size));
         let advice = advice.map(|it| NoteReport::plain(NoteKind::Assumption, it));
         healthy.into_iter().chain(advice).collect()
     }
@@ -204,6 +205,11 @@ fn describe_failure(Failure { query, run, source }: &Failure, report: &mut Check
     report.search.sentence = format!("{} violates {violated}.", capitalized(&subject));
     report.search.covered = format!("{}: a replay of {subject}.", protocol(&query.scenario));
     report.bounds.retain(|bound| ABOUT_PROTOCOL.contains(&bound.name.as_str()));
+}
+
+fn larger_size(case: &Scenario) -> String {
+    let (size, count) = (size(case), case.votes.len());
+    format!("The program runs with {size}. If it needs that many, use `--participants {count}`.")
 }
 
 fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {

@@ -60,7 +60,7 @@ pub enum NoteKind {
     ClientCopy,
     /// The full check has failed, although the run that it was given violates no property.
     HealthyRun,
-    /// A declaration in the source would exclude the counterexample.
+    /// A declaration in the source, or another size, would exclude the counterexample.
     Assumption,
 }
 

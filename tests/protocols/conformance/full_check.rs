@@ -159,6 +159,10 @@ fn a_program_that_needs_three_participants_is_checked_with_three() {
     let (verdict, report) = check("correct/three-fixed-steps.lab", 3);
     assert!(verdict.is_pass(), "{}", report.check.search.sentence);
     assert!(!report.check.search.sentence.contains("2 steps"));
+
+    let (verdict, report) = check("correct/three-fixed-steps.lab", 2);
+    assert_eq!(verdict, CheckVerdict::Fail);
+    assert!(note(&report, NoteKind::Assumption).unwrap().contains("`--participants 3`"));
 }
 
 #[test]

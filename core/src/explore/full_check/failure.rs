@@ -3,6 +3,7 @@
 use alloc::{boxed::Box, collections::BTreeSet};
 
 use crate::{
+    analysis::verdict::RUNS,
     event::Event,
     explore::{Query, Target, Witness, early_timeouts::has_early_timeout, with_refusals},
     fault::FaultKind,
@@ -13,6 +14,9 @@ use crate::{
     scenario::{Draft, Scenario, entry, entry_of},
     simulate::simulate,
 };
+
+/// The most participants that are added to see whether a program only lacks a process.
+const MAX_MISSING: usize = 4;
 
 /// A run that violates a property.
 pub(crate) struct Failure {
@@ -70,6 +74,23 @@ impl Failure {
         let is_disturbed =
             has(FaultKind::Drop) || has(FaultKind::Cut) || has_early_timeout(&self.run);
         (is_disturbed && !has(FaultKind::Duplicate)).then_some(Assumption::ReliableNetwork)
+    }
+
+    /// Returns a slightly larger case that runs without faults, if the program cannot run at all with
+    /// these participants. It then probably names a process that this case lacks.
+    pub(super) fn larger_case(&self) -> Option<Scenario> {
+        let violation = |it: &Scenario| Witness::of(&Target::Violated, it.clone(), 0).property;
+        let given = self.query.scenario.undisturbed();
+        if self.run.property != Some(RUNS.id) || violation(&given) != Some(RUNS.id) {
+            return None;
+        }
+
+        let mut draft = given.draft();
+        let mut larger = (0..MAX_MISSING).map_while(|_| {
+            draft.votes.push(WorkOutcome::Done);
+            draft.clone().build().ok()
+        });
+        larger.find(|case| violation(case).is_none())
     }
 
     /// Returns the steps that this run retries forever, if it violates nothing once their refusals
