@@ -153,7 +153,7 @@ impl<'a> Lints<'a, '_> {
             });
             if !waits && !self.program.assumes(Assumption::ReliableNetwork) {
                 let message = format!(
-                    "If the decision is lost, a process in state `{0}` waits forever. Arm a timer, \
+                    "If the decision is lost and not sent again, a process in state `{0}` waits forever. Arm a timer, \
                      and ask for the decision when the timer fires.",
                     state.name,
                 );

@@ -281,7 +281,7 @@ fn survived_kinds(queries: &[&Query]) -> String {
         (budget.work_failures > 0, "failed work"),
     ];
     let kinds: Vec<_> = kinds.iter().filter(|(is_tried, _)| *is_tried).map(|it| it.1).collect();
-    if kinds.is_empty() { "any order of events".into() } else { alternatives(&kinds) }
+    if kinds.is_empty() { "a run without faults".into() } else { alternatives(&kinds) }
 }
 
 /// Describes the faults of one search.

@@ -48,7 +48,7 @@ impl Lints<'_, '_> {
     pub(super) fn variables_lost(&mut self) {
         let changed =
             self.ways.iter().filter(|way| !way.boots()).fold(0, |all, way| all | way.assigned());
-        let changed = changed & !self.counts();
+        let changed = changed & !self.counts() & !self.tallies();
 
         let mut lost = vec![];
         for boot in self.ways.iter().filter(|way| way.boots()) {
@@ -96,6 +96,27 @@ impl Lints<'_, '_> {
         let numbers = self.info.variables.iter().enumerate();
         let numbers = numbers.filter(|(_, variable)| variable.kind == Kind::Number);
         numbers.fold(0, |all, (place, _)| all | 1 << place) & !used
+    }
+
+    /// Returns the sets that only collect processes, such as the senders of acknowledgements. After a
+    /// crash, such a set rightly starts empty, and the process asks again.
+    fn tallies(&self) -> u64 {
+        let changed_by = |wanted: Operator| {
+            let statements = self.ways.iter().flat_map(Path::statements);
+            statements.fold(0, |all, statement| match &statement.kind {
+                StatementKind::Assign { place, value: Expression::Binary { operator, .. } }
+                    if *operator == wanted =>
+                {
+                    all | place.variable()
+                }
+                _ => all,
+            })
+        };
+
+        let sets = self.info.variables.iter().enumerate();
+        let sets = sets.filter(|(_, variable)| variable.kind == Kind::Processes);
+        let sets = sets.fold(0, |all, (place, _)| all | 1 << place);
+        sets & changed_by(Operator::Add) & !changed_by(Operator::Subtract)
     }
 
     /// Warns about unbounded counters, which keep creating new states for a search to visit.

@@ -99,6 +99,15 @@ fn a_variable_that_a_crash_empties() {
 }
 
 #[test]
+fn a_set_that_only_collects_processes_may_be_emptied_by_a_crash() {
+    let source = changed(&[("    silent = participants\n    repeat COMMIT", "    repeat COMMIT")]);
+    assert!(source.contains("silent -= "));
+    let source = source.replace("silent = participants - no", "silent = participants");
+    let collecting = program(&source.replace("silent -= ", "silent += "));
+    assert!(collecting.warnings().iter().all(|it| !it.message.starts_with("A crash resets")));
+}
+
+#[test]
 fn a_counter_without_a_bound() {
     let counts = (
         "on timeout decision in READY { inquire() }",
@@ -138,7 +147,7 @@ fn who_waits_in_doubt() {
     warns(
         &[("on timeout decision in READY", "on timeout decision in ABORTED")],
         &[
-            "106:5: If the decision is lost, a process in state `READY` waits forever. Arm a timer, \
+            "106:5: If the decision is lost and not sent again, a process in state `READY` waits forever. Arm a timer, \
              and ask for the decision when the timer fires.",
         ],
     );

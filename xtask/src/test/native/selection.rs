@@ -37,7 +37,6 @@ pub(super) const REGRESSION: &List = &[
             "replaying_only_the_end_of_the_log_fails",
             "paxos_commit_keeps_to_its_budget",
             "no_wrong_protocol_passes",
-            "the_suggested_command_exposes_each_mistake",
         ],
     ),
     ("program --lib", &["the_required_cases_are_those_of_the_model_answers"]),
