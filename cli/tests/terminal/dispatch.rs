@@ -136,7 +136,7 @@ fn a_transaction_script_given_as_input_is_refused_with_the_command_that_checks_i
 
         let words = shlex::split(suggestion.expect(&refusal)).unwrap();
         let checked = say(&words[1..].iter().map(String::as_str).collect::<Vec<_>>());
-        assert!(checked.exits(0).out.contains("The given run has a lost update"));
+        assert!(checked.exits(1).out.contains("Lost update: Both commit"));
     }
     command("check kv --script missing.txt").is_refused_with(&["cannot find the file"]);
 }
@@ -146,7 +146,7 @@ fn source_code_given_to_the_wrong_command_is_refused_with_advice_on_checking_it(
     for (name, code, advice) in [
         ("a protocol.py", "from coordinator import serve\n", "program check -- python3 '"),
         ("declared.mjs", "import { Saga } from './coordinator-saga.mjs';\n", "--exec -- node "),
-        ("function.py", "def checkout():\n    charge()\n", "`lab.html#/saga`"),
+        ("function.py", "def checkout():\n    charge()\n", "`coordinator saga new python "),
         ("main.go", "package main\n", "program check -- COMMAND"),
     ] {
         let path = file(name, code.as_bytes());

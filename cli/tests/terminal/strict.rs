@@ -242,7 +242,7 @@ fn the_headline_does_not_claim_safety_for_a_script_with_undecided_write_conditio
         let out = run(&folder, &format!("check {} {flag}", unsettled_script())).out;
         let headline = out.lines().next().unwrap();
         assert!(
-            headline.contains("could not decide") && !headline.contains("cannot occur"),
+            headline.starts_with("Inconclusive. ") && !headline.contains("cannot occur"),
             "{out}"
         );
     }

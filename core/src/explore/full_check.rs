@@ -14,7 +14,7 @@ use alloc::{
 };
 
 use super::{
-    Budget, Check, Grain, Method, Query, QueryError, QueryResult, Target,
+    Budget, Check, Grain, Method, Query, QueryError, QueryLimit, QueryResult, Target,
     progress::{NO_PROGRESS, together},
     search_settings::with_refusals,
     smaller_case::FEWEST,
@@ -75,7 +75,7 @@ impl FullCheck {
             waiting: VecDeque::new(),
             running: None,
             finished: Vec::new(),
-            failure: Failure::of_replay(query),
+            failure: Failure::of_replay(query).filter(|_| !query.has_missing_reply()),
             suggestion: None,
             larger_case: None,
             endlessly_refused: BTreeSet::new(),
@@ -108,9 +108,12 @@ impl FullCheck {
         self.running.as_ref().map_or(self.progress, |it| together(&self.progress, it.progress))
     }
 
-    /// Returns the first required search that has reached a limit.
+    /// Returns the first search whose limit makes the check inconclusive.
     pub(crate) fn unfinished(&self) -> Option<&FinishedSearch> {
-        self.finished.iter().find(|it| it.planned.is_required && it.result != QueryResult::None)
+        self.finished.iter().find(|search| match search.result {
+            QueryResult::Limit(limit) => search.planned.is_required || limit == QueryLimit::NoReply,
+            QueryResult::None | QueryResult::Found(_) | QueryResult::Unfinished => false,
+        })
     }
 
     /// Returns whether the program has shown that it needs all the participants that were given.

@@ -26,7 +26,8 @@ use crate::{
 };
 
 /// The rows of the bounds that describe the protocol, rather than a search.
-const ABOUT_PROTOCOL: [&str; 5] = ["Protocol", "Mistake", "Isolation", "Transactions", "Size"];
+const ABOUT_PROTOCOL: [&str; 7] =
+    ["Protocol", "Mistake", "Isolation", "Transactions", "Size", "Services", "Task errors"];
 
 impl FullCheck {
     /// Reports what the check has established so far.

@@ -12,7 +12,7 @@ use coordinator_core::{
     goal::{Expression, TraceCursor},
     job::{Job, JobBuilder, JobReport},
     protocol::{Convention, Level},
-    report::{NoteKind, PropertyResult, SearchResult},
+    report::{PropertyResult, SearchResult},
     scenario::{Link, Scenario},
     simulate::{in_order, simulate},
 };
@@ -147,37 +147,25 @@ fn an_expression_can_name_the_isolation_properties_of_a_store_in_upper_or_lower_
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_passing_check_at_a_weak_isolation_level_lists_the_allowed_anomalies_and_links_an_example() {
+fn a_weak_isolation_level_keeps_its_promise_but_a_script_at_that_level_must_be_serialisable() {
     let serial = "r(x) w(x); r(x) w(x); order: T1 T1 T1 T2 T2 T2";
-    for (run, subject) in [
-        (library("kv-lost-update"), "The given run has"),
-        (
-            store("kv-read-committed", 1, serial),
-            "Even without faults, these transactions can cause",
-        ),
-    ] {
-        let JobReport { check: report, notes, .. } = check(run, "violated");
-        assert_eq!(report.search.result, SearchResult::None);
-        let sentence = report.search.sentence;
-        assert!(
-            sentence.ends_with("but the level allows lost updates, read skew and write skew."),
-            "{sentence}"
-        );
-        assert!(
-            report
-                .bounds
-                .iter()
-                .any(|it| it.value.starts_with("Read committed is not serialisable"))
-        );
-        let [note] = &notes[..] else { panic!("{notes:?}") };
-        assert_eq!(note.kind, NoteKind::AllowedAnomaly);
-        assert_eq!(
-            note.sentence,
-            format!("{subject} a lost update (LOST-UPDATE), which this level allows.")
-        );
-        let link = Link::parse(note.link.as_ref().expect("it has a run")).expect("it is a link");
-        assert!(has(&link.scenario, Anomaly::LostUpdate));
+    for run in [library("kv-lost-update"), store("kv-read-committed", 1, serial)] {
+        let search = check(run, "violated").check.search;
+        let link = Link::parse(search.link.as_ref().expect("it has a run")).expect("it is a link");
+        assert!(search.is_violation() && has(&link.scenario, Anomaly::LostUpdate));
     }
+
+    let level = coordinator_tests::draft("kv-read-committed", 1).build().unwrap();
+    let JobReport { check: report, .. } = check(level, "violated");
+    assert_eq!(report.search.result, SearchResult::None);
+    let sentence = report.search.sentence;
+    assert!(
+        sentence.ends_with("but the level allows lost updates, read skew and write skew."),
+        "{sentence}"
+    );
+    assert!(
+        report.bounds.iter().any(|it| it.value.starts_with("Read committed is not serialisable"))
+    );
     assert_eq!(check(library("kv-for-update"), "violated").notes, []);
 }
 

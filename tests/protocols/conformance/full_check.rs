@@ -110,8 +110,13 @@ fn every_mistake_fails_for_its_own_reason_without_its_run() {
         };
 
         let plain = Draft { options: run.options, ..Draft::new(run.protocol, 3) };
-        let (verdict, report) = finish(&Job::check(plain.build().unwrap()));
-        let cause = format!("The example of the known mistake {} violates", mistake.id);
+        let plain = plain.build().unwrap();
+        let cause = if plain == run {
+            "The given run violates".into()
+        } else {
+            format!("The example of the known mistake {} violates", mistake.id)
+        };
+        let (verdict, report) = finish(&Job::check(plain));
         assert_eq!(verdict, CheckVerdict::Fail, "{}", entry.id);
         assert!(report.check.search.sentence.starts_with(&cause), "{}: {report:?}", entry.id);
         count += 1;

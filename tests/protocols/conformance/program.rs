@@ -103,7 +103,8 @@ fn a_lab_program_with_the_same_variables_as_built_in_2pc_has_the_same_number_of_
     let recovery = Budget { crashes: 1, recoveries: 1, ..none };
     let partition = Budget { cuts: 1, heals: 1, ..none };
     for (votes, budget, timing) in [
-        (&[Done][..], recovery, Timing::Synchronous),
+        // Under synchronous timing, only a program's message to a crashed process ends at a timeout.
+        (&[Done][..], recovery, Timing::Asynchronous),
         (&[Done, Done], none, Timing::Synchronous),
         (&[Done], none, Timing::Asynchronous),
         (&[Refused], none, Timing::Asynchronous),

@@ -132,7 +132,7 @@ fn a_check_says_when_its_fault_budget_cannot_test_a_property() {
     assert!(error.expect("it is refused").to_string().contains("`rivals`"));
     let repairs = report(&query(library("2pc-commit"), "recoveries=1&log-losses=1"));
     assert!(repairs.search.sentence.contains("without faults"));
-    let rows = report(&query(library("m21"), "crashes=1")).properties;
+    let rows = report(&query(library("m21").undisturbed(), "crashes=1")).properties;
     let why = rows.into_iter().find(|it| it.id == "S5").and_then(|it| it.why);
     assert!(why.expect("it has a caveat").contains("no recoveries"));
 }
