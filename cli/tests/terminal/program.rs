@@ -121,12 +121,7 @@ fn program_new_prints_a_check_command_that_passes_and_never_overwrites_a_file() 
     let words = shlex::split(new().exits(0).out.lines().last().unwrap()).unwrap();
     let mut words: Vec<&str> = words[1..].iter().map(String::as_str).collect();
     words.splice(2..2, ["--participants", "2", "--reply-timeout", "120"]);
-    assert!(
-        say(&words)
-            .exits(0)
-            .out
-            .starts_with("Pass. No property can be violated within these bounds.")
-    );
+    assert!(say(&words).exits(0).out.starts_with("Pass. No property is violated by "));
 
     fs::write(folder.join("main.py"), "my work").unwrap();
     fs::remove_file(folder.join("coordinator.py")).unwrap();

@@ -197,12 +197,14 @@ fn a_read_only_participant_that_logs_commit_and_crashes_before_voting_violates_a
 fn an_orchestrator_that_logs_a_step_in_place_of_its_service_is_inconclusive() {
     for (file, flags) in [
         ("saga-log.lab", "--participants 2 --crashes 1 --recoveries 1 --losses 1"),
-        ("saga-log.lab", "--participants 2 --unbounded --work-failures 0"),
         ("saga-log.py", "--participants 2 --losses 1"),
     ] {
         let sentence = Source::of(file).caveat(flags, "second-hand-record");
         assert!(sentence.starts_with("The orchestrator") && sentence.contains("`progress`"));
     }
+
+    // A step that runs again after its record shows without the service's own record.
+    Source::of("saga-log.lab").check("--participants 2 --unbounded --work-failures 0").finds("S2");
 
     let bus = Source::of("saga-log.py").text.replace("Orchestrator", "Bus");
     let bus = Source { file: "bus.py", text: bus.replace("self.orchestrator", "self.bus") };
