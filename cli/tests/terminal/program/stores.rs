@@ -1,4 +1,4 @@
-//! The full check of a user's store, with its extra scripts and its read-back.
+//! The full check of Python programs: a store, with its extra scripts and its read-back, and commit protocols.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use coordinator_program::{Language, Task};
 use super::Project;
 use crate::heard::say;
 
-fn store(file: &str) -> Project {
+fn planted(file: &str) -> Project {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/protocols/full_check");
     let source = fs::read_to_string(format!("{folder}/{file}.py")).unwrap();
     Project::new(&file.replace('/', "-"), Language::Python, &source)
@@ -15,7 +15,7 @@ fn store(file: &str) -> Project {
 
 /// Asserts the cause as well, because each of these stores would also fail by a lost message.
 fn assert_fails(file: &str, property: &str, words: &str) {
-    let heard = store(file).run("check --json");
+    let heard = planted(file).run("check --json");
     assert!(heard.property(property)["why"].to_string().contains(words), "{file}: {}", heard.out);
     heard.finds(property);
 }
@@ -42,9 +42,26 @@ fn the_full_check_finds_the_bugs_of_a_store_that_need_a_crash() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn the_full_check_finds_the_bugs_of_commit_protocols() {
+    for file in [
+        "bugs/py_counts_repeated_yes",
+        "bugs/py_failed_prepare_votes_yes",
+        "bugs/py_majority_of_acks",
+        "bugs/py_prepare_not_forced",
+        "bugs/py_recovery_raises",
+        "bugs/py_votes_in_a_list",
+        "trusted/py_gives_up_after_two_inquiries",
+    ] {
+        let report = planted(file).run("check --json").json();
+        assert_eq!(report["check_status"], "fail", "{file}");
+    }
+}
+
+#[test]
 fn a_given_script_replaces_the_scripts_of_the_full_check() {
     let flags = ["check", "--json", "--participants", "1", "--script", "T1: w(x)"];
-    let heard = store("bugs/store_no_write_locks").run_with(&flags);
+    let heard = planted("bugs/store_no_write_locks").run_with(&flags);
     assert!(!heard.out.contains("T2: w(y)"), "{}", heard.out);
     assert_ne!(heard.property("SER")["result"], "violated");
 }

@@ -25,6 +25,7 @@ pub(super) const REGRESSION: &List = &[
             "kits::answers::",
             "kits::collections::",
             "kits::full_check::",
+            "finds_the_bugs_of_commit_protocols",
             "kits::released::",
             "kits::replies::",
             "program::rust::gate::",
