@@ -286,7 +286,7 @@ pub(crate) fn job(
         },
         goal: asked.goal,
         limits: Limits {
-            states: asked.states.map_or(Limits::default().states, |states| states.0),
+            states: asked.states.map_or(u32::MAX, |states| states.0),
             bytes: u64::from(memory) << 20,
         },
         method,

@@ -155,7 +155,7 @@ fn a_weak_isolation_level_keeps_its_promise_but_a_script_at_that_level_must_be_s
         assert!(search.is_violation() && has(&link.scenario, Anomaly::LostUpdate));
     }
 
-    let level = coordinator_tests::draft("kv-read-committed", 1).build().unwrap();
+    let level = draft("kv-read-committed", 1).build().unwrap();
     let JobReport { check: report, .. } = check(level, "violated");
     assert_eq!(report.search.result, SearchResult::None);
     let sentence = report.search.sentence;
