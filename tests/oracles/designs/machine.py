@@ -73,7 +73,7 @@ class Machine:
         return self.role(message), self.handlers[message[0]].name
 
     def late_copies(self, request: Message) -> int:
-        """Returns the most copies of a call that can be late. A second one matters only if its handler has an effect."""
+        """Returns the most copies of a call that can be late. A second matters only if its handler has an effect."""
         entry = self.handlers[request[0]].entry
         end = min((it.entry for it in self.handlers if it.entry > entry), default=len(self.code))
         has_effect = any(op.kind in ("store", "publish", "call") for op in self.code[entry:end])
@@ -149,7 +149,8 @@ class Machine:
             elif task.kind == "event":
                 step = self.enqueue(step, task.frames[0].message, True)
             for piece in filter(None, pieces[1:]):
-                if late.count(piece[0].message) >= self.late_copies(piece[0].message) or "no late calls" in self.design.assumes[role]:
+                is_full = late.count(piece[0].message) >= self.late_copies(piece[0].message)
+                if is_full or "no late calls" in self.design.assumes[role]:
                     return
                 step = self.park(step, Task("late", tuple(piece)))
         yield step
