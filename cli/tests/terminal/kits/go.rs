@@ -65,7 +65,7 @@ func (p *Participant) Awaits(timer string) []string {
 
 func main() {
 	role := Role{&Participant{}, "A", map[string]string{"A": "undecided"}, map[string]int{"t": 1}}
-	Serve(Program{"Test", "commit", map[string]Role{"participant": role}, nil, nil})
+	Serve(Program{Name: "Test", Judge: "commit", Roles: map[string]Role{"participant": role}})
 }
 "#;
 
