@@ -4,7 +4,10 @@ use alloc::{format, string::String, vec::Vec};
 
 use serde::{Deserialize, Serialize};
 
-use super::history::{History, State, Statement};
+use super::{
+    history::{History, State, Statement},
+    narrate::capitalized,
+};
 use crate::{
     program::{
         Workload,
@@ -45,13 +48,8 @@ impl ScriptWarning {
         let setup = scenario.setup();
         let Some(workload) = setup.workload() else { return Vec::new() };
 
-        let unlabelled = workload.unlabelled.iter().map(|transaction| {
-            let first = workload.statement_text(&workload.transactions()[*transaction][0]);
-            let number = transaction + 1;
-            let sentence = format!(
-                "A semicolon or a line break before {first} starts another transaction, T{number}. \
-                 Remove it to continue T{transaction}, or write “T{number}:” there."
-            );
+        let unlabelled = workload.missing_labels().map(|slip| {
+            let sentence = capitalized(&format!("{slip}."));
             Self { kind: ScriptWarningKind::UnlabelledTransaction, sentence }
         });
 

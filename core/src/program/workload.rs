@@ -30,7 +30,7 @@ use error::Problem;
 pub use error::WorkloadError;
 pub use formula::{Comparison, Condition, Formula, Operand, Sum, Term};
 
-use crate::protocol::{Operation, Program, Script, Setup};
+use crate::protocol::{Operation, Program, Script, ScriptError, Setup};
 
 /// The keys, transactions and order of statements of a store's run.
 ///
@@ -198,6 +198,14 @@ impl Workload {
             all.map(|(place, statement)| statement.operation(&statements[..place])).collect()
         };
         Script { transactions: self.transactions.iter().map(operations).collect() }
+    }
+
+    /// Describes each transaction that has no label although an earlier one has.
+    pub(crate) fn missing_labels(&self) -> impl Iterator<Item = ScriptError> {
+        self.unlabelled.iter().map(|index| ScriptError::Unlabelled {
+            transaction: index + 1,
+            first: self.statement_text(&self.transactions[*index][0]),
+        })
     }
 
     /// Returns whether [`Self::script`] alone determines the workload, apart from its labels.

@@ -110,6 +110,18 @@ pub enum ScriptError {
         /// The expected number.
         expected: usize,
     },
+    /// A transaction without a label follows one with a label, which suggests a stray semicolon.
+    #[error(
+        "a semicolon or a line break before {first} starts another transaction, T{transaction}. \
+         Remove it to continue T{}, or write “T{transaction}:” there",
+        transaction - 1
+    )]
+    Unlabelled {
+        /// The transaction, counted from 1.
+        transaction: usize,
+        /// Its first operation.
+        first: String,
+    },
 }
 
 /// The maximum number of characters quoted in an error.

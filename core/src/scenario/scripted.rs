@@ -31,6 +31,7 @@ impl Draft {
     pub fn scripted(mut self, text: &str) -> Result<Self, ScriptError> {
         if self.read_script(text).is_err() {
             self.script_info()?.parse(text)?;
+            self.require_labels(text)?;
         }
         Ok(self)
     }
@@ -76,6 +77,7 @@ impl Draft {
 
     /// Parses and stores a script. After an error, the draft is unchanged.
     pub(super) fn read_script(&mut self, text: &str) -> Result<(), WorkloadError> {
+        self.require_labels(text)?;
         match self.script_info()?.parse(text) {
             // Only a workload remembers a missing label.
             Ok(_)
@@ -93,6 +95,17 @@ impl Draft {
             Err(error) => self.set_workload(Workload::parse(text).map_err(|_| error)?)?,
         }
         Ok(())
+    }
+
+    /// Refuses a stray semicolon in the script of a user's running store, whose scenario cannot keep
+    /// the warning until a check. A stored run has only a recording, so it still opens.
+    pub(super) fn require_labels(&self, text: &str) -> Result<(), ScriptError> {
+        let is_running = self.user_program().is_some_and(|it| !it.is_recording());
+        if !is_running || self.info().script.is_none() {
+            return Ok(());
+        }
+        let slip = Workload::parse(text).ok().and_then(|it| it.missing_labels().next());
+        slip.map_or(Ok(()), Err)
     }
 
     pub(super) fn set_workload(&mut self, workload: Workload) -> Result<(), WorkloadError> {

@@ -23,7 +23,12 @@ impl Scenario {
         }
 
         for line in lines {
-            text += &line.as_ref().replace('\n', " ");
+            let line = line.as_ref().replace('\n', " ");
+            // The text form has only a recording, for which a missing label is no error.
+            if let Some((_, script)) = line.split_once(':').filter(|it| it.0.trim() == "script") {
+                self.require_labels(script).map_err(|why| why.to_string())?;
+            }
+            text += &line;
             text.push('\n');
         }
         let changed = read(&text).map_err(|why| match why {

@@ -282,6 +282,36 @@ fn a_transaction_that_can_never_commit_fails_the_check_with_a_run() {
     say(&["run", caveat["link"].as_str().unwrap()]).exits(0);
 }
 
+#[test]
+fn a_transaction_that_never_commits_is_inconclusive_if_that_search_reaches_its_limit() {
+    let flags = "--participants 1 --script 'T1: r(x); T2: r(x) w(x); T3: r(x) w(x)' --states 5000";
+    let store = Source::of("locking-store.py").with("t != src and k == key", "k == key");
+    let report = store.check(flags).exits(3).json();
+    assert_eq!(report["result"], "none", "the search for a violation has finished");
+    assert_eq!(report["check_status"], "inconclusive");
+
+    let caveat = &report["caveats"][0];
+    assert_eq!(caveat["kind"], "never-commits");
+    let sentence = caveat["sentence"].as_str().unwrap();
+    assert!(
+        sentence.contains("T2 and T3 can commit did not finish. Raise the limit"),
+        "{sentence}"
+    );
+}
+
+#[test]
+fn a_stray_semicolon_in_the_script_of_a_users_store_is_refused() {
+    let store = Source::of("locking-store.py");
+    for (command, flags) in [
+        ("check", "--script 'T1: r(x); w(x)'"),
+        ("check", "--crashes 0 --script 'T1: r(x)\nw(x)'"),
+        ("run", "--with 'script: T1: r(x); w(x)'"),
+    ] {
+        store.run(command, flags).is_refused_with(&["before w(x) starts another transaction, T2"]);
+    }
+    store.passes("--participants 1 --script 'r(x); w(x)'");
+}
+
 const FIRST_STATE: &str = "restarted with an empty log, and stays in its first state";
 
 fn cooperative_without_empty_boot() -> Source {
