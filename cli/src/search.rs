@@ -97,6 +97,9 @@ pub(crate) fn check(
         #[cfg(not(feature = "stateright"))]
         Engine::Stateright => return Err(Problem::new(WITHOUT_STATERIGHT)),
     };
+    if origin != Origin::Run && query.scenario.is_undisturbed() {
+        report.job.omit_given_run();
+    }
     report.file = (origin == Origin::Lab).then(|| argument.into());
     let is_unreached = report.job.check.search.result == SearchResult::None;
     let verdict = match dropped_mistake {

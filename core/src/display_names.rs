@@ -5,7 +5,7 @@ mod shop;
 
 use alloc::{format, string::String};
 
-use crate::protocol::{ProcessId, ProcessSet, Setup, StoryRole, join_names};
+use crate::protocol::{ProcessId, ProcessSet, Program, Setup, StoryRole, join_names};
 
 impl Setup {
     /// Returns the name to show for a process, such as `Payment`. Defaults to [`Setup::name`].
@@ -71,10 +71,18 @@ impl Setup {
         self.task(step).map_or_else(|| format!("{noun} {number}"), |task| task.name.clone())
     }
 
-    /// Returns the service after which a verdict names a step of a program in another language.
+    /// Returns the service after which a report names a step of a user's saga. A number could be
+    /// taken for a step of the run, or for the number in a message such as `DO(0)`.
     pub(crate) fn step_owner(&self, step: u8) -> Option<&str> {
         let service = self.workers().into_iter().nth(step.into())?;
-        self.is_external_program().then(|| self.display_name(service))
+        let is_lab = self.program.as_ref().is_some_and(Program::is_lab);
+        (is_lab || self.is_external_program()).then(|| self.display_name(service))
+    }
+
+    /// Names a step of a saga after its [owner](Self::step_owner), or else by its [label](Self::step_label).
+    pub(crate) fn step_phrase(&self, noun: &str, step: u8) -> String {
+        let owned = self.step_owner(step).map(|owner| format!("{owner}'s step"));
+        owned.unwrap_or_else(|| self.step_label(noun, step))
     }
 
     fn is_external_program(&self) -> bool {

@@ -42,7 +42,7 @@ use crate::{
         PlannedSearch, Query, QueryError, QueryResult, Scope, Witness, full_check::FullCheck,
     },
     protocol::{Program, Reached},
-    report::{CaseReport, CheckReport, NoteReport},
+    report::{CaseReport, CheckReport, NoteKind, NoteReport},
     scenario::Scenario,
 };
 pub use builder::JobBuilder;
@@ -103,6 +103,14 @@ pub struct JobReport {
     /// The warnings about the source of a Lab program.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lints: Vec<Lint>,
+}
+
+impl JobReport {
+    /// Removes the note that the given run is fine. A caller who was given only the name of a protocol
+    /// needs this, because the scenario of that name may equal a library run.
+    pub fn omit_given_run(&mut self) {
+        self.notes.retain(|note| note.kind != NoteKind::HealthyRun);
+    }
 }
 
 /// A warning about the source of a Lab program.

@@ -92,6 +92,8 @@ pub fn check(
 #[wasm_bindgen]
 pub struct Search {
     job: Job,
+    /// Whether the scenario was only the name of a protocol.
+    is_protocol: bool,
     seconds: f64,
 }
 
@@ -144,7 +146,7 @@ impl Search {
     ) -> Result<Self, JsError> {
         let is_protocol = scenario::protocol(scenario).is_some();
         let job = limits::job(&scenario::read(scenario)?.scenario, is_protocol, limits)?.start()?;
-        Ok(Self { job, seconds: 0.0 })
+        Ok(Self { job, is_protocol, seconds: 0.0 })
     }
 
     /// Searches up to `states` more states and returns the progress.
@@ -192,7 +194,10 @@ impl Search {
             return Ok(JsValue::UNDEFINED);
         }
         let run = self.job.witness().map(|it| coordinator_core::simulate::simulate(&it.scenario));
-        let search = self.job.report();
+        let mut search = self.job.report();
+        if self.is_protocol {
+            search.omit_given_run();
+        }
         let explanation = run.map(|run| {
             let asked = search.check.search.asked_properties(&run.scenario);
             AdvisedExplanation::new(Explanation::about(&run, &asked), &run)

@@ -94,8 +94,11 @@ fn a_failure_says_whether_the_given_run_is_the_counterexample() {
     let healthy = check("3pc-commit").exits(1).out;
     assert!(healthy.split_once("\n\n").unwrap().0.contains(HEALTHY), "{healthy}");
 
-    let protocol = check("3pc --participants 2").exits(1).out;
-    assert!(!protocol.contains("given run"), "{protocol}");
+    // Without flags, the scenario of `3pc` equals the library run above.
+    for arguments in ["3pc", "3pc --participants 2"] {
+        let protocol = check(arguments).exits(1).out;
+        assert!(!protocol.contains("given run") && !protocol.contains(HEALTHY), "{protocol}");
+    }
 }
 
 #[test]
@@ -112,5 +115,64 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
             report
         });
         assert_eq!(several, one, "{arguments}");
+    }
+}
+
+/// Returns the path of a Lab program with a planted bug.
+fn planted(file: &str) -> String {
+    format!("{}/tests/terminal/sources/{file}.lab", env!("CARGO_MANIFEST_DIR"))
+}
+
+#[test]
+fn a_failure_has_the_timing_of_an_assumption_only_if_the_program_declares_it() {
+    const LENGTHS: &str = "in the order of their declared lengths";
+    let source = std::fs::read_to_string(planted("timeout-skips-the-step-in-doubt")).unwrap();
+    let run = |source: &str| say_with(&["check", "-", "--participants", "2"], source).exits(1).out;
+
+    let plain = run(&source);
+    assert!(plain.contains("timer lengths are ignored") && !plain.contains(LENGTHS), "{plain}");
+    let assuming = run(&source.replace("judge saga", "judge saga\nassume reliable network"));
+    assert!(assuming.contains(LENGTHS), "{assuming}");
+}
+
+#[test]
+fn the_report_on_a_lab_saga_numbers_only_the_steps_of_the_run() {
+    let file = planted("timeout-skips-the-step-in-doubt");
+    let report = say(&["check", &file, "--participants", "2", "--json"]).exits(1).json();
+    let why = report["why"].as_str().unwrap();
+    assert!(why.contains("of the run, s1's step had taken effect once"), "{why}");
+
+    let story = say(&["explain", report["link"].as_str().unwrap()]).out;
+    assert!(story.contains("s1's step was not undone"), "{story}");
+    let words: Vec<_> = story.split_whitespace().collect();
+    let is_numbered = |pair: &[&str]| {
+        pair[0].eq_ignore_ascii_case("step") && pair[1].starts_with(|it: char| it.is_ascii_digit())
+    };
+    assert!(!words.windows(2).any(is_numbered), "{story}");
+}
+
+#[test]
+fn the_advice_about_presumptions_names_a_coordinator_only_if_the_protocol_has_one() {
+    let why = |source: &str| {
+        let heard = say_with(&["check", "-", "--participants=2", "--crashes=0", "--json"], source);
+        heard.property("FORGET")["why"].to_string()
+    };
+    let with =
+        why(&command("lab new 2pc").out.replace(", presumes abort", "").replace(", keeps", ""));
+    assert!(with.contains("in which the coordinator has forgotten"), "{with}");
+
+    let without = why(include_str!("sources/decentralised.lab"));
+    assert!(without.contains("trivially") && !without.contains("coordinator"), "{without}");
+}
+
+#[test]
+fn an_explanation_includes_the_reaction_in_which_the_bug_acts() {
+    for (file, flags, reaction) in [
+        ("prepares-after-abort", "--crashes 0", "p1 received ABORT from C in state IDLE"),
+        ("refusal-not-logged", "--participants 2", "s2 refused to execute its step"),
+        ("rolls-back-after-the-pivot", "--crashes 0", "O received REFUSED(2) from s3"),
+    ] {
+        let out = check(&format!("'{}' {flags}", planted(file))).exits(1).out;
+        assert!(out.contains(reaction), "{out}");
     }
 }

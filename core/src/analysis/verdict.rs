@@ -23,7 +23,7 @@ mod workflow;
 
 use alloc::{format, string::String, vec::Vec};
 
-pub(crate) use atomic_commit::NO_FORGETTING;
+pub(crate) use atomic_commit::no_forgetting;
 pub use atomic_commit::{AtomicCommitReason, NonTriviality};
 pub(crate) use blind_spots::BlindSpots;
 pub use blocking::{Blocking, Bound};

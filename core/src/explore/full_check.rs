@@ -161,7 +161,11 @@ impl FullCheck {
         let PlannedSearch { row, ref query, is_required, .. } = search.planned;
         match search.result {
             QueryResult::Found(run) => {
-                self.found(row, Failure { query: query.clone(), run, source: Source::Search });
+                // A search that tests a suggestion has its timing, but the run needs no assumption.
+                let mut query = query.clone();
+                query.trusts_timer_lengths &=
+                    self.assumptions.contains(&Assumption::ReliableNetwork);
+                self.found(row, Failure { query, run, source: Source::Search });
             }
             _ if self.failure.is_some() || row == plan::SMALL_CASE => {}
             QueryResult::Limit(_) if is_required && row.is_proof() => {

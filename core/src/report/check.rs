@@ -11,7 +11,7 @@ use super::{
     search::property_labels,
 };
 use crate::{
-    analysis::verdict::{NO_FORGETTING, PropertyKind},
+    analysis::verdict::{PropertyKind, no_forgetting},
     explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
     protocol::{ProtocolFamily, WorkOutcome},
 };
@@ -174,7 +174,7 @@ impl PropertyReport {
                     // A search for safety reports this property as partly checked.
                     let result =
                         if is_safety { PropertyResult::NotChecked } else { PropertyResult::Holds };
-                    return row(result, Some(NO_FORGETTING.into()));
+                    return row(result, Some(no_forgetting(&check.query.scenario.setup())));
                 }
                 None if is_safety && *kind == PropertyKind::Both => {
                     "Partly checked: the search found no safety violation, but did not check whether every run finishes."

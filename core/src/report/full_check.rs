@@ -81,7 +81,6 @@ impl FullCheck {
 
         let is_healthy = failure.source != Source::GivenRun && is_run(scenario);
         let healthy = is_healthy.then(|| {
-            // The name of a protocol stands for a library run too, which the user has not given.
             let run = entry_of(scenario)
                 .map_or_else(|| "The given run".into(), |entry| format!("The run `{}`", entry.id));
             let sentence =

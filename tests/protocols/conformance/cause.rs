@@ -428,7 +428,7 @@ fn an_explanation_is_about_the_property_that_was_asked_for() {
         on DONE in RUNNING { goto COMPLETED; send DO to first(services) }\nignore DONE";
     let trace = lab_saga(orchestrator, WORK, &[WorkOutcome::Done; 2]);
     let (any, asked) = (Explanation::of(&trace), Explanation::about(&trace, &["S7"]));
-    assert!(any.outcome.contains("twice") && asked.outcome.contains("step 2"), "{any}{asked}");
+    assert!(any.outcome.contains("twice") && asked.outcome.contains("s2's step"), "{any}{asked}");
     assert!(asked.focus().unwrap().sentence.contains("marked the saga as completed"), "{asked}");
     assert_eq!(Explanation::about(&trace, &["S4", "no such property"]), any);
     let goal = Goal::Expression("violated(S7) and up(O)".into());

@@ -7,7 +7,7 @@ mod reason;
 mod votes;
 
 pub(super) use observations::Observations;
-pub(crate) use reason::NO_FORGETTING;
+pub(crate) use reason::no_forgetting;
 pub use reason::{AtomicCommitReason, NonTriviality};
 pub(super) use votes::has_read_vote;
 

@@ -142,7 +142,7 @@ impl Unfinished {
                 format!("saga {} has not ended", saga + 1)
             }
             Self::Reserved(step) => {
-                format!("{} keeps its reservation", trace.setup.step_label("step", step))
+                format!("{} keeps its reservation", trace.setup.step_phrase("step", step))
             }
             Self::Saga(_) => "the saga has not ended".into(),
             Self::AwaitsAcknowledgements(set) => {

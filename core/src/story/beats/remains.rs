@@ -230,7 +230,7 @@ fn steps_left(trace: &Trace, saga: u8) -> String {
     };
     let counts = || {
         steps.iter().map(|step| {
-            (setup.step_label("step", *step), Count::of(trace, trace.len(), saga, *step))
+            (setup.step_phrase("step", *step), Count::of(trace, trace.len(), saga, *step))
         })
     };
 

@@ -6,13 +6,13 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::suspects::Run;
+use super::suspects::{Run, is_first_yes};
 use crate::{
     analysis::verdict::{
         AtomicCommitReason as Commit, Reason, TransactionReason as Store, Verdict,
     },
     event::Event,
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome},
+    protocol::{Note, OutcomeStatus, Phase, ProcessId, Program, Purpose, Work, WorkOutcome},
     story::{
         facts::{events::is_access, reaction::Reaction, saga::notes},
         outcome::{self, violating_step},
@@ -44,7 +44,17 @@ impl Run<'_> {
             }
             // The status of a shard covers several transactions, so it may return to undecided.
             _ if !setup.script.transactions.is_empty() => Vec::new(),
-            _ => vec![run.forgetting(), run.after_decision(), run.during_work()],
+            _ => {
+                let (refusal, success) = run.withdrawn_refusal().unzip();
+                vec![
+                    run.forgetting(),
+                    run.after_decision(),
+                    run.unheeded_decision(),
+                    run.during_work(),
+                    refusal,
+                    success,
+                ]
+            }
         };
         found.into_iter().flatten().collect()
     }
@@ -64,6 +74,19 @@ impl Run<'_> {
             Reason::AtomicCommit(Commit::ForgottenInDoubt { step, .. }) => self.at(step),
             _ => None,
         }
+    }
+
+    /// Returns the reaction in which a program's process chose to send the message that another
+    /// reaction receives. The retries of an endless run do not show why it was sent.
+    pub(super) fn first_request(self, index: usize) -> Option<usize> {
+        let received = self.reactions[index].message(self.trace)?;
+        let first = self.reactions.iter().position(|reaction| {
+            reaction.process == received.from
+                && reaction
+                    .sent(self.trace)
+                    .any(|sent| sent.to == received.to && sent.name == received.name)
+        })?;
+        (self.trace.setup.has_source() && !self.reactions[first].is_timeout()).then_some(first)
     }
 
     /// Returns the first reaction in which a process that has decided acts as if it had not.
@@ -88,6 +111,42 @@ impl Run<'_> {
                 }
             }
             is_irregular
+        })
+    }
+
+    /// Returns the first reaction in which a process receives the decision without adopting it, if
+    /// that process votes YES for the first time afterwards.
+    fn unheeded_decision(self) -> Option<usize> {
+        let all = self.reactions;
+        let votes = all.iter().enumerate().filter(|(_, reaction)| reaction.has(is_first_yes));
+        let unheeded = votes.filter_map(|(index, vote)| {
+            all[..index].iter().position(|reaction| {
+                reaction.process == vote.process
+                    && reaction.decision.is_none()
+                    && reaction.message(self.trace).is_some_and(|it| it.phase == Phase::Decision)
+            })
+        });
+        unheeded.min()
+    }
+
+    /// Returns the reactions in which a service reports that it refuses its step, and later executes
+    /// that step after all. A retriable step is meant to do that.
+    fn withdrawn_refusal(self) -> Option<(usize, usize)> {
+        let retriable = self.trace.scenario.user_program().map_or(0, Program::retriable_steps);
+        let ended = |reaction: &Reaction<'_>, wanted| match *reaction.input {
+            Event::WorkEnded { process, work: Work::Step(step), outcome } if outcome == wanted => {
+                Some((process, step))
+            }
+            _ => None,
+        };
+
+        self.reactions.iter().enumerate().find_map(|(index, refusal)| {
+            let work @ (_, step) = ended(refusal, WorkOutcome::Refused)?;
+            refusal.sent(self.trace).next()?;
+            let is_success = |later| ended(later, WorkOutcome::Done) == Some(work);
+            let distance = self.reactions[index..].iter().position(is_success)?;
+            let is_retriable = retriable.checked_shr(step.into()).is_some_and(|it| it & 1 == 1);
+            (!is_retriable).then_some((index, index + distance))
         })
     }
 

@@ -432,7 +432,8 @@ impl Run<'_> {
                 .filter(|index| own.is_none_or(|own| self.entry(*index) >= self.entry(own)))
         };
 
-        [ignored, timeout, own, entered, noted, other].into_iter().flatten().collect()
+        let request = ignored.and_then(|index| self.first_request(index));
+        [ignored, timeout, own, entered, noted, other, request].into_iter().flatten().collect()
     }
 }
 
@@ -462,7 +463,7 @@ fn is_ignored(trace: &Trace, reaction: &Reaction<'_>) -> bool {
     is_input && reaction.is_idle() && !reaction.has(|event| matches!(event, Event::Changed { .. }))
 }
 
-const fn is_first_yes(event: &Event) -> bool {
+pub(super) const fn is_first_yes(event: &Event) -> bool {
     matches!(event, Event::Sent { vote: Some(WorkOutcome::Done), again: false, .. })
 }
 

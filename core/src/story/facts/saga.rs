@@ -47,8 +47,8 @@ pub(crate) fn call(trace: &Trace, step: u8, undoes: bool) -> String {
     match (shop_action(trace, step, undoes), undoes) {
         (Some(_), false) => Call::Step(step).label(setup),
         (Some(_), true) => Call::Compensation(step).label(setup),
-        (None, false) => setup.step_label("step", step),
-        (None, true) => format!("the compensation of {}", setup.step_label("step", step)),
+        (None, false) => setup.step_phrase("step", step),
+        (None, true) => format!("the compensation of {}", setup.step_phrase("step", step)),
     }
 }
 

@@ -401,13 +401,11 @@ fn saga_name(trace: &Trace, saga: u8) -> String {
 /// Names a step after its task, or after its service if that has a name, as in `the Payment step`.
 pub(crate) fn step_name(trace: &Trace, step: u8) -> String {
     let setup = &trace.setup;
-    if let Some(owner) = setup.step_owner(step) {
-        return format!("{owner}'s step");
-    }
+    let is_unnamed = setup.workflow().is_none() && setup.step_owner(step).is_none();
     match service(trace, step) {
-        Some(id) if setup.workflow().is_none() && setup.story_role(id).is_some() => {
+        Some(id) if is_unnamed && setup.story_role(id).is_some() => {
             format!("the {} step", setup.display_name(id))
         }
-        _ => setup.step_label("step", step),
+        _ => setup.step_phrase("step", step),
     }
 }

@@ -5,14 +5,22 @@ use alloc::{format, string::String};
 use crate::{
     analysis::verdict::{Ruling, Termination, subject},
     event::Event,
-    protocol::{Decision, ProcessId, ProcessSet, WorkOutcome},
+    protocol::{Decision, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     trace::Trace,
 };
 
-/// The reason why FORGET holds for a program without the declarations that it rests on.
-pub(crate) const NO_FORGETTING: &str = "The property holds trivially, because no state is declared \
-    `presumes abort`, `presumes commit` or `keeps`. Add `presumes` to each state in which the \
-    coordinator has forgotten the transaction.";
+/// Explains why FORGET holds for a program without the declarations that it rests on.
+pub(crate) fn no_forgetting(setup: &Setup) -> String {
+    let advice = if setup.with_role(Role::Coordinator).is_empty() {
+        ""
+    } else {
+        " Add `presumes` to each state in which the coordinator has forgotten the transaction."
+    };
+    format!(
+        "The property holds trivially, because no state is declared `presumes abort`, \
+         `presumes commit` or `keeps`.{advice}"
+    )
+}
 
 /// The reason for a ruling on an atomic commitment property. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,7 +144,7 @@ impl AtomicCommitReason {
                 forgotten_in_doubt(trace, process, step, in_doubt)
             }
             Self::Forgetting(_) if trace.setup.declares_no_forgetting() => {
-                NO_FORGETTING.into()
+                no_forgetting(&trace.setup)
             }
             Self::Forgetting(reason) => {
                 reason.sentence(trace, "No coordinator is waiting for an acknowledgement.")

@@ -215,8 +215,8 @@ fn step_title(trace: &Trace, step: u8, undoes: bool) -> String {
     match (shop_action(trace, step, undoes), undoes) {
         (Some(_), false) => Call::Step(step).label(setup),
         (Some(_), true) => Call::Compensation(step).label(setup),
-        (None, false) => setup.step_label("Step", step),
-        (None, true) => format!("Undo {}", setup.step_label("step", step)),
+        (None, false) => setup.step_phrase("Step", step),
+        (None, true) => format!("Undo {}", setup.step_phrase("step", step)),
     }
 }
 
