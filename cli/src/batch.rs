@@ -267,7 +267,9 @@ fn searched(
     base: &BaseUrl,
 ) -> Result<search::Report, Problem> {
     let limits = args::search::limits(SEARCH_MEMORY);
-    let query =
-        Query { budget, timing: Timing::Asynchronous, limits, ..Query::new(scenario.clone()) };
+    let query = Query::new(scenario.clone())
+        .with_budget(budget)
+        .with_timing(Timing::Asynchronous)
+        .with_limits(limits);
     Ok(search::Report::of(&query.into(), 1, base)?.0.without_next_step())
 }

@@ -151,7 +151,7 @@ fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     // Work failures alone never make a process read its log, so add a crash and a recovery.
     let other_faults = Budget { work_failures: 0, ..query.budget };
     if !other_faults.can_fail() {
-        query.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
+        query.settings.budget = Budget { crashes: 1, recoveries: 1, ..query.budget };
     }
 
     let mut search = WriteSearch::new(std::slice::from_ref(&query)).map_err(Problem::new)?;

@@ -29,9 +29,9 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     }
 
     let mut query = query.clone();
-    query.budget.all_votes = false;
+    query.settings.budget.all_votes = false;
     match query.target().map_err(Problem::new)? {
-        Target::Violated => query.goal = Goal::Safety,
+        Target::Violated => query.settings.goal = Goal::Safety,
         Target::Properties(_) => {
             return Err(Problem::new(
                 "stateright does not check a single property: use `--goal safety`, or remove --engine",

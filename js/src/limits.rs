@@ -274,24 +274,21 @@ pub(crate) fn job(
     let participants = Participants { count: asked.participants, votes: asked.votes };
     let scenario = participants.for_search(scenario).map_err(|why| JsError::new(&why))?;
     let method = if asked.reduction == Some(false) { Method::Exact } else { Method::Automatic };
-    let query = Query {
-        budget: Budget { all_votes, ..asked.budget },
-        timing: match asked.timing {
+    let query = Query { method, ..Query::new(scenario) }
+        .with_budget(Budget { all_votes, ..asked.budget })
+        .with_timing(match asked.timing {
             None | Some(TimingName::Sync) => Timing::Synchronous,
             Some(TimingName::Async) => Timing::Asynchronous,
-        },
-        grain: match asked.grain {
+        })
+        .with_grain(match asked.grain {
             GrainName::Effect => Grain::Effect,
             GrainName::Step => Grain::Step,
-        },
-        goal: asked.goal,
-        limits: Limits {
+        })
+        .with_goal(asked.goal)
+        .with_limits(Limits {
             states: asked.states.map_or(u32::MAX, |states| states.0),
             bytes: u64::from(memory) << 20,
-        },
-        method,
-        ..Query::new(scenario)
-    };
+        });
     if is_full_check {
         return Ok(JobBuilder::full(query));
     }

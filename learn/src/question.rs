@@ -33,7 +33,7 @@ impl Prove {
 
     /// Returns the assumptions of the question, as labels and values.
     pub fn assumptions(query: &Query) -> Vec<(&'static str, String)> {
-        let Query { scenario, budget, .. } = query;
+        let (scenario, budget) = (&query.scenario, &query.budget);
         let info = scenario.info();
         let mut rows = protocol(scenario);
 

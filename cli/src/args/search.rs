@@ -132,13 +132,14 @@ impl Settings {
     pub(crate) fn query(&self, scenario: &Scenario, origin: Origin) -> Result<Query, Problem> {
         self.check_conflicts()?;
         let mut query = self.schedules.query(scenario, origin)?;
-        query.budget.unbounded = self.unbounded;
-        query.limits.states = self.states.unwrap_or(query.limits.states);
+        query.settings.budget.unbounded = self.unbounded;
+        query.settings.states = self.states;
         if self.is_full_check() {
-            query.budget.all_votes = self.schedules.participants.all_votes().unwrap_or(true);
+            query.settings.budget.all_votes =
+                self.schedules.participants.all_votes().unwrap_or(true);
         }
         let (goal, method) = (Goal::of_text(&self.goal), self.method());
-        Ok(Query { goal, method, skip: self.skip, ..query })
+        Ok(Query { method, ..query }.with_goal(goal).with_skip(self.skip))
     }
 
     /// Returns whether no flag selects a single search.
@@ -181,21 +182,19 @@ impl Schedules {
     /// The search of a run with these settings, for violated properties.
     pub(crate) fn query(&self, scenario: &Scenario, origin: Origin) -> Result<Query, Problem> {
         let is_lab_saga = origin == Origin::Lab && scenario.info().family == ProtocolFamily::Saga;
-        Ok(Query {
-            budget: Budget {
+        Ok(Query::new(self.participants.for_search(scenario)?)
+            .with_budget(Budget {
                 work_failures: self
                     .budget
                     .count(FaultKind::Fail)
                     .unwrap_or_else(|| is_lab_saga.into()),
                 all_votes: self.participants.all_votes().unwrap_or(origin != Origin::Run),
                 ..self.budget.given
-            },
-            timing: self.timing.map_or(Timing::Synchronous, Timing::from),
-            grain: self.grain.into(),
-            symmetry: self.symmetry,
-            limits: limits(self.memory.unwrap_or(MEMORY)),
-            ..Query::new(self.participants.for_search(scenario)?)
-        })
+            })
+            .with_timing(self.timing.map_or(Timing::Synchronous, Timing::from))
+            .with_grain(self.grain.into())
+            .with_symmetry(self.symmetry)
+            .with_limits(limits(self.memory.unwrap_or(MEMORY))))
     }
 }
 

@@ -29,7 +29,8 @@ pub(super) fn after_pass(job: &Job, report: &JobReport) -> Vec<String> {
 }
 
 /// Returns advice if the protocol may block, which violates no property.
-fn unasked_blocking(Query { scenario, budget, goal, .. }: &Query, scope: Scope) -> Option<String> {
+fn unasked_blocking(query: &Query, scope: Scope) -> Option<String> {
+    let (scenario, budget, goal) = (&query.scenario, &query.budget, &query.goal);
     let family = scenario.capabilities().family()?.info();
     // A saga is never in doubt, and a store without faults is checked for its isolation.
     let has_faults = scope == Scope::Full || budget.can_fail();

@@ -58,7 +58,7 @@ pub(super) fn apply(
             )));
         }
         if setting == Setting::Votes {
-            query.budget.all_votes = false;
+            query.settings.budget.all_votes = false;
         }
     }
 

@@ -37,14 +37,11 @@ impl AllowedAnomalies {
         for anomaly in Anomaly::allowed(&query.scenario.setup()) {
             let target = Target::Properties([anomaly.id()].into());
             let own = Witness::of(&target, query.scenario.clone(), 0);
-            let calm = Query {
-                budget: Budget::NONE,
-                timing: Timing::Synchronous,
-                goal: Goal::of_property(anomaly.id()),
-                skip: 0,
-                method: Method::Automatic,
-                ..query.clone()
-            };
+            let calm = Query { method: Method::Automatic, ..query.clone() }
+                .with_budget(Budget::NONE)
+                .with_timing(Timing::Synchronous)
+                .with_goal(Goal::of_property(anomaly.id()))
+                .with_skip(0);
 
             if own.reaches(&target) {
                 all.found.push((anomaly, own, true));

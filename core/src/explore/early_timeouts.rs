@@ -63,7 +63,7 @@ impl EarlyTimeouts {
         let target = match target {
             Target::Violated => Target::Safety,
             _ if query.goal == Goal::Violated => {
-                Query { goal: Goal::Safety, ..query.clone() }.target().ok()?
+                query.clone().with_goal(Goal::Safety).target().ok()?
             }
             target if target.is_about_safety_only(&query.scenario) => target.clone(),
             _ => return None,
@@ -118,7 +118,7 @@ impl EarlyTimeouts {
 impl Case {
     /// Returns this case of a query, or `None` if it is invalid or adds nothing to the other cases.
     fn of(&self, query: &Query) -> Option<Query> {
-        let Query { scenario, budget, .. } = query;
+        let (scenario, budget) = (&query.scenario, &query.budget);
         if budget.timeouts == Some(0) || (self.has_faults && !budget.can_fail()) {
             return None;
         }
@@ -131,15 +131,13 @@ impl Case {
         }
 
         let faults = if self.has_faults { *budget } else { budget.without_faults() };
-        Some(Query {
-            scenario: draft.build().ok()?,
-            budget: Budget { timeouts: self.timeouts.or(budget.timeouts), ..faults },
-            timing: Timing::Asynchronous,
-            goal: Goal::Safety,
-            symmetry: false,
-            method: Method::Exact,
-            ..query.clone()
-        })
+        Some(
+            Query { scenario: draft.build().ok()?, method: Method::Exact, ..query.clone() }
+                .with_budget(Budget { timeouts: self.timeouts.or(budget.timeouts), ..faults })
+                .with_timing(Timing::Asynchronous)
+                .with_goal(Goal::Safety)
+                .with_symmetry(false),
+        )
     }
 }
 

@@ -102,12 +102,12 @@ impl FaultClass {
     /// If `row` does not describe a valid protocol variant. All built-in rows are valid.
     pub fn queries(self, row: &Row, goal: Goal, limits: Limits) -> Vec<Query> {
         let goal = if goal == Goal::Violated { Goal::Safety } else { goal };
-        let query = |(participants, budget, timing)| Query {
-            goal: search_bounds::goal(row, self, &goal),
-            budget,
-            timing,
-            limits,
-            ..Query::new(row.scenario(participants))
+        let query = |(participants, budget, timing)| {
+            Query::new(row.scenario(participants))
+                .with_goal(search_bounds::goal(row, self, &goal))
+                .with_budget(budget)
+                .with_timing(timing)
+                .with_limits(limits)
         };
         search_bounds::cases(row, self, &goal).into_iter().map(query).collect()
     }
@@ -162,11 +162,11 @@ impl Row {
     /// # Panics
     /// If the row does not describe a valid protocol variant.
     pub fn proof(&self, limits: Limits) -> Option<Query> {
-        self.published.iter().all(|it| it.safe).then(|| Query {
-            budget: Budget { unbounded: true, all_votes: true, ..Budget::NONE },
-            goal: Goal::Safety,
-            limits,
-            ..Query::new(self.scenario(self.participants.max(search_bounds::REALISTIC)))
+        self.published.iter().all(|it| it.safe).then(|| {
+            Query::new(self.scenario(self.participants.max(search_bounds::REALISTIC)))
+                .with_budget(Budget { unbounded: true, all_votes: true, ..Budget::NONE })
+                .with_goal(Goal::Safety)
+                .with_limits(limits)
         })
     }
 

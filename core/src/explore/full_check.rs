@@ -291,7 +291,7 @@ impl FullCheck {
                 let search = self.search(row, case);
                 // Without a small case, two rows can be the same search.
                 let is_same = |known: &PlannedSearch| {
-                    Query { limits: search.query.limits, ..known.query.clone() } == search.query
+                    known.query.clone().with_limits(search.query.limits()) == search.query
                 };
                 if !searches.iter().any(is_same) {
                     searches.push_back(search);
@@ -302,7 +302,7 @@ impl FullCheck {
     }
 
     fn search(&self, row: Row, case: Scenario) -> PlannedSearch {
-        let Query { budget, limits, .. } = self.query;
+        let (budget, limits) = (self.query.budget, self.query.limits());
         let is_large = row.size == Size::Small && case.votes.len() > FEWEST;
         let best_effort = match row.effort {
             Effort::Best(states) => Some(states),
@@ -327,15 +327,15 @@ impl FullCheck {
             .any(|it| *it == Assumption::ReliableNetwork);
         let query = Query {
             scenario: refused.unwrap_or(case),
-            budget: Budget { all_votes, ..row.faults },
-            timing: row.timing,
             trusts_timer_lengths: is_reliable && !row.disturbs_network(),
-            goal: row.goal(),
-            // Crashes and proofs rule symmetry out, and it would replace better reductions.
-            symmetry: false,
-            limits: Limits { states: stored.min(work), ..limits },
             ..self.query.clone()
-        };
+        }
+        .with_budget(Budget { all_votes, ..row.faults })
+        .with_timing(row.timing)
+        .with_goal(row.goal())
+        // Crashes and proofs rule symmetry out, and it would replace better reductions.
+        .with_symmetry(false)
+        .with_limits(Limits { states: stored.min(work), ..limits });
         PlannedSearch { row, query, budget: work, is_required: best_effort.is_none() }
     }
 }

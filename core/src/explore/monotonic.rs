@@ -61,7 +61,7 @@ pub(crate) enum Claim {
 impl Claim {
     /// Returns the claim that would show that no run reaches the target, if there is one.
     pub(super) fn of(query: &Query, target: &Target) -> Option<Self> {
-        let Query { scenario, budget, timing, .. } = query;
+        let (scenario, budget, timing) = (&query.scenario, &query.budget, &query.timing);
         let may_block = budget.halts() || budget.cuts > 0 || *timing == Timing::Synchronous;
         let is_commit = scenario.info().family == ProtocolFamily::AtomicCommit;
         match target {
@@ -116,17 +116,23 @@ impl Proof {
         let recipe = Recipe { reduction, ..Recipe::exact(&query.scenario) };
         let start = |budget, limits, is_calm| {
             let (timing, grain) = (Timing::Asynchronous, Grain::Effect);
-            let query = Query { budget, limits, timing, grain, symmetry: false, ..query.clone() };
+            let query = query
+                .clone()
+                .with_budget(budget)
+                .with_limits(limits)
+                .with_timing(timing)
+                .with_grain(grain)
+                .with_symmetry(false);
             EveryVote::new(&query, target.clone(), Recipe { is_calm, ..recipe.clone() }).ok()
         };
 
         let none = Budget { all_votes: query.budget.all_votes, ..Budget::NONE };
         let needs_calm = *target == Target::Safety && tables.is_ok();
-        let calm = needs_calm.then(|| start(none, query.limits, true)).flatten();
+        let calm = needs_calm.then(|| start(none, query.limits(), true)).flatten();
         // The calm search cannot start if there are too many combinations of votes.
         let tables = if needs_calm && calm.is_none() { Err(QueryLimit::States) } else { tables };
 
-        let brief = Limits { states: PROBE_STATES.min(query.limits.states), ..query.limits };
+        let brief = Limits { states: PROBE_STATES.min(query.limits().states), ..query.limits() };
         let probes = if query.budget.unbounded {
             let budgets = few_faults(&query.budget).into_iter().rev();
             budgets.filter_map(|budget| start(budget, brief, false)).collect()
@@ -250,7 +256,7 @@ mod tests {
 
     fn proof(draft: Draft) -> Proof {
         let budget = Budget { unbounded: true, ..Budget::NONE };
-        let query = Query { budget, ..Query::new(draft.build().unwrap()) };
+        let query = Query::new(draft.build().unwrap()).with_budget(budget);
         Proof::new(&query, &Target::Safety, Claim::Safety, Ok(Tabulation::complete(&query)), true)
     }
 

@@ -47,13 +47,12 @@ impl NeverCommitting {
         draft.votes.fill(WorkOutcome::Done);
         let Ok(scenario) = draft.build() else { return Self::default() };
 
-        let query_for = |client| Query {
-            budget: Budget::NONE,
-            timing: Timing::Synchronous,
-            goal: Goal::Expression(format!("decided(commit) by {}", setup.name(client)).into()),
-            method: Method::Exact,
-            limits: query.limits,
-            ..Query::new(scenario.clone())
+        let query_for = |client| {
+            let goal =
+                Goal::Expression(format!("decided(commit) by {}", setup.name(client)).into());
+            Query { method: Method::Exact, ..Query::new(scenario.clone()) }
+                .with_goal(goal)
+                .with_limits(query.limits())
         };
         let clients = setup.with_role(Role::Client).into_iter();
         let clients = clients.filter(|id| setup.last_reader() != Some(*id));

@@ -44,7 +44,7 @@ impl OneShardSearch {
             environment: Environment { slow: None, ..scenario.environment },
             ..scenario.draft()
         };
-        let query = Query { scenario: draft.build().ok()?, skip: 0, ..check.query.clone() };
+        let query = Query { scenario: draft.build().ok()?, ..check.query.clone() }.with_skip(0);
         let target = query.target().ok()?;
         let replay = on_one_shard(&simulate(&run.scenario));
         if replay.is_some_and(|replay| Witness::of(&target, replay, 0).reaches(&target)) {

@@ -94,7 +94,7 @@ impl<const W: usize> Refinement<W> {
         Self {
             search: Search::new(
                 Packed(Schedules::new(&query, target.clone(), &recipe)),
-                query.limits,
+                query.limits(),
             ),
             skip: query.skip,
             query,
@@ -204,7 +204,7 @@ impl<const W: usize> Refinement<W> {
         if let Some(query) = self.later.take() {
             let model = Packed(Schedules::new(&query, self.target.clone(), &self.recipe));
             self.postponed = Postponed::Never;
-            (self.search, self.query) = (Search::new(model, query.limits), query);
+            (self.search, self.query) = (Search::new(model, query.limits()), query);
             return QueryResult::Unfinished;
         }
 

@@ -11,7 +11,7 @@ use alloc::{
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{Budget, Goal, Grain, Query, Timing, query::not_applicable};
+use super::{Budget, Goal, Grain, Method, Query, Timing, query::not_applicable};
 use crate::{
     analysis::verdict::Anomaly,
     checker::Limits,
@@ -41,7 +41,9 @@ pub struct SearchSettings {
     /// Whether to merge states that differ only in the names of interchangeable participants
     /// (symmetry reduction).
     pub symmetry: bool,
-    /// The number of witnesses to skip, as in [`Query::skip`].
+    /// The number of witnesses to skip, in order to find a different one. Two witnesses differ if
+    /// their last faults differ or hit a process in different states. A fault-free witness is never
+    /// skipped.
     pub skip: u8,
     /// The memory limit, in MiB.
     pub memory: u32,
@@ -124,34 +126,22 @@ impl SearchSettings {
     /// Creates the query of the single search that these settings describe, whatever their scope.
     pub fn of(self, scenario: Scenario) -> Query {
         let refused = self.refusals.and_then(|refusals| with_refusals(&scenario, refusals));
-        self.applied_to(Query::new(refused.unwrap_or(scenario)))
-    }
-
-    /// Returns the settings of a job. Their memory limit is 0, which keeps that of the query.
-    pub(crate) fn of_job(query: &Query, scope: Scope, refusals: Option<u8>) -> Self {
-        let Query { budget, timing, grain, ref goal, symmetry, skip, .. } = *query;
-        let goal = goal.clone();
-        Self {
-            scope,
-            budget,
-            timing,
-            grain,
-            goal,
-            symmetry,
-            skip,
-            memory: 0,
-            states: None,
-            refusals,
+        Query {
+            scenario: refused.unwrap_or(scenario),
+            settings: Self { scope: Scope::Single, refusals: None, ..self },
+            trusts_timer_lengths: false,
+            method: Method::default(),
+            is_large: false,
+            judges_script: false,
         }
     }
 
-    pub(crate) fn applied_to(self, query: Query) -> Query {
-        let Self { budget, timing, grain, goal, symmetry, skip, memory, states, .. } = self;
-        let limits = Limits {
-            states: states.unwrap_or(query.limits.states),
-            bytes: if memory == 0 { query.limits.bytes } else { u64::from(memory) << 20 },
-        };
-        Query { budget, timing, grain, goal, symmetry, skip, limits, ..query }
+    /// Returns the limits on the states and the memory of a search.
+    pub fn limits(&self) -> Limits {
+        Limits {
+            states: self.states.unwrap_or(Limits::default().states),
+            bytes: u64::from(self.memory) << 20,
+        }
     }
 
     /// Adapts the settings to a protocol, replacing an inapplicable named goal with the default.

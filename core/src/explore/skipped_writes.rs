@@ -272,7 +272,8 @@ fn sets(writes: &[ConditionalWrite]) -> Vec<Vec<ConditionalWrite>> {
 /// Returns whether a shard may run a statement again on a value that came from its first result,
 /// which the bounds on a script's values do not cover. A correct shard must first forget a write
 /// that another transaction has seen.
-fn may_apply_twice(Query { scenario, budget, .. }: &Query) -> bool {
+fn may_apply_twice(query: &Query) -> bool {
+    let (scenario, budget) = (&query.scenario, &query.budget);
     let has_mistake = scenario.protocol.makes_mistake(scenario.options);
     let may_forget = match Level::of(&scenario.setup()) {
         None => true,

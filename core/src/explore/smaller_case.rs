@@ -115,7 +115,7 @@ impl Query {
     /// Returns the size, at least `few`, without the trailing participants that vote YES. Any other
     /// vote is part of the query.
     pub(super) fn fewest_participants(&self, few: usize) -> usize {
-        let Self { scenario, budget, .. } = self;
+        let (scenario, budget) = (&self.scenario, &self.budget);
         let is_usual = |vote: &&WorkOutcome| budget.all_votes || **vote == WorkOutcome::Done;
         let needed =
             scenario.votes.len() - scenario.votes.iter().rev().take_while(is_usual).count();
@@ -161,7 +161,7 @@ mod tests {
     fn smaller(query: &Query) -> Option<(Query, Vec<String>)> {
         let SmallerCase { scenario, grain, changes } = query.smaller_case()?;
         let changes = changes.iter().map(Change::to_string).collect();
-        Some((Query { scenario, grain, ..query.clone() }, changes))
+        Some((Query { scenario, ..query.clone() }.with_grain(grain), changes))
     }
 
     #[test]
@@ -187,13 +187,14 @@ mod tests {
         let votes = [WorkOutcome::Done, WorkOutcome::Done, WorkOutcome::Refused, WorkOutcome::Done];
         let asked = query("2pc", &votes);
         assert_eq!(smaller(&asked).unwrap().0.scenario.votes, votes[..3]);
-        let asked = Query { budget: Budget { all_votes: true, ..asked.budget }, ..asked };
+        let budget = Budget { all_votes: true, ..asked.budget };
+        let asked = asked.with_budget(budget);
         assert_eq!(smaller(&asked).unwrap().0.scenario.votes.len(), 2);
         let goal = Goal::of_text("blocked(p3)");
-        let asked = Query { goal, ..query("2pc", &[WorkOutcome::Done; 3]) };
+        let asked = query("2pc", &[WorkOutcome::Done; 3]).with_goal(goal);
         assert_eq!(smaller(&asked), None, "p3 stays, and so do the states between two effects");
         // Without crashes, the grain is irrelevant and is not reduced.
-        let asked = Query { budget: Budget::default(), ..query("2pc", &[WorkOutcome::Done; 2]) };
+        let asked = query("2pc", &[WorkOutcome::Done; 2]).with_budget(Budget::default());
         assert_eq!(smaller(&asked).unwrap().1, ["participants reduced from 2 to 1"]);
     }
 

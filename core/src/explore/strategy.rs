@@ -127,7 +127,7 @@ impl Strategy {
 
         let includes_runs = target.is_about_properties() && target.covers(RUNS.id);
         let runs = if query.scenario.protocol.is_custom() && !includes_runs {
-            let query = Query { goal: Goal::Safety, skip: 0, ..query.clone() };
+            let query = query.clone().with_goal(Goal::Safety).with_skip(0);
             Some(Box::new(Self::new(&query, Target::Properties([RUNS.id].into()))?))
         } else {
             None
@@ -166,18 +166,18 @@ impl Strategy {
 
     /// Returns whether all the work so far is within the query's limit on states.
     pub(super) fn is_within_states(&self) -> bool {
-        self.work() < u64::from(self.query.limits.states)
+        self.work() < u64::from(self.query.limits().states)
     }
 
     /// Returns whether symmetry reduction was requested, and has not been given up.
     pub(super) const fn uses_symmetry(&self) -> bool {
-        self.query.symmetry
+        self.query.settings.symmetry
     }
 
     /// Starts again as if symmetry reduction had not been requested, which allows the other
     /// reductions.
     fn give_up_symmetry(&mut self) {
-        let query = Query { symmetry: false, ..self.query.clone() };
+        let query = self.query.clone().with_symmetry(false);
         let plain = Self::new(&query, self.target.clone());
         *self = Self { turns: self.turns, ..plain.expect("no query needs symmetry to be valid") };
     }
@@ -336,7 +336,7 @@ impl Strategy {
         let helper_bytes = self.help();
         let bytes = helper_bytes + if self.search.is_some() { self.progress.bytes } else { 0 };
         // The search and the helper each limit only their own memory, not the sum.
-        if helper_bytes > 0 && bytes > self.query.limits.bytes {
+        if helper_bytes > 0 && bytes > self.query.limits().bytes {
             self.helper = Helper::Done;
         }
 

@@ -71,7 +71,7 @@ pub(super) fn voted_queries(
 
     // Unlike other expressions, `violated(…)` does not need the states between two effects.
     let goal = if target.is_about_properties() { &Goal::Violated } else { &query.goal };
-    let voted = |scenario| Query { scenario, goal: goal.clone(), ..query.clone() };
+    let voted = |scenario| Query { scenario, ..query.clone() }.with_goal(goal.clone());
     Ok(scenarios.into_iter().map(voted).collect())
 }
 

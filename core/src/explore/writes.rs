@@ -221,5 +221,5 @@ fn endings(queries: &[Query]) -> Vec<Vec<Query>> {
 }
 
 fn with_goal(queries: &[Query], goal: &Goal) -> Vec<Query> {
-    queries.iter().map(|query| Query { goal: goal.clone(), ..query.clone() }).collect()
+    queries.iter().map(|query| query.clone().with_goal(goal.clone())).collect()
 }

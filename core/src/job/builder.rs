@@ -24,8 +24,6 @@ use crate::{
 #[must_use]
 pub struct JobBuilder {
     pub(super) query: Query,
-    scope: Scope,
-    refusals: Option<u8>,
     assumptions: Vec<Assumption>,
     /// Whether the full check keeps the scenario's votes, as a single search does by default.
     pub(super) keeps_votes: bool,
@@ -33,13 +31,11 @@ pub struct JobBuilder {
     trusts_timers: bool,
 }
 
-/// Prepares the single search of a query.
+/// Prepares the search of a query, which is a single search unless its scope has been changed.
 impl From<Query> for JobBuilder {
     fn from(query: Query) -> Self {
         Self {
             query,
-            scope: Scope::Single,
-            refusals: None,
             assumptions: Vec::new(),
             keeps_votes: false,
             has_table: true,
@@ -52,12 +48,13 @@ impl JobBuilder {
     /// Prepares the check or the search that `settings` describe.
     pub fn new(scenario: Scenario, settings: SearchSettings) -> Self {
         let SearchSettings { scope, refusals, .. } = settings;
-        Self { scope, refusals, ..settings.of(scenario).into() }
+        let query = settings.of(scenario);
+        Query { settings: SearchSettings { scope, refusals, ..query.settings }, ..query }.into()
     }
 
     /// Prepares the full check of a query's scenario, with its votes, grain, method and limits.
     pub fn full(query: Query) -> Self {
-        Self { scope: Scope::Full, keeps_votes: !query.budget.all_votes, ..query.into() }
+        Self { keeps_votes: !query.budget.all_votes, ..query.into() }.with_scope(Scope::Full)
     }
 
     /// Changes one setting by its name: a kind of fault such as `crashes`, or `timeouts`, `refusals`,
@@ -66,12 +63,9 @@ impl JobBuilder {
     ///
     /// # Errors
     /// If there is no such setting, or the value is invalid.
-    pub fn set(self, name: &str, value: impl Display) -> Result<Self, SettingsError> {
-        let mut settings = SearchSettings::of_job(&self.query, self.scope, self.refusals);
-        settings.set(name, &value.to_string())?;
-
-        let SearchSettings { scope, refusals, .. } = settings;
-        Ok(Self { query: settings.applied_to(self.query), scope, refusals, ..self })
+    pub fn set(mut self, name: &str, value: impl Display) -> Result<Self, SettingsError> {
+        self.query.settings.set(name, &value.to_string())?;
+        Ok(self)
     }
 
     /// Allows this many crashes. A crashed process restarts only with [`Self::recoveries`].
@@ -115,8 +109,9 @@ impl JobBuilder {
     }
 
     /// Lets the refused work of a program succeed after this many refusals.
-    pub fn refusals(self, count: u8) -> Self {
-        Self { scope: Scope::Single, refusals: Some(count), ..self }
+    pub const fn refusals(mut self, count: u8) -> Self {
+        self.query.settings.refusals = Some(count);
+        self.with_scope(Scope::Single)
     }
 
     /// Proves safety for any number of crashes, restarts, network faults and timeouts.
@@ -127,34 +122,35 @@ impl JobBuilder {
     /// Sets when a timer may fire. Choosing synchronous timing also rules out the warning about an
     /// early timeout.
     pub fn timing(mut self, timing: Timing) -> Self {
-        self.query.timing = timing;
-        Self { scope: Scope::Single, trusts_timers: timing == Timing::Synchronous, ..self }
+        self.query.settings.timing = timing;
+        self.trusts_timers = timing == Timing::Synchronous;
+        self.with_scope(Scope::Single)
     }
 
     /// Sets the condition to search for.
     pub fn goal(mut self, goal: Goal) -> Self {
         if goal != Goal::Violated {
-            self.scope = Scope::Single;
+            self.query.settings.scope = Scope::Single;
         }
-        self.query.goal = goal;
+        self.query.settings.goal = goal;
         self
     }
 
     /// Searches every combination of votes, which only the full check does by default.
     pub const fn all_votes(mut self) -> Self {
-        (self.query.budget.all_votes, self.keeps_votes) = (true, false);
+        (self.query.settings.budget.all_votes, self.keeps_votes) = (true, false);
         self
     }
 
     /// Searches only the scenario's votes.
     pub const fn given_votes(mut self) -> Self {
-        (self.query.budget.all_votes, self.keeps_votes) = (false, true);
+        (self.query.settings.budget.all_votes, self.keeps_votes) = (false, true);
         self
     }
 
     /// Limits the states of each search.
     pub const fn max_states(mut self, states: u32) -> Self {
-        self.query.limits.states = states;
+        self.query.settings.states = Some(states);
         self
     }
 
@@ -173,8 +169,8 @@ impl JobBuilder {
     /// Runs only the single search for the goal, so that the report has no row for each property,
     /// no smaller cases and no notes, and ignores the scenario's own run.
     pub const fn goal_only(mut self) -> Self {
-        (self.scope, self.has_table) = (Scope::Single, false);
-        self
+        self.has_table = false;
+        self.with_scope(Scope::Single)
     }
 
     /// Validates the settings and starts the job.
@@ -189,13 +185,11 @@ impl JobBuilder {
         assumptions.dedup();
 
         let query = self.users_query()?;
-        if self.scope == Scope::Full {
-            let query = Query {
-                budget: Budget { all_votes: !self.keeps_votes, ..Budget::NONE },
-                timing: Timing::Synchronous,
-                goal: Goal::Violated,
-                ..query
-            };
+        if self.query.scope == Scope::Full {
+            let query = query
+                .with_budget(Budget { all_votes: !self.keeps_votes, ..Budget::NONE })
+                .with_timing(Timing::Synchronous)
+                .with_goal(Goal::Violated);
             return Job::of_full_check(FullCheck::new(&query, assumptions)?);
         }
 
@@ -210,6 +204,8 @@ impl JobBuilder {
     /// Returns the query with the rules for a user's script. A task asks only for its own goal.
     fn users_query(&self) -> Result<Query, QueryError> {
         let mut query = self.query.clone();
+        // The full check, too, consists of single searches.
+        query.settings.scope = Scope::Single;
         if !self.has_table {
             return Ok(query);
         }
@@ -224,7 +220,7 @@ impl JobBuilder {
     }
 
     fn single_query(&self, mut query: Query) -> Result<Query, QueryError> {
-        if let Some(refusals) = self.refusals {
+        if let Some(refusals) = query.settings.refusals.take() {
             query.scenario =
                 with_refusals(&query.scenario, refusals).ok_or(QueryError::Refusals)?;
         }
@@ -248,7 +244,12 @@ impl JobBuilder {
     }
 
     fn allowing(mut self, change: impl FnOnce(&mut Budget)) -> Self {
-        change(&mut self.query.budget);
-        Self { scope: Scope::Single, ..self }
+        change(&mut self.query.settings.budget);
+        self.with_scope(Scope::Single)
+    }
+
+    const fn with_scope(mut self, scope: Scope) -> Self {
+        self.query.settings.scope = scope;
+        self
     }
 }

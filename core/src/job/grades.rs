@@ -100,7 +100,7 @@ impl Grade {
 
     /// Grades the result of a query.
     pub(super) fn of_result(query: &Query, result: &QueryResult, must_find: bool) -> Self {
-        let Query { scenario, goal, .. } = query;
+        let (scenario, goal) = (&query.scenario, &query.goal);
         match result {
             QueryResult::Found(run) => {
                 let because = run.property.map_or_else(|| goal.to_string(), Into::into);
@@ -163,7 +163,8 @@ impl Grade {
 
     /// Fails a goal that names a state or process which the program does not declare. Returns
     /// `None` for any other goal.
-    pub(super) fn of_undeclared_name(Query { goal, scenario, .. }: &Query) -> Option<Self> {
+    pub(super) fn of_undeclared_name(query: &Query) -> Option<Self> {
+        let (scenario, goal) = (&query.scenario, &query.goal);
         let Goal::Expression(text) = goal else { return None };
         // The parser's own message suggests a change to the goal, which the author of the program
         // cannot make.
@@ -229,7 +230,8 @@ impl Grade {
 }
 
 /// Describes the runs that a query allows, as in `without faults or timeouts`.
-fn bounds(Query { budget, .. }: &Query) -> String {
+fn bounds(query: &Query) -> String {
+    let budget = &query.budget;
     let timeouts = |count: u8| counted(count.into(), "timeout");
     let most_timeouts = if budget.unbounded { None } else { budget.timeouts };
     match (budget.has_faults(), most_timeouts) {

@@ -213,7 +213,7 @@ pub(super) fn size_and_retries(scenario: &Scenario) -> String {
 
 /// Describes how far a monotonic proof goes beyond the fault budget.
 fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
-    let Query { budget, grain, .. } = query;
+    let (budget, grain) = (&query.budget, &query.grain);
     if budget.unbounded {
         return None;
     }
@@ -245,7 +245,8 @@ fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
     ))
 }
 
-fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
+fn faults(query: &Query) -> String {
+    let (scenario, budget, grain) = (&query.scenario, &query.budget, &query.grain);
     if !budget.can_fail() {
         return "none".into();
     }
@@ -282,7 +283,7 @@ fn faults(Query { scenario, budget, grain, .. }: &Query) -> String {
 }
 
 fn timing(query: &Query) -> String {
-    let Query { budget, timing, .. } = query;
+    let (budget, timing) = (&query.budget, &query.timing);
     let timing = if budget.unbounded { Timing::Asynchronous } else { *timing };
     let mut words = String::from(match timing {
         Timing::Synchronous => {
@@ -318,7 +319,8 @@ fn timing(query: &Query) -> String {
 
 /// Returns whether a search omits some timers that fire while another timeout is being handled. A
 /// program is searched a second time, in which overdue timers fire at any moment.
-pub(super) fn misses_simultaneous_timeouts(Query { scenario, budget, timing, .. }: &Query) -> bool {
+pub(super) fn misses_simultaneous_timeouts(query: &Query) -> bool {
+    let (scenario, budget, timing) = (&query.scenario, &query.budget, &query.timing);
     let is_synchronous = *timing == Timing::Synchronous && !budget.unbounded;
     is_synchronous && !scenario.info().timers.is_empty() && scenario.setup().is_built_in()
 }

@@ -191,7 +191,8 @@ impl PropertyReport {
 }
 
 /// Returns the reason why no protocol at all could violate a property within the bounds, if there is one.
-pub(super) fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Option<&'static str> {
+pub(super) fn untested(query: &Query, id: &str) -> Option<&'static str> {
+    let (scenario, budget) = (&query.scenario, &query.budget);
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
         ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
@@ -208,7 +209,8 @@ pub(super) fn untested(Query { scenario, budget, .. }: &Query, id: &str) -> Opti
 }
 
 /// Returns a caveat if the budget has a fault without its repair: a run with that fault need not finish.
-fn unrepaired(Query { budget, .. }: &Query) -> Option<&'static str> {
+fn unrepaired(query: &Query) -> Option<&'static str> {
+    let budget = &query.budget;
     if budget.halts() && budget.recoveries == 0 {
         Some(
             "Runs with a crash were not checked for this property, because this search allows no recoveries.",

@@ -86,7 +86,8 @@ fn cases(queries: &[Query]) -> String {
     largest.reverse();
     largest.dedup_by_key(|it| it.budget);
 
-    let words = largest.iter().map(|Query { scenario, budget, .. }| {
+    let words = largest.iter().map(|query| {
+        let (scenario, budget) = (&query.scenario, &query.budget);
         let faults = if budget.has_faults() { format!(" ({budget})") } else { String::new() };
         format!("{} participants{faults}", scenario.votes.len())
     });

@@ -36,7 +36,8 @@ impl FullCheck {
         let faults = largest(self.passed().filter(|query| query.goal == Goal::Violated));
         let budget = Budget { all_votes: self.query.budget.all_votes, ..faults };
         let scenario = self.query.scenario.clone().with_read_back();
-        let together = Query { scenario, budget, symmetry: false, ..self.query.clone() };
+        let together =
+            Query { scenario, ..self.query.clone() }.with_budget(budget).with_symmetry(false);
 
         let mut report = CheckReport::stopped(&self.as_check(&together));
         match &self.failure {
@@ -286,7 +287,8 @@ fn survived_kinds(queries: &[&Query]) -> String {
 
 /// Describes the faults of one search.
 fn faults(query: &Query) -> String {
-    let Query { scenario, budget, timing, goal, .. } = query;
+    let (scenario, budget, timing, goal) =
+        (&query.scenario, &query.budget, &query.timing, &query.goal);
     let counts = budget.to_string().replace("at most ", "");
     let parts = [
         (budget.has_faults(), counts.as_str()),

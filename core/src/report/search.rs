@@ -302,7 +302,8 @@ fn covered(query: &Query, result: SearchResult, progress: &Progress) -> String {
 }
 
 /// Returns the protocol with its mistake, and the votes that are not YES.
-fn described(Query { scenario, budget, .. }: &Query) -> String {
+fn described(query: &Query) -> String {
+    let (scenario, budget) = (&query.scenario, &query.budget);
     let (info, setup) = (scenario.info(), scenario.setup());
     let mut words = protocol(scenario);
 

@@ -87,7 +87,7 @@ fn requirement(program: &Program, check: &Check) -> Result<Requirement, Box<dyn 
     let (mut requirement, mut queries) = (Requirement::default(), Vec::new());
     for size in check.sizes() {
         let mut query = check.settings()?.of(Draft::of_program(program, *size).build()?);
-        query.limits.states = MOST_STATES;
+        query.settings.states = Some(MOST_STATES);
         requirement = requirement.search(query.clone(), check.finds);
         queries.push(query);
     }

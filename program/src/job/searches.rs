@@ -163,7 +163,7 @@ fn with_case(
     };
 
     let limits = Limits { states: settings.states.unwrap_or(MAX_STATES), bytes: MAX_BYTES };
-    let query = Query { limits, is_large, ..settings.of(scenario) };
+    let query = Query { is_large, ..settings.of(scenario) }.with_limits(limits);
 
     Ok(match runs {
         Runs::Silence | Runs::Rules(_) => requirement,

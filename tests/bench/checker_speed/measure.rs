@@ -46,7 +46,7 @@ pub(crate) fn worlds() -> impl Iterator<Item = (String, Query)> {
         let budget = Budget { crashes: 1, recoveries: 1, timeouts, ..Budget::default() };
         let scenario = draft(id, n).build().expect("it is valid");
         // stateright checks only safety, and a limit on timeouts leaves termination undecided.
-        let query = Query { budget, goal: Goal::Safety, ..Query::new(scenario) };
+        let query = Query::new(scenario).with_budget(budget).with_goal(Goal::Safety);
         (format!("World of {id} N={n}"), query)
     })
 }

@@ -1,7 +1,6 @@
 //! Times the checks of real protocols at realistic sizes, with and without reductions.
 
 use coordinator_core::{
-    checker::Limits,
     explore::{Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing, explore_with},
     report::CaseReport,
     scenario::Draft,
@@ -20,7 +19,7 @@ const LONGEST_MS: f64 = 40_000.0;
 const DEFAULT_PAXOS: &str = "default Paxos Commit N=3, one crash, safety";
 
 fn query(draft: Draft, budget: Budget, goal: Goal) -> Query {
-    Query { budget, goal, ..Query::new(draft.build().expect("it is valid")) }
+    Query::new(draft.build().expect("it is valid")).with_budget(budget).with_goal(goal)
 }
 
 /// Returns the queries by name. The last one is run as a [`Check`], which answers smaller cases first.
@@ -47,10 +46,11 @@ fn queries() -> [(&'static str, Query); 7] {
 pub(crate) fn baselines() -> [(&'static str, Query); 7] {
     queries().map(|(name, mut query)| {
         if query.budget.unbounded {
-            query.budget = Budget { unbounded: false, crashes: 1, recoveries: 1, ..query.budget };
-            query.timing = Timing::Asynchronous;
+            query.settings.budget =
+                Budget { unbounded: false, crashes: 1, recoveries: 1, ..query.budget };
+            query.settings.timing = Timing::Asynchronous;
         }
-        query.limits = Limits { states: BASELINE_STATES, ..query.limits };
+        query.settings.states = Some(BASELINE_STATES);
         (name, query)
     })
 }

@@ -64,7 +64,7 @@ fn theirs(folder: &str, module: &Tla) -> Result<usize, String> {
 
 /// How many states our own rules give, with a state between any two effects of a process.
 fn ours(scenario: Scenario, budget: Budget, timing: Timing) -> usize {
-    let query = Query { budget, timing, ..Query::new(scenario) };
+    let query = Query::new(scenario).with_budget(budget).with_timing(timing);
     let model = ReferenceModel::<Scripted>::new(&query).expect("it can be asked");
     let first = plain(model.initial());
     let mut known = HashSet::new();

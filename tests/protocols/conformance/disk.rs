@@ -14,7 +14,7 @@ const RESTART: Budget = Budget { crashes: 1, recoveries: 1, ..Budget::NONE };
 
 fn ask(draft: Draft, goal: Goal, budget: Budget, timing: Timing) -> QueryResult {
     let scenario = draft.build().expect("it is valid");
-    let query = Query { goal, budget, timing, ..Query::new(scenario) };
+    let query = Query::new(scenario).with_goal(goal).with_budget(budget).with_timing(timing);
     explore(&query).expect("it can be asked").finish().0
 }
 

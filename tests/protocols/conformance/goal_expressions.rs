@@ -29,7 +29,7 @@ fn query(variant: &str, goal: Goal, budget: Budget) -> Query {
     let (protocol, variant) = ProtocolId::variant(variant).expect("it is in the registry");
     let options = protocol.info().options_of(variant);
     let draft = Draft { options, ..Draft::new(protocol, 2) };
-    Query { goal, budget, ..Query::new(draft.build().expect("it is valid")) }
+    Query::new(draft.build().expect("it is valid")).with_goal(goal).with_budget(budget)
 }
 
 fn expression(text: &str) -> Goal {
@@ -68,15 +68,15 @@ fn a_named_goal_gives_the_same_search_result_as_its_equivalent_expression() {
                     continue;
                 }
                 for grain in grains {
-                    let named = Query { grain: *grain, ..query(variant, named.clone(), budget) };
-                    let other = Query { goal: expression(text), ..named.clone() };
+                    let named = query(variant, named.clone(), budget).with_grain(*grain);
+                    let other = named.clone().with_goal(expression(text));
                     let ((steps, one), (their_moves, two)) = (asked(&named), asked(&other));
                     let name = format!("{variant} {text} {named}");
                     assert_eq!((steps, one.states), (their_moves, two.states), "{name}");
                 }
             }
-            let violated = Query { grain: Grain::Step, ..query(variant, Goal::Violated, budget) };
-            let other = Query { goal: expression("violated"), ..violated.clone() };
+            let violated = query(variant, Goal::Violated, budget).with_grain(Grain::Step);
+            let other = violated.clone().with_goal(expression("violated"));
             assert_eq!(asked(&violated).0, asked(&other).0, "{variant} {violated}");
         }
     }
@@ -221,7 +221,7 @@ fn a_goal_that_a_search_cannot_evaluate_is_rejected_with_an_explanation() {
     let timeouts = Budget { timeouts: Some(2), ..CALM };
     let limited = query("2pc", expression("up and blocked"), timeouts);
     assert_eq!(explore(&limited).err(), Some(QueryError::BlockedWithTimeouts));
-    let alike = |text| Query { symmetry: true, ..query("2pc", expression(text), CALM) };
+    let alike = |text| query("2pc", expression(text), CALM).with_symmetry(true);
     assert_eq!(explore(&alike("blocked")).err(), Some(QueryError::SymmetryWithBlocked));
     assert_eq!(explore(&alike("up(p1)")).err(), Some(QueryError::SymmetryWithNames));
     assert_eq!(explore(&alike("up and in_doubt")).err(), None);
@@ -230,9 +230,8 @@ fn a_goal_that_a_search_cannot_evaluate_is_rejected_with_an_explanation() {
 #[test]
 fn symmetry_reduction_does_not_change_the_result_for_a_goal_expression() {
     for text in ["in_doubt and knows", "decided(commit) and decided(abort)", "locks and down"] {
-        let base =
-            Query { grain: Grain::Step, ..query("2pc", expression(text), CRASH_AND_RECOVERY) };
-        let alike = Query { symmetry: true, ..base.clone() };
+        let base = query("2pc", expression(text), CRASH_AND_RECOVERY).with_grain(Grain::Step);
+        let alike = base.clone().with_symmetry(true);
         assert_eq!(asked(&base).0, asked(&alike).0, "{text}");
     }
 }

@@ -112,7 +112,7 @@ fn a_lab_program_with_the_same_variables_as_built_in_2pc_has_the_same_number_of_
     ] {
         let query = |draft: Draft| {
             let scenario = Draft { votes: votes.into(), ..draft }.build().expect("it is valid");
-            Query { budget, timing, ..Query::new(scenario) }
+            Query::new(scenario).with_budget(budget).with_timing(timing)
         };
         let known = ProtocolId::named("2pc").expect("it is in the registry");
         // The search gives a Lab source additional schedules, and the reference model does not.
@@ -234,7 +234,7 @@ fn a_search_finds_each_mistake_that_is_made_in_a_program() {
             let draft = Draft { votes: votes.into(), ..Draft::of_program(&program(text), 1) };
             let scenario = draft.build().expect("it is valid");
             let budget = Budget { crashes: 1, recoveries: 1, rivals, ..Budget::default() };
-            answer(&Query { budget, ..Query::new(scenario) })
+            answer(&Query::new(scenario).with_budget(budget))
         };
         assert_eq!(found(&wrong), (true, Some(breaks)), "{name}");
         assert_eq!(found(right), (false, None), "without {name}");

@@ -303,7 +303,7 @@ fn an_unbounded_search_accepts_only_safety_goals() {
 #[test]
 fn an_unbounded_search_with_little_memory_reports_the_memory_limit() {
     let mut query = query(&draft("2pc", 3).build().expect("it is valid"), "unbounded");
-    query.limits.bytes = 1 << 20;
+    query.settings.memory = 1;
     let mut search = explore_with(&query, Method::Automatic).expect("the query is valid");
     assert_eq!(search.finish().0, QueryResult::Limit(QueryLimit::Memory));
 }

@@ -240,11 +240,9 @@ impl<M: Mapping> Judge<M> {
 
 /// Returns the model of a run's schedules.
 fn reference_model<P: Protocol>(draft: Draft, faults: Budget) -> ReferenceModel<P> {
-    let query = Query {
-        budget: Budget { total_failure: true, ..faults },
-        timing: Timing::Asynchronous,
-        ..Query::new(draft.build().expect("it is valid"))
-    };
+    let query = Query::new(draft.build().expect("it is valid"))
+        .with_budget(Budget { total_failure: true, ..faults })
+        .with_timing(Timing::Asynchronous);
     ReferenceModel::new(&query).expect("it can be asked")
 }
 

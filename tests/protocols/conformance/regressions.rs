@@ -268,7 +268,7 @@ fn a_timer_does_not_fire_while_the_awaited_process_still_has_messages_to_send() 
     for initiator in [0, 1] {
         let draft = draft("3pc", 2).with_option("initiator", initiator).with_option("colocated", 1);
         let budget = Budget { crashes: 1, ..Budget::default() };
-        let query = Query { budget, ..Query::new(draft.build().expect("it is valid")) };
+        let query = Query::new(draft.build().expect("it is valid")).with_budget(budget);
         let (answer, _) = explore(&query).expect("it can be asked").finish();
         assert!(matches!(answer, QueryResult::None), "initiator {initiator}: {answer:?}");
     }

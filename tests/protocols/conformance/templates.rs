@@ -18,7 +18,7 @@ pub(crate) fn found(
     let template = TEMPLATES.iter().find(|template| template.id == id).expect("it is a template");
     let program = Program::parse(template.source).expect("a template has no errors");
     let scenario = Draft::of_program(&program, participants).build().expect("it is valid");
-    let query = |scenario| Query { budget, goal: goal.clone(), ..Query::new(scenario) };
+    let query = |scenario| Query::new(scenario).with_budget(budget).with_goal(goal.clone());
     let queries: Vec<Query> = every_vote(&scenario).into_iter().map(query).collect();
     match Queries::new(&queries).expect("it can be searched").finish().0 {
         QueryResult::None => None,

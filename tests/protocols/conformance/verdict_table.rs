@@ -57,13 +57,14 @@ fn no_library_run_with_a_violation_passes_a_search_with_its_own_fault_budget() {
             continue;
         }
         let limits = Limits { states: 30_000, ..Limits::default() };
-        let query = Query { budget: faults_of(&scenario), limits, ..Query::new(scenario) };
+        let faults = faults_of(&scenario);
+        let query = Query::new(scenario).with_budget(faults).with_limits(limits);
         // A check would report the run itself, so the search has to do without it.
         match explore(&query).expect("it can be searched").finish().0 {
             QueryResult::Found(_) => found += 1,
             QueryResult::None => {
                 let budget = Budget { total_failure: true, partial_cuts: true, ..query.budget };
-                let wider = Query { budget, timing: Timing::Asynchronous, ..query };
+                let wider = query.with_budget(budget).with_timing(Timing::Asynchronous);
                 let (result, _) = explore(&wider).expect("it can be searched").finish();
                 assert_ne!(result, QueryResult::None, "{}", entry.id);
                 inconclusive += 1;

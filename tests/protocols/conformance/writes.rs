@@ -20,7 +20,7 @@ fn judged(source: &str) -> Result<Vec<String>, Unjudged> {
     let program = Program::parse(source).expect("it is a program");
     let scenario = Draft::of_program(&program, 2).build().expect("it is valid");
     let budget = Budget { crashes: 1, recoveries: 1, ..Budget::default() };
-    let query = |scenario| Query { budget, ..Query::new(scenario) };
+    let query = |scenario| Query::new(scenario).with_budget(budget);
     let queries: Vec<Query> = every_vote(&scenario).into_iter().map(query).collect();
     let mut search = WriteSearch::new(&queries)?;
     while !search.advance(100_000)? {}

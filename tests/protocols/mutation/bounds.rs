@@ -46,7 +46,10 @@ pub(crate) fn with_faults(mut draft: Draft, states: u32, random: &mut Random) ->
     // A search limits the number of machines that a partial cut may divide.
     budget.partial_cuts = budget.cuts > 0 && random.one_in(2) && draft.setup().processes.len() <= 6;
     let limits = Limits { states, ..Limits::default() };
-    Query { budget, timing, limits, ..Query::new(draft.build().expect("the votes are valid")) }
+    Query::new(draft.build().expect("the votes are valid"))
+        .with_budget(budget)
+        .with_timing(timing)
+        .with_limits(limits)
 }
 
 /// Adds one fault of this kind, and whatever it needs to have an effect.

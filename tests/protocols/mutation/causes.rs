@@ -11,7 +11,7 @@ use std::{collections::BTreeSet, fmt};
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Query, QueryResult, SearchSettings, explore},
+    explore::{QueryResult, SearchSettings, explore},
     protocol::Program,
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
@@ -187,7 +187,7 @@ fn search(program: &Program, settings: &str) -> QueryResult {
     let mut settings = SearchSettings::parse(settings).expect("the settings are valid");
     settings.budget.all_votes = true;
     let query = settings.of(Draft::of_program(program, 2).build().expect("two is a valid size"));
-    let query = Query { limits: Limits { states: 20_000, ..Limits::default() }, ..query };
+    let query = query.with_limits(Limits { states: 20_000, ..Limits::default() });
     explore(&query).expect("it can be searched").finish().0
 }
 

@@ -97,7 +97,7 @@ impl Known {
     fn search(&self) -> QueryResult {
         let search = |timeouts| {
             let budget = Budget { timeouts, ..self.query.budget };
-            explore(&Query { budget, ..self.query.clone() }).expect("it is valid").finish().0
+            explore(&self.query.clone().with_budget(budget)).expect("it is valid").finish().0
         };
         match search(self.timeouts) {
             found @ QueryResult::Found(_) => found,
@@ -106,7 +106,7 @@ impl Known {
     }
 
     fn is_beyond_its_timing(&self) -> bool {
-        let query = Query { timing: Timing::Asynchronous, ..self.query.clone() };
+        let query = self.query.clone().with_timing(Timing::Asynchronous);
         self.is_simultaneous
             && query.scenario.program.is_none()
             && matches!(explore(&query).expect("it is valid").finish().0, QueryResult::Found(_))
@@ -152,7 +152,7 @@ fn reached(query: &Query, trace: &Trace, cursor: u32, goal: Goal) -> Known {
         (0..cursor).filter(times_out).map(|step| trace.steps[step as usize].at.0).collect();
     let timeouts = ticks.len();
     Known {
-        query: Query { budget, goal, ..query.clone() },
+        query: query.clone().with_budget(budget).with_goal(goal),
         timeouts: u8::try_from(timeouts).ok().filter(|_| query.timing == Timing::Asynchronous),
         is_simultaneous: ticks.windows(2).any(|pair| pair[1] - pair[0] < HANDLING_TICKS),
         source: Link { cursor: Some(cursor), ..Link::new(trace.scenario.clone()) }.address(),
@@ -210,7 +210,7 @@ impl Visit for Reference<'_> {
     fn visit<P: Protocol>(self) -> Vec<Known> {
         let Self(query, random) = self;
         let budget = Budget { partial_cuts: false, ..query.budget };
-        let with = |goal| Query { goal, budget, ..query.clone() };
+        let with = |goal| query.clone().with_goal(goal).with_budget(budget);
         // The model does not support a limit on refusals.
         let Ok(model) = ReferenceModel::<P>::new(&with(Goal::Safety)) else { return Vec::new() };
 

@@ -138,7 +138,7 @@ fn the_comparison_with_the_simulator_detects_a_search_that_omits_a_fault() {
     let template = TEMPLATES.iter().find(|template| template.id == "2pc").unwrap();
     let program = Program::parse(&template.source.replace(", locks", "")).unwrap();
     let without = Query::new(Draft::of_program(&program, 2).build().unwrap());
-    let with = Query { budget: Budget { rivals: 2, ..Budget::NONE }, ..without.clone() };
+    let with = without.clone().with_budget(Budget { rivals: 2, ..Budget::NONE });
     let mut trial = Trial::play(&with, &mut Random(1));
     trial.search(&with);
     assert_eq!((trial.witnesses, trial.disagreements.len()), (2, 0));

@@ -40,7 +40,7 @@ fn check(program: &Outline, budget: &str) -> Option<Results> {
     let mut query = SearchSettings::parse(&format!("{budget}&votes=all&goal=violated"))
         .expect("the settings are valid")
         .of(scenario);
-    query.limits.states = STATES;
+    query.settings.states = Some(STATES);
 
     let mut check = Check::new(&query).expect("the query is valid");
     check.finish();

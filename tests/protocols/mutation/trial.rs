@@ -61,7 +61,7 @@ impl Trial {
         for property in [None].into_iter().chain(properties) {
             let goal =
                 property.map_or(Goal::Violated, |id| Goal::of_text(&format!("violated({id})")));
-            let query = Query { goal: goal.clone(), ..query.clone() };
+            let query = query.clone().with_goal(goal.clone());
             match explore(&query).expect("the query is valid").finish().0 {
                 QueryResult::None if self.violations.is_empty() => self.passed = true,
                 QueryResult::None => {
@@ -82,9 +82,9 @@ impl Trial {
 
     /// Tests the reductions against the exact search, and the unbounded search against the runs.
     pub(crate) fn compare_methods(&mut self, query: &Query) {
-        let limits = Limits { states: query.limits.states / 5, ..query.limits };
+        let limits = Limits { states: query.limits().states / 5, ..query.limits() };
         for goal in [Goal::Violated, Goal::Safety, Goal::Blocked] {
-            let query = Query { goal, limits, ..query.clone() };
+            let query = query.clone().with_goal(goal).with_limits(limits);
             let is_found =
                 match explore_with(&query, Method::Exact).expect("the query is valid").finish().0 {
                     QueryResult::Found(_) => true,
@@ -99,7 +99,9 @@ impl Trial {
         for id in self.violations.keys() {
             let goal = Goal::of_text(&format!("violated({id})"));
             // The query is refused unless the property is purely about safety.
-            let Ok(mut search) = explore(&Query { budget, goal, limits, ..query.clone() }) else {
+            let Ok(mut search) =
+                explore(&query.clone().with_budget(budget).with_goal(goal).with_limits(limits))
+            else {
                 continue;
             };
             self.comparisons += 1;

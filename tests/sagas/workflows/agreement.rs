@@ -120,9 +120,9 @@ fn the_general_checker_finds_no_violation_in_a_workflow_without_defects() {
         let run = Script::default().run(&workflow).unwrap();
         let mut query = Query::new(workflow_scenario(&workflow, &run).unwrap());
         // A second timeout could exhaust a compensation's retries, which the search of the workflow does not allow.
-        query.budget = Budget { losses: 1, timeouts: Some(1), ..Budget::default() };
-        query.goal = Goal::Safety;
-        query.limits.states = 20_000;
+        query.settings.budget = Budget { losses: 1, timeouts: Some(1), ..Budget::default() };
+        query.settings.goal = Goal::Safety;
+        query.settings.states = Some(20_000);
         match explore(&query).unwrap().finish().0 {
             QueryResult::Found(witness) => {
                 assert!(!defects(&workflow).is_empty(), "seed {seed}: {}", witness.why);

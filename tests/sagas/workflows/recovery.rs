@@ -85,7 +85,7 @@ fn the_general_checker_tries_a_cancellation_but_does_not_rely_on_one() {
         let workflow = pair.builder.build(pair.calls[0]);
         let run = Script::default().run(&workflow).unwrap();
         let mut query = Query::new(workflow_scenario(&workflow, &run).unwrap());
-        query.budget = Budget { losses, ..Budget::default() };
+        query.settings.budget = Budget { losses, ..Budget::default() };
         explore(&query).unwrap().finish().0
     };
     let mut pair = Pair::new();

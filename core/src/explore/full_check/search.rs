@@ -64,7 +64,7 @@ impl PlannedSearch {
 
     /// Returns this search with at most this many states, as one that a pass does not need.
     pub(super) fn shortened(mut self, states: u32) -> Self {
-        self.query.limits.states = self.query.limits.states.min(states);
+        self.query.settings.states = Some(self.query.limits().states.min(states));
         Self { budget: self.budget.min(states), is_required: false, ..self }
     }
 }

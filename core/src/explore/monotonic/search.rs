@@ -99,7 +99,7 @@ impl MonotonicSearch {
             self.is_doubtful = true;
         }
 
-        let limits = space.model.builder.query.limits;
+        let limits = space.model.builder.query.limits();
         if space.cover.len() > limits.states.min(u32::MAX / 2) as usize {
             return self.stop(Limit::States);
         }

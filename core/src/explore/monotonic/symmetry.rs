@@ -237,7 +237,7 @@ mod tests {
 
     fn permutations(draft: Draft) -> usize {
         let budget = Budget { unbounded: true, ..Budget::NONE };
-        let query = Query { budget, ..Query::new(draft.build().unwrap()) };
+        let query = Query::new(draft.build().unwrap()).with_budget(budget);
         let builder =
             Builder::new(&query, &Target::Safety, Claim::Safety, Tabulation::complete(&query));
         Space::new(builder, Claim::Safety, &Target::Safety).unwrap().symmetry.group.len()

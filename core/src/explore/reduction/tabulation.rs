@@ -150,7 +150,7 @@ impl Tabulation {
             }
         }
 
-        let limits = self.query.limits;
+        let limits = self.query.limits();
         let states: usize = self.drafts.iter().map(|it| it.states.len()).sum();
         if states > MAX_STATES as usize || self.stimuli > MAX_STIMULI || self.bytes() > MAX_BYTES {
             Tabulated::TooLarge(QueryLimit::Tables)

@@ -218,7 +218,7 @@ mod tests {
             [("3pc-quorum", "PC", true), ("3pc-quorum", "PA", false), ("e3pc", "PC", false)]
         {
             let scenario = Scenario::from_text(&alloc::format!("protocol: {protocol}")).unwrap();
-            let query = Query { timing: Timing::Asynchronous, ..Query::new(scenario) };
+            let query = Query::new(scenario).with_timing(Timing::Asynchronous);
             let mut model =
                 Schedules::new(&query, Target::Undecided, &Recipe::exact(&query.scenario));
 

@@ -155,13 +155,11 @@ mod tests {
         let protocol = ProtocolId::named("2pc").expect("it is in the registry");
         let mut draft = Draft::new(protocol, 3).with_option("presumption", presumption);
         draft.votes[..refused].fill(WorkOutcome::Refused);
-        Query {
-            budget: Budget { crashes: 1, losses, ..Budget::default() },
-            timing: Timing::Synchronous,
-            grain: Grain::Step,
-            symmetry: true,
-            ..Query::new(draft.build().expect("it is valid"))
-        }
+        Query::new(draft.build().expect("it is valid"))
+            .with_budget(Budget { crashes: 1, losses, ..Budget::default() })
+            .with_timing(Timing::Synchronous)
+            .with_grain(Grain::Step)
+            .with_symmetry(true)
     }
 
     /// Returns every reachable state, in the form that `keep` gives it.
@@ -211,7 +209,7 @@ mod tests {
                     assert_eq!(model.canonical(renamed), least);
                 }
             }
-            let mut search = Search::new(schedules(&query), query.limits);
+            let mut search = Search::new(schedules(&query), query.limits());
             while search.advance(10_000).outcome == SearchOutcome::Unfinished {}
             let kept = all(&mut model, Model::canonical);
             // Which states inside a handler are visited depends on the choice of representatives.

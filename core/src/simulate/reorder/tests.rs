@@ -264,7 +264,7 @@ fn a_restart_still_follows_its_crash_at_a_slower_level() {
 fn a_search_ignores_the_order() {
     let witness = |script: &str| {
         let query = Query::new(scenario(Level::ReadCommitted, 1, script, ""));
-        let query = Query { goal: Goal::Expression("violated(LOST-UPDATE)".into()), ..query };
+        let query = query.with_goal(Goal::Expression("violated(LOST-UPDATE)".into()));
         let QueryResult::Found(witness) = explore(&query).expect("it is valid").finish().0 else {
             panic!("read committed allows a lost update");
         };

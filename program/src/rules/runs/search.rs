@@ -12,7 +12,7 @@ use std::{
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Query, SearchSettings},
+    explore::SearchSettings,
     job::{Grader, Mark, Requirement},
     program::wire::{Exchange, Replies, canonical},
     scenario::{Draft, Link},
@@ -119,7 +119,7 @@ impl RunSearch {
             }
             settings.budget.all_votes = true;
 
-            let query = Query { limits: LIMITS, ..settings.of(draft.clone().build().ok()?) };
+            let query = settings.of(draft.clone().build().ok()?).with_limits(LIMITS);
             let requirement = Requirement::default();
             let requirement = if *is_random {
                 requirement.random_runs(query, RANDOM_RUNS, false)

@@ -264,7 +264,8 @@ fn no_schedule_of_the_sample_scripts_violates_a_safety_property_of_the_store() {
         ("kv", 1, "T1: r(x); T2: w(x)", Budget { duplicates: 1, ..none }, Timing::Asynchronous),
     ] {
         let scenario = scripted(variant, shards, script).build().expect("it is valid");
-        let query = Query { budget, timing, goal: Goal::Safety, ..Query::new(scenario) };
+        let query =
+            Query::new(scenario).with_budget(budget).with_timing(timing).with_goal(Goal::Safety);
         assert_eq!(answer(&query), QueryResult::None, "{variant} {script} {query}");
     }
 }
@@ -282,7 +283,7 @@ fn no_schedule_of_deadlocking_transactions_blocks_forever() {
             let scenario = scripted(variant, 2, "T1: w(x) w(y); T2: w(y) w(x)").build();
             let budget = Budget { losses, ..Budget::default() };
             let scenario = scenario.expect("it is valid");
-            let query = Query { budget, goal: Goal::Blocked, ..Query::new(scenario) };
+            let query = Query::new(scenario).with_budget(budget).with_goal(Goal::Blocked);
             assert_eq!(answer(&query), QueryResult::None, "{variant} {query}");
         }
     }

@@ -267,7 +267,8 @@ pub(crate) fn every_schedule_within(budget: Budget, draft: Draft) -> QueryResult
     let scenario = draft.build().expect("it is valid");
     // Termination takes a second pass, which is too slow with several kinds of fault at once.
     let goal = if budget.losses > 0 && budget.halts() { Goal::Safety } else { Goal::Violated };
-    let query = Query { budget, goal, timing: Timing::Asynchronous, ..Query::new(scenario) };
+    let query =
+        Query::new(scenario).with_budget(budget).with_goal(goal).with_timing(Timing::Asynchronous);
     explore(&query).expect("it can be asked").finish().0
 }
 

@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Goal, Method, Query, QueryResult, explore_with},
+    explore::{Goal, Method, QueryResult, explore_with},
     protocols::ProtocolId,
     scenario::{Draft, Scenario},
 };
@@ -60,7 +60,7 @@ fn compare(scenarios: &[Scenario], budgets: &[&str], step: usize, states: u32) -
     for (scenario, budget) in pairs.step_by(step) {
         for goal in ["violated", "safety", "blocked", "decided(abort) and locks and not in_doubt"] {
             let limits = Limits { states, ..Limits::default() };
-            let query = Query { goal: Goal::of_text(goal), limits, ..query(scenario, budget) };
+            let query = query(scenario, budget).with_goal(Goal::of_text(goal)).with_limits(limits);
             let is_found =
                 match explore_with(&query, Method::Exact).expect("it is valid").finish().0 {
                     QueryResult::Found(_) => true,
@@ -125,7 +125,7 @@ fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
         let query = query(&draft.build().expect("it is valid"), &settings);
         if query.check().is_ok() {
             let limits = Limits { states: 400_000, ..Limits::default() };
-            let result = result(&Query { limits, ..query }, Method::Automatic);
+            let result = result(&query.with_limits(limits), Method::Automatic);
             assert!([mistake.breaks, "inconclusive"].contains(&result), "{}: {result}", mistake.id);
             found += usize::from(result == mistake.breaks);
         }

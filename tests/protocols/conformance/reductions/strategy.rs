@@ -21,7 +21,7 @@ fn report(query: &Query) -> CheckReport {
 fn a_check_that_reaches_a_limit_reports_the_results_for_smaller_systems() {
     let paxos = draft("paxos-commit", 3).build().expect("it is valid");
     let limits = Limits { states: 100_000, ..Limits::default() };
-    let report = report(&Query { limits, ..query(&paxos, "unbounded") });
+    let report = report(&query(&paxos, "unbounded").with_limits(limits));
     assert_eq!(report.search.result, SearchResult::Limit);
     assert!(report.properties.iter().all(|it| it.result == PropertyResult::NotChecked));
     let cases: Vec<_> = report.smaller_cases.iter().map(|it| (&it.size[..], it.result)).collect();
@@ -32,7 +32,7 @@ fn a_check_that_reaches_a_limit_reports_the_results_for_smaller_systems() {
 fn a_check_reports_results_for_smaller_systems_even_if_it_reaches_its_limit_early() {
     let scenario = draft("2pc", 6).build().expect("it is valid");
     let limits = Limits { states: 3_000, ..Limits::default() };
-    let report = report(&Query { limits, ..query(&scenario, &format!("goal=violated&{RESTART}")) });
+    let report = report(&query(&scenario, &format!("goal=violated&{RESTART}")).with_limits(limits));
     assert_eq!(report.search.result, SearchResult::Limit);
     assert_eq!(report.smaller_cases.first().map(|it| &it.size[..]), Some("2 participants"));
 }
@@ -42,7 +42,7 @@ fn safety_is_proved_even_if_the_search_for_termination_is_too_large() {
     let scenario = draft("2pc", 3).build().expect("it is valid");
     let limits = Limits { states: 10_000, ..Limits::default() };
     let report =
-        report(&Query { limits, ..query(&scenario, &format!("goal=violated&async&{RESTART}")) });
+        report(&query(&scenario, &format!("goal=violated&async&{RESTART}")).with_limits(limits));
     assert_eq!(report.search.result, SearchResult::Limit);
     let holding = report.properties.iter().filter(|it| it.result == PropertyResult::Holds);
     assert_eq!(holding.map(|it| &it.id[..]).collect::<Vec<_>>(), ["AC1", "AC2", "AC3"]);

@@ -62,12 +62,12 @@ fn the_search_finds_every_mistake_and_finds_no_violation_without_the_mistake() {
             let wrong = library(mistake.scenario);
             let wrong = calm(&wrong).build().expect("it is valid");
             let right = calm(&wrong).with_option("mistake", 0).build().expect("it is valid");
-            let ask = |scenario: &Scenario, (budget, timing), goal| Query {
-                budget,
-                timing,
-                goal,
-                limits,
-                ..Query::new(scenario.clone())
+            let ask = |scenario: &Scenario, (budget, timing), goal| {
+                Query::new(scenario.clone())
+                    .with_budget(budget)
+                    .with_timing(timing)
+                    .with_goal(goal)
+                    .with_limits(limits)
             };
             // Asynchrony breaks even correct three-phase commit, as does a crash with a loss.
             let is_fair = |(budget, timing): &(Budget, Timing)| {
@@ -99,11 +99,10 @@ fn the_search_finds_every_mistake_and_finds_no_violation_without_the_mistake() {
 fn the_mistakes_of_paxos_commit_are_found_with_replicated_leaders() {
     let right = draft("paxos-commit-replicated", 1).with_option("rounds", 1);
     for (choice, mistake) in (1..).zip(right.info().mistakes) {
-        let query = Query {
-            budget: Budget { unbounded: true, ..Budget::NONE },
-            goal: Goal::Safety,
-            ..Query::new(right.clone().with_option("mistake", choice).build().expect("it is valid"))
-        };
+        let query =
+            Query::new(right.clone().with_option("mistake", choice).build().expect("it is valid"))
+                .with_budget(Budget { unbounded: true, ..Budget::NONE })
+                .with_goal(Goal::Safety);
 
         let QueryResult::Found(run) = answer(&query) else { panic!("{} is not found", mistake.id) };
         assert!(shows(&run, mistake.breaks), "{}", mistake.id);

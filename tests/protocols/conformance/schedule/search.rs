@@ -21,7 +21,7 @@ const CRASH_AND_RECOVERY: Budget = Budget { crashes: 1, recoveries: 1, ..CALM };
 
 fn query(variant: &str, participants: u8, goal: Goal, budget: Budget) -> Query {
     let scenario = draft(variant, participants).build().expect("it is valid");
-    Query { goal, budget, ..Query::new(scenario) }
+    Query::new(scenario).with_goal(goal).with_budget(budget)
 }
 
 fn answer(query: &Query) -> (QueryResult, Progress) {
@@ -62,7 +62,7 @@ fn skipping_witnesses_gives_finitely_many_runs_with_different_faults() {
         [(Goal::Blocked, ONE_CRASH), (Goal::Decided(Decision::Abort), Budget { losses: 1, ..CALM })]
     {
         let first = query("2pc", 2, goal, budget);
-        let next = |skip| match answer(&Query { skip, ..first.clone() }).0 {
+        let next = |skip| match answer(&first.clone().with_skip(skip)).0 {
             QueryResult::Found(finding) => Some(interventions(&finding.scenario)),
             _ => None,
         };
@@ -140,7 +140,7 @@ fn the_shortest_blocking_run_is_longer_and_blocks_both_participants_with_coopera
 fn a_connected_quorum_can_be_blocked_in_skeens_protocol() {
     let budget = Budget { losses: 1, ..ONE_CRASH };
     let mut query = query("3pc-quorum", 2, Goal::Blocked, budget);
-    query.grain = Grain::Step;
+    query.settings.grain = Grain::Step;
     let draft = query.scenario.draft().with_option("elections", 3);
     query.scenario = draft.build().expect("it is valid");
     let finding = found(&query);
@@ -159,8 +159,8 @@ fn a_connected_quorum_can_be_blocked_in_skeens_protocol() {
 fn step_granularity_explores_fewer_states_and_asynchronous_timing_explores_more() {
     let fine = query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY);
     let (answer_fine, states_fine) = exact(&fine);
-    let (answer_coarse, states_coarse) = exact(&Query { grain: Grain::Step, ..fine.clone() });
-    let (answer_loose, states_loose) = exact(&Query { timing: Timing::Asynchronous, ..fine });
+    let (answer_coarse, states_coarse) = exact(&fine.clone().with_grain(Grain::Step));
+    let (answer_loose, states_loose) = exact(&fine.with_timing(Timing::Asynchronous));
     assert_eq!(
         (&answer_fine, &answer_coarse, &answer_loose),
         (&QueryResult::None, &QueryResult::None, &QueryResult::None)
@@ -172,10 +172,10 @@ fn step_granularity_explores_fewer_states_and_asynchronous_timing_explores_more(
 #[test]
 fn a_search_that_reaches_the_state_or_memory_limit_reports_which_limit() {
     let limits = Limits { states: 500, ..Limits::default() };
-    let bounded = Query { limits, ..query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY) };
+    let bounded = query("2pc", 2, Goal::Violated, CRASH_AND_RECOVERY).with_limits(limits);
     assert_eq!(answer(&bounded).0, QueryResult::Limit(QueryLimit::States));
-    let limits = Limits { bytes: 100_000, ..Limits::default() };
-    let bounded = Query { limits, ..bounded };
+    let limits = Limits { bytes: 1 << 20, ..Limits::default() };
+    let bounded = query("2pc", 4, Goal::Violated, CRASH_AND_RECOVERY).with_limits(limits);
     assert_eq!(answer(&bounded).0, QueryResult::Limit(QueryLimit::Memory));
 }
 
@@ -191,17 +191,15 @@ fn invalid_queries_are_refused() {
 
 #[test]
 fn symmetry_reduction_keeps_the_verdict_and_gives_a_witness_that_replays() {
-    let base = Query {
-        grain: Grain::Step,
-        ..query("2pc", 4, Goal::Decided(Decision::Commit), CRASH_AND_RECOVERY)
-    };
-    let alike = Query { symmetry: true, ..base.clone() };
+    let base = query("2pc", 4, Goal::Decided(Decision::Commit), CRASH_AND_RECOVERY)
+        .with_grain(Grain::Step);
+    let alike = base.clone().with_symmetry(true);
     assert_eq!(found(&base).steps, found(&alike).steps, "the shortest is as short");
     let trace = simulate(&found(&alike).scenario);
     assert!(trace.refused.is_empty(), "{:?}", trace.refused);
 
-    let base = Query { goal: Goal::Violated, ..base };
-    let alike = Query { symmetry: true, ..base.clone() };
+    let base = base.with_goal(Goal::Violated);
+    let alike = base.clone().with_symmetry(true);
     let ((one, all), (other, orbits)) = (exact(&base), exact(&alike));
     assert_eq!((one, other), (QueryResult::None, QueryResult::None));
     assert!(orbits.states * 10 < all.states, "{} of {}", orbits.states, all.states);
@@ -209,10 +207,10 @@ fn symmetry_reduction_keeps_the_verdict_and_gives_a_witness_that_replays() {
 
 #[test]
 fn symmetry_reduction_is_rejected_for_queries_that_are_not_symmetric() {
-    let calm = Query { symmetry: true, ..query("2pc", 2, Goal::Violated, CALM) };
-    let crashing = Query { budget: ONE_CRASH, ..calm.clone() };
+    let calm = query("2pc", 2, Goal::Violated, CALM).with_symmetry(true);
+    let crashing = calm.clone().with_budget(ONE_CRASH);
     assert_eq!(explore(&crashing).err(), Some(QueryError::SymmetryWithCrashes));
-    let blocked = Query { goal: Goal::Blocked, ..calm.clone() };
+    let blocked = calm.clone().with_goal(Goal::Blocked);
     assert_eq!(explore(&blocked).err(), Some(QueryError::SymmetryWithBlocked));
     let initiated = calm.scenario.draft().with_option("initiator", 1).build().expect("it is valid");
     let initiated = Query { scenario: initiated, ..calm };
@@ -225,6 +223,7 @@ fn one_crash_blocks_no_process_in_a_scaled_down_search_of_paxos_commit() {
     let asked = query("paxos-commit", 3, Goal::Blocked, ONE_CRASH);
     let case = asked.smaller_case().expect("it has one");
     let limits = Limits { states: 600_000, ..Limits::default() };
-    let smaller = Query { scenario: case.scenario, grain: case.grain, limits, ..asked };
+    let smaller =
+        Query { scenario: case.scenario, ..asked }.with_grain(case.grain).with_limits(limits);
     assert_eq!(answer(&smaller).0, QueryResult::None);
 }

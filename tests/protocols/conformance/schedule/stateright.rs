@@ -72,14 +72,14 @@ fn stateright_agrees_with_the_search_on_the_fault_matrix_cases_with_two_particip
 #[test]
 fn every_search_finds_an_early_ack_without_a_fault() {
     let scenario = Scenario::from_text("protocol: 2pc\nmistake: m33\nparticipants: 2").unwrap();
-    let query = Query { budget: Budget::NONE, goal: Goal::Safety, ..Query::new(scenario) };
+    let query = Query::new(scenario).with_budget(Budget::NONE).with_goal(Goal::Safety);
 
     let (answer, _) = explore_with(&query, Method::Exact).unwrap().finish();
     assert!(matches!(answer, QueryResult::Found(_)), "{answer:?}");
     assert_eq!(disagreements(&query, true), [""; 0]);
 
     for grain in [Grain::Effect, Grain::Step] {
-        assert_eq!(compared(&Query { grain, ..query.clone() }), Some(true), "{grain:?}");
+        assert_eq!(compared(&query.clone().with_grain(grain)), Some(true), "{grain:?}");
     }
 }
 
@@ -91,12 +91,12 @@ fn assert_agreement_on_ordered_timeouts(budget: Budget) {
         let draft = draft(variant, 2);
         let draft = if mistake > 0 { draft.with_option("mistake", mistake) } else { draft };
         let scenario = draft.build().expect("the variant is valid");
-        let safety = Query { budget, goal: Goal::Safety, ..Query::new(scenario) };
+        let safety = Query::new(scenario).with_budget(budget).with_goal(Goal::Safety);
         let is_unsafe = is_reachable(&safety);
         comparisons += usize::from(compared(&safety).is_some());
         assert_eq!(disagreements(&safety, is_unsafe), [""; 0], "{variant} {mistake}");
 
-        let blocking = Query { goal: Goal::Blocked, ..safety };
+        let blocking = safety.with_goal(Goal::Blocked);
         let blocks = is_reachable(&blocking);
         assert_eq!(disagreements(&blocking, blocks), [""; 0], "{variant} {mistake}");
     }
@@ -133,7 +133,7 @@ fn stateright_agrees_with_the_search_on_transient_goals() {
             for query in class.queries(row, Goal::Violated, limits).into_iter().take(1) {
                 for goal in Goal::of(query.scenario.info()) {
                     if matches!(goal, Goal::Reached(_))
-                        && let Some(is_found) = compared(&Query { goal, ..query.clone() })
+                        && let Some(is_found) = compared(&query.clone().with_goal(goal))
                     {
                         all += 1;
                         found += u32::from(is_found);
@@ -161,7 +161,7 @@ fn stateright_agrees_with_the_search_on_goal_expressions() {
                     "violated or down and decided(abort)",
                 ] {
                     let goal = Goal::of_text(text);
-                    if let Some(is_found) = compared(&Query { goal, ..query.clone() }) {
+                    if let Some(is_found) = compared(&query.clone().with_goal(goal)) {
                         all += 1;
                         found += u32::from(is_found);
                     }
@@ -196,7 +196,7 @@ fn stateright_agrees_with_the_search_under_each_kind_of_budgeted_fault() {
                 budget.crashes = 1;
             }
             *budget.count_mut(info.kind).expect("it is budgeted") = 1;
-            if let Some(broken) = compared(&Query { budget, ..query }) {
+            if let Some(broken) = compared(&query.with_budget(budget)) {
                 all += 1;
                 found += u32::from(broken);
             }

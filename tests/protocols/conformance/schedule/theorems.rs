@@ -41,7 +41,9 @@ fn parse(line: &str) -> (Level, Vec<(Query, bool)>) {
     }
     let settings = SearchSettings::parse(faults).expect("the faults are valid");
     let budget = settings.budget;
-    let query = Query { budget, timing, ..Query::new(draft.build().expect("the run is valid")) };
+    let query = Query::new(draft.build().expect("the run is valid"))
+        .with_budget(budget)
+        .with_timing(timing);
 
     let cells = [safety, blocking].into_iter().filter(|word| *word != "-").map(|word| {
         let (goal, finds) = match word {
@@ -51,7 +53,7 @@ fn parse(line: &str) -> (Level, Vec<(Query, bool)>) {
             "blocking" => (Goal::Blocked, true),
             _ => panic!("unknown result: {line}"),
         };
-        (Query { goal, ..query.clone() }, finds)
+        (query.clone().with_goal(goal), finds)
     });
     (level, cells.collect())
 }

@@ -57,7 +57,7 @@ impl Rule {
             Self::Ordered => ample,
             Self::OrderedAfterRestarts => Budget { recoveries: 0, ..ample },
         };
-        ReferenceModel::new(&Query { budget, ..Query::new(scenario.clone()) })
+        ReferenceModel::new(&Query::new(scenario.clone()).with_budget(budget))
             .expect("the query is valid")
     }
 }

@@ -47,9 +47,9 @@ fn after_one_choice(run: &Scenario) -> Vec<Scenario> {
 /// Searches every vote and schedule with one crash and one restart for a violated property.
 fn search(run: &Scenario) -> QueryResult {
     let mut query = Query::new(run.clone());
-    query.budget.crashes = 1;
-    query.budget.recoveries = 1;
-    query.budget.all_votes = true;
+    query.settings.budget.crashes = 1;
+    query.settings.budget.recoveries = 1;
+    query.settings.budget.all_votes = true;
     explore(&query).expect("the query is valid").finish().0
 }
 

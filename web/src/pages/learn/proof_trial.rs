@@ -29,7 +29,8 @@ pub(super) fn trial(query: &Query) -> Html {
 }
 
 /// Returns the ids of the interventions that the search tries.
-fn allowed(Query { budget, timing, .. }: &Query) -> Vec<String> {
+fn allowed(query: &Query) -> Vec<String> {
+    let (budget, timing) = (&query.budget, &query.timing);
     // A search without faults is about the order of events, which the learner changes with delays.
     let may_delay = *timing == Timing::Asynchronous || !budget.has_faults();
     let is_tried = |kind| budget.count(kind) > 0 || (kind == FaultKind::Delay && may_delay);

@@ -185,11 +185,11 @@ mod tests {
         let crashes_p1 = |trace: &Trace| {
             trace.scenario.interventions.iter().any(|it| it.fault == Fault::Crash(p1))
         };
-        let mut query = Query { timing: Timing::Asynchronous, ..Query::new(found.clone()) };
+        let mut query = Query::new(found.clone()).with_timing(Timing::Asynchronous);
         assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 3);
-        query.budget.timeouts = Some(0);
+        query.settings.budget.timeouts = Some(0);
         assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 4);
-        query.budget.unbounded = true;
+        query.settings.budget.unbounded = true;
         assert_eq!(reduced(&found, &query, crashes_p1).interventions.len(), 3);
     }
 }
