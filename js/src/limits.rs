@@ -4,7 +4,7 @@ use std::fmt::{self, Formatter};
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Budget, Goal, Grain, Method, Query, Timing},
+    explore::{Budget, Goal, Grain, Method, Query, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
     job::JobBuilder,
     scenario::Scenario,
@@ -156,11 +156,14 @@ impl<'de> Visitor<'de> for AskedFields {
 impl Asked {
     /// Returns whether no field selects a single search.
     fn is_full_check(&self) -> bool {
-        self.counted.is_empty()
-            && self.budget == Budget::NONE
-            && self.timing.is_none()
-            && self.refusals.is_none()
-            && self.goal == Goal::Violated
+        let settings = SearchSettings {
+            budget: self.budget,
+            goal: self.goal.clone(),
+            // A count that is too large is reported when the job is built.
+            refusals: self.refusals.map(|Count(count)| u8::try_from(count).unwrap_or(u8::MAX)),
+            ..SearchSettings::default()
+        };
+        !settings.selects_single_search(!self.counted.is_empty() || self.timing.is_some())
     }
 
     /// Explains the first setting that `unbounded` would override, if there is one.

@@ -144,11 +144,14 @@ impl Settings {
 
     /// Returns whether no flag selects a single search.
     pub(crate) fn is_full_check(&self) -> bool {
-        !self.schedules.budget.is_given()
-            && self.schedules.timing.is_none()
-            && self.refusals.is_none()
-            && !self.unbounded
-            && Goal::of_text(&self.goal) == Goal::Violated
+        let Schedules { budget, timing, .. } = &self.schedules;
+        let settings = SearchSettings {
+            budget: Budget { unbounded: self.unbounded, ..budget.given },
+            goal: Goal::of_text(&self.goal),
+            refusals: self.refusals,
+            ..SearchSettings::default()
+        };
+        !settings.selects_single_search(budget.has_count() || timing.is_some())
     }
 
     /// Returns the job that answers a query with these flags.
@@ -219,9 +222,9 @@ pub(crate) struct FaultBudget {
 }
 
 impl FaultBudget {
-    /// Returns whether the command line has any of these flags, even with a count of 0.
-    fn is_given(&self) -> bool {
-        self.given != Budget::NONE || self.is_explicit.contains(&true)
+    /// Returns whether the command line has a count for any kind of fault, even 0.
+    fn has_count(&self) -> bool {
+        self.is_explicit.contains(&true)
     }
 
     /// Returns the count for a kind of fault, or `None` if its flag is absent.

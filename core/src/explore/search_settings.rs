@@ -249,19 +249,25 @@ impl SearchSettings {
         }
 
         let is_count = BUDGET_KINDS.iter().any(|info| info.id.eq_ignore_ascii_case(name));
+        if self.selects_single_search(is_count || name.eq_ignore_ascii_case("async")) {
+            self.scope = Scope::Single;
+        }
+        Ok(())
+    }
+
+    /// Returns whether these settings select a single search instead of the full check.
+    ///
+    /// A count of faults and a timing select one even if they have their default values, so only
+    /// the caller knows whether the user gave them.
+    pub fn selects_single_search(&self, is_count_or_timing_given: bool) -> bool {
         let Budget { unbounded, total_failure, partial_cuts, timeouts, .. } = self.budget;
-        if is_count
-            || name.eq_ignore_ascii_case("async")
+        is_count_or_timing_given
             || unbounded
             || total_failure
             || partial_cuts
             || timeouts.is_some()
             || self.refusals.is_some()
             || self.goal != Goal::Violated
-        {
-            self.scope = Scope::Single;
-        }
-        Ok(())
     }
 
     /// Turns a setting without a value on or off.

@@ -129,11 +129,8 @@ impl JobBuilder {
 
     /// Sets the condition to search for.
     pub fn goal(mut self, goal: Goal) -> Self {
-        if goal != Goal::Violated {
-            self.query.settings.scope = Scope::Single;
-        }
         self.query.settings.goal = goal;
-        self
+        if self.query.selects_single_search(false) { self.with_scope(Scope::Single) } else { self }
     }
 
     /// Searches every combination of votes, which only the full check does by default.
