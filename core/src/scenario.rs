@@ -370,10 +370,17 @@ impl Scenario {
             return self.clone();
         }
 
-        let mut draft =
-            Draft { interventions: Vec::new(), notes: Notes::default(), ..self.draft() };
-        draft.environment.slow = None;
-        draft.build().unwrap_or_else(|_| self.clone())
+        self.undisturbed_draft().build().unwrap_or_else(|_| self.clone())
+    }
+
+    /// Returns an editable copy of the scenario without the faults and notes of its own run.
+    pub fn undisturbed_draft(&self) -> Draft {
+        Draft {
+            interventions: Vec::new(),
+            notes: Notes::default(),
+            environment: Environment { slow: None, ..self.environment },
+            ..self.draft()
+        }
     }
 }
 

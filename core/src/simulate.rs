@@ -385,7 +385,7 @@ impl<'a> Simulation<'a> {
                 if !running.work.contains(&work) {
                     return None;
                 }
-                let outcome = self.scheduler.outcome_now(process, work, outcome);
+                let outcome = self.scheduler.work.outcome_now(process, work, outcome);
                 (Some(process), Action::Finish(process, work, outcome))
             }
             Due::Fire(process, timer) => (Some(process), Action::Fire(process, timer.kind)),

@@ -2,11 +2,7 @@
 //! Lab commands share.
 
 use clap::Args as Arguments;
-use coordinator_core::{
-    compare::resized,
-    protocol::WorkOutcome,
-    scenario::{Draft, Environment, Notes, Scenario},
-};
+use coordinator_core::{compare::resized, protocol::WorkOutcome, scenario::Scenario};
 
 use super::{heading, numbers};
 use crate::{
@@ -109,13 +105,7 @@ impl Participants {
 
 /// Removes everything that refers to a particular process, so that the scenario can be resized.
 fn undisturbed(scenario: &Scenario) -> Result<Scenario, Problem> {
-    let draft = Draft {
-        interventions: Vec::new(),
-        notes: Notes::default(),
-        environment: Environment { slow: None, ..scenario.environment },
-        ..scenario.draft()
-    };
-    draft.build().map_err(Problem::new)
+    scenario.undisturbed_draft().build().map_err(Problem::new)
 }
 
 /// Replaces the votes, and keeps the interventions as they are written.

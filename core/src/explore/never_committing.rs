@@ -6,8 +6,7 @@
 use alloc::{boxed::Box, format, vec::Vec};
 
 use super::{
-    Budget, Check, Exploration, Goal, Method, Query, QueryResult, Target, Timing, Witness,
-    strategy::Strategy,
+    Check, Exploration, Goal, Method, Query, QueryResult, Target, Witness, strategy::Strategy,
 };
 use crate::{
     analysis::verdict::Monitor,

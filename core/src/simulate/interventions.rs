@@ -256,7 +256,7 @@ impl Simulation<'_> {
         let running = self.world.node(process).running.as_ref();
         let work = running.and_then(|running| running.work.first());
         let work = *work.ok_or(ActionError::NoWork(process))?;
-        Ok(Action::Finish(process, work, self.scheduler.outcome_of(process, work)))
+        Ok(Action::Finish(process, work, self.scheduler.work.outcome_of(process, work)))
     }
 
     pub(super) fn find(&self, message: MessageRef) -> Result<MessageId, ActionError> {

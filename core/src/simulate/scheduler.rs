@@ -296,21 +296,6 @@ impl Scheduler {
         self.agenda.add(self.later(ticks), Due::Advance(process), epoch);
     }
 
-    /// Returns the result that work in progress will have.
-    pub(super) fn outcome_of(&self, process: ProcessId, work: Work) -> WorkOutcome {
-        self.work.outcome_of(process, work)
-    }
-
-    /// See [`LocalWork::outcome_now`].
-    pub(super) fn outcome_now(
-        &self,
-        process: ProcessId,
-        work: Work,
-        planned: WorkOutcome,
-    ) -> WorkOutcome {
-        self.work.outcome_now(process, work, planned)
-    }
-
     /// Returns the time at which a message is due.
     pub(super) fn arrival(&self, message: MessageId) -> Tick {
         self.arrivals[message.index()].at

@@ -66,7 +66,7 @@ pub struct TaskReport {
     /// The warning of a pass about a timer that the task does not ask for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timer_warning: Option<String>,
-    /// What the checks could not see, such as a clock in the source, with the change that settles
+    /// The blind spots of the checks, such as a clock in the source, each with the change that settles
     /// it. Each makes the result inconclusive. There are none if a check has not passed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub caveats: Vec<String>,

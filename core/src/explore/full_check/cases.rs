@@ -8,7 +8,7 @@ use crate::{
     event::Event,
     explore::{Query, smaller_case::FEWEST},
     protocol::{Decision, WorkOutcome},
-    scenario::{Draft, Environment, Notes, Scenario},
+    scenario::{Draft, Scenario},
     simulate::simulate,
 };
 
@@ -17,7 +17,7 @@ const TOLERATED_FAULTS: &str = "faults";
 
 /// Returns the cases of a size. There are several only if the votes are given, and differ.
 pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
-    let mut draft = undisturbed(&query.scenario);
+    let mut draft = query.scenario.undisturbed_draft();
     if size == Size::SmallWithFewRetries {
         for (option, least) in query.reducible_options() {
             draft.options.set(option, least);
@@ -61,16 +61,6 @@ pub(super) fn ignores_votes(case: &Scenario) -> bool {
         let trace = simulate(case);
         !Monitor::at(&trace, trace.len()).decided(Decision::Commit).is_empty()
             && !trace.events.iter().any(|event| matches!(event, Event::WorkBegan { .. }))
-    }
-}
-
-/// Returns a scenario without the faults and notes of its own run.
-fn undisturbed(scenario: &Scenario) -> Draft {
-    Draft {
-        interventions: Vec::new(),
-        notes: Notes::default(),
-        environment: Environment { slow: None, ..scenario.environment },
-        ..scenario.draft()
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) struct TaskReport {
     pub(super) lines: Vec<MarkedLine>,
     pub(super) is_marked: bool,
     pub(super) timer_warning: Option<String>,
-    /// What the checks could not see. Each makes the result inconclusive.
+    /// The blind spots of the checks. Each makes the result inconclusive.
     pub(super) caveats: Vec<String>,
     /// A sentence that names the program on which the baseline checks ran.
     pub(super) baseline: Option<String>,
