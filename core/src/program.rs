@@ -28,8 +28,8 @@ use coordinator_lab::{self as lab, Diagnostic, Judge};
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use crate::protocol::{
-    Costs, Decision, Process, Program, ProgramData, ProtocolFamily, ProtocolInfo, REFUSALS, Role,
-    TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
+    BROADCAST_SHIFT, Costs, Decision, Process, Program, ProgramData, ProtocolFamily, ProtocolInfo,
+    REFUSALS, Role, TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
 };
 pub(crate) use declarations::AttemptHorizons;
 use declarations::Queries;
@@ -121,7 +121,7 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
                   delayed and reordered.",
     how_it_fails: "Run a search to find out how this protocol can fail.",
-    options: &[REFUSALS],
+    options: &[REFUSALS, BROADCAST_SHIFT],
     variants: &[Variant { id: BY_PROGRAM, name: "Protocol from the Lab", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a Lab program."),
     ..ProtocolInfo::CUSTOM

@@ -15,8 +15,9 @@
 // - `program`: the opaque handle to what a user wrote
 // - `self`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
 //   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
-// - `roles`, `refusals`, `read_back`: helpers for protocols and for the code that runs them
+// - `roles`, `refusals`, `read_back`, `broadcast_order`: helpers for protocols and for the code that runs them
 mod assumption;
+mod broadcast_order;
 mod citation;
 mod compaction;
 mod config;
@@ -45,6 +46,7 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
 pub use assumption::Assumption;
+pub(crate) use broadcast_order::BROADCAST_SHIFT;
 pub(crate) use citation::{Citation, Citations, clauses};
 pub(crate) use compaction::{compacted, recover};
 pub use config::{Configuration, Initiator, OptionValue};

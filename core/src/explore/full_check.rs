@@ -279,7 +279,7 @@ impl FullCheck {
         });
         let has_only_crashes =
             self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in();
-        rows.chain(has_only_crashes.then_some(plan::TOTAL_FAILURE)).collect()
+        rows.chain(plan::ON_RELIABLE_NETWORK.into_iter().filter(|_| has_only_crashes)).collect()
     }
 
     /// Returns the searches of these rows, in order.
@@ -318,6 +318,7 @@ impl FullCheck {
         let work = required.min(best_effort.unwrap_or(u32::MAX));
 
         let case = cases::with_script(case, row.script).with_read_back();
+        let case = cases::with_broadcast_shift(case, row.broadcast_shift);
         let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
         let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
         let is_reliable = self

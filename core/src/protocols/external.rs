@@ -113,6 +113,7 @@ impl protocol::Machine for External {
                 }
             }
         }
+        out.shift_broadcasts(cx.setup);
         node
     }
 
@@ -133,6 +134,7 @@ impl protocol::Machine for External {
             node.timers &= !bit(timer.kind);
         }
         node.apply(cx.exchange(request, attempt), out);
+        out.shift_broadcasts(cx.setup);
     }
 
     fn status(_cx: Cx<'_>, node: &Node) -> Status {

@@ -237,6 +237,7 @@ impl<'a> protocol::Context<'a, Scripted> {
                 lab::Effect::Note(note) => out.note(note_of(note)),
             }
         }
+        out.shift_broadcasts(self.setup);
     }
 
     fn fact(self, name: &str, value: lab::Value) -> Fact {

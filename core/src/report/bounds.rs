@@ -258,6 +258,7 @@ fn faults(query: &Query) -> String {
     let mut parts = vec![counts.as_str()];
     if budget.crashes > 0 {
         parts.push(match grain {
+            Grain::Effect if scenario.setup().broadcast_shift() > 0 => "a process can crash between any two of its actions, and each broadcast begins with a later receiver",
             Grain::Effect => "a process can crash between any two of its actions, but a broadcast has a fixed order",
             Grain::Step => "no crashes while handling an event",
         });

@@ -290,11 +290,14 @@ fn faults(query: &Query) -> String {
     let (scenario, budget, timing, goal) =
         (&query.scenario, &query.budget, &query.timing, &query.goal);
     let counts = budget.to_string().replace("at most ", "");
+    let shift = scenario.setup().broadcast_shift();
+    let order = format!("broadcasts that begin with receiver {}", shift + 1);
     let parts = [
         (budget.has_faults(), counts.as_str()),
         (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),
         (budget.total_failure, "every process down"),
         (*timing == Timing::Asynchronous, "early timeouts"),
+        (shift > 0, order.as_str()),
     ];
 
     let parts: Vec<_> = parts.iter().filter(|(applies, _)| *applies).map(|it| it.1).collect();

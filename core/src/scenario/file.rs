@@ -32,8 +32,8 @@ use super::{
 };
 use crate::{
     protocol::{
-        OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo, READ_BACK, REFUSALS,
-        Setup, WorkOutcome,
+        BROADCAST_SHIFT, OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo,
+        READ_BACK, REFUSALS, Setup, WorkOutcome,
     },
     protocols::ProtocolId,
 };
@@ -301,7 +301,7 @@ fn options_to_file(info: &ProtocolInfo, options: &Options) -> BTreeMap<String, V
         .enumerate()
         // Few runs change these options, so a file omits their defaults.
         .filter(|(place, option)| {
-            ![REFUSALS.id, READ_BACK.id].contains(&option.id)
+            ![REFUSALS.id, READ_BACK.id, BROADCAST_SHIFT.id].contains(&option.id)
                 || options.get(*place) != option.default
         })
         .map(|(place, option)| (option.id.into(), value(place, option)))

@@ -140,6 +140,16 @@ fn three_phase_commit_passes_only_on_a_reliable_network() {
     assert!(report.check.search.sentence.ends_with(", assuming a reliable network."));
 }
 
+/// The bug needs a new leader that is uncertain while a later participant has pre-committed.
+#[test]
+fn a_crash_can_split_a_broadcast_in_another_order() {
+    let (verdict, report) = check("bugs/3pc-last-reply-wins.lab", 3);
+    assert_eq!(verdict, CheckVerdict::Fail, "{}", report.check.search.sentence);
+    let run = Link::parse(&report.check.search.link.unwrap()).unwrap().scenario;
+    let shift = run.info().option("broadcast-shift").unwrap();
+    assert_ne!(run.options.get(shift), 0);
+}
+
 #[test]
 fn no_assumption_is_suggested_for_a_duplicate_or_if_crashes_alone_break_the_protocol() {
     for name in ["counts-yes-votes", "prepare-not-forced", "3pc-total-failure-aborts"] {

@@ -7,7 +7,7 @@ use crate::{
     analysis::verdict::Monitor,
     event::Event,
     explore::{Query, smaller_case::FEWEST},
-    protocol::{Decision, WorkOutcome},
+    protocol::{BROADCAST_SHIFT, Decision, WorkOutcome},
     scenario::{Draft, Scenario},
     simulate::simulate,
 };
@@ -52,6 +52,15 @@ pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
 pub(super) fn with_script(case: Scenario, script: Option<&str>) -> Scenario {
     let scripted = script.and_then(|text| case.draft().with_script(text).ok()?.build().ok());
     scripted.unwrap_or(case)
+}
+
+/// Returns a case whose broadcasts are rotated, if its protocol has that option. A rotation by all
+/// the participants would change little, so the case then keeps its order.
+pub(super) fn with_broadcast_shift(case: Scenario, shift: u8) -> Scenario {
+    let mut draft = case.draft();
+    let is_shifted = (1..draft.votes.len()).contains(&shift.into())
+        && draft.set_option(BROADCAST_SHIFT.id, shift).is_ok();
+    is_shifted.then(|| draft.build().ok()).flatten().unwrap_or(case)
 }
 
 /// Returns whether a user's store commits without local work, whose result is the vote. Each

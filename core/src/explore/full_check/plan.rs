@@ -19,6 +19,8 @@ pub(super) struct Row {
     pub(super) has_refusal: bool,
     /// The script that replaces the default one of a user's store.
     pub(super) script: Option<&'static str>,
+    /// The number of receivers that each broadcast of a program serves last.
+    pub(super) broadcast_shift: u8,
     pub(super) effort: Effort,
 }
 
@@ -58,6 +60,8 @@ pub(super) const WITHOUT_SMALL_CASE: u32 = 150_000;
 pub(super) const BRIEF: u32 = 60_000;
 /// The budget of a search that tests whether an assumption would be enough.
 pub(super) const BEFORE_SUGGESTING: u32 = 500_000;
+/// The budget of a search with restarts that is repeated with another order of broadcasts.
+const ROTATED: u32 = 150_000;
 
 const NONE: Budget = Budget::NONE;
 const CRASH: Budget = Budget { crashes: 1, recoveries: 1, ..NONE };
@@ -70,7 +74,10 @@ const PROOF: Row = row(Size::Small, Budget { work_failures: 1, ..ANY_NUMBER }).w
 const RESTART: Row =
     row(Size::Small, Budget { work_failures: 1, rivals: 1, ..CRASH }).with_refusal();
 const REPEATS: Row = costly(Budget { losses: 1, duplicates: 1, ..NONE });
+const EVERYBODY_RESTARTS: Row = costly(Budget { total_failure: true, ..TWO_CRASHES });
 const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(600_000);
+/// Without restarts, a search gets further into the elections that two crashes cause.
+const GIVEN_ELECTIONS: Row = row(Size::Given, Budget { crashes: 2, ..NONE }).best_effort(60_000);
 
 /// The plan of every protocol that has none of its own below.
 const USUAL: [Row; 12] = [
@@ -79,7 +86,7 @@ const USUAL: [Row; 12] = [
     PROOF,
     Row { size: Size::Given, ..PROOF }.best_effort(150_000),
     RESTART,
-    costly(Budget { total_failure: true, ..TWO_CRASHES }),
+    EVERYBODY_RESTARTS,
     costly(Budget { cuts: 1, heals: 1, ..NONE }),
     REPEATS,
     costly(NONE).with_early_timeouts(),
@@ -130,10 +137,23 @@ const USERS_STORE: [Row; 15] = [
     row(Size::Given, Budget { work_failures: 1, ..CRASH }).with_refusal().best_effort(100_000),
 ];
 
-/// The search in which every process restarts. It takes the place of the proof on a reliable network.
-pub(super) const TOTAL_FAILURE: Row =
+/// The search in which every process restarts.
+const TOTAL_FAILURE: Row =
     row(Size::Small, Budget { crashes: 3, recoveries: 3, total_failure: true, ..NONE })
         .best_effort(400_000);
+
+/// The searches of a program that take the place of the proofs on a reliable network.
+///
+/// Lost messages let a broadcast reach any of its receivers. Without them, only another order does.
+/// Every subset of up to three receivers comes first in some rotation.
+pub(super) const ON_RELIABLE_NETWORK: [Row; 6] = [
+    EVERYBODY_RESTARTS.with_broadcast_shift(1).best_effort(ROTATED),
+    GIVEN_RESTART.with_broadcast_shift(1).best_effort(ROTATED),
+    GIVEN_RESTART.with_broadcast_shift(2).best_effort(ROTATED),
+    GIVEN_ELECTIONS.with_broadcast_shift(1),
+    GIVEN_ELECTIONS.with_broadcast_shift(2),
+    TOTAL_FAILURE,
+];
 
 /// The search that shows whether a program means anything with two participants.
 pub(super) const SMALL_CASE: Row = row(Size::Small, NONE);
@@ -165,6 +185,7 @@ const fn row(size: Size, faults: Budget) -> Row {
         timing: Timing::Synchronous,
         has_refusal: false,
         script: None,
+        broadcast_shift: 0,
         effort: Effort::Required,
     }
 }
@@ -180,6 +201,10 @@ impl Row {
 
     const fn with_script(self, script: &'static str) -> Self {
         Self { script: Some(script), ..self }
+    }
+
+    const fn with_broadcast_shift(self, broadcast_shift: u8) -> Self {
+        Self { broadcast_shift, ..self }
     }
 
     const fn with_early_timeouts(self) -> Self {
@@ -231,9 +256,9 @@ impl Row {
     pub(super) fn assuming(self, assumption: Assumption) -> Option<Self> {
         match assumption {
             Assumption::ReliableNetwork if self.disturbs_network() => None,
-            // No proof covers elections now, and without restarts the search gets further into them.
+            // No proof covers elections now.
             Assumption::ReliableNetwork if self.size == Size::Given && self.faults.crashes == 2 => {
-                Some(Self { faults: Budget { recoveries: 0, ..self.faults }, ..self })
+                Some(GIVEN_ELECTIONS)
             }
             Assumption::NoCrashes if self.is_proof() => Some(self.without_proof()),
             Assumption::NoCrashes if self.faults.halts() => None,

@@ -13,9 +13,9 @@ use super::{
 use crate::{
     program::{ACCEPTORS, ANY_PROGRAM, STEPS, VOTES_AND_READ},
     protocol::{
-        Assumption, Costs, Decision, Note, OutcomeStatus, Phase, Process, ProtocolFamily,
-        ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo, Variant,
-        WorkOutcome, WorkOutcomeInfo,
+        Assumption, BROADCAST_SHIFT, Costs, Decision, Note, OutcomeStatus, Phase, Process,
+        ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo,
+        Variant, WorkOutcome, WorkOutcomeInfo,
     },
 };
 
@@ -29,7 +29,7 @@ pub(crate) const ANY_EXTERNAL: ProtocolInfo = ProtocolInfo {
     about: "A protocol implemented in a programming language. The run replays its recorded replies.",
     source: "The recording included in this run.",
     how_it_fails: "Run the model checker on this program to find out how it can fail.",
-    options: &[REFUSALS, READ_BACK],
+    options: &[REFUSALS, READ_BACK, BROADCAST_SHIFT],
     variants: &[Variant { id: EXTERNAL, name: "Recorded program", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a program."),
     ..ANY_PROGRAM

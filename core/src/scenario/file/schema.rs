@@ -11,7 +11,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{VERSION, Vote};
 use crate::{
-    protocol::{OptionKind, READ_BACK, REFUSALS, WorkOutcome},
+    protocol::{BROADCAST_SHIFT, OptionKind, READ_BACK, REFUSALS, WorkOutcome},
     protocols::ProtocolId,
 };
 
@@ -41,10 +41,11 @@ pub(super) fn protocols(_: &mut SchemaGenerator) -> Schema {
 /// schema allows all of them, but the reader accepts only those of the file's protocol.
 pub(super) fn options(_: &mut SchemaGenerator) -> Schema {
     let mut values: BTreeMap<&str, Vec<Json>> = BTreeMap::new();
-    for option in ProtocolId::all()
-        .flat_map(|protocol| protocol.info().options)
-        .chain([&REFUSALS, &READ_BACK])
-    {
+    for option in ProtocolId::all().flat_map(|protocol| protocol.info().options).chain([
+        &REFUSALS,
+        &READ_BACK,
+        &BROADCAST_SHIFT,
+    ]) {
         let own = match option.kind {
             OptionKind::Choice(choices) => choices
                 .iter()
