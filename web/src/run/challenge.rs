@@ -7,7 +7,7 @@ mod baseline;
 mod list;
 mod setup;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 use std::rc::Rc;
 
@@ -27,6 +27,7 @@ use coordinator_learn::{
     judge::{self, Breach, VOTE},
     progress::Mark,
 };
+use coordinator_worker::messages::Checked;
 
 use super::model::{labels, run::Run, system::Family};
 use baseline::baseline;
@@ -275,12 +276,12 @@ impl Track {
     }
 }
 
-/// Returns the mark that the result of a search earns. An unfinished search earns none.
-pub(crate) const fn mark_of(result: SearchResult) -> Option<Mark> {
-    match result {
-        SearchResult::Found => Some(Mark::Shown),
-        SearchResult::None => Some(Mark::RuledOut),
-        SearchResult::Limit | SearchResult::Stopped => None,
+/// Returns the mark that the result of a search earns. An inconclusive search earns none.
+pub(crate) fn mark_of(checked: &Checked) -> Option<Mark> {
+    if checked.report.result == SearchResult::Found {
+        Some(Mark::Shown)
+    } else {
+        checked.rules_out_goal().then_some(Mark::RuledOut)
     }
 }
 

@@ -410,6 +410,11 @@ impl Checked {
         notes.find(|note| note.kind == NoteKind::Caveat && note.sentence == self.report.sentence)
     }
 
+    /// Returns whether no run reaches the goal, and no caveat leaves that in doubt.
+    pub fn rules_out_goal(&self) -> bool {
+        self.report.result == SearchResult::None && self.deciding_caveat().is_none()
+    }
+
     /// Returns whether the search found a run or showed that there is none.
     pub const fn is_conclusive(&self) -> bool {
         matches!(self.report.result, SearchResult::Found | SearchResult::None)

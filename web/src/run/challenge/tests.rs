@@ -1,11 +1,13 @@
 use coordinator_core::{
-    job::JobBuilder,
+    analysis::verdict::Anomaly,
+    job::{Job, JobBuilder},
     protocol::{Level, ProcessId},
     rule_sheet::RuleSheet,
     scenario::{Fault, LIBRARY, Link, MessageRef, entry},
     simulate::Turns,
     story::{Fix, Safeguard},
 };
+use coordinator_worker::messages::{Figures, Verdict};
 use yew::Reducible;
 
 use super::*;
@@ -193,14 +195,16 @@ fn the_checker_finds_a_run_exactly_where_a_user_does() {
     for challenge in all() {
         let Challenge { id, .. } = challenge;
         let (case, settings) = challenge.search();
-        let report = JobBuilder::from(settings.of(case)).start().unwrap().finish().check.search;
+        let mut job = JobBuilder::from(settings.of(case)).start().unwrap();
+        job.finish();
+        let checked = result_so_far(&job);
 
         let is_possible = solve(id, User::at(challenge.setup())).is_some();
         let expected = if is_possible { Mark::Shown } else { Mark::RuledOut };
-        assert_eq!(mark_of(report.result), Some(expected), "{id}");
+        assert_eq!(mark_of(&checked), Some(expected), "{id}");
 
         if is_possible {
-            let found = Link::parse(&report.link.unwrap()).unwrap().scenario;
+            let found = Link::parse(&checked.report.link.unwrap()).unwrap().scenario;
             assert!(challenge.is_about(&found), "{id}");
 
             let user = User::at(challenge.setup()).opens(found).ends();
@@ -210,9 +214,42 @@ fn the_checker_finds_a_run_exactly_where_a_user_does() {
     }
 }
 
+fn result_so_far(job: &Job) -> Checked {
+    let report = job.report();
+    let verdict = report.verdict(job.query(), false);
+    Checked::new(report, verdict, Figures::default())
+}
+
 #[test]
 fn an_unfinished_search_settles_nothing() {
-    assert_eq!([SearchResult::Limit, SearchResult::Stopped].map(mark_of), [None; 2]);
+    let (case, settings) = all().next().unwrap().search();
+    let mut checked = result_so_far(&JobBuilder::new(case, settings).start().unwrap());
+    for result in [SearchResult::Limit, SearchResult::Stopped] {
+        checked.report.result = result;
+        assert_eq!(mark_of(&checked), None);
+    }
+}
+
+#[test]
+fn a_search_with_an_open_caveat_rules_nothing_out() {
+    let checked = stopped_before_skipped_writes();
+    assert_eq!((checked.report.result, mark_of(&checked)), (SearchResult::None, None));
+}
+
+/// Returns a search that has found nothing, and was stopped before it had tried its script without
+/// the write with `if`.
+pub(crate) fn stopped_before_skipped_writes() -> Checked {
+    let store = entry("kv-lost-update").unwrap().scenario().undisturbed().draft();
+    let store = store.with_script("x = 0; y = 0; T1: r(x) w(x = 1 if x > 0); T2: r(y)").unwrap();
+    let settings = SearchSettings::of_anomaly(Anomaly::LostUpdate);
+    let mut job = JobBuilder::new(store.build().unwrap(), settings).start().unwrap();
+    while job.report().check.search.result == SearchResult::Stopped {
+        job.advance(1_000);
+    }
+
+    let checked = result_so_far(&job);
+    assert_eq!(checked.verdict, Some(Verdict::Inconclusive), "the core leaves it open");
+    checked
 }
 
 #[test]

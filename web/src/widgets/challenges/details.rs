@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{report::SearchResult, scenario::Link};
+use coordinator_core::scenario::Link;
 use coordinator_learn::progress::Mark;
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
@@ -122,7 +122,7 @@ pub(super) fn Details(props: &DetailsProps) -> Html {
 
 /// Marks the challenge if the search has settled it, and plays the run that it found.
 fn conclude(checked: &Checked, run: &Run, on_mark: &Callback<Mark>, dispatch: &Dispatch) {
-    let Some(mark) = mark_of(checked.report.result) else { return };
+    let Some(mark) = mark_of(checked) else { return };
     on_mark.emit(mark);
 
     if mark == Mark::Shown
@@ -152,12 +152,12 @@ fn answer(challenge: &Challenge, stage: &Stage) -> Html {
         Stage::Idle => html! {},
         Stage::Running(_) => html! { <p>{ "The checker is trying every order of events…" }</p> },
         Stage::Failed(why) => undecided(why),
-        Stage::Done(checked) => match checked.report.result {
-            SearchResult::Found => {
+        Stage::Done(checked) => match mark_of(checked) {
+            Some(Mark::Shown | Mark::Solved) => {
                 html! { <p>{ format!("The checker found a run with {}.", challenge.size()) }</p> }
             }
-            SearchResult::None => ruled_out(challenge, checked),
-            SearchResult::Limit | SearchResult::Stopped => undecided(&checked.report.sentence),
+            Some(Mark::RuledOut) => ruled_out(challenge, checked),
+            None => undecided(&checked.report.sentence),
         },
     }
 }

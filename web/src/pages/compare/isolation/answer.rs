@@ -1,22 +1,21 @@
 //! The result of one cell, in words.
 
-use coordinator_core::{
-    explore::LevelCell,
-    report::{SearchReport, SearchResult},
-    scenario::Link,
-};
+use coordinator_core::{explore::LevelCell, report::SearchResult, scenario::Link};
+use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
 use super::results::Progress;
 use crate::{routes, run::model::labels};
 
-/// Returns the CSS class and the label of a cell. Only a search that covered every order counts as
-/// prevention.
+/// Returns the CSS class and the label of a cell. Only a search that covered every order, and has
+/// no caveat, counts as prevention.
 pub(super) fn look(progress: &Progress) -> (&'static str, &'static str) {
     match progress {
         Progress::Waiting | Progress::Searching => ("is-neutral", "Checking…"),
-        Progress::Ended(report) if report.result == SearchResult::Found => ("is-unsafe", "Occurs"),
-        Progress::Ended(report) if report.result == SearchResult::None => ("is-safe", "Prevented"),
+        Progress::Ended(checked) if checked.report.result == SearchResult::Found => {
+            ("is-unsafe", "Occurs")
+        }
+        Progress::Ended(checked) if checked.rules_out_goal() => ("is-safe", "Prevented"),
         Progress::Ended(_) | Progress::Failed(_) => ("is-neutral", "Not decided"),
     }
 }
@@ -29,21 +28,21 @@ fn reply(cell: LevelCell, progress: &Progress) -> (&'static str, String) {
             ("", "The checker is trying every order…".into())
         }
         Progress::Failed(why) => ("Not decided.", format!("The search could not run: {why}.")),
-        Progress::Ended(report) => match report.result {
+        Progress::Ended(checked) => match checked.report.result {
             SearchResult::Found => (
                 "No.",
                 format!(
                     "The checker found an order in which it occurs, with {shards} and no fault."
                 ),
             ),
-            SearchResult::None => (
+            SearchResult::None if checked.rules_out_goal() => (
                 "Yes.",
                 format!(
                     "It occurs in no order of the example’s two transactions, with {shards} and no fault."
                 ),
             ),
-            SearchResult::Limit | SearchResult::Stopped => {
-                ("Not decided.", report.sentence.clone())
+            SearchResult::None | SearchResult::Limit | SearchResult::Stopped => {
+                ("Not decided.", checked.report.sentence.clone())
             }
         },
     }
@@ -52,13 +51,13 @@ fn reply(cell: LevelCell, progress: &Progress) -> (&'static str, String) {
 /// Renders the question, its answer, the meaning of its terms, and the link to its run.
 pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
     let LevelCell { level, anomaly, .. } = cell;
-    let report: Option<&SearchReport> =
-        if let Progress::Ended(report) = progress { Some(report) } else { None };
+    let checked = if let Progress::Ended(checked) = progress { Some(&**checked) } else { None };
+    let report = checked.map(|checked| &checked.report);
     let witness = report.and_then(|it| Link::parse_without_program(it.link.as_ref()?).ok());
-    let (run, action) = match (witness, report.map(|it| it.result)) {
+    let (run, action) = match (witness, checked.is_some_and(Checked::rules_out_goal)) {
         (Some(witness), _) => (cell.shown(witness.scenario), "Watch it happen"),
-        (None, Some(SearchResult::None)) => (cell.example(), "Watch it being prevented"),
-        (None, _) => (cell.example(), "Watch the example"),
+        (None, true) => (cell.example(), "Watch it being prevented"),
+        (None, false) => (cell.example(), "Watch the example"),
     };
 
     let (reply, evidence) = reply(cell, progress);
@@ -94,8 +93,10 @@ pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
 #[cfg(test)]
 mod tests {
     use coordinator_core::{explore::SearchSettings, job::JobBuilder};
+    use coordinator_worker::messages::Figures;
 
     use super::*;
+    use crate::run::challenge::tests::stopped_before_skipped_writes;
 
     #[test]
     fn a_search_without_a_conclusion_prevents_nothing() {
@@ -103,8 +104,10 @@ mod tests {
         let job = JobBuilder::from(SearchSettings::of_anomaly(cell.anomaly).of(cell.example()))
             .start()
             .expect("it is valid");
-        let stopped = Progress::Ended(job.report().check.search.into());
-        for progress in [stopped, Progress::Failed("the worker did not start".into())] {
+        let stopped = Progress::Ended(Checked::new(job.report(), None, Figures::default()).into());
+        let with_caveat = Progress::Ended(stopped_before_skipped_writes().into());
+        for progress in [stopped, with_caveat, Progress::Failed("the worker did not start".into())]
+        {
             assert_eq!(
                 (look(&progress).1, reply(cell, &progress).0),
                 ("Not decided", "Not decided.")

@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use coordinator_core::{
     explore::{LevelCell, SearchSettings},
-    report::SearchReport,
     scenario::Link,
 };
-use coordinator_worker::messages::{Reply, Request};
+use coordinator_worker::messages::{Checked, Reply, Request};
 use yew::prelude::*;
 
 use crate::platform::worker::pool::{PoolHandle, PoolNews};
@@ -18,7 +17,7 @@ pub(super) enum Progress {
     Waiting,
     Searching,
     /// The search has ended, though perhaps without a conclusion.
-    Ended(Rc<SearchReport>),
+    Ended(Rc<Checked>),
     /// The search could not run. The reason is a sentence fragment.
     Failed(String),
 }
@@ -40,7 +39,7 @@ impl Reducible for Results {
         let (place, progress) = match news {
             PoolNews::Taken(place) => (place, Progress::Searching),
             PoolNews::Heard(place, Ok(Reply::Checked(checked))) => {
-                (place, Progress::Ended(checked.report.into()))
+                (place, Progress::Ended(checked.into()))
             }
             PoolNews::Heard(place, Ok(Reply::Failed(why)) | Err(why)) => {
                 (place, Progress::Failed(why))
