@@ -131,11 +131,15 @@ fn idle() -> Html {
     }
 }
 
+/// The length of an answer above which a smaller font is used.
+const LONG_ANSWER: usize = 120;
+
 pub(super) fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
+    let long = (sentence.chars().count() > LONG_ANSWER).then_some("is-long");
     html! {
         <h2 class={classes!("answer", class)}>
             <span class="answer-mark">{ icon(shape) }</span>
-            { sentence.to_owned() }
+            <span class={long}>{ sentence.to_owned() }</span>
         </h2>
     }
 }
