@@ -1,6 +1,7 @@
 // The preset questions of Check, and the collapsed form for a custom search.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { limitFullCheck } from './harness/check.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, endsAs, fragment, said, stage } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
@@ -89,6 +90,18 @@ suite('a preset question', (test) => {
     ).waitFor();
     await result(page)
       .getByText(/ballots per leader reduced from 3 to 1\.$/)
+      .waitFor();
+  });
+
+  test('an inconclusive preset question has a button that checks a smaller case', async ({ page, open }) => {
+    await limitFullCheck(page);
+    await open('#/check/3pc');
+    await ask(page, SAFE);
+    await headline(page, /^Inconclusive\. .* Try the check with/).waitFor();
+    await button(page, 'Check a smaller case').click();
+    await headline(page, 'No. A partition can split 3PC.').waitFor();
+    await result(page)
+      .getByText(/about a smaller one, with participants reduced from 3 to 2\.$/)
       .waitFor();
   });
 

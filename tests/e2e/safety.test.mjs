@@ -1,6 +1,7 @@
 // Play's tab "Is it safe?".
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
+import { limitFullCheck } from './harness/check.mjs';
 import { MOTION } from './harness/clock.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
@@ -127,6 +128,21 @@ suite('the tab "Is it safe?"', (test) => {
     await page.evaluate(() => void globalThis.release());
     await button(question(page, SAFE), 'Continue').click();
     await answers(page, SAFE, 'No');
+  });
+
+  test('an inconclusive "Is it safe?" has a button that checks a smaller case, and leaves the run alone', async ({
+    page,
+    open,
+  }) => {
+    await limitFullCheck(page);
+    await open('#/play/3pc-commit@0/2');
+    await answers(page, SAFE, 'Inconclusive');
+    await button(question(page, SAFE), 'Check a smaller case').click();
+    await answers(page, SAFE, 'No');
+    await question(page, SAFE)
+      .getByText(/about a smaller one, with participants reduced from 3 to 2\.$/)
+      .waitFor();
+    assert.equal(await fragment(page), '#/play/3pc-commit@0/2');
   });
 
   test('the next visit does not reopen the tab "Is it safe?", and loads no worker', async ({ page, open }) => {

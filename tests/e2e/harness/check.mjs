@@ -38,3 +38,24 @@ export async function searchInLab(page, choices = {}) {
     await page.getByRole('combobox', { name, exact: true }).selectOption(option);
   await button(page, 'Search with these faults').click();
 }
+
+/**
+ * Gives the next full check a limit of 100 states, which the page cannot set. The usual limit takes minutes to reach.
+ * Call it before opening the page.
+ * @param {Page} page
+ */
+export const limitFullCheck = (page) =>
+  page.addInitScript(() => {
+    // A request ends with these fields of its settings, in postcard's format: 1,024 MiB, no `states`, no `refusals`.
+    const usual = [128, 8, 0, 0];
+    const limited = [128, 8, 1, 100, 0];
+
+    const post = Worker.prototype.postMessage;
+    Worker.prototype.postMessage = function (message) {
+      if (String(message.body?.slice(-usual.length)) !== String(usual)) return post.call(this, message);
+
+      Worker.prototype.postMessage = post;
+      const body = Uint8Array.of(...message.body.slice(0, -usual.length), ...limited);
+      return post.call(this, { ...message, body });
+    };
+  });

@@ -110,7 +110,11 @@ pub fn Check(props: &CheckProps) -> Html {
     // A button that starts another search disappears when that search begins, and Stop disappears
     // with the bar.
     let result = use_node_ref();
-    use_focus_rescued(&result, (check.state.searched.clone(), !has_bar && status.is_some()));
+    let accepted = check.state.preset.as_ref().map_or(0, |preset| preset.accepted.len());
+    use_focus_rescued(
+        &result,
+        (check.state.searched.clone(), accepted, !has_bar && status.is_some()),
+    );
 
     let words = match &status {
         _ if is_table => table_progress(table),
@@ -134,7 +138,7 @@ pub fn Check(props: &CheckProps) -> Html {
                     { questions::questions(state, check) }
                     <section ref={result} class="check-zone check-outcome" aria-label="Result" tabindex="-1">
                         if let (Some(preset), Some(status)) = (&check.state.preset, &status) {
-                            { preset_outcome(preset, status, state.run.scenario(), &dispatch) }
+                            { preset_outcome(check, preset, status, state.run.scenario(), &dispatch) }
                         } else {
                             { outcome(check, &state.run, is_current(check, state, &settings), smaller.as_ref(), &dispatch) }
                         }

@@ -13,7 +13,7 @@ use crate::{
     hooks::use_search::SearchHandle,
     run::{
         model::{
-            preset::{Answer, ShortAnswer, Status, status},
+            preset::{Answer, Offer, ShortAnswer, Status, status},
             search_state::{Preset, Stage},
         },
         store::Dispatch,
@@ -56,6 +56,7 @@ pub(super) fn announcement(status: &Status) -> String {
 
 /// Renders the progress or the answer. `current` is the run that the page shows now.
 pub(super) fn preset_outcome(
+    handle: &SearchHandle,
     preset: &Preset,
     status: &Status,
     current: &Scenario,
@@ -73,7 +74,10 @@ pub(super) fn preset_outcome(
                         <p>{ format!("Now checking {}.", search.description) }</p>
                     </>
                 },
-                Status::Answered(answer) => answered(answer, applies(answer, scenario, current), dispatch),
+                Status::Answered(answer) => {
+                    let offer = answer.offer.as_ref().map(|it| offer(handle, preset, it));
+                    answered(answer, applies(answer, scenario, current), offer, dispatch)
+                }
             } }
         </>
     }
@@ -90,13 +94,25 @@ fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
     asked == current || answer.link.as_ref().is_some_and(is_example)
 }
 
-fn answered(found: &Answer, is_current: bool, dispatch: &Dispatch) -> Html {
+/// Renders the button that asks the question again for a smaller case.
+fn offer(handle: &SearchHandle, preset: &Preset, offer: &Offer) -> Html {
+    let (handle, mut next) = (handle.clone(), preset.clone());
+    next.accepted.push(offer.search.clone());
+    html! {
+        <div class="smaller-case">
+            <button type="button" onclick={move |_| handle.start_preset(next.clone())}>{ Offer::ACTION }</button>
+            <p class="about">{ offer.sentence() }</p>
+        </div>
+    }
+}
+
+fn answered(found: &Answer, is_current: bool, offer: Option<Html>, dispatch: &Dispatch) -> Html {
     let (class, shape) = match found.verdict {
         CheckVerdict::Fail if is_current && found.short == ShortAnswer::No => {
             ("wrong", Icon::Cross)
         }
         CheckVerdict::Fail if is_current => ("found", Icon::Warning),
-        _ if is_current && found.is_plain_pass() => PASSED,
+        _ if is_current && found.is_plain_pass() && found.smaller_case.is_none() => PASSED,
         _ => UNSETTLED,
     };
     let runs = runs(dispatch);
@@ -110,6 +126,7 @@ fn answered(found: &Answer, is_current: bool, dispatch: &Dispatch) -> Html {
             for remark in &found.remarks {
                 <p>{ remark }</p>
             }
+            { offer }
             { check_notes(&found.script_advice(), &runs) }
             if let Some(link) = &found.link {
                 { example(link, dispatch) }

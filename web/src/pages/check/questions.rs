@@ -30,6 +30,7 @@ pub(super) fn questions(state: &State, search: &SearchHandle) -> Html {
             search.start_preset(Preset {
                 question,
                 scenario: run.scenario().clone(),
+                accepted: vec![],
                 results: vec![],
             });
             focus::show_first(".check-outcome");

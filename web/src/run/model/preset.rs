@@ -13,7 +13,7 @@ mod words;
 use coordinator_core::{
     analysis::verdict::{Blocking, Monitor, Ruling, Verdict},
     checker::{CheckStatus, CheckVerdict},
-    explore::{Budget, Goal, SearchSettings},
+    explore::{Budget, Change, Goal, SearchSettings},
     protocol::ProtocolFamily,
     report::{NoteKind, NoteReport, SearchResult},
     scenario::{Link, Scenario},
@@ -22,7 +22,7 @@ use coordinator_core::{
 };
 use coordinator_worker::messages::Checked;
 
-use super::search_state::{Preset, Question};
+use super::search_state::{Preset, Question, merge_change};
 use stall::Stall;
 
 /// The memory limit of a search for blocking, in MiB. Most stop far below it, at [`STATES`].
@@ -49,6 +49,14 @@ pub(crate) struct Search {
     pub(crate) description: String,
 }
 
+/// A smaller case that the user may check after an inconclusive answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Offer {
+    pub(crate) search: Search,
+    /// The differences from the run that the question is about.
+    pub(crate) changes: Vec<Change>,
+}
+
 /// The answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Answer {
@@ -62,6 +70,7 @@ pub(crate) struct Answer {
     pub(crate) statement: String,
     /// The size that was searched, such as `2 participants`, if it is less than that of the run.
     pub(crate) smaller_case: Option<String>,
+    pub(crate) offer: Option<Box<Offer>>,
     /// Sentences that qualify the statement.
     pub(crate) remarks: Vec<String>,
     /// A link to the run that shows the problem.
@@ -148,13 +157,13 @@ const PERMANENT: [Faults; 3] = [
 
 /// Returns the next search of a question, or its answer.
 pub(crate) fn status(preset: &Preset) -> Status {
-    let Preset { question, scenario, results } = preset;
+    let Preset { question, scenario, accepted, results } = preset;
     if results.iter().any(is_stopped) {
         return Status::Answered(words::stopped());
     }
 
     let mut results = results.iter();
-    status_of(*question, &simulate(scenario), &mut |_| results.next())
+    status_of(*question, &simulate(scenario), accepted, &mut |_| results.next())
 }
 
 /// Returns whether a search was stopped before it had finished.
@@ -164,13 +173,14 @@ pub(super) fn is_stopped(checked: &Checked) -> bool {
 }
 
 /// Like [`status`], but calls `result_of` for each search in turn. No result may be that of a
-/// stopped search.
+/// stopped search. `accepted` has the searches of the [offers](Offer) that the user has accepted.
 pub(super) fn status_of<'a>(
     question: Question,
     run: &'a Trace,
+    accepted: &'a [Search],
     result_of: &mut dyn FnMut(&Search) -> Option<&'a Checked>,
 ) -> Status {
-    let mut inquiry = Inquiry { run, result_of };
+    let mut inquiry = Inquiry { run, accepted, result_of };
     let answer = match question {
         Question::Safety => inquiry.safety(),
         Question::Blocking => inquiry.blocking(),
@@ -201,6 +211,7 @@ impl Attempt<'_> {
 struct Inquiry<'a, 'f> {
     /// The run that the question is about.
     run: &'a Trace,
+    accepted: &'a [Search],
     result_of: &'f mut dyn FnMut(&Search) -> Option<&'a Checked>,
 }
 
@@ -214,14 +225,25 @@ impl<'a> Inquiry<'a, '_> {
         // Without the run's faults, the result stays valid while the user edits them. The check
         // needs them only if the run does not finish.
         let is_healthy = Verdict::at(run, run.len()).violated().is_none();
-        let case = if is_healthy { run.scenario.undisturbed() } else { run.scenario.clone() };
-        let checked = self.result(Search {
-            question: Question::Safety,
-            description: format!("{} and each usual kind of fault", words::size(&case)),
-            link: Link::new(case).code(),
-            settings: SearchSettings::full(),
-        })?;
-        Ok(words::safety(run, checked, is_healthy))
+        let mut case = if is_healthy { run.scenario.undisturbed() } else { run.scenario.clone() };
+        let mut changes = Vec::new();
+        loop {
+            let checked = self.result(full_check(&case))?;
+            let answer = words::in_case(words::safety(run, checked, is_healthy), &case, &changes);
+            let is_too_large = checked.report.result == SearchResult::Limit;
+            let Some(smaller) = is_too_large.then(|| cases::smaller(&case)).flatten() else {
+                return Ok(answer);
+            };
+
+            case = smaller.scenario;
+            for change in smaller.changes {
+                merge_change(&mut changes, change);
+            }
+            let search = full_check(&case);
+            if !self.accepted.contains(&search) {
+                return Ok(Answer { offer: Some(Offer { search, changes }.into()), ..answer });
+            }
+        }
     }
 
     fn blocking(&mut self) -> Pending<Answer> {
@@ -291,6 +313,15 @@ impl<'a> Inquiry<'a, '_> {
 
     fn result(&mut self, search: Search) -> Pending<&'a Checked> {
         (self.result_of)(&search).ok_or_else(|| search.into())
+    }
+}
+
+fn full_check(case: &Scenario) -> Search {
+    Search {
+        question: Question::Safety,
+        link: Link::new(case.clone()).code(),
+        settings: SearchSettings::full(),
+        description: format!("{} and each usual kind of fault", words::size(case)),
     }
 }
 

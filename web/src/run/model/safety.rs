@@ -19,8 +19,8 @@ use super::{
     search_state::Question,
 };
 
-/// The maximum number of results that are kept. It must exceed the number of searches that one run
-/// needs.
+/// The maximum number of results, and of accepted offers, that are kept. It must exceed the number
+/// of searches that one run needs.
 const MAX_RESULTS: usize = 128;
 
 /// The state that the tab keeps during a visit.
@@ -30,6 +30,8 @@ pub(crate) struct Session {
     results: Vec<Rc<(Search, Checked)>>,
     /// The searches that do not start again until the user asks, at most one for each question.
     halted: Vec<(Search, Halt)>,
+    /// The searches of the smaller cases that the user has asked for, the oldest first.
+    accepted: Vec<Search>,
 }
 
 /// The reason why a search has no result.
@@ -45,6 +47,8 @@ pub(crate) enum Update {
     Finished(Search, Box<Checked>),
     Halted(Search, Halt),
     Resumed(Question),
+    /// The user has asked for the search of a smaller case.
+    Accepted(Search),
 }
 
 /// The progress of both questions.
@@ -96,7 +100,8 @@ impl Session {
     }
 
     fn row(&self, question: Question, run: &Run) -> Row {
-        let search = match status_of(question, &run.trace, &mut |search| self.result_of(search)) {
+        let mut result_of = |search: &Search| self.result_of(search);
+        let search = match status_of(question, &run.trace, &self.accepted, &mut result_of) {
             Status::Searching(search) => search,
             Status::Answered(answer) => {
                 return Row { question, progress: Progress::Done, answer: Some(answer) };
@@ -134,6 +139,12 @@ impl Reducible for Session {
                     next.results.remove(0);
                 }
                 next.results.push(Rc::new((search, *checked)));
+            }
+            Update::Accepted(search) => {
+                if next.accepted.len() == MAX_RESULTS {
+                    next.accepted.remove(0);
+                }
+                next.accepted.push(search);
             }
             Update::Halted(search, why) => next.halt(search, why),
             Update::Resumed(question) => {

@@ -10,6 +10,7 @@ use coordinator_core::{
 use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
 use yew::Reducible;
 
+use super::preset::Search;
 use crate::platform::worker::Answer;
 
 /// The status of a search.
@@ -52,6 +53,8 @@ pub struct Preset {
     pub question: Question,
     /// The run that the question is about.
     pub scenario: Scenario,
+    /// The searches of the smaller cases that the user has asked for.
+    pub(crate) accepted: Vec<Search>,
     /// The result of each finished search, in order.
     pub results: Vec<Checked>,
 }
@@ -226,7 +229,7 @@ impl Reducible for SearchState {
 
 /// Adds a change, or merges it with an earlier change to the same setting, so that each is shown
 /// relative to the original query.
-fn merge_change(changes: &mut Vec<Change>, change: Change) {
+pub(super) fn merge_change(changes: &mut Vec<Change>, change: Change) {
     let mut known = changes.iter().enumerate();
     match known.find_map(|(at, earlier)| Some((at, change.after(earlier)?))) {
         Some((at, merged)) => changes[at] = merged,

@@ -1,7 +1,10 @@
-//! The sizes at which "Can it block?" is asked.
+//! The sizes at which the questions are asked.
 
 use coordinator_core::{
-    analysis::verdict::Promise, explore::Change, protocol::ProtocolFamily, scenario::Scenario,
+    analysis::verdict::Promise,
+    explore::{Budget, Change, Query, SmallerCase},
+    protocol::ProtocolFamily,
+    scenario::Scenario,
 };
 
 use crate::routes::variants::{FASTER_PAXOS_COMMIT, PAXOS_COMMIT, offered_for};
@@ -14,8 +17,15 @@ const FAULTS: &str = "faults";
 /// The most leaders of Paxos Commit with which a search finishes. F = 1 has that many.
 const MAX_LEADERS: u32 = 2;
 
-/// Returns the cases to try, the largest first. There is at least one, and none is larger than
-/// `scenario`.
+/// Returns the case to offer if the full check of `scenario` reaches a limit.
+pub(super) fn smaller(scenario: &Scenario) -> Option<SmallerCase> {
+    // The full check tries every vote, and chooses its own faults.
+    let budget = Budget { all_votes: true, ..Budget::NONE };
+    Query::new(scenario.clone()).with_budget(budget).smaller_case()
+}
+
+/// Returns the cases of "Can it block?", the largest first. There is at least one, and none is
+/// larger than `scenario`.
 pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
     let mut draft = scenario.undisturbed().draft();
     if let Some(ballots) = scenario.info().option(BALLOTS) {

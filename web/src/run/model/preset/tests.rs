@@ -26,7 +26,7 @@ pub(crate) fn searched(search: &Search) -> Checked {
 }
 
 fn preset(question: Question, scenario: Scenario) -> Preset {
-    Preset { question, scenario, results: vec![] }
+    Preset { question, scenario, accepted: vec![], results: vec![] }
 }
 
 /// Asks a question, and lets `edit` change the result of each search.
@@ -182,7 +182,7 @@ fn a_library_run_that_is_unsafe_answers_the_question_itself() {
     for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
         let run = simulate(&scenario);
         let is_unsafe = Monitor::at(&run, run.len()).broken(&run.setup).is_some();
-        let status = status(&Preset { question: Question::Safety, scenario, results: vec![] });
+        let status = status(&preset(Question::Safety, scenario));
         let is_no = matches!(&status, Status::Answered(it) if it.headline().starts_with("No. "));
         assert_eq!(is_no, is_unsafe, "{status:?}");
         count += usize::from(is_no);

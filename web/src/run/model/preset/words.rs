@@ -3,7 +3,7 @@
 use coordinator_core::{
     analysis::verdict::{Monitor, Occurrence, Promise, Verdict},
     checker::CheckVerdict,
-    explore::fault_matrix::ROWS,
+    explore::{Change, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     protocol::{ProtocolFamily, WorkOutcome},
     report::{NoteKind, SearchResult},
@@ -12,7 +12,7 @@ use coordinator_core::{
 };
 use coordinator_worker::messages::{self, Checked};
 
-use super::{Answer, Attempt, ShortAnswer, Stall, cases, witness};
+use super::{Answer, Attempt, Offer, ShortAnswer, Stall, cases, witness};
 use crate::run::model::{labels, search_state::differences, words::listed};
 
 fn plain(verdict: CheckVerdict, short: ShortAnswer, statement: String) -> Answer {
@@ -22,6 +22,7 @@ fn plain(verdict: CheckVerdict, short: ShortAnswer, statement: String) -> Answer
         short,
         statement,
         smaller_case: None,
+        offer: None,
         remarks: vec![],
         link: None,
         evidence: vec![],
@@ -67,6 +68,29 @@ pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer
         _ => inconclusive(sentence.trim_start_matches("Inconclusive. ")),
     };
     Answer { evidence: vec![checked.clone()], ..answer }
+}
+
+/// Limits an answer to the case that was checked, if `changes` have made that smaller than the run.
+pub(super) fn in_case(mut answer: Answer, case: &Scenario, changes: &[Change]) -> Answer {
+    if !changes.is_empty() {
+        let remark = format!(
+            "The check could not settle the full case. This answer is about a smaller one, with {}.",
+            differences(changes)
+        );
+        answer.remarks.insert(0, remark);
+        answer.smaller_case = Some(size(case));
+    }
+    answer
+}
+
+impl Offer {
+    /// The label of the button that accepts an offer.
+    pub(crate) const ACTION: &str = "Check a smaller case";
+
+    /// Says what the button does.
+    pub(crate) fn sentence(&self) -> String {
+        format!("The check can be repeated with {}.", differences(&self.changes))
+    }
 }
 
 fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool) -> Answer {

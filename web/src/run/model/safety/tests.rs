@@ -2,11 +2,13 @@ use std::sync::LazyLock;
 
 use coordinator_core::{
     checker::CheckVerdict,
+    explore::SearchSettings,
     protocol::WorkOutcome,
     protocols::ProtocolId,
     report::SearchResult,
-    scenario::{Draft, entry},
+    scenario::{Draft, Link, entry},
 };
+use coordinator_worker::messages::Verdict;
 
 use super::*;
 use crate::run::model::preset::{
@@ -67,6 +69,40 @@ fn the_full_check_alone_settles_safety_while_the_other_question_runs() {
 
     let [limited, _] = step(Rc::default(), &run, make_inconclusive).report(&run).rows;
     assert_eq!(limited.answer.unwrap().verdict, CheckVerdict::Inconclusive);
+}
+
+#[test]
+fn an_inconclusive_check_offers_smaller_cases_whose_answers_say_that_they_are_smaller() {
+    let run = Run::of(&variant("2pc"));
+    let answer = |session: &Session| answers(session, &run)[0].clone().unwrap();
+    let accept = |session: Rc<Session>, size| {
+        let offer = answer(&session).offer.expect("there is a smaller case");
+        assert!(offer.sentence().contains(&format!("participants reduced from 3 to {size}")));
+
+        let session = session.reduce(Update::Accepted(offer.search));
+        let search = next(&session, &run).unwrap();
+        assert_eq!(Link::parse(&search.link).unwrap().scenario.votes.len(), size);
+        assert_eq!(search.settings, SearchSettings::full());
+        session
+    };
+
+    let two = accept(step(Rc::default(), &run, make_inconclusive), 2);
+    let passed = answer(&step(two.clone(), &run, |_| {}));
+    assert_eq!((passed.short, passed.offer), (ShortAnswer::Yes, None));
+    assert_eq!(passed.smaller_case.as_deref(), Some("2 participants"));
+    assert!(passed.remarks[0].contains("reduced from 3 to 2"), "{:?}", passed.remarks);
+
+    let one = accept(step(two, &run, make_inconclusive), 1);
+    let smallest = answer(&step(one, &run, make_inconclusive));
+    assert_eq!((smallest.short, smallest.offer), (ShortAnswer::Inconclusive, None));
+}
+
+#[test]
+fn a_blind_spot_offers_no_smaller_case() {
+    let run = Run::of(&variant("2pc"));
+    let session = step(Rc::default(), &run, |it| it.verdict = Some(Verdict::Inconclusive));
+    let answer = answers(&session, &run)[0].clone().unwrap();
+    assert_eq!((answer.short, answer.offer), (ShortAnswer::Inconclusive, None));
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::{
     routes,
     run::model::{
         labels,
-        preset::{Answer, ShortAnswer},
+        preset::{Answer, Offer, ShortAnswer},
         safety::{Halt, Progress, Row, Session, Update},
     },
 };
@@ -122,11 +122,15 @@ fn Outcome(OutcomeProps { link, watch }: &OutcomeProps) -> Html {
     }
 }
 
-/// Renders the state of the search. A single button stops and continues it, so that it retains the
-/// focus.
+/// Renders the state of the search. A single button starts a smaller case, stops the search and
+/// continues it, so that it retains the focus.
 fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> Html {
+    let offer = row.answer.as_ref().and_then(|answer| answer.offer.as_ref());
     let (words, action) = match &row.progress {
-        Progress::Done => return html! {},
+        Progress::Done => match offer {
+            Some(offer) => (offer.sentence(), Offer::ACTION),
+            None => return html! {},
+        },
         Progress::Searching(search) => {
             let words = format!("Trying every order of events with {}.", search.description);
             (words, "Stop")
@@ -138,9 +142,11 @@ fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> H
     };
 
     let (question, running) = (row.question, row.search());
+    let offered = offer.map(|offer| offer.search.clone());
     let onclick = move |_| {
+        let accept = offered.clone().map(Update::Accepted);
         let stop = running.clone().map(|search| Update::Halted(search, Halt::Stopped));
-        updates.dispatch(stop.unwrap_or(Update::Resumed(question)));
+        updates.dispatch(accept.or(stop).unwrap_or(Update::Resumed(question)));
     };
     html! {
         <>
