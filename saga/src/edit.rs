@@ -20,10 +20,10 @@ pub struct Fix {
     /// The change in the imperative, without a final full stop.
     pub title: String,
     /// The defects that the edit removes, as indices into
-    /// [`MachineReport::defects`](crate::MachineReport::defects).
+    /// [`MachineReview::defects`](crate::MachineReview::defects).
     pub defects: Vec<usize>,
     /// The requirements that the edit removes, as indices into
-    /// [`MachineReport::requirements`](crate::MachineReport::requirements).
+    /// [`MachineReview::requirements`](crate::MachineReview::requirements).
     pub requirements: Vec<usize>,
     /// The edit as the hunks of a unified diff, without file headers.
     pub diff: String,

@@ -51,7 +51,7 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
         let Ok(document) = document.get_or_insert_with(|| crate::read(source, saved)) else {
             return;
         };
-        let Some(machine) = document.machines.iter().find(|it| it.name == own.report.name) else {
+        let Some(machine) = document.machines.iter().find(|it| it.name == own.name) else {
             continue;
         };
 

@@ -1,12 +1,12 @@
 //! Reads saga definitions, and reports each way in which they can end half done.
 //!
-//! [`read`] accepts a saga file, an AWS Step Functions definition or a Seata state machine, and
-//! [`check`] searches the failures of each saga in it. [`review`] does both, and also returns the
-//! open questions. [`Checker::of_code`] checks the recordings of a saga that is written as code.
-//! The crate performs no I/O.
+//! [`review`] accepts a saga file, an AWS Step Functions definition or a Seata state machine,
+//! searches the failures of each saga in it, and returns the findings and the open questions.
+//! [`Checker::of_code`] checks the recordings of a saga that is written as code. The crate performs
+//! no I/O.
 //!
 //! ```
-//! use coordinator_saga::{Assumptions, Verdict, check, read, workflow::Bounds};
+//! use coordinator_saga::{Assumptions, Settings, Verdict, review};
 //!
 //! let source = "
 //! version: 1
@@ -15,9 +15,9 @@
 //!   ChargeCard: {}
 //!   ShipOrder: { compensation: RecallOrder }
 //! ";
-//! let report = check(&read(source, &Assumptions::default())?, Bounds::default());
-//! assert_eq!(report.machines[0].verdict, Verdict::Defects);
-//! assert!(report.machines[0].defects[0].message.starts_with("ChargeCard stays applied"));
+//! let result = review(source, &Assumptions::default(), Settings::default())?;
+//! assert_eq!(result.machines[0].verdict, Verdict::Defects);
+//! assert!(result.machines[0].defects[0].message.starts_with("ChargeCard stays applied"));
 //! # Ok::<(), coordinator_saga::Error>(())
 //! ```
 
@@ -72,12 +72,12 @@ pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};
 pub use markdown::markdown;
 pub use model::{Document, Format, MAX_MACHINES, Machine, Model};
 pub use readings::MAX_READINGS;
-pub use report::{FindingReport, MachineReport, Report, Verdict};
+pub use report::{FindingReport, Verdict};
 pub use review::{
-    AcceptedFinding, Checker, MachineReview, Question, Review, ServiceRequirements, Settings,
-    check, read, review,
+    AcceptedFinding, Checker, MachineReview, Question, Review, ServiceRequirements, Settings, read,
+    review,
 };
-pub use sarif::{SarifLog, sarif};
+pub use sarif::SarifLog;
 pub use shared::Attachment;
 pub use templates::{TEMPLATES, Template};
 pub use unsupported::{embedded_definition, is_unsupported_format};

@@ -23,8 +23,7 @@ pub fn markdown(file: &str, review: &Review) -> String {
 }
 
 fn machine(file: &str, review: &MachineReview) -> Vec<String> {
-    let report = &review.report;
-    let place = match (file, report.line) {
+    let place = match (file, review.line) {
         ("", 0) => String::new(),
         ("", line) => format!(" (line {line})"),
         (file, 0) => format!(" ({})", text(file)),
@@ -32,7 +31,7 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
     };
     let mut blocks = vec![
         format!("## {}", text(&review.headline)),
-        format!("{}{place}: {}.", text(&report.name), prose(&report.summary)),
+        format!("{}{place}: {}.", text(&review.name), prose(&review.summary)),
     ];
     blocks.extend(review.assumed_fields.iter().map(|it| format!("{}.", prose(it))));
 
@@ -53,9 +52,9 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
     add("Gaps", list(review.gaps.iter().map(gap)));
     add("Questions", list(review.questions.iter().map(question)));
     add("Requirements on the services", requirements(review));
-    add("Assumptions", assumptions(&report.assumptions));
-    let bounds = report.bounds.iter().map(|bound| format!("{}.", prose(bound)));
-    add(if report.states == 0 { "Notes" } else { "Bounds" }, list(bounds));
+    add("Assumptions", assumptions(&review.assumptions));
+    let bounds = review.bounds.iter().map(|bound| format!("{}.", prose(bound)));
+    add(if review.states == 0 { "Notes" } else { "Bounds" }, list(bounds));
 
     blocks
 }
@@ -64,7 +63,7 @@ fn defects(review: &MachineReview) -> Vec<String> {
     let mut blocks = Vec::new();
     for (indices, edit) in review.defect_groups() {
         for index in indices {
-            let Some(defect) = review.report.defects.get(index) else { continue };
+            let Some(defect) = review.defects.get(index) else { continue };
             blocks.push(finding("Defect", index + 1, defect));
             let mut details = run(defect);
             details.extend(edit.is_none().then(|| format!("Fix: {}.", prose(&defect.fix))));
@@ -135,10 +134,9 @@ fn question(question: &Question) -> String {
 }
 
 fn requirements(review: &MachineReview) -> Vec<String> {
-    let report = &review.report;
     let item = |index: &usize| {
-        let requirement = report.requirements.get(*index)?;
-        let mut item = finding("Requirement", report.defects.len() + index + 1, requirement);
+        let requirement = review.requirements.get(*index)?;
+        let mut item = finding("Requirement", review.defects.len() + index + 1, requirement);
         if review.fixes.iter().all(|edit| !edit.requirements.contains(index)) {
             item = format!("{item} {}.", prose(&requirement.fix));
         }

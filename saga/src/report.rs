@@ -1,18 +1,9 @@
-//! The result of a check, as plain data.
+//! The verdict and the findings of a check, as plain data.
 
 use coordinator_workflow::{Finding, FindingKind, Run, Workflow};
 use serde::{Deserialize, Serialize};
 
-use crate::{AssumptionRow, Format, Machine, importer::Importer, lasting};
-
-/// The result of checking a file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Report {
-    /// The format of the file.
-    pub format: Format,
-    /// The result for each state machine, in the order of the file.
-    pub machines: Vec<MachineReport>,
-}
+use crate::{Machine, importer::Importer, lasting};
 
 /// The conclusion about one state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,29 +20,6 @@ pub enum Verdict {
     NotASaga,
     /// The definition has an error, so it was not searched.
     Invalid,
-}
-
-/// The result of checking one state machine.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MachineReport {
-    /// The name of the state machine.
-    pub name: String,
-    /// The line of the state machine, or of its error if it is [invalid](Verdict::Invalid).
-    pub line: u32,
-    /// The conclusion.
-    pub verdict: Verdict,
-    /// The conclusion as text, without a final full stop.
-    pub summary: String,
-    /// The bounds and readings that the verdict depends on, each without a final full stop.
-    pub bounds: Vec<String>,
-    /// The assumption about each task. Empty if the format declares everything.
-    pub assumptions: Vec<AssumptionRow>,
-    /// The defects in the definition, with the fewest failures first.
-    pub defects: Vec<FindingReport>,
-    /// The requirements on the services. They do not fail the check.
-    pub requirements: Vec<FindingReport>,
-    /// The number of states that the search visited.
-    pub states: u32,
 }
 
 /// A defect or a requirement.

@@ -1,4 +1,4 @@
-//! The result of a check with its open questions, which extends [`Report`].
+//! The result of a check with its open questions.
 
 pub(crate) mod blame;
 mod checker;
@@ -11,12 +11,12 @@ mod questions;
 pub(crate) mod table;
 
 pub use checker::Checker;
-use coordinator_workflow::{Bounds, Finding, Search, SearchResult, Workflow};
+use coordinator_workflow::{Bounds, Finding, Search, Workflow};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     Acceptance, AssumptionRow, Assumptions, Caution, Caveat, Code, Document, Error, FindingReport,
-    Fix, Format, Machine, MachineReport, Model, Report, TaskRole, Verdict,
+    Fix, Format, Machine, Model, TaskRole, Verdict,
 };
 
 /// The failures that a check tries, and how it judges them.
@@ -51,7 +51,7 @@ impl Settings {
     }
 }
 
-/// The result of checking a file. As JSON, it has every field of a [`Report`].
+/// The result of checking a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Review {
     /// The format of the file. It is [`Format::Saga`] for code.
@@ -67,10 +67,25 @@ pub struct Review {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct MachineReview {
-    /// The verdict and the findings. Its defects are those that hold whatever the answers to the
-    /// questions.
-    #[serde(flatten)]
-    pub report: MachineReport,
+    /// The name of the state machine.
+    pub name: String,
+    /// The line of the state machine, or of its error if it is [invalid](Verdict::Invalid).
+    pub line: u32,
+    /// The conclusion.
+    pub verdict: Verdict,
+    /// The conclusion as text, without a final full stop.
+    pub summary: String,
+    /// The bounds and readings that the verdict depends on, each without a final full stop.
+    pub bounds: Vec<String>,
+    /// The assumption about each task. Empty if the format declares everything.
+    pub assumptions: Vec<AssumptionRow>,
+    /// The defects that hold whatever the answers to the questions, with the fewest failures
+    /// first.
+    pub defects: Vec<FindingReport>,
+    /// The requirements on the services. They do not fail the check.
+    pub requirements: Vec<FindingReport>,
+    /// The number of states that the search visited.
+    pub states: u32,
     /// The conclusion as a title, without a final full stop.
     pub headline: String,
     /// The questions whose answers change the defects, with the first to ask first.
@@ -115,7 +130,7 @@ pub struct MachineReview {
     /// The edits that remove findings. Empty until [`suggest_fixes`](crate::suggest_fixes) is
     /// called.
     pub fixes: Vec<Fix>,
-    /// The defects that the user has accepted. They are not among the report's defects, and do not
+    /// The defects that the user has accepted. They are not among the defects, and do not
     /// fail the check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<AcceptedFinding>,
@@ -125,7 +140,7 @@ pub struct MachineReview {
     /// The problems of the definition that do not affect the verdict, such as a repeated `Comment`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub source_warnings: Vec<Error>,
-    /// The tasks that identify each of the report's defects.
+    /// The tasks that identify each of the defects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) defect_tasks: Vec<Vec<String>>,
     /// Whether an answer contradicts the model.
@@ -138,7 +153,7 @@ pub struct MachineReview {
     /// string.
     #[serde(skip)]
     pub(crate) subjects: Vec<String>,
-    /// The finding behind each of the report's defects.
+    /// The finding behind each of the defects.
     #[serde(skip)]
     pub(crate) findings: Vec<Finding>,
     #[serde(skip)]
@@ -148,7 +163,7 @@ pub struct MachineReview {
 impl MachineReview {
     /// Returns whether the saga has passed, but would not pass a strict check.
     pub fn has_caveats(&self) -> bool {
-        self.report.verdict == Verdict::Passed
+        self.verdict == Verdict::Passed
             && (self.has_unwatched_outage || !self.cautions.is_empty() || !self.caveats.is_empty())
     }
 
@@ -159,12 +174,11 @@ impl MachineReview {
     /// This suits a Step Functions workflow that was found in a folder, and that nobody has called
     /// a saga.
     pub fn ask_whether_saga(&mut self) {
-        let report = &self.report;
         let compensates = |row: &AssumptionRow| {
             row.assumption.role == TaskRole::Compensation && !row.is_uncertain()
         };
-        if matches!(report.verdict, Verdict::Passed | Verdict::Invalid)
-            || report.assumptions.iter().any(compensates)
+        if matches!(self.verdict, Verdict::Passed | Verdict::Invalid)
+            || self.assumptions.iter().any(compensates)
         {
             return;
         }
@@ -175,10 +189,10 @@ impl MachineReview {
             reason: "A task may undo an earlier one, but none is certainly a compensation. \
                      Answer yes if the workflow must complete all of its steps or none"
                 .into(),
-            line: report.line,
+            line: self.line,
             consequence: None,
         };
-        let machine = Machine::new(&report.name, report.line, Model::NotASaga(String::new()));
+        let machine = Machine::new(&self.name, self.line, Model::NotASaga(String::new()));
         let warnings = std::mem::take(&mut self.warnings);
         let source_warnings = std::mem::take(&mut self.source_warnings);
 
@@ -187,13 +201,13 @@ impl MachineReview {
         conclusion::Conclusion::MaybeASaga.write(self);
     }
 
-    /// Returns the acceptance of the defect with this index in the report, for
+    /// Returns the acceptance of the defect with this index, for
     /// [`Assumptions::accept`].
     ///
     /// Returns `None` if the defect cannot be accepted, because it names no task or a task whose
     /// name is hidden.
     pub fn acceptance(&self, defect: usize, reason: &str) -> Option<Acceptance> {
-        let kind = self.report.defects.get(defect)?.kind;
+        let kind = self.defects.get(defect)?.kind;
         Some(Acceptance {
             kind,
             tasks: self.defect_tasks.get(defect)?.clone(),
@@ -244,17 +258,8 @@ impl Question {
 pub struct ServiceRequirements {
     /// The name of the service.
     pub service: String,
-    /// Indices into [`MachineReport::requirements`].
+    /// Indices into [`MachineReview::requirements`].
     pub requirements: Vec<usize>,
-}
-
-impl From<Review> for Report {
-    fn from(review: Review) -> Self {
-        Self {
-            format: review.format,
-            machines: review.machines.into_iter().map(|it| it.report).collect(),
-        }
-    }
 }
 
 /// Reads a definition in any [`Format`]. The `saved` assumptions replace the inferred ones.
@@ -276,50 +281,11 @@ pub fn review(source: &str, saved: &Assumptions, settings: Settings) -> Result<R
     Checker::new(source, saved, settings).map(Checker::finish)
 }
 
-/// Searches every saga of a document. The memory limit applies to each in turn.
-///
-/// Unlike [`review`], this reports an accepted defect like any other.
-pub fn check(document: &Document, bounds: Bounds) -> Report {
-    let report = |machine: &Machine| {
-        let result = machine.workflow().map(|it| Settings::from(bounds).search(it).finish());
-        MachineReport::new(document.format, machine, bounds, result.as_ref())
-    };
-    Report { format: document.format, machines: document.machines.iter().map(report).collect() }
-}
-
-impl MachineReport {
-    /// Describes the result of a search. A saga without a result is inconclusive.
-    ///
-    /// If the workflow has [alternatives](Workflow::alternatives), this searches them too.
-    pub fn new(
-        format: Format,
-        machine: &Machine,
-        bounds: Bounds,
-        result: Option<&SearchResult>,
-    ) -> Self {
-        let settings = Settings::from(bounds);
-        let mut results = Vec::new();
-        if let Some(first) = result {
-            results.push(first.clone());
-            for reading in conclusion::readings(machine).skip(1) {
-                results.push(settings.search(reading).finish());
-            }
-        }
-        conclusion::conclude(
-            (format, machine),
-            settings,
-            &results,
-            &decisions::Decisions::of(machine),
-        )
-        .report
-    }
-}
-
 impl Assumptions {
     /// Like [`Self::to_yaml`], but adds the open questions of a review as comments.
     pub fn to_yaml_with_questions(&self, review: &Review) -> String {
         let questions = review.machines.iter().flat_map(|machine| {
-            machine.questions.iter().map(|it| [&*machine.report.name, &it.claim, &it.text])
+            machine.questions.iter().map(|it| [&*machine.name, &it.claim, &it.text])
         });
         self.to_yaml_asking(&questions.collect::<Vec<_>>())
     }

@@ -10,44 +10,22 @@ use rules::Rule;
 use serde_json::{Value, json};
 
 use crate::{
-    AcceptedFinding, Caveat, Error, FindingReport, MachineReport, MachineReview, Question, Report,
-    Review, Verdict, edit::CRC, error::with_visible_direction,
+    AcceptedFinding, Caveat, Error, FindingReport, MachineReview, Question, Review, Verdict,
+    edit::CRC, error::with_visible_direction,
 };
 
 const SCHEMA: &str =
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
-/// Formats the report or error of each file as one SARIF log. Paths should be relative to the root
-/// of the repository.
+/// A SARIF log of any number of files, with the fields that GitHub's code scanning requires.
 ///
 /// A defect has the level `error`, or `warning` if its check is inconclusive. A requirement is a
 /// `note`, as is a state machine that is not a saga. An invalid definition or an inconclusive
-/// search is a `warning`, and marks the invocation as unsuccessful.
+/// search is a `warning`, and marks the invocation as unsuccessful. An open question is a
+/// `warning`, and leaves the invocation successful.
 ///
-/// A report has no source and no questions, so each region is a whole line, and a fingerprint
-/// changes with its message. [`SarifLog`] has neither limitation.
-pub fn sarif(files: &[(&str, Result<&Report, &Error>)]) -> String {
-    let mut log = SarifLog::default();
-    for (path, outcome) in files {
-        let file = File::new(path, None);
-        match outcome {
-            Ok(report) => {
-                for machine in &report.machines {
-                    log.add_verdict(&file, machine);
-                    log.add_findings(&file, machine, &[]);
-                }
-            }
-            Err(error) => log.add_error(path, None, error),
-        }
-    }
-    log.finish()
-}
-
-/// A SARIF log of any number of files, with the fields that GitHub's code scanning requires.
-///
-/// The levels are those of [`sarif`]. An open question is a `warning`, and leaves the invocation
-/// successful. A fingerprint depends on the path, the state machine, the rule and the name of the
-/// state, but not on the layout.
+/// A fingerprint depends on the path, the state machine, the rule and the name of the state, but
+/// not on the layout.
 #[derive(Clone, Debug, Default)]
 pub struct SarifLog {
     rules: BTreeMap<String, Rule>,
@@ -74,13 +52,12 @@ impl SarifLog {
     /// Adds the results of a file. The path should be relative to the root of the repository.
     pub fn add_review(&mut self, path: &str, source: &str, review: &Review) {
         let file = File::new(path, Some(source));
-        for MachineReview {
-            report,
+        for machine @ MachineReview {
+            name,
             questions,
             gaps,
             cautions,
             caveats,
-            subjects,
             stopped_early,
             accepted,
             warnings,
@@ -89,21 +66,18 @@ impl SarifLog {
         } in &review.machines
         {
             if gaps.is_empty() && (*stopped_early || questions.is_empty()) {
-                self.add_verdict(&file, report);
+                self.add_verdict(&file, machine);
             }
 
             for Error { line, message, .. } in gaps {
                 self.is_incomplete = true;
                 let entry = Entry::new(rules::unchecked_code(), escape(message), *line);
-                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
+                self.add(&file, Entry { machine: name, subject: message, ..entry });
             }
             for caution in cautions {
                 let text = escape(&format!("{}. {}", caution.message, caution.fix));
                 let entry = Entry::new(rules::unchecked_code(), text, caution.line);
-                self.add(
-                    &file,
-                    Entry { machine: &report.name, subject: &caution.message, ..entry },
-                );
+                self.add(&file, Entry { machine: name, subject: &caution.message, ..entry });
             }
 
             for Caveat { line, message, fix, .. } in caveats {
@@ -112,24 +86,24 @@ impl SarifLog {
                     escape(&format!("{message}. {fix}")),
                     *line,
                 );
-                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
+                self.add(&file, Entry { machine: name, subject: message, ..entry });
             }
 
-            self.add_findings(&file, report, subjects);
+            self.add_findings(&file, machine);
             for finding in accepted {
-                self.add_accepted(&file, &report.name, finding);
+                self.add_accepted(&file, name, finding);
             }
 
             for warning in warnings {
-                let entry = Entry::new(rules::unused_assumption(), escape(warning), report.line);
-                self.add(&file, Entry { machine: &report.name, subject: warning, ..entry });
+                let entry = Entry::new(rules::unused_assumption(), escape(warning), machine.line);
+                self.add(&file, Entry { machine: name, subject: warning, ..entry });
             }
             for Error { line, message, .. } in source_warnings {
                 let entry = Entry::new(rules::repeated_comment(), escape(message), *line);
-                self.add(&file, Entry { machine: &report.name, subject: message, ..entry });
+                self.add(&file, Entry { machine: name, subject: message, ..entry });
             }
             for question in questions {
-                self.add_question(&file, &report.name, question);
+                self.add_question(&file, name, question);
             }
         }
     }
@@ -171,7 +145,7 @@ impl SarifLog {
     }
 
     /// Adds a result for a state machine that has neither passed nor failed.
-    fn add_verdict(&mut self, file: &File<'_>, machine: &MachineReport) {
+    fn add_verdict(&mut self, file: &File<'_>, machine: &MachineReview) {
         let rule = match machine.verdict {
             Verdict::Passed | Verdict::Defects => return,
             Verdict::Inconclusive => rules::inconclusive(),
@@ -183,14 +157,14 @@ impl SarifLog {
         self.add(file, Entry { machine: &machine.name, ..Entry::new(rule, text, machine.line) });
     }
 
-    fn add_findings(&mut self, file: &File<'_>, machine: &MachineReport, subjects: &[String]) {
+    fn add_findings(&mut self, file: &File<'_>, machine: &MachineReview) {
         // A review tool may block a change for an error, so an uncertain defect must not be one.
         let level = if machine.verdict == Verdict::Inconclusive { "warning" } else { "error" };
         let defects = machine.defects.iter().map(|it| (it, level));
         let requirements = machine.requirements.iter().map(|it| (it, "note"));
         for (index, (finding, level)) in defects.chain(requirements).enumerate() {
             let entry = Entry::new(rules::of_finding(finding.kind), message(finding), finding.line);
-            let subject = subjects.get(index).unwrap_or(&finding.message);
+            let subject = machine.subjects.get(index).unwrap_or(&finding.message);
             self.add(file, Entry { level, machine: &machine.name, subject, ..entry });
         }
     }

@@ -80,19 +80,18 @@ impl Attachment {
         saved: &Assumptions,
         settings: Settings,
     ) -> Self {
-        let report = &review.report;
         let has_others = !workflow.alternatives().is_empty() || workflow.has_more_alternatives();
-        let answers = saved.answers(&report.name).map(|(claim, answer)| (claim.into(), answer));
+        let answers = saved.answers(&review.name).map(|(claim, answer)| (claim.into(), answer));
         let mut attachment = Self {
             format,
             bounds: [settings.bounds.steps, settings.bounds.compensations],
             outage: settings.outage,
             strict: settings.strict,
             readings: (has_others || review.contradicted).then(|| Readings {
-                has_passed: report.verdict == Verdict::Passed,
-                certain: report.defects.iter().map(|it| (it.kind, it.line)).collect(),
+                has_passed: review.verdict == Verdict::Passed,
+                certain: review.defects.iter().map(|it| (it.kind, it.line)).collect(),
             }),
-            rows: report.assumptions.clone(),
+            rows: review.assumptions.clone(),
             answers: answers.collect(),
             questions: review.questions.clone(),
             is_abridged: false,
@@ -107,7 +106,7 @@ impl Attachment {
                 .collect(),
         };
 
-        let hiding = Hiding::new(workflow, &report.assumptions);
+        let hiding = Hiding::new(workflow, &review.assumptions);
         attachment.rewrite(|text| hiding.hide(text));
         attachment
     }
@@ -201,7 +200,7 @@ impl Attachment {
             self.caveats.iter().map(|&(kind, line)| Caveat::new(kind, line, kind.texts()[0]));
         review.caveats = caveats.chain(self.omitted_caveats.map(Caveat::omitted)).collect();
 
-        let notes = &mut review.report.bounds;
+        let notes = &mut review.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));
         if self.readings.is_none() && self.questions.is_empty() {
             return;
@@ -210,11 +209,11 @@ impl Attachment {
         notes.push("The link has only one reading of the uncertain assumptions".into());
         // The sender's results for the other readings apply only to the sender's settings.
         let known = if settings == self.settings() { self.readings.as_ref() } else { None };
-        let found = review.report.defects.len();
+        let found = review.defects.len();
         if let Some(known) = known.filter(|it| !it.has_passed) {
             let is_certain = |it: &FindingReport| known.certain.contains(&(it.kind, it.line));
-            let kept: Vec<bool> = review.report.defects.iter().map(is_certain).collect();
-            retain_kept(&mut review.report.defects, &kept);
+            let kept: Vec<bool> = review.defects.iter().map(is_certain).collect();
+            retain_kept(&mut review.defects, &kept);
             retain_kept(&mut review.findings, &kept);
             retain_kept(&mut review.defect_tasks, &kept);
             retain_kept(&mut review.accounts, &kept);
@@ -222,7 +221,7 @@ impl Attachment {
         }
 
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
-        match (review.report.defects.len(), review.report.verdict) {
+        match (review.defects.len(), review.verdict) {
             (0, Verdict::Passed) if has_passed => {}
             (0, Verdict::Passed | Verdict::Defects) => {
                 Conclusion::OneReading { questions: self.questions.len() }.write(review);

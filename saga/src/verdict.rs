@@ -16,7 +16,7 @@ impl MachineReview {
     /// Returns the verdict, given whether the check was [strict](crate::Settings::strict).
     pub fn check_verdict(&self, is_strict: bool) -> CheckVerdict {
         let caveat = self.has_caveats().then_some(Certainty::Shown);
-        match self.report.verdict {
+        match self.verdict {
             Verdict::Passed => CheckVerdict::of_pass(caveat, is_strict),
             Verdict::Defects => CheckVerdict::Fail,
             Verdict::Invalid => CheckVerdict::Error,

@@ -133,7 +133,7 @@ impl<'a> Pending<'a> {
         let Self { source, mut checker, omitted, undeclared } = self;
         let mut review = search(&mut checker);
         for machine in &mut review.machines {
-            if undeclared.contains(&machine.report.name) {
+            if undeclared.contains(&machine.name) {
                 machine.ask_whether_saga();
             }
         }
@@ -145,7 +145,7 @@ impl<'a> Pending<'a> {
 
         let mut document = checker.document().clone();
         document.machines.retain(|it| !omitted.contains(&it.name));
-        review.machines.retain(|it| !omitted.contains(&it.report.name));
+        review.machines.retain(|it| !omitted.contains(&it.name));
         add_links(&mut review, &document, base);
 
         errors(source.file, &document).for_each(|error| tell(&error.to_string()));
@@ -156,9 +156,9 @@ impl<'a> Pending<'a> {
 
 fn add_links(review: &mut Review, document: &Document, base: &BaseUrl) {
     for (review, machine) in review.machines.iter_mut().zip(&document.machines) {
-        let (Some(workflow), report) = (machine.workflow(), &mut review.report) else { continue };
+        let Some(workflow) = machine.workflow() else { continue };
         let accepted = review.accepted.iter_mut().map(|it| &mut it.finding);
-        for finding in report.defects.iter_mut().chain(&mut report.requirements).chain(accepted) {
+        for finding in review.defects.iter_mut().chain(&mut review.requirements).chain(accepted) {
             let scenario = workflow_scenario(workflow, &finding.run).ok();
             finding.link = scenario.and_then(|scenario| link(scenario, base));
         }

@@ -120,13 +120,12 @@ fn report(source: &Source<'_>, args: &args::Fix, fixed: &Fixed) -> String {
         vec![[first].into_iter().chain(titles).collect(), section("Left to do:", steps)];
 
     let text = Text::new(source, &args.source.selection, &args.bounds);
-    let valid = fixed.review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
+    let valid = fixed.review.machines.iter().filter(|it| it.verdict != Verdict::Invalid);
     for (index, machine) in valid.enumerate() {
         let heading = (index == 0 && !fixed.applied.is_empty()).then(|| "The edited file:".into());
         paragraphs.push(heading.into_iter().chain(text.answer(machine)).collect());
-        paragraphs.extend(
-            (1..).zip(&machine.report.defects).map(|(number, it)| text.defect(number, it, true)),
-        );
+        paragraphs
+            .extend((1..).zip(&machine.defects).map(|(number, it)| text.defect(number, it, true)));
         paragraphs.extend(text.questions(machine));
         paragraphs.push(text.caveats(machine));
     }

@@ -72,9 +72,9 @@ pub(super) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
 
 /// Returns the run of a finding. Findings are numbered from 1, as `saga check` prints them.
 fn finding(number: u32, review: Review) -> Result<Run, Problem> {
-    let reports = review.machines.into_iter().map(|it| it.report);
+    let machines = review.machines.into_iter();
     let findings: Vec<_> =
-        reports.flat_map(|it| it.defects.into_iter().chain(it.requirements)).collect();
+        machines.flat_map(|it| it.defects.into_iter().chain(it.requirements)).collect();
     let count = findings.len();
     let finding = (1..).zip(findings).find(|it| it.0 == number);
     finding.map(|it| it.1.run).ok_or_else(|| {

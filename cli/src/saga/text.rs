@@ -9,7 +9,7 @@ pub(super) mod summary;
 
 use coordinator_core::report::grouped;
 use coordinator_saga::{
-    AssumptionRow, FindingReport, Fix, MachineReport, MachineReview, Review, Verdict,
+    AssumptionRow, FindingReport, Fix, MachineReview, Review, Verdict,
     table::{FailureTable, ManualCheck},
 };
 use serde_json::Value;
@@ -122,7 +122,7 @@ impl<'a> Text<'a> {
     /// Formats a review. The errors of invalid state machines belong on standard error, and are
     /// left out.
     pub(super) fn review(&self, review: &Review) -> String {
-        let valid = review.machines.iter().filter(|it| it.report.verdict != Verdict::Invalid);
+        let valid = review.machines.iter().filter(|it| it.verdict != Verdict::Invalid);
         let mut paragraphs: Vec<Paragraph> = valid.flat_map(|it| self.machine(it)).collect();
         if review.machines.len() > 1 {
             paragraphs.push(summary::machines(review));
@@ -137,17 +137,16 @@ impl<'a> Text<'a> {
             return self.function(review);
         }
 
-        let report = &review.report;
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
 
         // Defects and questions are more urgent than the conditions of a pass.
-        let has_passed = report.verdict == Verdict::Passed;
+        let has_passed = review.verdict == Verdict::Passed;
         paragraphs.extend(has_passed.then(|| self.caveats(review)));
         paragraphs.extend(has_passed.then(|| self.manual_checks(review)));
 
         for (indices, edit) in review.defect_groups() {
             let defect =
-                |index: &usize| self.defect(index + 1, &report.defects[*index], edit.is_none());
+                |index: &usize| self.defect(index + 1, &review.defects[*index], edit.is_none());
             paragraphs.push(indices.iter().flat_map(defect).collect());
             paragraphs.extend(edit.map(|it| fix(review, it)));
         }
@@ -168,9 +167,9 @@ impl<'a> Text<'a> {
         paragraphs
             .extend((of_defects.is_empty() && !of_requirements.is_empty()).then(how_to_apply));
 
-        paragraphs.push(self.assumptions(&report.assumptions));
-        paragraphs.push(bounds(report));
-        paragraphs.push(links("Defect", (1..).zip(&report.defects)));
+        paragraphs.push(self.assumptions(&review.assumptions));
+        paragraphs.push(bounds(review));
+        paragraphs.push(links("Defect", (1..).zip(&review.defects)));
         paragraphs
     }
 
@@ -185,7 +184,7 @@ impl<'a> Text<'a> {
 
     /// Returns the conclusion about a state machine, and its reason where that says more.
     pub(super) fn answer(&self, review: &MachineReview) -> Paragraph {
-        let MachineReport { name, line, summary, verdict, .. } = &review.report;
+        let MachineReview { name, line, summary, verdict, .. } = review;
         let first = |text: &str| format!("{}: {name}: {text}.", self.place(*line));
         match verdict {
             Verdict::Passed => vec![first(summary)],
@@ -264,7 +263,7 @@ impl<'a> Text<'a> {
         };
 
         // A JSON string is a YAML key, whatever it contains.
-        let keys = ["  answers:".into(), format!("    {}:", Value::from(&*review.report.name))];
+        let keys = ["  answers:".into(), format!("    {}:", Value::from(&*review.name))];
         let answers = review
             .questions
             .iter()
@@ -275,10 +274,9 @@ impl<'a> Text<'a> {
     }
 
     fn requirements(&self, review: &MachineReview) -> Paragraph {
-        let report = &review.report;
         let requirement = |index: &usize| {
-            let FindingReport { line, message, .. } = &report.requirements[*index];
-            let number = report.defects.len() + index + 1;
+            let FindingReport { line, message, .. } = &review.requirements[*index];
+            let number = review.defects.len() + index + 1;
             format!("    {}:{line}: requirement {number}: {message}.", self.file)
         };
         let lines = review.services.iter().flat_map(|group| {
@@ -317,10 +315,10 @@ fn conditions(review: &MachineReview) -> Paragraph {
     if review.has_unwatched_outage {
         lines.push(format!("  Caveat: {UNWATCHED_OUTAGE}. Add --strict for details."));
     }
-    if review.report.verdict != Verdict::Defects {
+    if review.verdict != Verdict::Defects {
         lines.extend(review.assumed_fields.iter().map(|sentence| format!("  {sentence}.")));
     }
-    if !review.cautions.is_empty() && review.report.verdict != Verdict::Defects {
+    if !review.cautions.is_empty() && review.verdict != Verdict::Defects {
         let cautions = count(review.cautions.len(), "caution", "cautions");
         lines.push(format!(
             "  Caveat: The code has {cautions}, listed under “{}”.",
@@ -348,12 +346,12 @@ fn fix(review: &MachineReview, fix: &Fix) -> Paragraph {
     [title].into_iter().chain(fix.diff.lines().map(line)).chain(remaining).collect()
 }
 
-fn bounds(report: &MachineReport) -> Paragraph {
-    let heading = match report.states {
+fn bounds(review: &MachineReview) -> Paragraph {
+    let heading = match review.states {
         0 => "Notes:".into(),
         states => format!("Bounds ({} states searched):", grouped(states.into())),
     };
-    section(&heading, report.bounds.iter().map(|it| format!("  {it}.")))
+    section(&heading, review.bounds.iter().map(|it| format!("  {it}.")))
 }
 
 fn shortened(line: &str) -> String {

@@ -39,7 +39,7 @@ pub(super) struct Budget {
 impl Budget {
     /// Returns whether a check like an earlier one fits.
     pub(super) const fn allows(self, source: &str, review: &MachineReview) -> bool {
-        self.checks > 0 && self.states > review.report.states && self.bytes >= source.len()
+        self.checks > 0 && self.states > review.states && self.bytes >= source.len()
     }
 }
 
@@ -232,7 +232,7 @@ impl Version {
 
 /// Starts the advice for each defect that has no fix with the obstacle that its edit has met.
 pub(super) fn explain(review: &mut MachineReview, obstacles: &BTreeMap<Blame, Caveat>) {
-    let defects = review.evidence.defects.iter().zip(&mut review.report.defects);
+    let defects = review.evidence.defects.iter().zip(&mut review.defects);
     for (index, ((blame, _), defect)) in defects.enumerate() {
         let is_fixed = review.fixes.iter().any(|fix| fix.defects.contains(&index));
         if !is_fixed && let Some(Caveat { message, fix, .. }) = obstacles.get(blame) {
@@ -270,7 +270,7 @@ impl Trials<'_> {
         let format = checker.document().format;
         let machine = checker.document().machines.first()?.clone();
         let review = checker.finish().machines.pop()?;
-        self.budget.states = self.budget.states.saturating_sub(review.report.states);
+        self.budget.states = self.budget.states.saturating_sub(review.states);
         review.evidence.is_complete.then(|| Version {
             source: source.into(),
             format,

@@ -1,16 +1,16 @@
 //! A trial importer, which shows that a format needs only one module and one line in the registry.
 
 use coordinator_workflow::{
-    Bounds, Definition, Failure, FailureKind, Finding, FindingKind, Kind, Role, State, StateId,
-    Task, TaskId, Workflow,
+    Definition, Failure, FailureKind, Finding, FindingKind, Kind, Role, State, StateId, Task,
+    TaskId, Workflow,
 };
 
 use crate::{
-    Assumptions, Error, Format, Machine, Model, Verdict, check,
+    Assumptions, Error, Format, Machine, Model, Settings, Verdict,
     edit::{Case, Change},
     import::Imported,
     importer::Importer,
-    read,
+    review,
     yaml::Node,
 };
 
@@ -79,8 +79,7 @@ impl Importer for Checklist {
 #[test]
 fn a_registered_format_is_read_searched_and_advised() {
     let checked = |source| {
-        let document = read(source, &Assumptions::default()).unwrap();
-        check(&document, Bounds::default()).machines.remove(0)
+        review(source, &Assumptions::default(), Settings::default()).unwrap().machines.remove(0)
     };
     assert_eq!(checked("checklist: [Pay]").verdict, Verdict::Passed);
     let report = checked("checklist:\n- Pay\n- Ship");

@@ -14,7 +14,7 @@ use super::{
     table::manual,
 };
 use crate::{
-    Acceptance, Error, FindingReport, Format, Machine, MachineReport, Model, Verdict,
+    Acceptance, Error, FindingReport, Format, Machine, Model, Verdict,
     code::findings::is_on_people, encoding, formats, importer::Importer,
 };
 
@@ -31,11 +31,11 @@ pub(crate) fn conclude(
     decisions: &Decisions,
 ) -> MachineReview {
     let mut review = assess(origin, settings, results, decisions);
-    if review.report.verdict == Verdict::Passed && !settings.strict {
+    if review.verdict == Verdict::Passed && !settings.strict {
         // The requirements cannot tell, because they include accepted outages and omit those of
         // other readings.
         let strict = assess(origin, Settings { strict: true, ..settings }, results, decisions);
-        review.has_unwatched_outage = strict.report.verdict != Verdict::Passed;
+        review.has_unwatched_outage = strict.verdict != Verdict::Passed;
     }
     review
 }
@@ -96,11 +96,10 @@ fn assess(
     review.subjects =
         review.findings.iter().chain(&requirements).map(|it| subject(workflow, it)).collect();
 
-    let report = &mut review.report;
-    report.defects = review.findings.iter().map(describe).collect();
-    report.requirements = requirements.iter().map(describe).collect();
-    report.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
-    report.bounds.splice(..0, stated_bounds(importer, workflow, settings));
+    review.defects = review.findings.iter().map(describe).collect();
+    review.requirements = requirements.iter().map(describe).collect();
+    review.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
+    review.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
 
     let pass = Pass::new(machine, workflow, &requirements, decisions.waivers.as_deref());
@@ -165,7 +164,7 @@ fn judge<'a>(
     decisions: &'a Decisions,
     pass: Pass<'a>,
 ) -> Conclusion<'a> {
-    let defects = review.report.defects.len();
+    let defects = review.defects.len();
     let accepted = review.accepted.len();
     let undecided = |reason| Conclusion::Undecided { reason, questions: review.questions.len() };
     if defects > 0 {
@@ -190,7 +189,7 @@ fn judge<'a>(
 pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
     let Some(first) = gaps.first() else { return };
     review.gaps = gaps.into();
-    let conclusion = match review.report.defects.len() {
+    let conclusion = match review.defects.len() {
         0 => Conclusion::Gap(first),
         _ if review.has_guessed_roles => Conclusion::Gap(first),
         defects => Conclusion::Defects { defects, coverage: Coverage::Gaps },
@@ -205,7 +204,7 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         Model::Saga(_) => Conclusion::Unsearched,
     };
     let (summary, headline) = conclusion.describe();
-    let report = MachineReport {
+    MachineReview {
         name: machine.name.clone(),
         line: match &machine.model {
             Model::Invalid(error) if error.line != 0 => error.line,
@@ -218,9 +217,6 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         defects: Vec::new(),
         requirements: Vec::new(),
         states: 0,
-    };
-    MachineReview {
-        report,
         headline,
         questions: Vec::new(),
         gaps: Vec::new(),

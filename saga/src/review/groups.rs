@@ -8,7 +8,7 @@ impl MachineReview {
     /// their first defects. A defect without an edit is a group of its own.
     pub fn defect_groups(&self) -> Vec<(Vec<usize>, Option<&Fix>)> {
         let mut groups: Vec<(Vec<usize>, Option<&Fix>)> = Vec::new();
-        for index in 0..self.report.defects.len() {
+        for index in 0..self.defects.len() {
             let fixes_it = |fix: &Fix| fix.defects.contains(&index);
             match groups.iter_mut().find(|it| it.1.is_some_and(fixes_it)) {
                 Some(group) => group.0.push(index),
@@ -47,7 +47,7 @@ impl MachineReview {
             }
         };
         let defects = phrase("defect", &fix.defects, 1);
-        let requirements = phrase("requirement", &fix.requirements, self.report.defects.len() + 1);
+        let requirements = phrase("requirement", &fix.requirements, self.defects.len() + 1);
         defects.into_iter().chain(requirements).collect::<Vec<_>>().join(", and ")
     }
 
@@ -57,12 +57,12 @@ impl MachineReview {
     /// The findings of a group have the same kind. Its defects also depend on the same choices, and
     /// either all have an edit or all have the same advice.
     pub fn cause_groups(&self) -> Vec<Vec<usize>> {
-        let defects = self.report.defects.iter().enumerate().map(|(index, defect)| {
+        let defects = self.defects.iter().enumerate().map(|(index, defect)| {
             let has_edit = self.fixes.iter().any(|fix| fix.defects.contains(&index));
             let advice = (!has_edit).then_some(&defect.fix);
             (defect.kind, Some((&defect.depends_on, advice)))
         });
-        let requirements = self.report.requirements.iter().map(|finding| (finding.kind, None));
+        let requirements = self.requirements.iter().map(|finding| (finding.kind, None));
 
         let mut groups: Vec<(_, Vec<usize>)> = Vec::new();
         for (index, cause) in defects.chain(requirements).enumerate() {

@@ -3,7 +3,7 @@
 mod hiding;
 
 use coordinator_saga::{
-    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, check, markdown, read, review,
+    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, markdown, read, review,
 };
 
 use crate::origins::unguarded;
@@ -18,15 +18,15 @@ fn each_acceptance_covers_one_defect_in_every_output() {
     let mut saved = Assumptions::default();
     for left in [2, 1] {
         let own = checked(&source, &saved).machines.remove(0);
-        assert_eq!((own.report.verdict, own.report.defects.len()), (Verdict::Defects, left));
-        saved.accept(&own.report.name, own.acceptance(0, "secret: <b>").unwrap());
+        assert_eq!((own.verdict, own.defects.len()), (Verdict::Defects, left));
+        saved.accept(&own.name, own.acceptance(0, "secret: <b>").unwrap());
     }
     assert_eq!(Assumptions::parse(&saved.to_yaml()).unwrap(), saved);
     assert_eq!(serde_json::from_value::<Assumptions>(serde_json::json!(saved)).unwrap(), saved);
     let review = checked(&source, &saved);
     let own = &review.machines[0];
     assert_eq!(
-        (own.report.verdict, &*own.headline),
+        (own.verdict, &*own.headline),
         (Verdict::Passed, "This saga has 2 accepted defects")
     );
     let text = markdown("", &review);
@@ -63,9 +63,7 @@ fn unused_decisions_are_reported_and_a_contradiction_prevents_a_pass() {
     ] {
         let saved = Assumptions::parse(&format!("version: 1\n{text}")).unwrap();
         let own = checked(source, &saved).machines.remove(0);
-        assert_eq!(own.report.verdict, verdict, "{text}");
-        let report = check(&read(source, &saved).unwrap(), Settings::default().bounds);
-        assert_eq!(report.machines[0], own.report, "{text}");
+        assert_eq!(own.verdict, verdict, "{text}");
         assert!(own.warnings.concat().contains(warning), "{:?}", own.warnings);
     }
 }
@@ -100,15 +98,10 @@ fn an_acceptance_does_not_cover_a_run_that_leaves_another_step_applied() {
     for _ in 0..10 {
         let own = checked(&source, &saved).machines.remove(0);
         let Some(acceptance) = own.acceptance(0, "Rare") else { break };
-        saved.accept(&own.report.name, acceptance);
+        saved.accept(&own.name, acceptance);
     }
     let own = checked(&source, &saved).machines.remove(0);
-    assert_eq!(
-        (own.report.verdict, own.warnings),
-        (Verdict::Passed, vec![]),
-        "{:?}",
-        own.questions
-    );
+    assert_eq!((own.verdict, own.warnings), (Verdict::Passed, vec![]), "{:?}", own.questions);
     for step in ["BookSeat", "BookRoom"] {
         let is_listed =
             own.accepted.iter().any(|it| it.acceptance.tasks == ["ValidateOrder", step]);
@@ -138,8 +131,8 @@ fn an_acceptance_ends_when_the_blamed_step_stays_applied_too() {
     };
     let mut saved = Assumptions::default();
     let own = checked(&source("CancelRoom"), &saved).machines.remove(0);
-    let mut all = (0..own.report.defects.len()).filter_map(|it| own.acceptance(it, "Rare"));
-    saved.accept(&own.report.name, all.find(|it| it.tasks[0] == "BookRoom").unwrap());
+    let mut all = (0..own.defects.len()).filter_map(|it| own.acceptance(it, "Rare"));
+    saved.accept(&own.name, all.find(|it| it.tasks[0] == "BookRoom").unwrap());
     let accepted = |next| checked(&source(next), &saved).machines[0].accepted.len();
     assert_eq!([accepted("CancelRoom"), accepted("Failed")], [1, 0]);
 }
@@ -152,7 +145,7 @@ fn an_acceptance_covers_no_new_defect_of_its_task() {
             std::fs::read_to_string(format!("tests/files/accepted/{name}.{extension}")).unwrap()
         };
         let review = checked(&read("json"), &Assumptions::parse(&read("yaml")).unwrap());
-        assert_eq!(review.machines[0].report.verdict, Verdict::Defects, "{name}");
+        assert_eq!(review.machines[0].verdict, Verdict::Defects, "{name}");
     }
 }
 
@@ -177,7 +170,7 @@ fn an_accepted_alert_gets_a_warning_only_if_a_strict_check_would_not_use_it() {
             .machines
             .remove(0);
         assert_eq!(
-            (own.report.verdict, own.accepted.len(), own.warnings.len()),
+            (own.verdict, own.accepted.len(), own.warnings.len()),
             expected,
             "{task} {strict}"
         );
@@ -188,5 +181,5 @@ fn an_accepted_alert_gets_a_warning_only_if_a_strict_check_would_not_use_it() {
 fn a_defect_with_a_hidden_name_has_no_acceptance() {
     let review = checked(include_str!("accepted/hidden-name.json"), &Assumptions::default());
     let own = &review.machines[0];
-    assert_eq!((own.report.defects.len(), own.acceptance(0, "Rare")), (1, None));
+    assert_eq!((own.defects.len(), own.acceptance(0, "Rare")), (1, None));
 }

@@ -33,9 +33,9 @@ fn after(old: &str, new: &str) -> MachineReview {
 #[test]
 fn a_plain_function_passes_unless_it_crashes() {
     let plain = after("", "");
-    assert_eq!(plain.report.verdict, Verdict::Passed);
+    assert_eq!(plain.verdict, Verdict::Passed);
     assert!(plain.headline.ends_with("unless its process crashes"), "{}", plain.headline);
-    let crash = &plain.report.requirements[plain.services[0].requirements[0]];
+    let crash = &plain.requirements[plain.services[0].requirements[0]];
     assert_eq!((crash.kind, crash.line), (FindingKind::MustNotCrash, 2));
     assert_eq!(crash.failures, ["the process crashes"]);
     assert!(!after("python", "temporal").headline.contains("crash"));
@@ -57,7 +57,7 @@ fn each_defect_has_its_kind_and_the_line_of_its_cause() {
             8,
         ),
     ] {
-        let defects = after(old, new).report.defects;
+        let defects = after(old, new).defects;
         let found: Vec<_> = defects.iter().map(|it| (it.kind, it.line)).collect();
         assert_eq!(found, [(kind, line)]);
     }
@@ -73,8 +73,8 @@ fn a_gap_prevents_a_pass_and_names_its_line() {
         (after(r#""line":1,"#, r#""line":1,"problems":[{"line":3,"message":"odd"}],"#), 3, "odd"),
         (review(&edited("", ""), &edited("secret", "random")), 2, "other arguments to `charge`"),
     ] {
-        assert_eq!((review.report.verdict, review.gaps[0].line), (Verdict::Inconclusive, line));
-        assert!(review.report.summary.contains(text), "{}", review.report.summary);
+        assert_eq!((review.verdict, review.gaps[0].line), (Verdict::Inconclusive, line));
+        assert!(review.summary.contains(text), "{}", review.summary);
     }
     let failing = after(r#"{"kind":"succeeded"}"#, r#"{"kind":"failed","label":"x","line":5}"#);
     assert!(failing.gaps[0].message.starts_with("the run without faults does not succeed"));
@@ -94,18 +94,18 @@ fn an_early_return_and_a_routine_handover_prevent_a_pass() {
         review(&text, &text)
     };
     assert!(check("", "").gaps[0].message.contains("returns without calling `ship`"));
-    let judged = check("false", r#"true,"infallible":true"#).report;
+    let judged = check("false", r#"true,"infallible":true"#);
     assert_eq!(judged.verdict, Verdict::Passed);
     assert!(judged.requirements[0].message.ends_with("one must arrive, or charge stays applied"));
     let handover = check(r#""ship","role":"step""#, r#""ship","role":"handover""#);
-    assert_eq!((handover.report.verdict, handover.gaps[0].line), (Verdict::Inconclusive, 5));
+    assert_eq!((handover.verdict, handover.gaps[0].line), (Verdict::Inconclusive, 5));
 }
 
 #[test]
 fn a_plain_function_whose_calls_cannot_fail_does_not_pass() {
     let text = EARLY.replace('\n', "").replace("false", "true").replace("temporal", "python");
     let review = review(&text, &text);
-    assert_eq!(review.report.verdict, Verdict::Inconclusive);
+    assert_eq!(review.verdict, Verdict::Inconclusive);
     assert!(review.gaps[0].message.starts_with("no call can fail"));
 }
 
@@ -118,18 +118,18 @@ fn a_cancellation_ends_the_wait_for_a_signal() {
 {"edges":[{"on":"signal","name":"approve","to":2},{"on":"cancel","to":3}]},{"end":{"kind":"succeeded"}},
 {"starts":[1],"edges":[{"on":"result","call":1,"to":4}]},{"end":{"kind":"failed","label":""}}]}"#;
     let text = text.replace('\n', "");
-    assert_eq!(review(&text, &text).report.verdict, Verdict::Passed);
+    assert_eq!(review(&text, &text).verdict, Verdict::Passed);
 }
 
 #[test]
 fn a_run_that_was_not_recorded_prevents_a_pass() {
     let failing = r#""line":6,"failures":[{"name":"Error","kind":"error"}]"#;
     let text = edited(r#""line":6"#, failing);
-    assert_eq!(review(&text, &text).report.verdict, Verdict::Passed);
+    assert_eq!(review(&text, &text).verdict, Verdict::Passed);
     let mut settings = Settings::default();
     settings.bounds.compensations = 2;
     let review = Checker::of_code(&text, &text, settings).unwrap().finish();
-    assert_eq!(review.machines[0].report.verdict, Verdict::Inconclusive);
+    assert_eq!(review.machines[0].verdict, Verdict::Inconclusive);
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn the_model_has_no_digest_or_path_and_remembers_a_gap() {
     let model = serde_json::to_string(&(workflow.definition(), workflow.reactions())).unwrap();
     assert!(!model.contains("secret") && !model.contains("main.py"), "{model}");
     let shared = Checker::of_workflow(workflow, Vec::new(), Settings::default()).finish();
-    assert_eq!(shared.machines[0].report.verdict, Verdict::Inconclusive);
+    assert_eq!(shared.machines[0].verdict, Verdict::Inconclusive);
     let mut log = SarifLog::default();
     log.add_review("main.py", "", &checker.finish());
     assert!(log.finish().contains(r#""ruleId": "unchecked-code""#));
@@ -194,7 +194,7 @@ fn a_recording_can_accept_a_defect() {
         r#""accepted":[{"kind":"lost-input","tasks":["charge","charge"],"reason":"Rare"}],"declared""#,
     );
     let review = review(&text, &text);
-    assert_eq!((review.accepted.len(), review.report.verdict), (1, Verdict::Passed));
+    assert_eq!((review.accepted.len(), review.verdict), (1, Verdict::Passed));
     let text = text.replace("Rare", " ");
     assert!(Checker::of_code(&text, &text, Settings::default()).is_err());
 }

@@ -29,7 +29,7 @@ fn with(recording: &str, fields: &str) -> MachineReview {
 #[test]
 fn a_dual_write_shows_the_commit_succeeding_and_the_publication_failing() {
     let review = review(DUAL_WRITE, "", "");
-    let (defect, account) = (&review.report.defects[0], &review.accounts[0]);
+    let (defect, account) = (&review.defects[0], &review.accounts[0]);
     assert_eq!(defect.message, "If publish fails, commit stays applied, because nothing undoes it");
     assert!(defect.fix.contains("outbox"), "{}", defect.fix);
     assert_eq!(account.mark, Some((3, "This call fails".into())));
@@ -41,20 +41,20 @@ fn a_dual_write_shows_the_commit_succeeding_and_the_publication_failing() {
 fn the_advice_fits_the_code() {
     let receipt =
         review(DUAL_WRITE, r#""publish","role":"step""#, r#""publish","role":"no-effect""#);
-    assert!(receipt.report.defects[0].fix.contains("catch its error and go on"));
-    assert!(review(DUAL_WRITE, "", "").report.defects[0].fix.ends_with("list it in `no_effect`"));
+    assert!(receipt.defects[0].fix.contains("catch its error and go on"));
+    assert!(review(DUAL_WRITE, "", "").defects[0].fix.ends_with("list it in `no_effect`"));
 }
 
 #[test]
 fn a_failure_of_the_run_without_faults_is_not_a_defect() {
     let review = review(DUAL_WRITE, r#""succeeded""#, r#""failed","label":"","line":4"#);
-    assert_eq!((review.report.verdict, review.gaps[0].line), (Verdict::Inconclusive, 4));
+    assert_eq!((review.verdict, review.gaps[0].line), (Verdict::Inconclusive, 4));
 }
 
 #[test]
 fn a_pass_needs_confirmed_roles_and_an_effect() {
-    assert_eq!(with(RETRIED, r#""pasted":true"#).report.verdict, Verdict::Passed);
-    assert_eq!(with(RETRIED, r#""unconfirmed":true"#).report.verdict, Verdict::Inconclusive);
+    assert_eq!(with(RETRIED, r#""pasted":true"#).verdict, Verdict::Passed);
+    assert_eq!(with(RETRIED, r#""unconfirmed":true"#).verdict, Verdict::Inconclusive);
     let idle = with(&RETRIED.replace("step", "no-effect"), r#""pasted":true"#);
     assert!(idle.gaps[0].message.starts_with("no call has an effect"));
 }
@@ -64,13 +64,13 @@ fn unconfirmed_roles_make_a_recording_inconclusive_whatever_it_shows() {
     let stored =
         include_str!("../../../tests/stored_data/4eb60bd6/recordings/python/unconfirmed.py.json");
     let confirmed = review(stored, r#""unconfirmed":true"#, r#""unconfirmed":false"#);
-    assert_eq!((confirmed.report.verdict, confirmed.report.defects.len()), (Verdict::Defects, 3));
+    assert_eq!((confirmed.verdict, confirmed.defects.len()), (Verdict::Defects, 3));
 
     let problems: Vec<_> = (1..=30).map(|line| json!({"line": line, "message": "odd"})).collect();
     for problems in [json!([]), json!(problems)] {
         let unconfirmed = review(stored, r#""problems":[]"#, &format!(r#""problems":{problems}"#));
-        assert_eq!(unconfirmed.report.defects.len(), 3);
-        assert!(unconfirmed.report.summary.contains("declare the calls"));
+        assert_eq!(unconfirmed.defects.len(), 3);
+        assert!(unconfirmed.summary.contains("declare the calls"));
         for is_strict in [false, true] {
             assert_eq!(unconfirmed.check_verdict(is_strict), CheckVerdict::Inconclusive);
         }
@@ -89,9 +89,9 @@ fn a_caution_about_unconfirmed_roles_does_not_fail_a_strict_check() {
 
 #[test]
 fn a_pass_states_what_was_not_tried() {
-    let report = review(RETRIED, r#""step""#, r#""step","timeout_removed":true"#).report;
+    let report = review(RETRIED, r#""step""#, r#""step","timeout_removed":true"#);
     assert!(report.summary.contains("`charge` never times out"), "{}", report.summary);
-    let bounds = with(RETRIED, r#""unreached":[9,5,4,6,5],"notes":["A rule."]"#).report.bounds;
+    let bounds = with(RETRIED, r#""unreached":[9,5,4,6,5],"notes":["A rule."]"#).bounds;
     for note in ["No run reached lines 4–6, 9", "A rule"] {
         assert!(bounds.contains(&note.into()), "{bounds:?}");
     }

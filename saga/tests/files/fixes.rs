@@ -31,7 +31,7 @@ pub(crate) fn fixed(source: &str) -> Fixed {
 }
 
 fn verdict(result: &Fixed) -> Verdict {
-    result.review.machines[0].report.verdict
+    result.review.machines[0].verdict
 }
 
 fn suggested(source: &str) -> Review {
@@ -57,7 +57,7 @@ fn every_sample_ends_in_a_pass_a_question_or_a_step_that_only_the_user_can_take(
     let templates = TEMPLATES.iter().map(|it| (it.id.to_owned(), it.source.to_owned()));
     for (name, source) in samples().chain(templates) {
         let result = fixed(&source);
-        let report = &result.review.machines[0].report;
+        let report = &result.review.machines[0];
         for defect in &report.defects {
             let is_manual =
                 matches!(defect.kind, FindingKind::NoCompensation | FindingKind::EndlessLoop);
@@ -86,14 +86,10 @@ fn one_fix_lists_every_finding_that_it_removes() {
         ("Roll back when BookHotel fails", &[0][..])
     );
     assert!(catcher.diff.starts_with("@@ ") && catcher.remaining.is_none(), "{}", catcher.diff);
-    let kinds: Vec<_> =
-        handover.requirements.iter().map(|it| own.report.requirements[*it].kind).collect();
+    let kinds: Vec<_> = handover.requirements.iter().map(|it| own.requirements[*it].kind).collect();
     assert_eq!(kinds, [FindingKind::MustAlert; 2]);
     assert!(handover.remaining.as_ref().unwrap().contains("REPLACE_WITH_YOUR_TOPIC_ARN"));
-    assert_eq!(
-        suggested(&catcher.apply(source).unwrap()).machines[0].report.verdict,
-        Verdict::Passed
-    );
+    assert_eq!(suggested(&catcher.apply(source).unwrap()).machines[0].verdict, Verdict::Passed);
     assert_eq!(catcher.apply(&source.replace("30", "31")), None);
 }
 
@@ -101,7 +97,7 @@ fn one_fix_lists_every_finding_that_it_removes() {
 fn each_machine_of_a_file_is_fixed_unless_one_is_chosen() {
     let one = template("parallel");
     let source = format!("{one}---\n{}", one.replace("name: Order", "name: Other"));
-    assert!(fixed(&source).review.machines.iter().all(|it| it.report.verdict == Verdict::Passed));
+    assert!(fixed(&source).review.machines.iter().all(|it| it.verdict == Verdict::Passed));
     let chosen =
         fix_all(&source, &Assumptions::default(), Settings::default(), Some("Other")).unwrap();
     assert!(chosen.source.starts_with(one) && chosen.source != source, "{}", chosen.source);

@@ -1,6 +1,6 @@
 //! Damages valid files at random. Set `SAGA_FUZZ` to try more of them.
 
-use coordinator_saga::{Assumptions, TEMPLATES, check, read, sarif, workflow::Bounds};
+use coordinator_saga::{Assumptions, SarifLog, Settings, TEMPLATES, review, workflow::Bounds};
 
 use crate::{Random, seata_errors::DIAGRAM};
 
@@ -82,14 +82,20 @@ fn no_file_causes_a_panic_or_a_control_character_in_an_error() {
         let bytes = damage(random.pick(&sources), &mut random);
         let attempt = std::panic::catch_unwind(|| {
             let text = String::from_utf8_lossy(&bytes);
-            let document = match Assumptions::parse(&text) {
-                Ok(saved) => read(crate::template("seata"), &saved)?,
-                Err(_) => read(&text, &Assumptions::default())?,
+            let settings = Settings::from(Bounds { bytes: 10_000, ..Bounds::default() });
+            let (source, saved) = match Assumptions::parse(&text) {
+                Ok(saved) => (crate::template("seata"), saved),
+                Err(_) => (&*text, Assumptions::default()),
             };
-            Ok(check(&document, Bounds { bytes: 10_000, ..Bounds::default() }))
+            let (result, mut log) = (review(source, &saved, settings), SarifLog::default());
+            match &result {
+                Ok(review) => log.add_review("file", source, review),
+                Err(error) => log.add_error("file", Some(source), error),
+            }
+            log.finish();
+            result
         });
         let result = attempt.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&bytes)));
-        sarif(&[("file", result.as_ref())]);
         let message = match result {
             Ok(mut report) => {
                 searched += u32::from(report.machines[0].states > 0);

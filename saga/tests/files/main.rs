@@ -26,20 +26,19 @@ mod shared;
 mod table;
 
 use coordinator_saga::{
-    Assumptions, MachineReport, Model, TEMPLATES, check, read,
-    workflow::{Bounds, FindingKind},
+    Assumptions, MachineReview, Model, Settings, TEMPLATES, read, review, workflow::FindingKind,
 };
 
 fn template(id: &str) -> &'static str {
     TEMPLATES.iter().find(|it| it.id == id).unwrap().source
 }
 
-fn checked_with(source: &str, saved: &Assumptions) -> MachineReport {
-    let document = read(source, saved).unwrap_or_else(|error| panic!("{error:?} in {source}"));
-    check(&document, Bounds::default()).machines.remove(0)
+fn checked_with(source: &str, saved: &Assumptions) -> MachineReview {
+    let result = review(source, saved, Settings::default());
+    result.unwrap_or_else(|error| panic!("{error:?} in {source}")).machines.remove(0)
 }
 
-fn checked(source: &str) -> MachineReport {
+fn checked(source: &str) -> MachineReview {
     checked_with(source, &Assumptions::default())
 }
 

@@ -38,8 +38,8 @@ fn the_answer_comes_first_and_each_finding_once() {
     assert!(text.starts_with("## This saga can end half done"), "{text}");
     let headings = ["Defects", "Requirements on the services", "Assumptions", "Bounds"];
     assert!(headings.map(|it| text.find(&format!("\n### {it}\n")).unwrap()).is_sorted());
-    assert_eq!(text.matches("**Defect ").count(), machine.report.defects.len());
-    assert_eq!(text.matches("**Requirement ").count(), machine.report.requirements.len());
+    assert_eq!(text.matches("**Defect ").count(), machine.defects.len());
+    assert_eq!(text.matches("**Requirement ").count(), machine.requirements.len());
     for fix in &machine.fixes {
         assert!(text.contains(&format!("```diff\n{}```", fix.diff)), "{text}");
     }

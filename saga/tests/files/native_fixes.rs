@@ -52,7 +52,7 @@ fn the_fixes_leave_only_the_defects_that_a_service_must_fix() {
         kinds.extend(checked(&source).defects.iter().map(|it| it.kind));
         let result = fixed(&source);
         assert_eq!(result.source.matches("forever").count(), source.matches("forever").count());
-        let left = &result.review.machines[0].report.defects;
+        let left = &result.review.machines[0].defects;
         assert!(
             left.iter().all(|it| it.kind == FindingKind::NotIdempotent),
             "{}\n{left:#?}",

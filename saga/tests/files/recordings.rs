@@ -63,7 +63,7 @@ fn no_recording_causes_a_panic_or_a_control_character_in_an_error() {
         let result = attempt.unwrap_or_else(|_| panic!("{text}"));
         searched += u32::from(result.is_ok());
         let message =
-            result.map_or_else(|it| it.to_string(), |mut it| it.machines.remove(0).report.summary);
+            result.map_or_else(|it| it.to_string(), |mut it| it.machines.remove(0).summary);
         assert!(!message.is_empty() && !message.contains(char::is_control), "{message:?}");
     }
     assert!(searched > cases / 10, "only {searched} recordings were valid");

@@ -1,16 +1,18 @@
 //! Verdicts and SARIF.
 
-use coordinator_saga::{Assumptions, Report, Verdict, check, read, sarif, workflow::Bounds};
+use coordinator_saga::{Assumptions, Review, SarifLog, Verdict, read, review, workflow::Bounds};
 use serde_json::Value;
 
 use crate::template;
 
-fn report(source: &str, bounds: Bounds) -> Report {
-    check(&read(source, &Assumptions::default()).unwrap(), bounds)
+fn report(source: &str, bounds: Bounds) -> Review {
+    review(source, &Assumptions::default(), bounds.into()).unwrap()
 }
 
-fn run_of(path: &str, report: &Report) -> Value {
-    serde_json::from_str::<Value>(&sarif(&[(path, Ok(report))])).unwrap()["runs"][0].take()
+fn run_of(path: &str, report: &Review) -> Value {
+    let mut log = SarifLog::default();
+    log.add_review(path, "", report);
+    serde_json::from_str::<Value>(&log.finish()).unwrap()["runs"][0].take()
 }
 
 fn with_level<'a>(run: &'a Value, level: &str) -> Vec<&'a Value> {
@@ -32,8 +34,8 @@ fn an_invalid_machine_hides_no_other() {
         report(&format!("version: 1\nsteps: 3\n---\n{}", template("pivot")), Bounds::default());
     let verdicts: Vec<_> = report.machines.iter().map(|it| (it.verdict, it.line)).collect();
     assert_eq!(verdicts, [(Verdict::Invalid, 2), (Verdict::Defects, 5)]);
-    let copy: Report = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
-    assert_eq!(copy, report);
+    let copy: Review = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
+    assert_eq!(serde_json::json!(copy), serde_json::json!(report));
 }
 
 #[test]
@@ -78,7 +80,9 @@ fn paths_become_uris_and_names_stay_text() {
 #[test]
 fn an_unreadable_file_is_an_unsuccessful_run() {
     let error = read("", &Assumptions::default()).unwrap_err();
-    let log: Value = serde_json::from_str(&sarif(&[("a", Err(&error))])).unwrap();
+    let mut log = SarifLog::default();
+    log.add_error("a", None, &error);
+    let log: Value = serde_json::from_str(&log.finish()).unwrap();
     assert_eq!(log["runs"][0]["invocations"][0]["executionSuccessful"], false);
     assert_eq!(log["runs"][0]["results"][0]["ruleId"], "invalid");
 }

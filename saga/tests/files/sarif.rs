@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::{Assumptions, Checker, Report, SarifLog, Settings, read, review, sarif};
+use coordinator_saga::{Assumptions, Checker, SarifLog, Settings, read, review};
 use serde_json::{Value, json};
 
 use crate::{markdown::UNCLEAR, template};
@@ -37,24 +37,19 @@ fn marked(source: &str, result: &Value) -> String {
 }
 
 #[test]
-fn both_entry_points_describe_their_rules_and_fingerprint_their_results() {
+fn a_log_describes_its_rules_and_fingerprints_its_results() {
     let source = template("step-functions");
-    let report =
-        Report::from(review(source, &Assumptions::default(), Settings::default()).unwrap());
-    let of_reports = sarif(&[("a", Ok(&report)), ("b", Ok(&report))]);
-    let of_reports = serde_json::from_str::<Value>(&of_reports).unwrap()["runs"][0].take();
-    for run in [of_reports, run_of(&[("a", source), ("b", source)], Settings::default())] {
-        let results = run["results"].as_array().unwrap();
-        assert!(results.len() > 4);
-        assert_eq!(fingerprints(results).len(), results.len());
-        for result in results {
-            let rules = run["tool"]["driver"]["rules"].as_array().unwrap();
-            let rule = rules.iter().find(|it| it["id"] == result["ruleId"]).unwrap();
-            for key in ["shortDescription", "fullDescription", "help"] {
-                assert!(rule[key]["text"].as_str().is_some_and(|it| !it.is_empty()), "{rule}");
-            }
-            assert!(region(result)["startColumn"].is_u64() && region(result)["endLine"].is_u64());
+    let run = run_of(&[("a", source), ("b", source)], Settings::default());
+    let results = run["results"].as_array().unwrap();
+    assert!(results.len() > 4);
+    assert_eq!(fingerprints(results).len(), results.len());
+    for result in results {
+        let rules = run["tool"]["driver"]["rules"].as_array().unwrap();
+        let rule = rules.iter().find(|it| it["id"] == result["ruleId"]).unwrap();
+        for key in ["shortDescription", "fullDescription", "help"] {
+            assert!(rule[key]["text"].as_str().is_some_and(|it| !it.is_empty()), "{rule}");
         }
+        assert!(region(result)["startColumn"].is_u64() && region(result)["endLine"].is_u64());
     }
 }
 

@@ -38,15 +38,12 @@ fn the_recipient_gets_the_same_verdict_advice_and_assumptions() {
         let (own, model, attachment) = share(source, &Assumptions::default());
         let received = receive(&model, &attachment, attachment.settings());
         let advice = |review: &MachineReview| -> Vec<String> {
-            let defects = review.report.defects.iter();
+            let defects = review.defects.iter();
             defects.map(|defect| format!("{}: {}", defect.message, defect.fix)).collect()
         };
         assert_eq!(advice(&received), advice(&own));
-        assert_eq!(
-            (received.report.verdict, received.headline),
-            (own.report.verdict, own.headline)
-        );
-        assert_eq!(received.report.assumptions, own.report.assumptions);
+        assert_eq!((received.verdict, received.headline), (own.verdict, own.headline));
+        assert_eq!(received.assumptions, own.assumptions);
         assert_eq!(received.questions, own.questions);
     }
 }
@@ -54,15 +51,15 @@ fn the_recipient_gets_the_same_verdict_advice_and_assumptions() {
 #[test]
 fn an_open_question_prevents_a_pass_under_any_settings() {
     let (own, model, attachment) = share(OPEN, &Assumptions::default());
-    assert_eq!((own.report.verdict, own.questions.len()), (Verdict::Inconclusive, 1));
+    assert_eq!((own.verdict, own.questions.len()), (Verdict::Inconclusive, 1));
     let mut calm = Settings::default();
     calm.bounds.steps = 0;
-    assert_eq!(receive(&model, &attachment, calm).report.verdict, Verdict::Inconclusive);
+    assert_eq!(receive(&model, &attachment, calm).verdict, Verdict::Inconclusive);
 
     let mut saved = Assumptions::default();
-    saved.set_answer(&own.report.name, &own.questions[0].claim, Some(false));
+    saved.set_answer(&own.name, &own.questions[0].claim, Some(false));
     let (_, model, attachment) = share(OPEN, &saved);
-    assert_eq!(receive(&model, &attachment, Settings::default()).report.verdict, Verdict::Passed);
+    assert_eq!(receive(&model, &attachment, Settings::default()).verdict, Verdict::Passed);
     assert_eq!(attachment.answers().collect::<Vec<_>>(), [(&*own.questions[0].claim, false)]);
 }
 
@@ -90,12 +87,12 @@ fn a_damaged_attachment_is_an_error() {
 #[test]
 fn a_large_attachment_loses_its_rows_but_not_its_questions() {
     let (mut own, model, _) = share(OPEN, &Assumptions::default());
-    own.report.assumptions[0].reason = "x".repeat(1 << 20);
+    own.assumptions[0].reason = "x".repeat(1 << 20);
     let (saved, settings) = (Assumptions::default(), Settings::default());
     let code = Attachment::new(Format::StepFunctions, &model, &own, &saved, settings).encode();
     let received = receive(&model, &Attachment::decode(&code).unwrap(), settings);
-    assert_eq!((received.report.assumptions.len(), received.questions.len()), (0, 1));
-    assert_ne!(received.report.verdict, Verdict::Passed);
+    assert_eq!((received.assumptions.len(), received.questions.len()), (0, 1));
+    assert_ne!(received.verdict, Verdict::Passed);
 }
 
 #[test]
@@ -107,7 +104,7 @@ fn a_wrong_format_changes_only_the_advice() {
         for format in [Format::Saga, Format::StepFunctions, Format::Seata] {
             let attachment = Attachment::new(format, &model, &own, &saved, settings);
             let received = receive(&model, &attachment, settings);
-            assert_eq!(received.report.verdict, defects.machines[0].report.verdict);
+            assert_eq!(received.verdict, defects.machines[0].verdict);
         }
     }
 }
@@ -128,14 +125,14 @@ fn share_partly_open() -> (MachineReview, MachineReview, Attachment) {
     let (own, model, attachment) = share(PARTLY_OPEN, &Assumptions::default());
     let checker = attachment.checker(model, Vec::new(), attachment.settings());
     let received = checker.finish().machines.remove(0);
-    assert!((1..received.report.defects.len()).contains(&own.report.defects.len()));
+    assert!((1..received.defects.len()).contains(&own.defects.len()));
     (own, received, attachment)
 }
 
 #[test]
 fn findings_keep_their_subjects_when_uncertain_defects_are_withdrawn() {
     let subjects = |review: &MachineReview| -> Vec<Option<String>> {
-        let count = review.report.defects.len() + review.report.requirements.len();
+        let count = review.defects.len() + review.requirements.len();
         (0..count).map(|index| review.subject(index).map(str::to_owned)).collect()
     };
 
@@ -149,5 +146,5 @@ fn an_unfinished_search_is_still_reported_when_uncertain_defects_are_withdrawn()
     let (_, mut received, attachment) = share_partly_open();
     received.stopped_early = true;
     attachment.qualify(&mut received, attachment.settings());
-    assert!(received.report.summary.contains("there may be more"), "{}", received.report.summary);
+    assert!(received.summary.contains("there may be more"), "{}", received.summary);
 }

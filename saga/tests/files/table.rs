@@ -98,7 +98,7 @@ fn nothing_is_said_to_be_left_only_if_no_row_leaves_an_effect() {
 
     let undo = call(1, Flow::Raise, insist(2, Flow::Raise));
     let alerted = reviewed(&charge(), &call(0, Flow::Return, undo));
-    assert_eq!(alerted.report.verdict, Verdict::Passed);
+    assert_eq!(alerted.verdict, Verdict::Passed);
     assert_eq!(alerted.headline, "No defect was found, but 1 case is left to a person");
 }
 
@@ -115,7 +115,7 @@ fn a_request_that_is_sent_twice_leads_the_manual_checks() {
 fn an_undo_that_is_repeated_after_its_success_is_not_a_retry() {
     let undo = insist(1, insist(1, Flow::Raise));
     let review = reviewed(&charge(), &call(0, Flow::Return, undo));
-    let messages: Vec<_> = review.report.requirements.iter().map(|own| &own.message).collect();
+    let messages: Vec<_> = review.requirements.iter().map(|own| &own.message).collect();
     assert!(messages.iter().all(|message| !message.contains("is retried, so")), "{messages:?}");
 }
 
@@ -153,7 +153,7 @@ fn every_cell_agrees_with_the_run_of_its_row() {
         let workflow = checker.document().machines[0].workflow().unwrap().clone();
         let review = checker.finish().machines.remove(0);
         let table = review.table.unwrap();
-        assert_eq!(table.count(Harm::Harmful) > 0, !review.report.defects.is_empty());
+        assert_eq!(table.count(Harm::Harmful) > 0, !review.defects.is_empty());
 
         for row in &table.rows {
             let applied = row.run.outcome(&workflow).applied;

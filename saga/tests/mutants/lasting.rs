@@ -110,10 +110,10 @@ fn a_saga_file_gets_no_compensation_before_a_step_that_keeps_none() {
 
     let mut saved = Assumptions::default();
     let result = review(source, &saved, Settings::default()).unwrap().machines.remove(0);
-    let defects = result.report.defects.iter().enumerate();
+    let defects = result.defects.iter().enumerate();
     let acceptances = defects.filter_map(|(index, _)| result.acceptance(index, "It has left"));
     for acceptance in acceptances.filter(|acceptance| acceptance.tasks[0] == "ShipParcel") {
-        saved.accept(&result.report.name, acceptance);
+        saved.accept(&result.name, acceptance);
     }
 
     let some = fixed(source, &saved);
@@ -131,7 +131,7 @@ fn the_advice_is_to_add_the_compensation_and_following_it_allows_the_rollback() 
     for definition in [step_functions(1), seata(1)] {
         let source = format!("{definition:#}");
         let result = review(&source, &Assumptions::default(), Settings::default()).unwrap();
-        let defects = &result.machines[0].report.defects;
+        let defects = &result.machines[0].defects;
         let advice = "Add a compensation for `ShipParcel`";
         assert!(defects.iter().any(|defect| defect.fix.starts_with(advice)), "{defects:?}");
     }

@@ -22,9 +22,7 @@ use std::{
     ops::Range,
 };
 
-use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, check, read, review, workflow::Bounds,
-};
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, review};
 
 use names::Style;
 use random::Random;
@@ -79,26 +77,22 @@ fn reviewed(case: &Case, saved: &Assumptions) -> MachineReview {
 fn answered(case: &Case, mut result: MachineReview) -> Verdict {
     let mut saved = Assumptions::default();
     for _ in 0..MAX_ROUNDS {
-        if result.report.verdict != Verdict::Inconclusive {
+        if result.verdict != Verdict::Inconclusive {
             break;
         }
         for question in &result.questions {
             let answer = case.facts.contains(&question.claim);
-            saved.set_answer(&result.report.name, &question.claim, Some(answer));
+            saved.set_answer(&result.name, &question.claim, Some(answer));
         }
         result = reviewed(case, &saved);
     }
-    result.report.verdict
+    result.verdict
 }
 
 /// Returns the verdict without answers, and what is wrong with the check, if anything is.
 fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
     let result = reviewed(case, &Assumptions::default());
-    let (verdict, is_sound) = (result.report.verdict, case.truth == Truth::Sound);
-    let of_check = || {
-        let document = read(&case.source, &Assumptions::default()).unwrap();
-        check(&document, Bounds::default()).machines[0].verdict
-    };
+    let (verdict, is_sound) = (result.verdict, case.truth == Truth::Sound);
     let problem = match verdict {
         Verdict::Invalid => Some("invalid"),
         Verdict::NotASaga => Some("not a saga"),
@@ -106,7 +100,6 @@ fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
         Verdict::Defects if is_sound => Some("false defect"),
         Verdict::Inconclusive if is_sound && style.is_conventional() => Some("needless question"),
         // The function `check` has no strict mode.
-        _ if case.truth != Truth::Unreported && of_check() != verdict => Some("check differs"),
         _ => match answered(case, result) {
             Verdict::Passed => (!is_sound).then_some("false pass after answers"),
             Verdict::Defects => is_sound.then_some("false defect after answers"),

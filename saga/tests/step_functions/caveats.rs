@@ -20,7 +20,7 @@ fn checked(definition: &Value) -> MachineReview {
 #[track_caller]
 fn kinds(definition: &Value) -> Vec<CaveatKind> {
     let own = checked(definition);
-    assert_eq!(own.report.verdict, Verdict::Passed, "{:?}", own.report);
+    assert_eq!(own.verdict, Verdict::Passed, "{:?}", own);
     own.caveats.iter().map(|it| it.kind).collect()
 }
 
@@ -89,7 +89,7 @@ fn the_acceptance_of_a_caveat_is_saved_and_revoked_and_hides_no_defect() {
     let mut disguised = checked(&broken).acceptance(0, "Checked").unwrap();
     disguised.field = Some("$.first[0].seat".into());
     saved.accept("StateMachine", disguised);
-    assert_eq!(reviewed(&broken, &saved).report.verdict, Verdict::Defects);
+    assert_eq!(reviewed(&broken, &saved).verdict, Verdict::Defects);
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn a_test_for_presence_establishes_a_field_on_its_branch_only() {
     assert_eq!(kinds(&definition), []);
 
     definition["States"]["HasNote"]["Choices"][0]["IsPresent"] = json!(false);
-    assert_eq!(checked(&definition).report.verdict, Verdict::Defects);
+    assert_eq!(checked(&definition).verdict, Verdict::Defects);
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn a_fix_does_not_lead_to_a_compensation_that_needs_the_failed_step() {
     assert_eq!(fixed.source, source);
 
     for own in [&suggested.machines[0], &fixed.review.machines[0]] {
-        let advice = &own.report.defects[0].fix;
+        let advice = &own.defects[0].fix;
         assert!(
             own.fixes.is_empty() && advice.contains("`ReleaseSeat` reads `$.seat.Payload.code`"),
             "{advice}"
@@ -327,7 +327,7 @@ fn a_test_for_presence_establishes_a_result_after_a_reply() {
 fn assign_reads_the_result_before_its_selector() {
     let mut definition = parsed("assign");
     definition["States"]["ReserveSeat"]["ResultSelector"] = json!({ "seat.$": "$.Payload.seat" });
-    assert_eq!(checked(&definition).report.verdict, Verdict::Defects);
+    assert_eq!(checked(&definition).verdict, Verdict::Defects);
 
     definition["States"]["ReserveSeat"]["Assign"] = json!({ "seat.$": "$.Payload.seat" });
     assert_eq!(kinds(&definition), []);
@@ -337,8 +337,8 @@ fn assign_reads_the_result_before_its_selector() {
 fn a_map_over_all_of_its_data_is_a_defect() {
     let mut definition = parsed("sound-map-over-object");
     definition["States"]["Between"]["ItemsPath"] = json!("$");
-    assert_eq!(checked(&definition).report.verdict, Verdict::Defects);
+    assert_eq!(checked(&definition).verdict, Verdict::Defects);
 
     definition["States"]["Between"].as_object_mut().unwrap().remove("ItemsPath");
-    assert_eq!(checked(&definition).report.verdict, Verdict::Defects);
+    assert_eq!(checked(&definition).verdict, Verdict::Defects);
 }

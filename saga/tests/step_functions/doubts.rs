@@ -135,7 +135,7 @@ fn a_question_about_the_input_hides_no_other_defect() {
         json!({ "ChargeCard": storing("Done", "RefundCard", "$"), "RefundCard": retried("Failed") }),
     );
     let review = super::reviewed(&definition, &Assumptions::default());
-    assert_eq!(review.report.verdict, Verdict::Defects);
+    assert_eq!(review.verdict, Verdict::Defects);
 }
 
 #[test]

@@ -17,7 +17,7 @@ fn assert_fixed_with(definition: &Value, saved: &Assumptions) -> Value {
     let before = report_with(definition, saved);
     assert_eq!(before.verdict, Verdict::Defects, "{}: {definition}", before.summary);
     let Fixed { source, review, .. } = fixed_with(definition, saved);
-    let after = &review.machines[0].report;
+    let after = &review.machines[0];
     let messages: Vec<_> = after.defects.iter().map(|it| &it.message).collect();
     assert_eq!(after.verdict, Verdict::Passed, "{messages:?} {source}");
     assert!(after.requirements.iter().all(|it| it.kind != FindingKind::MustAlert), "{source}");
@@ -213,9 +213,7 @@ fn no_compensation_is_invented() {
     let definition =
         order(json!({ "ChargeCard": step("Done", "ReleaseStock"), "RefundCard": null }));
     let result = fixed_with(&definition, &Assumptions::default());
-    let [defect] = &result.review.machines[0].report.defects[..] else {
-        panic!("{}", result.source)
-    };
+    let [defect] = &result.review.machines[0].defects[..] else { panic!("{}", result.source) };
     assert!(defect.fix.starts_with("Add a task `UndoChargeCard`"), "{}", defect.fix);
 }
 

@@ -32,7 +32,7 @@ fn a_name_that_may_be_a_query_is_not_a_certain_compensation() {
             &Assumptions::default(),
         );
         let claim = format!("{name} undoes ChargeCard");
-        assert_ne!(open.report.verdict, Verdict::Passed, "{name}");
+        assert_ne!(open.verdict, Verdict::Passed, "{name}");
         assert!(open.questions.iter().any(|question| question.claim == claim), "{name}");
 
         assert_eq!(checked(&source, &Assumptions::default()).questions[0].claim, claim);
@@ -54,11 +54,11 @@ fn assert_names((source, original, step): Pair<'_>, doubtful: &str, certain: &st
     let renamed = |name| checked(&source.replace(original, name), &Assumptions::default());
     for name in doubtful.split(' ') {
         let open = renamed(name);
-        assert_eq!(open.report.verdict, Verdict::Inconclusive, "{name}");
+        assert_eq!(open.verdict, Verdict::Inconclusive, "{name}");
         assert_eq!(open.questions[0].claim, format!("{name} undoes {step}"));
     }
     for name in certain.split(' ') {
-        assert_eq!(renamed(name).report.verdict, Verdict::Passed, "{name}");
+        assert_eq!(renamed(name).verdict, Verdict::Passed, "{name}");
     }
 }
 
@@ -127,11 +127,11 @@ fn a_certain_defect_does_not_vouch_for_another_error_of_its_state() {
     let mut saved = Assumptions::default();
 
     let open = checked(source, &saved);
-    let kinds: Vec<_> = open.report.defects.iter().map(|defect| defect.kind).collect();
+    let kinds: Vec<_> = open.defects.iter().map(|defect| defect.kind).collect();
     assert_eq!((kinds, &*open.questions[0].claim), (vec![FindingKind::UncaughtError], claim));
 
     saved.set_answer("StateMachine", claim, Some(false));
-    assert_eq!(checked(source, &saved).report.defects.len(), 2);
+    assert_eq!(checked(source, &saved).defects.len(), 2);
 }
 
 #[test]
@@ -141,12 +141,12 @@ fn a_finding_names_a_lasting_step_only_if_every_reading_has_it() {
     let mut saved = Assumptions::default();
 
     let open = checked(source, &saved);
-    let mut findings = open.report.defects.iter().chain(&open.report.requirements);
-    assert!(findings.all(|finding| !finding.message.contains("Lobby")), "{:?}", open.report);
-    assert_eq!((open.report.defects.len(), &*open.questions[0].claim), (1, claim));
+    let mut findings = open.defects.iter().chain(&open.requirements);
+    assert!(findings.all(|finding| !finding.message.contains("Lobby")), "{:?}", open);
+    assert_eq!((open.defects.len(), &*open.questions[0].claim), (1, claim));
 
     saved.set_answer("StateMachine", claim, Some(true));
-    let defects = checked(source, &saved).report.defects;
+    let defects = checked(source, &saved).defects;
     assert!(defects.iter().any(|defect| defect.message.contains("Lobby stays applied too")));
 }
 
@@ -161,7 +161,7 @@ fn a_fix_hands_over_a_step_that_may_have_happened_and_cannot_be_undone() {
 
 #[test]
 fn a_defect_names_the_lasting_step_that_its_run_leaves_applied() {
-    let defects = checked(DECLINED, &Assumptions::default()).report.defects;
+    let defects = checked(DECLINED, &Assumptions::default()).defects;
     let text = "SaveTicket is not caught. ChargeCard";
     assert!(defects.iter().any(|defect| defect.message.contains(text)), "{defects:?}");
 }
@@ -174,13 +174,13 @@ fn a_branch_that_skips_the_rollback_does_not_hide_a_failure_that_stops_it() {
     assert_eq!(first.subject(1), Some("SendFailureAlert"));
 
     saved.accept("StateMachine", first.acceptance(0, "The Choice is right").unwrap());
-    assert_eq!(checked(source, &saved).report.defects[0].kind, FindingKind::FailedCompensation);
+    assert_eq!(checked(source, &saved).defects[0].kind, FindingKind::FailedCompensation);
 }
 
 #[test]
 fn the_false_alarm_for_a_choice_on_an_error_names_that_choice() {
     let source = include_str!("definitions/choice-on-error.asl.yaml");
-    let defects = checked(source, &Assumptions::default()).report.defects;
+    let defects = checked(source, &Assumptions::default()).defects;
     assert!(defects.iter().all(|defect| defect.depends_on == ["WhichError"]), "{defects:?}");
 }
 
@@ -204,11 +204,7 @@ fn a_word_for_undoing_and_a_verb_pair_only_with_the_step_of_that_verb() {
         let source = TRANSFER.replace("ReverseDebit", "@3").replace("CreditReceiver", "@2");
         let source = source.replace("DebitSender", first).replace("@2", second).replace("@3", undo);
         let result = checked(&source, &Assumptions::default());
-        assert_eq!(
-            (result.report.verdict, result.questions.len()),
-            (Verdict::Defects, 0),
-            "{undo}"
-        );
+        assert_eq!((result.verdict, result.questions.len()), (Verdict::Defects, 0), "{undo}");
     }
 }
 
@@ -218,5 +214,5 @@ fn a_verb_that_two_earlier_steps_have_is_questioned() {
     assert!(
         open.questions.iter().any(|question| question.claim.starts_with("ReverseDebit undoes"))
     );
-    assert_ne!(open.report.verdict, Verdict::Passed);
+    assert_ne!(open.verdict, Verdict::Passed);
 }

@@ -22,9 +22,8 @@ mod semantics;
 mod templates;
 
 use coordinator_saga::{
-    Assumptions, Machine, MachineReport, MachineReview, Model, Settings, Verdict, check, read,
-    review,
-    workflow::{Bounds, FindingKind},
+    Assumptions, Machine, MachineReview, Model, Settings, Verdict, read, review,
+    workflow::FindingKind,
 };
 use serde_json::{Value, json};
 
@@ -92,11 +91,11 @@ fn machine(definition: &Value) -> Machine {
     read(&format!("{definition:#}"), &Assumptions::default()).unwrap().machines.remove(0)
 }
 
-fn report_with(definition: &Value, saved: &Assumptions) -> MachineReport {
-    check(&read(&format!("{definition:#}"), saved).unwrap(), Bounds::default()).machines.remove(0)
+fn report_with(definition: &Value, saved: &Assumptions) -> MachineReview {
+    reviewed(definition, saved)
 }
 
-fn report(definition: &Value) -> MachineReport {
+fn report(definition: &Value) -> MachineReview {
     report_with(definition, &Assumptions::default())
 }
 

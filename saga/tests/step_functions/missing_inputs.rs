@@ -15,7 +15,7 @@ fn checked(source: &str) -> MachineReview {
 }
 
 fn advice(source: &str) -> String {
-    checked(source).report.defects.remove(0).fix
+    checked(source).defects.remove(0).fix
 }
 
 /// Returns a saga in which the reply of `ReserveStock` replaces the input, and `ChargeCard` has one more field.
@@ -29,7 +29,7 @@ fn replacing(resource: &str, key: &str, value: Value) -> Value {
 #[test]
 fn a_step_that_lacks_its_input_leaves_the_earlier_steps_applied() {
     let source = include_str!("definitions/step-lacks-input.asl.yaml");
-    let found = checked(source).report.defects;
+    let found = checked(source).defects;
     let [defect] = &found[..] else { panic!("{found:?}") };
     assert_eq!((defect.kind, defect.line), (LostInput, 10));
     assert_eq!(defect.failures, ["ChargeCard lacks its input"]);
@@ -38,7 +38,7 @@ fn a_step_that_lacks_its_input_leaves_the_earlier_steps_applied() {
 
     let kept =
         source.replace("    Next: ChargeCard", "    ResultPath: $.result\n    Next: ChargeCard");
-    assert_eq!(checked(&kept).report.verdict, Verdict::Passed);
+    assert_eq!(checked(&kept).verdict, Verdict::Passed);
 }
 
 #[test]
@@ -199,19 +199,18 @@ fn a_choice_is_no_guard_if_every_branch_reaches_the_reader_without_the_value() {
     assert!(advice(source).starts_with("The output of `Shape`"), "{}", advice(source));
 
     let restored = source.replace("Wait, Seconds: 1", "Pass, Result: 1, ResultPath: $.amount");
-    assert_eq!(checked(&restored).report.verdict, Verdict::Passed);
+    assert_eq!(checked(&restored).verdict, Verdict::Passed);
 }
 
 #[test]
 fn an_unknown_reply_that_replaces_a_needed_input_gets_a_question() {
     let open = checked(SDK_REPLY);
-    assert_eq!(open.report.verdict, Verdict::Inconclusive);
+    assert_eq!(open.verdict, Verdict::Inconclusive);
     assert_eq!(open.questions[0].claim, "HoldSeat drops seat");
     for (answer, verdict) in [(true, Verdict::Defects), (false, Verdict::Passed)] {
         let mut saved = Assumptions::default();
         saved.set_answer("StateMachine", "HoldSeat drops seat", Some(answer));
-        let report =
-            review(SDK_REPLY, &saved, Settings::default()).unwrap().machines.remove(0).report;
+        let report = review(SDK_REPLY, &saved, Settings::default()).unwrap().machines.remove(0);
         assert_eq!(report.verdict, verdict);
         assert!(report.defects.iter().all(|it| it.fix.starts_with("The output of `HoldSeat`")));
     }

@@ -24,13 +24,13 @@ fn judged(definition: &Value, change: impl FnOnce(&mut Settings)) -> (Vec<Findin
         .unwrap()
         .machines
         .remove(0);
-    let needs_alert = machine.report.requirements.iter().any(|it| it.kind == MustAlert);
-    assert_ne!(machine.report.verdict, Verdict::Inconclusive);
+    let needs_alert = machine.requirements.iter().any(|it| it.kind == MustAlert);
+    assert_ne!(machine.verdict, Verdict::Inconclusive);
     assert_eq!(
-        machine.report.summary.contains("someone must be alerted"),
-        needs_alert && machine.report.defects.is_empty()
+        machine.summary.contains("someone must be alerted"),
+        needs_alert && machine.defects.is_empty()
     );
-    (machine.report.defects.iter().map(|it| it.kind).collect(), needs_alert)
+    (machine.defects.iter().map(|it| it.kind).collect(), needs_alert)
 }
 
 #[test]

@@ -10,7 +10,7 @@ const TRAILING_COMMA: &str = include_str!("definitions/trailing-comma.json");
 #[track_caller]
 fn fixed(source: &str) -> String {
     let fixed = fix_all(source, &Assumptions::default(), Settings::default(), None).unwrap();
-    assert_eq!(fixed.review.machines[0].report.verdict, Verdict::Passed, "{}", fixed.source);
+    assert_eq!(fixed.review.machines[0].verdict, Verdict::Passed, "{}", fixed.source);
     fixed.source
 }
 

@@ -31,7 +31,7 @@ fn answered(claims: &[(&str, bool)]) -> Assumptions {
 fn the_position_of_a_task_suggests_the_step_to_ask_about() {
     assert_eq!(claims(&meaningless(2)), ["U1 undoes T1", "U2 undoes T2"]);
     let saved = answered(&[("U1 undoes T1", true), ("U2 undoes T2", true)]);
-    assert_eq!(reviewed(&meaningless(2), &saved).report.verdict, Verdict::Passed);
+    assert_eq!(reviewed(&meaningless(2), &saved).verdict, Verdict::Passed);
 }
 
 #[test]
@@ -41,13 +41,10 @@ fn a_no_leads_to_the_next_question_and_at_last_to_a_defect() {
         [("U2 undoes T2", false), ("U1 undoes T2", false), ("T2 has an effect", true)]
     {
         let machine = reviewed(&meaningless(2), &answered(&answers));
-        assert_eq!(
-            (machine.report.verdict, &*machine.questions[0].claim),
-            (Verdict::Inconclusive, claim)
-        );
+        assert_eq!((machine.verdict, &*machine.questions[0].claim), (Verdict::Inconclusive, claim));
         answers.push((claim, answer));
     }
-    assert_eq!(reviewed(&meaningless(2), &answered(&answers)).report.verdict, Verdict::Defects);
+    assert_eq!(reviewed(&meaningless(2), &answered(&answers)).verdict, Verdict::Defects);
 }
 
 #[test]
@@ -56,10 +53,8 @@ fn readings_that_agree_need_no_question() {
         json!({ "ChargeCard": step("Frobnicate", "RefundCard"), "Frobnicate": step("Done", "Escalate"), "Escalate": retried("Failed") }),
     );
     let machine = reviewed(&definition, &Assumptions::default());
-    assert!(
-        machine.readings > 1 && machine.report.assumptions.iter().any(AssumptionRow::is_uncertain)
-    );
-    assert_eq!((machine.report.verdict, machine.questions.len()), (Verdict::Passed, 0));
+    assert!(machine.readings > 1 && machine.assumptions.iter().any(AssumptionRow::is_uncertain));
+    assert_eq!((machine.verdict, machine.questions.len()), (Verdict::Passed, 0));
 }
 
 #[test]
@@ -68,8 +63,8 @@ fn a_defect_of_every_reading_is_certain() {
     let definition =
         order(json!({ "ChargeCard": charge, "Frobnicate": step("Done", "RefundCard") }));
     let machine = reviewed(&definition, &Assumptions::default());
-    let kinds: Vec<_> = machine.report.defects.iter().map(|it| it.kind).collect();
-    assert_eq!((machine.report.verdict, kinds), (Verdict::Defects, vec![UncaughtError]));
+    let kinds: Vec<_> = machine.defects.iter().map(|it| it.kind).collect();
+    assert_eq!((machine.verdict, kinds), (Verdict::Defects, vec![UncaughtError]));
     assert_eq!(machine.questions[0].claim, "Frobnicate has an effect");
 }
 
@@ -77,11 +72,11 @@ fn a_defect_of_every_reading_is_certain() {
 fn too_many_readings_never_pass_but_hide_no_certain_defect() {
     let mut definition = meaningless(5);
     let machine = reviewed(&definition, &Assumptions::default());
-    assert_eq!((machine.report.verdict, machine.readings), (Verdict::Inconclusive, MAX_READINGS));
+    assert_eq!((machine.verdict, machine.readings), (Verdict::Inconclusive, MAX_READINGS));
     assert_eq!(machine.questions.len(), 5);
     definition["States"]["T3"]["Resource"] =
         json!("arn:aws:states:::sqs:sendMessage.waitForTaskToken");
-    let defects = reviewed(&definition, &Assumptions::default()).report.defects;
+    let defects = reviewed(&definition, &Assumptions::default()).defects;
     assert_eq!(defects.iter().map(|it| it.kind).collect::<Vec<_>>(), [NoTimeout]);
 }
 
@@ -91,7 +86,7 @@ fn a_check_that_is_stopped_between_readings_does_not_pass() {
         Checker::new(&meaningless(1).to_string(), &Assumptions::default(), Settings::default())
             .unwrap();
     while !checker.advance(5) {
-        assert_eq!(checker.review().machines[0].report.verdict, Verdict::Inconclusive);
+        assert_eq!(checker.review().machines[0].verdict, Verdict::Inconclusive);
     }
     assert_eq!(checker.review().machines[0].questions.len(), 1);
 }

@@ -116,10 +116,10 @@ pub(crate) fn sample(name: &str) -> String {
 }
 
 fn is_met(expected: Expected, review: &MachineReview) -> bool {
-    let has_passed = review.report.verdict == Verdict::Passed;
+    let has_passed = review.verdict == Verdict::Passed;
     match expected {
         Expected::Defect(kind, text) => {
-            review.report.defects.iter().any(|it| it.kind == kind && it.fix.contains(text))
+            review.defects.iter().any(|it| it.kind == kind && it.fix.contains(text))
         }
         Expected::Caveat(kind, text) => {
             let is_listed =
@@ -144,8 +144,8 @@ fn each_kind_of_read_gets_its_verdict_and_is_named() {
         let checked = review(&sample(name), &Assumptions::default(), Settings::default());
         let own = checked.unwrap().machines.remove(0);
         let defects: Vec<_> =
-            own.report.defects.iter().map(|it| (it.kind, &it.message, &it.fix)).collect();
-        let found = (&own.report.summary, defects, &own.caveats, &own.assumed_fields);
+            own.defects.iter().map(|it| (it.kind, &it.message, &it.fix)).collect();
+        let found = (&own.summary, defects, &own.caveats, &own.assumed_fields);
         (!is_met(expected, &own))
             .then(|| format!("{name}: expected {expected:?}, but got {found:?}"))
     });

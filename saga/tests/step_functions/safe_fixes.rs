@@ -16,7 +16,7 @@ fn fixed_with(definition: &Value, saved: &Assumptions) -> (Value, Fixed) {
 #[track_caller]
 fn fixed(definition: &Value) -> (Value, String) {
     let (mut definition, fixed) = fixed_with(definition, &Assumptions::default());
-    assert_eq!(fixed.review.machines[0].report.verdict, Verdict::Passed, "{}", fixed.source);
+    assert_eq!(fixed.review.machines[0].verdict, Verdict::Passed, "{}", fixed.source);
     (definition["States"].take(), fixed.applied.into_iter().filter_map(|it| it.remaining).collect())
 }
 
@@ -95,8 +95,8 @@ fn a_pass_mentions_the_placeholder_until_it_is_replaced() {
     for (topic, is_mentioned) in [(TOPIC, true), ("alerts", false)] {
         let definition = serde_json::from_str(&fixed.source.replace(TOPIC, topic)).unwrap();
         let own = reviewed(&definition, &Assumptions::default());
-        assert_eq!(own.report.verdict, Verdict::Passed);
-        for text in [own.headline, own.report.summary] {
+        assert_eq!(own.verdict, Verdict::Passed);
+        for text in [own.headline, own.summary] {
             assert_eq!(text.contains("topic is still a placeholder"), is_mentioned, "{text}");
         }
     }

@@ -1,8 +1,8 @@
 //! One definition for each way in which names alone would mislead the check. The expected results are model-labelled.
 
 use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, check, read, review,
-    workflow::{Bounds, FindingKind, FindingKind::*},
+    Assumptions, MachineReview, Settings, Verdict, read, review,
+    workflow::{FindingKind, FindingKind::*},
 };
 
 /// A file, the true answers to its questions, and a kind of defect that it then has.
@@ -98,15 +98,8 @@ fn source(name: &str) -> String {
         .unwrap()
 }
 
-/// Reviews a file, and checks that `read` and `check` reach the same report.
 fn reviewed(source: &str, saved: &Assumptions) -> MachineReview {
-    let machine = review(source, saved, Settings::default()).unwrap().machines.remove(0);
-    let checked = check(&read(source, saved).unwrap(), Bounds::default()).machines.remove(0);
-    assert_eq!(
-        (checked.verdict, &checked.defects),
-        (machine.report.verdict, &machine.report.defects)
-    );
-    machine
+    review(source, saved, Settings::default()).unwrap().machines.remove(0)
 }
 
 #[test]
@@ -116,11 +109,11 @@ fn each_sample_gets_its_verdict_once_its_questions_are_answered() {
         let first = reviewed(&source, &saved);
         let claims: Vec<&str> = first.questions.iter().map(|it| &*it.claim).collect();
         assert_eq!(claims, answers.iter().map(|it| it.0).collect::<Vec<_>>(), "{name}");
-        assert_eq!(first.report.verdict == Verdict::Inconclusive, !answers.is_empty(), "{name}");
+        assert_eq!(first.verdict == Verdict::Inconclusive, !answers.is_empty(), "{name}");
         for (claim, answer) in answers {
-            saved.set_answer(&first.report.name, claim, Some(*answer));
+            saved.set_answer(&first.name, claim, Some(*answer));
         }
-        let report = reviewed(&source, &saved).report;
+        let report = reviewed(&source, &saved);
         assert_eq!(report.verdict, defect.map_or(Verdict::Passed, |_| Verdict::Defects), "{name}");
         assert_eq!(report.defects.first().map(|it| it.kind), defect, "{name}");
     }
@@ -136,8 +129,8 @@ fn saving_the_assumptions_answers_no_question() {
         let (before, after) =
             (&before.machines[0], reviewed(&source, &Assumptions::parse(&text).unwrap()));
         assert_eq!(
-            (after.report.verdict, &after.questions),
-            (before.report.verdict, &before.questions),
+            (after.verdict, &after.questions),
+            (before.verdict, &before.questions),
             "{name}"
         );
         assert!(

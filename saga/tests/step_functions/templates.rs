@@ -1,6 +1,6 @@
 //! Definitions inside SAM, CloudFormation and Serverless Framework templates.
 
-use coordinator_saga::{Assumptions, MachineReport, Verdict, check, read, workflow::Bounds};
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, read, review};
 use serde_json::json;
 
 use crate::error;
@@ -22,8 +22,8 @@ fn lines(prefix: &str, suffix: &str) -> String {
     LINES.map(|line| format!("          {prefix}{line}{suffix}\n")).concat()
 }
 
-fn reports(source: &str) -> Vec<MachineReport> {
-    check(&read(source, &Assumptions::default()).unwrap(), Bounds::default()).machines
+fn reports(source: &str) -> Vec<MachineReview> {
+    review(source, &Assumptions::default(), Settings::default()).unwrap().machines
 }
 
 #[test]

@@ -108,7 +108,7 @@ fn check_fixes(failing: &[&Mutant]) {
 }
 
 fn passes(review: &MachineReview) -> bool {
-    review.report.verdict == Verdict::Passed && !review.has_caveats()
+    review.verdict == Verdict::Passed && !review.has_caveats()
 }
 
 /// Checks the mutants of some seeds, except those that have been `seen`.
@@ -125,8 +125,8 @@ fn check(seeds: &[u32], seen: &mut BTreeSet<String>) -> Tally {
         .filter(|it| it.edit.is_none() || seen.insert(format!("{} {:?}", it.saga, it.edit)))
     {
         let review = strict_review(&mutant.saga, &mutant.source);
-        failing.extend((!review.report.defects.is_empty()).then_some(mutant));
-        let label = format!("{}, {:?}: {:?}", mutant.saga, mutant.edit, review.report.summary);
+        failing.extend((!review.defects.is_empty()).then_some(mutant));
+        let label = format!("{}, {:?}: {:?}", mutant.saga, mutant.edit, review.summary);
         match mutant.truth {
             truth if mutant.edit.is_none() => {
                 assert!(truth == Truth::Sound && passes(&review), "{label}");
@@ -135,7 +135,7 @@ fn check(seeds: &[u32], seen: &mut BTreeSet<String>) -> Tally {
             Truth::Sound => {
                 tally.sound += 1;
                 tally.doubted += usize::from(!passes(&review));
-                tally.with_defect += usize::from(!review.report.defects.is_empty());
+                tally.with_defect += usize::from(!review.defects.is_empty());
             }
             Truth::Harmful => {
                 tally.harmful += 1;

@@ -135,7 +135,7 @@ fn the_simulator_reproduces_every_finding_of_code() {
     for seed in seeds(60).chain([BOTH_ABANDONED]) {
         let (workflow, review) = check(seed, 3);
         assert!(!review.stopped_early || !review.gaps.is_empty(), "seed {seed}");
-        for finding in review.report.defects.iter().chain(&review.report.requirements) {
+        for finding in review.defects.iter().chain(&review.requirements) {
             let violated = play(&workflow, &finding.run, seed);
             let property = match finding.kind {
                 FindingKind::FailedWorkflowTask
@@ -190,7 +190,7 @@ fn the_simulator_delivers_a_late_request_before_the_lookup_that_finds_it() {
 fn a_link_has_the_reactions_and_the_same_defects() {
     for seed in seeds(8) {
         let (workflow, review) = check(seed, 3);
-        let Some(defect) = review.report.defects.first() else { continue };
+        let Some(defect) = review.defects.first() else { continue };
         let scenario = workflow_scenario(&workflow, &defect.run).unwrap();
         assert_eq!(Scenario::from_text(&scenario.to_text()).unwrap(), scenario);
         let opened = Link::parse(&Link::new(scenario).shareable().unwrap()).unwrap().scenario;
@@ -198,7 +198,7 @@ fn a_link_has_the_reactions_and_the_same_defects() {
         assert_eq!(opened, workflow);
         let again = Checker::of_workflow(opened, Vec::new(), Settings::default()).finish();
         let messages = |review: &MachineReview| {
-            review.report.defects.iter().map(|defect| defect.message.clone()).collect::<Vec<_>>()
+            review.defects.iter().map(|defect| defect.message.clone()).collect::<Vec<_>>()
         };
         assert_eq!(messages(&again.machines[0]), messages(&review));
     }
@@ -212,7 +212,7 @@ fn a_model_without_effects_keeps_version_2_and_its_rules() {
         let mut reactions = workflow.reactions().unwrap().clone();
         reactions.effects = None;
         let stored = Workflow::with_reactions(workflow.definition().clone(), reactions).unwrap();
-        for defect in &review.report.defects {
+        for defect in &review.defects {
             let outcome = defect.run.outcome(&workflow);
             if outcome.is_handed_over && outcome.half_done.is_some() {
                 assert_eq!(defect.run.outcome(&stored).half_done, None);
@@ -228,13 +228,13 @@ fn a_model_without_effects_keeps_version_2_and_its_rules() {
 #[test]
 fn a_model_that_is_cut_down_to_one_run_plays_it_but_never_passes() {
     let (workflow, review) = check(1, 4);
-    let run = &review.report.defects[0].run;
+    let run = &review.defects[0].run;
     let part = workflow.restricted_to(run);
     let size = |it: &Workflow| it.reactions().unwrap().nodes.len();
     assert!(size(&part) <= run.moves.len() + 1 && size(&part) < size(&workflow));
     assert_eq!(run.outcome(&part), run.outcome(&workflow));
     let again = Checker::of_workflow(part, Vec::new(), Settings::default()).finish();
-    assert!(again.machines[0].stopped_early && again.machines[0].report.verdict != Verdict::Passed);
+    assert!(again.machines[0].stopped_early && again.machines[0].verdict != Verdict::Passed);
 }
 
 #[test]

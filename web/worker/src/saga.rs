@@ -187,9 +187,8 @@ impl Work for SagaCheck {
         }
 
         let review = self.review();
-        let has_findings = |it: &MachineReview| {
-            !it.report.defects.is_empty() || !it.report.requirements.is_empty()
-        };
+        let has_findings =
+            |it: &MachineReview| !it.defects.is_empty() || !it.requirements.is_empty();
         if matches!(self.origin, Origin::Source(_)) && review.machines.iter().any(has_findings) {
             self.unfixed = Some(review.clone());
         }
@@ -232,14 +231,13 @@ fn of_link(
 /// Adapts the review of a link without an attachment, whose format and open questions are unknown.
 /// The model of code names its kit, so its advice stands.
 fn qualify_bare(review: &mut MachineReview, is_code: bool) {
-    let report = &mut review.report;
     if !is_code {
-        let alerts = report.requirements.iter_mut().filter(|it| it.kind == FindingKind::MustAlert);
-        for finding in report.defects.iter_mut().chain(alerts) {
+        let alerts = review.requirements.iter_mut().filter(|it| it.kind == FindingKind::MustAlert);
+        for finding in review.defects.iter_mut().chain(alerts) {
             finding.fix = "Open the definition itself to get advice".into();
         }
     }
-    if report.verdict == Verdict::Passed {
+    if review.verdict == Verdict::Passed {
         review.headline = "No defect found, but this link omits its assumptions".into();
     }
 }
@@ -267,7 +265,7 @@ mod tests {
         else {
             panic!("{json}")
         };
-        (review.machines[0].report.verdict, machines[0].is_pending, is_fixing)
+        (review.machines[0].verdict, machines[0].is_pending, is_fixing)
     }
 
     #[test]

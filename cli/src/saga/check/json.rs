@@ -2,8 +2,8 @@
 //! review.
 
 use coordinator_saga::{
-    AcceptedFinding, Caution, Caveat, Code, Error, Fix, Format, MachineReport, MachineReview,
-    Question, Review, ServiceRequirements,
+    AcceptedFinding, AssumptionRow, Caution, Caveat, Code, Error, FindingReport, Fix, Format,
+    MachineReview, Question, Review, ServiceRequirements, Verdict,
     table::{FailureTable, ManualCheck},
 };
 use serde::Serialize;
@@ -53,8 +53,15 @@ pub(super) struct Report<'a> {
 
 #[derive(Serialize)]
 struct Machine<'a> {
-    #[serde(flatten)]
-    report: &'a MachineReport,
+    name: &'a str,
+    line: u32,
+    verdict: Verdict,
+    summary: &'a str,
+    bounds: &'a [String],
+    assumptions: &'a [AssumptionRow],
+    defects: &'a [FindingReport],
+    requirements: &'a [FindingReport],
+    states: u32,
     headline: &'a str,
     questions: &'a [Question],
     fixes: Vec<Edit<'a>>,
@@ -117,7 +124,15 @@ pub(super) fn report(review: &Review) -> Report<'_> {
 
 fn machine(review: &MachineReview) -> Machine<'_> {
     Machine {
-        report: &review.report,
+        name: &review.name,
+        line: review.line,
+        verdict: review.verdict,
+        summary: &review.summary,
+        bounds: &review.bounds,
+        assumptions: &review.assumptions,
+        defects: &review.defects,
+        requirements: &review.requirements,
+        states: review.states,
         headline: &review.headline,
         questions: &review.questions,
         fixes: review.fixes.iter().map(edit).collect(),

@@ -226,10 +226,7 @@ fn reports(outcomes: &[Outcome<'_>], args: &args::CheckFlags) -> impl Iterator<I
     let mut checked: Vec<_> = outcomes.iter().filter_map(|it| it.1.as_ref().ok()).collect();
     checked.sort_by_key(|file| {
         let machines = || file.review.machines.iter();
-        (
-            machines().all(|it| it.report.defects.is_empty()),
-            machines().all(|it| it.questions.is_empty()),
-        )
+        (machines().all(|it| it.defects.is_empty()), machines().all(|it| it.questions.is_empty()))
     });
     checked
         .into_iter()

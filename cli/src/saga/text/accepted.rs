@@ -39,7 +39,7 @@ impl Text<'_> {
             Some(entry(caveat.acceptance.as_ref()?, &format!("caveat {number}")))
         });
         let entries: Paragraph =
-            (0..review.report.defects.len()).filter_map(defect).chain(caveats).collect();
+            (0..review.defects.len()).filter_map(defect).chain(caveats).collect();
         if entries.is_empty() {
             return entries;
         }
@@ -50,7 +50,7 @@ impl Text<'_> {
             acceptable(review)
         );
         let version = self.assumptions.is_none().then(|| "  version: 1".into());
-        let keys = ["  accepted:".into(), format!("    {}:", json!(review.report.name))];
+        let keys = ["  accepted:".into(), format!("    {}:", json!(review.name))];
         section(&heading, version.into_iter().chain(keys).chain(entries))
     }
 }
@@ -58,7 +58,7 @@ impl Text<'_> {
 /// Names the kinds of finding that a review lets the user accept.
 pub(super) fn acceptable(review: &MachineReview) -> &'static str {
     let has_caveat = review.caveats.iter().any(|caveat| caveat.acceptance.is_some());
-    match (review.report.defects.is_empty(), has_caveat) {
+    match (review.defects.is_empty(), has_caveat) {
         (_, false) => "a defect",
         (true, true) => "a caveat",
         (false, true) => "a defect or a caveat",

@@ -18,15 +18,14 @@ const MAX_ASSUMPTIONS: usize = 10;
 
 impl Text<'_> {
     pub(super) fn brief(&self, review: &MachineReview) -> Vec<Paragraph> {
-        let report = &review.report;
         let (defects, requirements): (Vec<_>, Vec<_>) =
-            review.cause_groups().into_iter().partition(|group| group[0] < report.defects.len());
+            review.cause_groups().into_iter().partition(|group| group[0] < review.defects.len());
 
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
         for group in &defects {
             let first = group[0];
             let has_edit = review.fixes.iter().any(|fix| fix.defects.contains(&first));
-            let defect = self.defect(first + 1, &report.defects[first], !has_edit);
+            let defect = self.defect(first + 1, &review.defects[first], !has_edit);
             paragraphs.push([defect, others(review, group, "  ")].concat());
         }
         paragraphs.push(self.fixes(review));
@@ -40,11 +39,11 @@ impl Text<'_> {
         paragraphs.extend(review.table.as_ref().map(failures::totals));
 
         let shows_bounds = self.shows_bounds(review);
-        let shows_roles = shows_bounds && report.assumptions.len() <= MAX_ASSUMPTIONS;
-        paragraphs.extend(shows_roles.then(|| self.assumptions(&report.assumptions)));
-        paragraphs.extend(shows_bounds.then(|| bounds(report)));
+        let shows_roles = shows_bounds && review.assumptions.len() <= MAX_ASSUMPTIONS;
+        paragraphs.extend(shows_roles.then(|| self.assumptions(&review.assumptions)));
+        paragraphs.extend(shows_bounds.then(|| bounds(review)));
 
-        let shown = defects.iter().map(|group| (group[0] + 1, &report.defects[group[0]]));
+        let shown = defects.iter().map(|group| (group[0] + 1, &review.defects[group[0]]));
         paragraphs.push(links("Defect", shown));
         paragraphs.push(self.omissions(review, shows_roles, shows_bounds));
         paragraphs
@@ -52,7 +51,7 @@ impl Text<'_> {
 
     /// A defect is real whatever the bounds. They also list saved assumptions that match nothing.
     fn shows_bounds(&self, review: &MachineReview) -> bool {
-        review.report.verdict != Verdict::Defects || self.assumptions.is_some()
+        review.verdict != Verdict::Defects || self.assumptions.is_some()
     }
 
     fn fixes(&self, review: &MachineReview) -> Paragraph {
@@ -91,9 +90,8 @@ impl Text<'_> {
         shows_roles: bool,
         shows_bounds: bool,
     ) -> Paragraph {
-        let report = &review.report;
-        let (roles, bounds) = (report.assumptions.len(), report.bounds.len());
-        let has_findings = !report.defects.is_empty() || !report.requirements.is_empty();
+        let (roles, bounds) = (review.assumptions.len(), review.bounds.len());
+        let has_findings = !review.defects.is_empty() || !review.requirements.is_empty();
         let can_accept = self.code.is_none() && !self.how_to_accept(review).is_empty();
         let parts = [
             has_findings.then(|| "each finding in full".into()),
@@ -117,8 +115,7 @@ impl Text<'_> {
 
 /// Returns a defect or a requirement by its index among both.
 fn finding(review: &MachineReview, index: usize) -> &FindingReport {
-    let report = &review.report;
-    report.defects.get(index).unwrap_or_else(|| &report.requirements[index - report.defects.len()])
+    review.defects.get(index).unwrap_or_else(|| &review.requirements[index - review.defects.len()])
 }
 
 /// Lists the number, the state and the line of each finding of a group but the first.

@@ -17,22 +17,21 @@ impl<'a> Text<'a> {
     }
 
     pub(super) fn function(&self, review: &MachineReview) -> Vec<Paragraph> {
-        let report = &review.report;
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
-        paragraphs.extend((1..).zip(&report.defects).map(|(n, it)| self.defect(n, it, true)));
+        paragraphs.extend((1..).zip(&review.defects).map(|(n, it)| self.defect(n, it, true)));
         paragraphs.extend(self.gaps(review));
         paragraphs.extend(review.table.as_ref().map(failures::table));
         paragraphs.push(self.manual_checks(review));
         paragraphs.extend(self.accepted_and_warnings(review));
-        let numbered = || (report.defects.len() + 1..).zip(&report.requirements);
+        let numbered = || (review.defects.len() + 1..).zip(&review.requirements);
         let requirements = numbered().flat_map(|(number, it)| self.requirement(number, it));
         let heading = "Requirements, which do not fail the check (--json has a link to each):";
         paragraphs.push(section(heading, requirements));
-        paragraphs.push(bounds(report));
+        paragraphs.push(bounds(review));
 
         // Links are long, and most sagas have many requirements on their services.
         let crashes = numbered().filter(|(_, finding)| finding.kind == FindingKind::MustNotCrash);
-        let of_defects = links("Defect", (1..).zip(&report.defects));
+        let of_defects = links("Defect", (1..).zip(&review.defects));
         paragraphs.push([of_defects, links("Requirement", crashes)].concat());
         paragraphs
     }

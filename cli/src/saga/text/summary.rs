@@ -15,7 +15,7 @@ use crate::{
 /// Lists the verdict of each state machine.
 pub(super) fn machines(review: &Review) -> Paragraph {
     let rows = review.machines.iter().map(|machine| {
-        let verdict = match machine.report.verdict {
+        let verdict = match machine.verdict {
             Verdict::Passed if !machine.accepted.is_empty() => "has accepted defects",
             Verdict::Passed if machine.has_caveats() => "passed with caveats",
             Verdict::Passed => "passed",
@@ -24,7 +24,7 @@ pub(super) fn machines(review: &Review) -> Paragraph {
             Verdict::NotASaga => "not checked: not a saga",
             Verdict::Invalid => "not checked: invalid",
         };
-        [machine.report.name.clone(), verdict.into()]
+        [machine.name.clone(), verdict.into()]
     });
     section("State machines (use --machine to select one):", table(&rows.collect::<Vec<_>>()))
 }
@@ -88,13 +88,13 @@ pub(in crate::saga) fn around(
 
 fn result(Checked { review, verdict, .. }: &Checked<'_>) -> String {
     let machines = || review.machines.iter();
-    let defects: usize = machines().map(|it| it.report.defects.len()).sum();
+    let defects: usize = machines().map(|it| it.defects.len()).sum();
     let questions: usize = machines().map(|it| it.questions.len()).sum();
     let accepted: usize = machines().map(|it| it.accepted.len()).sum();
     let warnings: usize = machines().map(|it| it.warnings.len() + it.source_warnings.len()).sum();
-    let has = |verdict| machines().any(|it| it.report.verdict == verdict);
+    let has = |verdict| machines().any(|it| it.verdict == verdict);
     let is_unexplained = machines().any(|it| {
-        it.report.verdict == Verdict::Inconclusive && (it.stopped_early || it.questions.is_empty())
+        it.verdict == Verdict::Inconclusive && (it.stopped_early || it.questions.is_empty())
     });
 
     let parts = [

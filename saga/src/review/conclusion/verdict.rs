@@ -59,8 +59,8 @@ pub(crate) enum Undecided {
 impl Conclusion<'_> {
     /// Sets the verdict, the summary and the headline of a review.
     pub(crate) fn write(&self, review: &mut MachineReview) {
-        review.report.verdict = self.verdict();
-        (review.report.summary, review.headline) = self.describe();
+        review.verdict = self.verdict();
+        (review.summary, review.headline) = self.describe();
     }
 
     pub(super) const fn verdict(&self) -> Verdict {

@@ -26,16 +26,16 @@ pub(crate) fn add(
     settings: Settings,
     provenance: &Provenance,
 ) {
-    for defect in &mut review.report.defects {
+    for defect in &mut review.defects {
         if let Some(fix) = advice::to_await(workflow, &defect.run, &provenance.unawaited) {
             defect.fix = fix;
         }
     }
 
     let table = table(review, workflow, settings, provenance);
-    if table.is_pasted && review.report.verdict == Verdict::Passed {
+    if table.is_pasted && review.verdict == Verdict::Passed {
         review.headline = table.headline(review.accepted.len());
-        review.report.summary = format!(
+        review.summary = format!(
             "{}. The roles of the calls are assumed, and the inside of each call was not checked",
             review.headline
         );

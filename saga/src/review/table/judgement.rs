@@ -14,10 +14,10 @@ pub(super) struct Witness<'a> {
 
 /// Returns the findings whose runs can be rows, with the defects first.
 pub(super) fn witnesses<'a>(workflow: &Workflow, review: &'a MachineReview) -> Vec<Witness<'a>> {
-    let defects = (0..).map(FindingIndex::Defect).zip(&review.report.defects);
+    let defects = (0..).map(FindingIndex::Defect).zip(&review.defects);
     let accepted = review.accepted.iter().map(|accepted| &accepted.finding);
     let accepted = (0..).map(FindingIndex::Accepted).zip(accepted);
-    let requirements = (0..).map(FindingIndex::Requirement).zip(&review.report.requirements);
+    let requirements = (0..).map(FindingIndex::Requirement).zip(&review.requirements);
 
     let witness = |(index, report): (FindingIndex, &'a FindingReport)| {
         Some(Witness { index, report, replay: Replay::new(workflow, report.run.clone())? })

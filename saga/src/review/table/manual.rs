@@ -34,7 +34,7 @@ pub(crate) fn add_cautions(review: &mut MachineReview) {
     checks.retain(|check| check.requirement.is_some());
 
     let is_repeat = |check: &&ManualCheck| {
-        let requirement = check.requirement.and_then(|index| review.report.requirements.get(index));
+        let requirement = check.requirement.and_then(|index| review.requirements.get(index));
         requirement.is_some_and(|finding| finding.kind == FindingKind::MustBeIdempotent)
     };
     let place = checks.iter().take_while(is_repeat).count();

@@ -39,11 +39,11 @@ fn accept_all(source: &str) -> (Assumptions, MachineReview) {
     for _ in 0..10 {
         let own = checked(source, &saved).machines.remove(0);
         let Some(acceptance) = own.acceptance(0, "Rare") else {
-            assert_eq!(own.report.verdict, Verdict::Passed, "{:?}", own.questions);
+            assert_eq!(own.verdict, Verdict::Passed, "{:?}", own.questions);
             assert!(own.warnings.is_empty(), "{:?}", own.warnings);
             return (saved, own);
         };
-        saved.accept(&own.report.name, acceptance);
+        saved.accept(&own.name, acceptance);
     }
     panic!("the defects do not end: {}", saved.to_yaml())
 }
@@ -62,7 +62,7 @@ fn an_ignored_failure_does_not_cover_another_missing_step() {
         [task("ChargeCard", "Done", &catch("RefundCard")), task("RefundCard", "CancelRoom", RETRY)];
     let (saved, _) = accept_all(&trip("ChargeCard", "ChargeCard", &payment));
     let unpaid = checked(&trip("ChargeCard", "Done", &payment), &saved);
-    assert_eq!(unpaid.machines[0].report.verdict, Verdict::Defects);
+    assert_eq!(unpaid.machines[0].verdict, Verdict::Defects);
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn a_failed_call_does_not_hide_that_its_work_is_not_awaited() {
 #[test]
 fn a_counter_can_have_two_defects() {
     let review = checked(include_str!("retried-counter.json"), &Assumptions::default());
-    let kinds: Vec<_> = review.machines[0].report.defects.iter().map(|it| it.kind).collect();
+    let kinds: Vec<_> = review.machines[0].defects.iter().map(|it| it.kind).collect();
     assert_eq!(kinds, [NotIdempotent; 2]);
 }
 
@@ -104,7 +104,7 @@ fn the_steps_of_a_deadline_have_no_order() {
     let mut saved = Assumptions::default();
     for mut it in own.accepted {
         it.acceptance.tasks.reverse();
-        saved.accept(&own.report.name, it.acceptance);
+        saved.accept(&own.name, it.acceptance);
     }
-    assert_eq!(checked(&source, &saved).machines[0].report.verdict, Verdict::Passed);
+    assert_eq!(checked(&source, &saved).machines[0].verdict, Verdict::Passed);
 }

@@ -30,7 +30,7 @@ fn run(input: &[u8]) -> bool {
     let mut log = SarifLog::default();
     log.add_review("file", "", &review);
     serde_json::from_str::<Value>(&log.finish()).expect("SARIF is JSON");
-    let report = &review.machines[0].report;
+    let report = &review.machines[0];
     check_message(&report.summary);
     for finding in report.defects.iter().chain(&report.requirements) {
         check_message(&finding.message);

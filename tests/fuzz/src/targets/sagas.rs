@@ -2,7 +2,7 @@
 
 use coordinator_core::simulate::workflow_scenario;
 use coordinator_saga::{
-    Assumptions, Document, Error, Report, Settings, TEMPLATES, fix_all, read, review, sarif,
+    Assumptions, Document, Error, SarifLog, Settings, TEMPLATES, fix_all, read, review,
     workflow::Bounds,
 };
 use serde_json::Value;
@@ -34,9 +34,10 @@ fn run(input: &[u8]) -> bool {
     assert_eq!(Assumptions::parse(&text).as_ref(), Ok(&saved), "{text}");
     let fixed = fix_all(&source, &saved, settings, None).expect("the file has opened before");
     read(&fixed.source, &saved).expect("a fixed file opens");
-    let report = Report::from(review);
-    serde_json::from_str::<Value>(&sarif(&[("file", Ok(&report))])).expect("SARIF is JSON");
-    for (machine, report) in document.machines.iter().zip(&report.machines) {
+    let mut log = SarifLog::default();
+    log.add_review("file", &source, &review);
+    serde_json::from_str::<Value>(&log.finish()).expect("SARIF is JSON");
+    for (machine, report) in document.machines.iter().zip(&review.machines) {
         check_message(&report.summary);
         report.bounds.iter().for_each(|bound| check_message(bound));
         for finding in report.defects.iter().chain(&report.requirements) {

@@ -106,7 +106,7 @@ pub(super) fn list(props: &FindingsProps, machine: &Machine) -> Html {
 pub(super) fn warnings(props: &FindingsProps, machine: &Machine) -> Html {
     let review = &machine.review;
     let saved = if props.has_assumptions() { props.check.saved.as_ref() } else { None };
-    let saved = saved.into_iter().flat_map(|it| it.acceptances(&review.report.name));
+    let saved = saved.into_iter().flat_map(|it| it.acceptances(&review.name));
     let caveats = review.accepted_caveats.iter().filter_map(|it| it.acceptance.as_ref());
     let used: Vec<_> = review.accepted.iter().map(|it| &it.acceptance).chain(caveats).collect();
     let unmatched = saved.filter(|it| !used.contains(it));

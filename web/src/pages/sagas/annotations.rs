@@ -28,7 +28,7 @@ impl Annotations {
             return Self { lines: Vec::new(), focus: error };
         };
 
-        let defects = machine.report().defects.iter();
+        let defects = machine.review.defects.iter();
         let mut lines: Vec<Mark> = defects.map(|it| (it.line, "has-remark", None)).collect();
         let gaps = machine.review.gaps.iter().map(|it| it.line).filter(|it| *it > 0);
         let caveats = machine.review.caveats.iter().map(|it| it.line).filter(|it| *it > 0);

@@ -19,7 +19,7 @@ pub(super) fn view(props: &FindingsProps, review: &MachineReview) -> Html {
                     { for review.accepted_caveats.iter().map(|it| accepted(props, it)) }
                 </ul>
             }
-            if review.report.verdict != Verdict::Defects && let Some(sentence) = &review.assumed_fields {
+            if review.verdict != Verdict::Defects && let Some(sentence) = &review.assumed_fields {
                 <p class="saga-caveat"><span>{ prose(sentence) }</span></p>
             }
         </>

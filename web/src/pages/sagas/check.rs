@@ -4,8 +4,7 @@ use std::{mem, rc::Rc};
 
 use coordinator_core::workflow::{FindingKind, Workflow};
 use coordinator_saga::{
-    Assumption, Assumptions, Error, FindingReport, Fix, MachineReport, MachineReview, Review,
-    Verdict,
+    Assumption, Assumptions, Error, FindingReport, Fix, MachineReview, Review, Verdict,
     table::{FindingIndex, Row},
 };
 use coordinator_worker::{
@@ -37,24 +36,33 @@ impl Machine {
         Self { workflow, review: review.clone(), attachment, is_pending }
     }
 
-    pub(super) const fn report(&self) -> &MachineReport {
-        &self.review.report
+    /// Returns whether both have the same conclusion and findings, whatever their fixes.
+    fn has_same_result(&self, other: &Self) -> bool {
+        let (own, other) = (&self.review, &other.review);
+        (&own.name, &own.summary, &own.assumptions, &own.defects, &own.requirements)
+            == (
+                &other.name,
+                &other.summary,
+                &other.assumptions,
+                &other.defects,
+                &other.requirements,
+            )
     }
 
     /// Returns the defects, the requirements and the accepted defects. A finding is identified by
     /// its position here.
     pub(super) fn findings(&self) -> impl Iterator<Item = &FindingReport> {
         let accepted = self.review.accepted.iter().map(|it| &it.finding);
-        self.report().defects.iter().chain(&self.report().requirements).chain(accepted)
+        self.review.defects.iter().chain(&self.review.requirements).chain(accepted)
     }
 
     /// Returns the position at which the accepted defects start.
     pub(super) const fn first_accepted(&self) -> usize {
-        self.report().defects.len() + self.report().requirements.len()
+        self.review.defects.len() + self.review.requirements.len()
     }
 
     pub(super) const fn is_defect(&self, finding: usize) -> bool {
-        finding < self.report().defects.len()
+        finding < self.review.defects.len()
     }
 
     /// Returns the position of the finding that a plain function does not survive a crash.
@@ -71,7 +79,7 @@ impl Machine {
     pub(super) fn finding_of(&self, row: &Row) -> Option<usize> {
         match row.finding? {
             FindingIndex::Defect(index) => Some(index),
-            FindingIndex::Requirement(index) => Some(self.report().defects.len() + index),
+            FindingIndex::Requirement(index) => Some(self.review.defects.len() + index),
             FindingIndex::Accepted(index) => Some(self.first_accepted() + index),
         }
     }
@@ -83,7 +91,7 @@ impl Machine {
 
     /// Returns the edit that removes a finding.
     pub(super) fn fix(&self, finding: usize) -> Option<&Fix> {
-        let requirement = finding.checked_sub(self.report().defects.len());
+        let requirement = finding.checked_sub(self.review.defects.len());
         self.review.fixes.iter().find(|fix| {
             requirement
                 .map_or_else(|| fix.defects.contains(&finding), |it| fix.requirements.contains(&it))
@@ -202,8 +210,8 @@ impl Check {
 
     /// Returns the selected machine, or else the one that most needs attention.
     pub(super) fn machine(&self) -> Option<&Rc<Machine>> {
-        self.machines.iter().min_by_key(|machine| match machine.report().verdict {
-            _ if self.selected.as_ref() == Some(&machine.report().name) => Priority::Selected,
+        self.machines.iter().min_by_key(|machine| match machine.review.verdict {
+            _ if self.selected.as_ref() == Some(&machine.review.name) => Priority::Selected,
             Verdict::Defects => Priority::Defects,
             Verdict::Invalid => Priority::Invalid,
             Verdict::Inconclusive => Priority::Inconclusive,
@@ -214,7 +222,7 @@ impl Check {
     }
 
     pub(super) fn select_machine(&mut self, index: usize) {
-        self.selected = self.machines.get(index).map(|it| it.report().name.clone());
+        self.selected = self.machines.get(index).map(|it| it.review.name.clone());
     }
 
     pub(super) fn selected_finding(&self) -> Option<&FindingReport> {
@@ -240,11 +248,11 @@ impl Check {
         let error = if let Some(Problem::Definition(error)) = &self.problem {
             LineError { line: error.line, message: &error.message }
         } else {
-            let report = self.machine()?.report();
-            if report.verdict != Verdict::Invalid {
+            let review = &self.machine()?.review;
+            if review.verdict != Verdict::Invalid {
                 return None;
             }
-            LineError { line: report.line, message: &report.summary }
+            LineError { line: review.line, message: &review.summary }
         };
         // Lines count from 1, and an error about the whole source has none.
         let has_line = error.line > 0;
@@ -315,11 +323,11 @@ impl Check {
         if !self.is_searching()
             && let Some(machine) = self.machine()
         {
-            self.selected = Some(machine.report().name.clone());
+            self.selected = Some(machine.review.name.clone());
         }
 
         before.zip(self.machine()).is_none_or(|(before, now)| {
-            before.report() != now.report() || before.is_pending != now.is_pending
+            !before.has_same_result(now) || before.is_pending != now.is_pending
         })
     }
 
@@ -331,13 +339,13 @@ impl Check {
     /// Changes an assumption about the selected machine, and returns the new text of the
     /// assumptions file.
     pub(super) fn assume(&mut self, task: &str, assumption: Assumption) -> Option<String> {
-        let name = self.machine()?.report().name.clone();
+        let name = self.machine()?.review.name.clone();
         let saved = Rc::make_mut(self.saved.as_mut()?);
         saved.set(&name, task, assumption.clone());
 
         // The table shows the change at once, so that a second change builds on it.
-        let machine = self.machines.iter_mut().find(|it| it.report().name == name)?;
-        let rows = &mut Rc::make_mut(machine).review.report.assumptions;
+        let machine = self.machines.iter_mut().find(|it| it.review.name == name)?;
+        let rows = &mut Rc::make_mut(machine).review.assumptions;
         let row = rows.iter_mut().find(|row| row.task == task)?;
         (row.assumption, row.is_inferred) = (assumption, false);
         Some(saved.to_yaml())
@@ -346,7 +354,7 @@ impl Check {
     /// Changes what is saved under the selected machine's name, and returns the new text of the
     /// assumptions file.
     pub(super) fn save(&mut self, change: impl FnOnce(&mut Assumptions, &str)) -> Option<String> {
-        let name = self.machine()?.report().name.clone();
+        let name = self.machine()?.review.name.clone();
         let saved = Rc::make_mut(self.saved.as_mut()?);
         change(saved, &name);
         Some(if saved.is_empty() { String::new() } else { saved.to_yaml() })

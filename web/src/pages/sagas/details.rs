@@ -51,12 +51,12 @@ pub(super) fn view(props: &FindingsProps) -> Html {
 
 /// Returns the requirements of each service. Surviving a crash is not one of them.
 fn services(machine: &Machine) -> impl Iterator<Item = &ServiceRequirements> {
-    let crash = machine.crash().and_then(|at| at.checked_sub(machine.report().defects.len()));
+    let crash = machine.crash().and_then(|at| at.checked_sub(machine.review.defects.len()));
     machine.review.services.iter().filter(move |it| it.requirements != crash.as_slice())
 }
 
 fn requirements(props: &FindingsProps, machine: &Machine) -> Html {
-    let first = machine.report().defects.len();
+    let first = machine.review.defects.len();
     html! {
         <div class="saga-results saga-requirements" inert={props.check.is_stale()}>
             <h2>{ "Requirements on your services" }</h2>
@@ -72,30 +72,30 @@ fn requirements(props: &FindingsProps, machine: &Machine) -> Html {
 }
 
 fn scope(props: &FindingsProps, machine: &Machine) -> Html {
-    let report = machine.report();
+    let review = &machine.review;
     html! {
         <div class="saga-card saga-scope">
             <h2>{ "What was checked" }</h2>
-            { answers(props, &report.name) }
-            if !report.assumptions.is_empty() {
+            { answers(props, &review.name) }
+            if !review.assumptions.is_empty() {
                 <h3>{ "Assumptions" }</h3>
                 if props.draft.is_some() {
                     <p>{ "The definition does not state these. Correct any row, and the saga is checked again." }</p>
                 }
-                { assumptions::table(&report.assumptions, props.draft.as_ref().map(|_| &props.dispatch)) }
+                { assumptions::table(&review.assumptions, props.draft.as_ref().map(|_| &props.dispatch)) }
             }
-            { file(props, !report.assumptions.is_empty()) }
+            { file(props, !review.assumptions.is_empty()) }
             <h3>{ "Bounds" }</h3>
             { settings(props.settings, &props.dispatch) }
             <ul class="saga-notes">
-                for note in &report.bounds {
+                for note in &review.bounds {
                     <li>{ prose(note) }</li>
                 }
-                if report.states > 0 {
-                    <li>{ format!("The search visited {} states.", labels::grouped(report.states.into())) }</li>
+                if review.states > 0 {
+                    <li>{ format!("The search visited {} states.", labels::grouped(review.states.into())) }</li>
                 }
             </ul>
-            if !machine.is_pending && !matches!(report.verdict, Verdict::Invalid | Verdict::NotASaga) {
+            if !machine.is_pending && !matches!(review.verdict, Verdict::Invalid | Verdict::NotASaga) {
                 <div class="saga-actions">{ props.button("Watch a run without failures", "", Action::Watch(None)) }</div>
             }
         </div>

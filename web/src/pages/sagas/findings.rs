@@ -96,24 +96,24 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
     }
 
     let label = |it: &Rc<Machine>| {
-        let result = match it.report().verdict {
+        let result = match it.review.verdict {
             _ if it.is_pending || check.is_stale() => "checking".into(),
             Verdict::Passed if !it.review.accepted.is_empty() => {
                 labels::count(it.review.accepted.len(), "accepted defect", "accepted defects")
             }
             Verdict::Passed if it.review.has_caveats() => "passed with caveats".into(),
             Verdict::Passed => "passed".into(),
-            Verdict::Defects => labels::count(it.report().defects.len(), "defect", "defects"),
+            Verdict::Defects => labels::count(it.review.defects.len(), "defect", "defects"),
             Verdict::Inconclusive => "inconclusive".into(),
             Verdict::NotASaga => "not a saga".into(),
             Verdict::Invalid => "error".into(),
         };
-        AttrValue::from(format!("{}: {result}", it.report().name))
+        AttrValue::from(format!("{}: {result}", it.review.name))
     };
 
     let choices: Vec<AttrValue> = check.machines.iter().map(label).collect();
     let chosen = check.machines.iter().position(|it| Some(it) == check.machine()).unwrap_or(0);
-    let passed = check.machines.iter().filter(|it| it.report().verdict == Verdict::Passed).count();
+    let passed = check.machines.iter().filter(|it| it.review.verdict == Verdict::Passed).count();
     html! {
         <div class="asked saga-machines">
             <label for="saga-machine">
@@ -210,39 +210,39 @@ fn other_run(props: &FindingsProps) -> Html {
 
 /// Renders the explanation of the verdict that the headline omits.
 fn summary(props: &FindingsProps, machine: &Machine) -> Html {
-    let report = machine.report();
-    match report.verdict {
-        Verdict::Invalid => message("is-error", &report.summary, &props.line(report.line)),
+    let review = &machine.review;
+    match review.verdict {
+        Verdict::Invalid => message("is-error", &review.summary, &props.line(review.line)),
         Verdict::NotASaga => {
             let edit =
                 props.button("Edit the assumptions", "", Action::ShowDetail(Some(Detail::Scope)));
-            message("", &report.summary, &edit)
+            message("", &review.summary, &edit)
         }
         // The summary repeats the first gap.
         Verdict::Inconclusive if !machine.review.gaps.is_empty() => html! {},
         Verdict::Inconclusive if machine.review.questions.is_empty() => {
-            message("", &report.summary, &props.button("Check again", "", Action::Retry))
+            message("", &review.summary, &props.button("Check again", "", Action::Retry))
         }
         Verdict::Passed if !machine.rows().is_empty() => {
             html! { <p class="about">{ prose(&details::bounds(props.settings)) }</p> }
         }
         Verdict::Passed if machine.cards().is_empty() => {
             // The last sentence is about the crash, which has its own card.
-            let rest = machine.crash().and_then(|_| report.summary.rsplit_once(". "));
-            let summary = rest.map_or(&*report.summary, |it| it.0);
+            let rest = machine.crash().and_then(|_| review.summary.rsplit_once(". "));
+            let summary = rest.map_or(&*review.summary, |it| it.0);
             let calm = props.button("Watch a run without failures", "", Action::Watch(None));
             message("", &format!("{summary}. {}", details::bounds(props.settings)), &calm)
         }
         // The summary says more than the headline only if the search was incomplete.
         Verdict::Defects if machine.review.stopped_early || !machine.review.gaps.is_empty() => {
-            message("", &report.summary, &html! {})
+            message("", &review.summary, &html! {})
         }
         Verdict::Passed | Verdict::Inconclusive | Verdict::Defects => html! {},
     }
 }
 
 fn results(props: &FindingsProps, machine: &Machine) -> Html {
-    let MachineReview { report, questions, gaps, .. } = &machine.review;
+    let review @ MachineReview { questions, gaps, .. } = &machine.review;
     let mut cards = machine.cards();
     let has_findings = !cards.is_empty();
     // A finding that no row covers keeps its card, so that none is hidden.
@@ -251,7 +251,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let gaps: Html =
         gaps.iter().map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
 
-    let crashed = if report.verdict == Verdict::Passed { machine.crash() } else { None };
+    let crashed = if review.verdict == Verdict::Passed { machine.crash() } else { None };
     let checks = manual_checks::view(props, machine, crashed);
     // Without a defect, the verdict rests on these, so they come first.
     let caveats = html! { <>{ gaps }{ caveats::view(props, &machine.review) }{ checks }</> };

@@ -85,7 +85,7 @@ pub(super) fn report(state: &State) -> Option<String> {
 
     let selected = state.check.current()?;
     let mut review = Review::clone(state.check.review.as_ref()?);
-    let shown = review.machines.iter_mut().find(|it| it.report.name == selected.report().name)?;
+    let shown = review.machines.iter_mut().find(|it| it.name == selected.review.name)?;
     shown.headline = of(state).1;
     Some(markdown(if state.shared.is_some() { "" } else { &state.draft.name }, &review))
 }

@@ -14,7 +14,7 @@ const UNFOLDED: usize = 3;
 /// Renders the points, with the worst first. It omits that of the finding `shown`, which has a card
 /// of its own.
 pub(super) fn view(props: &FindingsProps, machine: &Machine, shown: Option<usize>) -> Html {
-    let shown = shown.and_then(|finding| finding.checked_sub(machine.report().defects.len()));
+    let shown = shown.and_then(|finding| finding.checked_sub(machine.review.defects.len()));
     let checks = machine.review.manual_checks.iter();
     let checks: Vec<_> =
         checks.filter(|check| shown.is_none() || check.requirement != shown).collect();

@@ -2,10 +2,10 @@
 #![cfg(test)]
 
 use coordinator_core::workflow::{
-    Bounds, FailureKind, Injection, Interruption, Kind, Lane, Move, Role, Run, Scope, Script,
-    TaskId, Workflow,
+    FailureKind, Injection, Interruption, Kind, Lane, Move, Role, Run, Scope, Script, TaskId,
+    Workflow,
 };
-use coordinator_saga::{Assumptions, TEMPLATES, check, read};
+use coordinator_saga::{Assumptions, Settings, TEMPLATES, read, review};
 
 use super::{
     fixtures::{STEP, Sketch, catch, fail, id, order, saga, tangle, trip},
@@ -238,7 +238,8 @@ fn every_template_is_legible_with_each_of_its_findings() {
     for template in TEMPLATES {
         let document = read(template.source, &Assumptions::default()).unwrap();
         let workflow = document.machines[0].workflow().unwrap();
-        let report = &check(&document, Bounds::default()).machines[0];
+        let checked = review(template.source, &Assumptions::default(), Settings::default());
+        let report = &checked.unwrap().machines[0];
         let runs = report.defects.iter().chain(&report.requirements).map(|it| Some(&it.run));
         for run in runs.chain([None]) {
             assert_legible(workflow, run);

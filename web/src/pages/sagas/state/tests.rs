@@ -87,7 +87,7 @@ fn without_attachment(url: &str) -> &str {
 }
 
 fn verdict(state: &State) -> Verdict {
-    state.check.machine().unwrap().report().verdict
+    state.check.machine().unwrap().review.verdict
 }
 
 #[test]
