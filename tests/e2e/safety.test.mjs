@@ -140,7 +140,7 @@ suite('the tab "Is it safe?"', (test) => {
     await button(question(page, SAFE), 'Check a smaller case').click();
     await answers(page, SAFE, 'No');
     await question(page, SAFE)
-      .getByText(/about a smaller one, with participants reduced from 3 to 2\.$/)
+      .getByText(/about a smaller one, with participants reduced from 2 to 1\.$/)
       .waitFor();
     assert.equal(await fragment(page), '#/play/3pc-commit@0/2');
   });
