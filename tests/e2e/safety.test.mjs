@@ -135,14 +135,14 @@ suite('the tab "Is it safe?"', (test) => {
     open,
   }) => {
     await limitFullCheck(page);
-    await open('#/play/3pc-commit@0/2');
+    await open('#/play/3pc-commit/2');
     await answers(page, SAFE, 'Inconclusive');
     await button(question(page, SAFE), 'Check a smaller case').click();
     await answers(page, SAFE, 'No');
     await question(page, SAFE)
       .getByText(/about a smaller one, with participants reduced from 2 to 1\.$/)
       .waitFor();
-    assert.equal(await fragment(page), '#/play/3pc-commit@0/2');
+    assert.equal(await fragment(page), '#/play/3pc-commit/2');
   });
 
   test('the next visit does not reopen the tab "Is it safe?", and loads no worker', async ({ page, open }) => {
