@@ -111,4 +111,4 @@ pub use limits::{Limit, Limits};
 pub use model::{Invariant, Model, State};
 pub use path::{DescribedPath, Path};
 pub use search::{DynSearch, Progress, Search, SearchOutcome};
-pub use verdict::{Certainty, CheckStatus, CheckVerdict};
+pub use verdict::{CheckStatus, CheckVerdict};

@@ -115,16 +115,6 @@ fn most_serious(entries: &[Entry], skipped: &SkippedFiles) -> Option<CheckVerdic
     (all_have_one || verdict.status() != Status::Fine).then_some(verdict)
 }
 
-/// Returns the first lines of a report. A rejected pass starts with its reason, because every file
-/// may have passed.
-pub(crate) fn headline(verdict: CheckVerdict, totals: &str) -> String {
-    if verdict == CheckVerdict::RejectedCaveat {
-        let reason = verdict.headline("With --strict, a check passes only if it has no caveat.");
-        return format!("{reason}\n{totals}\n");
-    }
-    verdict.headline(totals) + "\n"
-}
-
 /// Formats the totals, the skipped files, and then the report of each input. Those that pass come last.
 fn reports(entries: &[Entry], skipped: &SkippedFiles, verdict: Option<CheckVerdict>) -> String {
     let groups = [
@@ -145,8 +135,7 @@ fn reports(entries: &[Entry], skipped: &SkippedFiles, verdict: Option<CheckVerdi
 
     let noun = if entries.len() == 1 { "file" } else { "files" };
     let totals = format!("Checked {} {noun}: {}.", entries.len(), totals.join(", "));
-    let headline =
-        verdict.map_or_else(|| format!("{totals}\n"), |verdict| headline(verdict, &totals));
+    let headline = verdict.map(|verdict| verdict.headline(&totals)).unwrap_or(totals) + "\n";
     let uncovered = skipped.text();
     let gap = if uncovered.is_empty() { "" } else { "\n" };
     [&headline, gap, &uncovered, &texts.concat()].concat()

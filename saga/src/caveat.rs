@@ -1,4 +1,4 @@
-//! The doubts about a definition's data that keep it from a strict pass.
+//! The doubts about a definition's data that keep it from passing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,6 +42,18 @@ impl Caveat {
             fix: kind.texts()[1].into(),
             acceptance: None,
         }
+    }
+
+    /// Creates a caveat in general words, for a link, which omits the definition's data.
+    pub(crate) fn of_kind(kind: CaveatKind, line: u32) -> Self {
+        Self::new(kind, line, kind.texts()[0])
+    }
+
+    /// Returns the change that settles the caveat, and then the entry that accepts it, if any.
+    pub(crate) fn remedies(&self) -> String {
+        let Some(acceptance) = &self.acceptance else { return self.fix.clone() };
+        let (fix, entry) = (&self.fix, acceptance.identity());
+        format!("{fix}. To accept it, put `{entry}` and a `reason` in the assumptions file")
     }
 
     /// Lets the user accept the caveat for the state that reads a field.

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatKind {
-    /// The definition breaks the specification of its language.
+    /// The definition breaks the specification of its language. Only links of earlier releases
+    /// have this kind, because a check reports a breach as an error.
     InvalidDefinition,
     /// A value exceeds a limit of the check.
     Limit,
@@ -25,6 +26,14 @@ pub enum CaveatKind {
 }
 
 impl CaveatKind {
+    /// Returns whether an assumptions file can settle the caveat. The others must be corrected.
+    pub(crate) const fn is_acceptable(self) -> bool {
+        !matches!(
+            self,
+            Self::InvalidDefinition | Self::Limit | Self::PlaceholderTopic | Self::Omitted
+        )
+    }
+
     /// Returns the doubt in general words, and the change that settles it.
     pub(crate) const fn texts(self) -> [&'static str; 2] {
         match self {
@@ -34,7 +43,7 @@ impl CaveatKind {
             ],
             Self::Limit => [
                 "A value is too deep or too large for the check to follow",
-                "Pass on less data, or check a part of the definition",
+                "Pass on less data, or check a part of the definition. This caveat cannot be accepted",
             ],
             Self::PossiblyMissing => [
                 "A state reads a value that may be missing",
@@ -54,7 +63,7 @@ impl CaveatKind {
             ],
             Self::PlaceholderTopic => [
                 "An alert goes to a placeholder, so it reaches nobody",
-                "Replace it with the ARN of an SNS topic that reaches an operator",
+                "Replace it with the ARN of an SNS topic that reaches an operator. This caveat cannot be accepted",
             ],
             Self::Omitted => [
                 "Further caveats are not listed",

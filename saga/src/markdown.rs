@@ -79,11 +79,13 @@ fn accepted(AcceptedFinding { finding, acceptance, .. }: &AcceptedFinding) -> St
     format!("{}{}.{label}{}", prose(&finding.message), line(finding.line), text(&acceptance.reason))
 }
 
-fn caveat(Caveat { line: number, message, fix, acceptance, .. }: &Caveat) -> String {
-    let reason = acceptance.as_ref().map(|it| &it.reason).filter(|it| !it.is_empty());
-    let end =
-        reason.map_or_else(|| format!("{}.", prose(fix)), |it| format!("Reason: {}", text(it)));
-    format!("{}{}. {end}", prose(message), line(*number))
+fn caveat(caveat: &Caveat) -> String {
+    let reason = caveat.acceptance.as_ref().map(|it| &it.reason).filter(|it| !it.is_empty());
+    let end = reason.map_or_else(
+        || format!("{}.", prose(&caveat.remedies())),
+        |it| format!("Reason: {}", text(it)),
+    );
+    format!("{}{}. {end}", prose(&caveat.message), line(caveat.line))
 }
 
 fn finding(noun: &str, number: usize, finding: &FindingReport) -> String {

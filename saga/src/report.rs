@@ -9,12 +9,12 @@ use crate::{Machine, importer::Importer, lasting};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
-    /// The search was complete and found no defect.
+    /// The search was complete, found no defect, and left nothing open.
     Passed,
-    /// The search found a defect.
+    /// The search found a defect, or a strict check has an open caveat or caution.
     Defects,
     /// No defect is certain, but the search stopped early or the result depends on an open
-    /// question.
+    /// question, caveat or caution.
     Inconclusive,
     /// The workflow does not look like a saga, so it was not searched.
     NotASaga,

@@ -28,7 +28,7 @@ pub struct Settings {
     /// [`Bounds::compensations`] is 0.
     pub outage: bool,
     /// Whether an outage that alerts nobody is a defect even if the saga then fails in a
-    /// distinguishable way.
+    /// distinguishable way, and whether an open caveat or caution fails the check.
     pub strict: bool,
 }
 
@@ -94,11 +94,11 @@ pub struct MachineReview {
     /// a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<Error>,
-    /// The facts about code that the verdict relies on, and that only the user can confirm. They
-    /// fail a strict check.
+    /// The facts about code that the verdict relies on, and that only the user can confirm. Any
+    /// of them prevents a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cautions: Vec<Caution>,
-    /// The doubts about a definition and its data. They fail a strict check.
+    /// The doubts about a definition and its data. Any of them prevents a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub caveats: Vec<Caveat>,
     /// The caveats that the user has accepted. They do not fail the check.
@@ -108,8 +108,8 @@ pub struct MachineReview {
     /// reply, without a final full stop.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assumed_fields: Option<String>,
-    /// Whether the saga passes only because the check is not [strict](Settings::strict): some
-    /// reading has an outage that alerts nobody, and that the user has not accepted.
+    /// Whether some reading has an outage that alerts nobody, and that the user has not accepted.
+    /// It prevents a pass, and is a defect if the check is [strict](Settings::strict).
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unwatched_outage: bool,
     /// The requirements, grouped by the service that must meet them.
@@ -143,6 +143,9 @@ pub struct MachineReview {
     /// The tasks that identify each of the defects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) defect_tasks: Vec<Vec<String>>,
+    /// The result of [`Self::has_caveats`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) rests_on_caveats: bool,
     /// Whether an answer contradicts the model.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) contradicted: bool,
@@ -161,10 +164,10 @@ pub struct MachineReview {
 }
 
 impl MachineReview {
-    /// Returns whether the saga has passed, but would not pass a strict check.
-    pub fn has_caveats(&self) -> bool {
-        self.verdict == Verdict::Passed
-            && (self.has_unwatched_outage || !self.cautions.is_empty() || !self.caveats.is_empty())
+    /// Returns whether the verdict is due to an open caveat, a caution or an outage that alerts
+    /// nobody, and not to a defect, a question or a limit.
+    pub const fn has_caveats(&self) -> bool {
+        self.rests_on_caveats
     }
 
     /// Replaces the findings with the question [whether this is a saga](Question::IS_SAGA), unless

@@ -65,7 +65,9 @@ impl SarifLog {
             ..
         } in &review.machines
         {
-            if gaps.is_empty() && (*stopped_early || questions.is_empty()) {
+            if machine.has_caveats() {
+                self.add_open_verdict(&file, machine);
+            } else if gaps.is_empty() && (*stopped_early || questions.is_empty()) {
                 self.add_verdict(&file, machine);
             }
 
@@ -80,12 +82,9 @@ impl SarifLog {
                 self.add(&file, Entry { machine: name, subject: &caution.message, ..entry });
             }
 
-            for Caveat { line, message, fix, .. } in caveats {
-                let entry = Entry::new(
-                    rules::unchecked_data(),
-                    escape(&format!("{message}. {fix}")),
-                    *line,
-                );
+            for caveat @ Caveat { line, message, .. } in caveats {
+                let text = escape(&format!("{message}. {}", caveat.remedies()));
+                let entry = Entry::new(rules::unchecked_data(), text, *line);
                 self.add(&file, Entry { machine: name, subject: message, ..entry });
             }
 
@@ -155,6 +154,15 @@ impl SarifLog {
         self.is_incomplete |= machine.verdict != Verdict::NotASaga;
         let text = escape(&format!("{}: {}", machine.name, machine.summary));
         self.add(file, Entry { machine: &machine.name, ..Entry::new(rule, text, machine.line) });
+    }
+
+    /// Adds the verdict that open caveats give. Like a question, it leaves the invocation
+    /// successful.
+    fn add_open_verdict(&mut self, file: &File<'_>, machine: &MachineReview) {
+        let level = if machine.verdict == Verdict::Defects { "error" } else { "warning" };
+        let text = escape(&format!("{}: {}", machine.name, machine.headline));
+        let entry = Entry::new(rules::inconclusive(), text, machine.line);
+        self.add(file, Entry { level, machine: &machine.name, ..entry });
     }
 
     fn add_findings(&mut self, file: &File<'_>, machine: &MachineReview) {

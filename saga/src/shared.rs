@@ -15,7 +15,7 @@ use crate::{
     Acceptance, AssumptionRow, Assumptions, Caution, Caveat, CaveatKind, Checker, Error,
     FindingReport, Format, MachineReview, Question, Settings, Verdict,
     error::printable,
-    review::conclusion::{Conclusion, Coverage},
+    review::conclusion::{Conclusion, Coverage, withhold_pass},
 };
 use hiding::Hiding;
 
@@ -60,6 +60,7 @@ pub struct Attachment {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Readings {
+    /// Whether the saga has passed, apart from its caveats.
     has_passed: bool,
     /// The kind and line of each defect that every reading has.
     certain: Vec<(FindingKind, u32)>,
@@ -88,7 +89,7 @@ impl Attachment {
             outage: settings.outage,
             strict: settings.strict,
             readings: (has_others || review.contradicted).then(|| Readings {
-                has_passed: review.verdict == Verdict::Passed,
+                has_passed: review.verdict == Verdict::Passed || review.has_caveats(),
                 certain: review.defects.iter().map(|it| (it.kind, it.line)).collect(),
             }),
             rows: review.assumptions.clone(),
@@ -196,9 +197,11 @@ impl Attachment {
         review.cautions.splice(..0, self.cautions.iter().cloned());
         crate::review::table::manual::add_cautions(review);
 
-        let caveats =
-            self.caveats.iter().map(|&(kind, line)| Caveat::new(kind, line, kind.texts()[0]));
-        review.caveats = caveats.chain(self.omitted_caveats.map(Caveat::omitted)).collect();
+        if !self.caveats.is_empty() || self.omitted_caveats.is_some() {
+            let caveats = self.caveats.iter().map(|&(kind, line)| Caveat::of_kind(kind, line));
+            review.caveats = caveats.chain(self.omitted_caveats.map(Caveat::omitted)).collect();
+        }
+        withhold_pass(review, settings);
 
         let notes = &mut review.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));
@@ -223,7 +226,8 @@ impl Attachment {
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
         match (review.defects.len(), review.verdict) {
             (0, Verdict::Passed) if has_passed => {}
-            (0, Verdict::Passed | Verdict::Defects) => {
+            (0, _) if has_passed && review.has_caveats() => {}
+            (0, verdict) if verdict != Verdict::Inconclusive || review.has_caveats() => {
                 Conclusion::OneReading { questions: self.questions.len() }.write(review);
             }
             (defects, _) if defects < found => {

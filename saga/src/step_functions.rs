@@ -167,6 +167,7 @@ fn state_machine(
     })?;
 
     let (mut machine, states) = parse::state_machine(&definition, notes)?;
+    specification::validate(&machine, &definition, &states)?;
     if let Some(limit) = source.limit.or_else(|| deployment::limit(saved, source.line)) {
         deployment::check_express(&machine)?;
         machine.deadline = machine.deadline.filter(|it| it.seconds < limit.seconds).or(Some(limit));
@@ -188,7 +189,6 @@ fn state_machine(
 
     let inputs: Vec<String> = states.iter().map(|it| fix::input_text(it)).collect();
     let mut reliance = Reliance::default();
-    reliance.caveats.extend(specification::breaches(&machine, &definition, &states));
     reliance.caveats.extend(caveats::placeholders(&machine, &inputs));
     Ok(Analysed { machine, inputs, uses, reliance })
 }

@@ -1,6 +1,6 @@
 //! Decides the verdict of a review, in the terms that every kind of check shares.
 
-use coordinator_checker::{Certainty, CheckVerdict};
+use coordinator_checker::CheckVerdict;
 
 use crate::{MachineReview, Review, Verdict};
 
@@ -15,15 +15,11 @@ impl Review {
 impl MachineReview {
     /// Returns the verdict, given whether the check was [strict](crate::Settings::strict).
     pub fn check_verdict(&self, is_strict: bool) -> CheckVerdict {
-        let caveat = self.has_caveats().then_some(Certainty::Shown);
         match self.verdict {
-            Verdict::Passed => CheckVerdict::of_pass(caveat, is_strict),
+            Verdict::Passed => CheckVerdict::Pass,
             Verdict::Defects => CheckVerdict::Fail,
             Verdict::Invalid => CheckVerdict::Error,
-            // The caution would remain if the check were complete.
-            _ if is_strict && !self.cautions.is_empty() && !self.has_guessed_roles => {
-                CheckVerdict::RejectedCaveat
-            }
+            Verdict::Inconclusive if is_strict && self.has_caveats() => CheckVerdict::Fail,
             Verdict::Inconclusive | Verdict::NotASaga => CheckVerdict::Inconclusive,
         }
     }

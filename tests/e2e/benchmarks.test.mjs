@@ -218,7 +218,7 @@ suite('the benchmarks', (test) => {
     const open = await measure.sagaFileTimer(page, url);
     assertAnswer(
       await open('Small', source('Small', { steps: 3, parallel: [2, 3] })),
-      /^Pass, with caveats\. No defect/,
+      /^The verdict depends on /,
     );
   });
 });

@@ -219,7 +219,7 @@ if (!process.env.ONLY_PLAY)
       const uncaught = cards(page).getByText(/stays? applied: the timeout of BookHotel is not caught/);
       await uncaught.waitFor();
       await button(page, 'Apply fix').click();
-      await verdict(page, /^Pass, with caveats\. No defect, but someone must be alerted/);
+      await verdict(page, /^The verdict depends on /);
       assert.equal(await uncaught.count(), 0);
 
       await pick(page, file('order.saga.yaml', template('order.saga.yaml')));

@@ -100,7 +100,7 @@ suite('accepted defects', (test) => {
       const caveats = page.getByRole('list', { name: 'Caveats' });
       await open(SAGA);
       await pick(page, file('seat.json', MISSPELT));
-      await verdict(page, /with caveats/);
+      await verdict(page, /^The verdict depends on /);
       await caveats.getByText('$.ticketID').waitFor();
       await page.getByText('These fields are assumed to exist').waitFor();
       await assertAccessible(page);
@@ -112,11 +112,11 @@ suite('accepted defects', (test) => {
       await caveats.getByText(REASON).waitFor();
       await verdict(page, /^No run within/);
       await button(caveats, 'Withdraw').click();
-      await verdict(page, /with caveats/);
+      await verdict(page, /^The verdict depends on /);
 
       await page.goto(link);
       await caveats.getByText('Only the rollback reads a field').waitFor();
-      await verdict(page, /with caveats/);
+      await verdict(page, /^The verdict depends on /);
       assert.doesNotMatch(await caveats.innerText(), /ticketID|Accept/);
     },
     STILL,

@@ -13,7 +13,7 @@ import { suite } from './harness/suite.mjs';
 const ORDER = template('order.saga.yaml');
 const ARN = 'arn:aws:lambda:eu-west-1:123456789012:function:';
 const TRIP = template('step-functions.asl.json').replace(/\$\{(\w+)\}/g, `${ARN}$1`);
-const ALERT = /^Pass, with caveats\. No defect, but someone must be alerted/;
+const ALERT = /^The verdict depends on /;
 const MARKUP = '<img src=x onerror=alert(1)>';
 
 const drop = (target, name, text) =>

@@ -135,7 +135,7 @@ suite('the page Check my saga', (test) => {
       await page.reload();
       await button(page, 'What was checked').click();
       await page.getByLabel('Frob has an effect').selectOption('No');
-      await verdict(page, /^Pass, with caveats\. No defect/);
+      await verdict(page, /^The verdict depends on /);
       assert.match((await download(page, button(page, 'Save the assumptions'))).text, /"Frob has an effect": no/);
       await page.getByLabel('Frob has an effect').selectOption('Ask again');
       await verdict(page, 'The verdict depends on 1 question');

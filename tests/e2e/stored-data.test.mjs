@@ -266,12 +266,12 @@ suite('data saved by 0.1.8', (test) => {
     'links of 0.1.8 open with their caveats, or with the number of omitted caveats',
     async ({ page, url }) => {
       await page.goto(url + links.caveats);
-      await verdict(page, /with caveats/);
+      await verdict(page, /^The verdict depends on /);
       await becomes(() => caveats(page).count(), attachments.caveats.caveats.length);
 
       await page.goto(url + links.omittedCaveats);
       await caveats(page).getByText(`${attachments.omittedCaveats.omitted_caveats} caveat`).waitFor();
-      await verdict(page, /with caveats/);
+      await verdict(page, /^The verdict depends on /);
     },
     STILL,
   );

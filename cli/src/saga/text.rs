@@ -10,7 +10,7 @@ pub(super) mod summary;
 use coordinator_core::report::grouped;
 use coordinator_saga::{
     AssumptionRow, FindingReport, Fix, MachineReview, Review, Verdict,
-    table::{FailureTable, ManualCheck},
+    table::FailureTable,
 };
 use serde_json::Value;
 
@@ -26,7 +26,6 @@ const MAX_COLUMN: usize = 40;
 /// The number of characters that are shown of a line of a diff or of code. A minified file is a
 /// single line.
 const MAX_LINE: usize = 240;
-const UNWATCHED_OUTAGE: &str = "A compensation may keep failing without an alert";
 
 /// Lines that belong together.
 type Paragraph = Vec<String>;
@@ -107,16 +106,7 @@ impl<'a> Text<'a> {
             // The verdict of the first state machine may differ from that of the file.
             machines => format!("The file has {machines} state machines.\n\n{text}"),
         };
-
-        let caveat = review.machines.iter().find(|machine| machine.has_caveats()).map(|machine| {
-            let cautions = machine.cautions.iter().map(|caution| &*caution.message);
-            let mut all = cautions.chain(machine.caveats.iter().map(|caveat| &*caveat.message));
-            all.next().unwrap_or(UNWATCHED_OUTAGE)
-        });
-        match caveat.and_then(|caveat| verdict.rejection(&plain(caveat))) {
-            Some(headline) => format!("{headline}.\n{text}"),
-            None => verdict.headline(&text),
-        }
+        verdict.headline(&text)
     }
 
     /// Formats a review. The errors of invalid state machines belong on standard error, and are
@@ -140,9 +130,9 @@ impl<'a> Text<'a> {
         let mut paragraphs = vec![[self.answer(review), conditions(review)].concat()];
 
         // Defects and questions are more urgent than the conditions of a pass.
-        let has_passed = review.verdict == Verdict::Passed;
-        paragraphs.extend(has_passed.then(|| self.caveats(review)));
-        paragraphs.extend(has_passed.then(|| self.manual_checks(review)));
+        let is_sound = review.verdict == Verdict::Passed || review.has_caveats();
+        paragraphs.extend(is_sound.then(|| self.caveats(review)));
+        paragraphs.extend(is_sound.then(|| self.manual_checks(review)));
 
         for (indices, edit) in review.defect_groups() {
             let defect =
@@ -157,10 +147,10 @@ impl<'a> Text<'a> {
         paragraphs.extend((!of_defects.is_empty()).then(how_to_apply));
 
         paragraphs.extend(self.questions(review));
-        paragraphs.extend((!has_passed).then(|| self.caveats(review)));
+        paragraphs.extend((!is_sound).then(|| self.caveats(review)));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.how_to_accept(review));
-        paragraphs.extend((!has_passed).then(|| self.manual_checks(review)));
+        paragraphs.extend((!is_sound).then(|| self.manual_checks(review)));
 
         paragraphs.push(self.requirements(review));
         paragraphs.extend(of_requirements.iter().map(|it| fix(review, it)));
@@ -187,6 +177,7 @@ impl<'a> Text<'a> {
         let MachineReview { name, line, summary, verdict, .. } = review;
         let first = |text: &str| format!("{}: {name}: {text}.", self.place(*line));
         match verdict {
+            _ if review.has_caveats() => vec![first(&review.headline)],
             Verdict::Passed => vec![first(summary)],
             Verdict::Defects if !review.stopped_early => vec![first(&review.headline)],
             // The summary repeats the first gap, and the gaps are listed with their lines.
@@ -308,22 +299,15 @@ impl<'a> Text<'a> {
     }
 }
 
-/// Returns the lines below the conclusion: the caveats, and the fields and roles on which a pass
-/// relies.
+/// Returns the lines below the conclusion: the way to see an outage, and the fields and roles on
+/// which a pass relies.
 fn conditions(review: &MachineReview) -> Paragraph {
     let mut lines = Vec::new();
     if review.has_unwatched_outage {
-        lines.push(format!("  Caveat: {UNWATCHED_OUTAGE}. Add --strict for details."));
+        lines.push("  Add --strict for the run of the outage.".into());
     }
     if review.verdict != Verdict::Defects {
         lines.extend(review.assumed_fields.iter().map(|sentence| format!("  {sentence}.")));
-    }
-    if !review.cautions.is_empty() && review.verdict != Verdict::Defects {
-        let cautions = count(review.cautions.len(), "caution", "cautions");
-        lines.push(format!(
-            "  Caveat: The code has {cautions}, listed under “{}”.",
-            ManualCheck::HEADING
-        ));
     }
 
     let is_pasted = review.table.as_ref().is_some_and(|table| table.is_pasted);

@@ -13,7 +13,6 @@ use crate::heard::{Heard, command, program};
 type Verdict = (&'static str, i32, &'static str);
 
 const PASS: Verdict = ("Pass. ", 0, "pass");
-const CAVEATS: Verdict = ("Pass, with caveats. ", 0, "pass");
 const FAIL: Verdict = ("Fail. ", 1, "fail");
 const OPEN: Verdict = ("Inconclusive. ", 3, "inconclusive");
 
@@ -22,7 +21,7 @@ pub(crate) type Expected = [Verdict; 2];
 
 pub(crate) const SOUND: Expected = [PASS, PASS];
 pub(crate) const WARNING: Expected = [PASS, FAIL];
-const SAGA_CAVEAT: Expected = [CAVEATS, FAIL];
+const SAGA_CAVEAT: Expected = [OPEN, FAIL];
 pub(crate) const BROKEN: Expected = [FAIL, FAIL];
 pub(crate) const INCONCLUSIVE: Expected = [OPEN, OPEN];
 
@@ -76,6 +75,14 @@ pub(crate) fn assert_verdicts(name: &str, expected: Expected, check: impl Fn(&st
 
         let report = check(&format!("{flag} --json")).exits(status).json();
         assert_eq!(report["check_status"], check_status, "{name} {flag}");
+        if let Some([machine]) = report["machines"].as_array().map(Vec::as_slice) {
+            let verdict = ["passed", "defects", "invalid", "inconclusive"];
+            assert_eq!(
+                machine["verdict"],
+                verdict[usize::try_from(status).unwrap()],
+                "{name} {flag}"
+            );
+        }
         assert_eq!(
             report["has_caveats"],
             json!((status == 0).then_some(is_rejected)),
@@ -136,7 +143,7 @@ fn unsettled_script() -> String {
 
 /// The rows of `program check` need Python, and are in `program/timing.rs`.
 #[test]
-fn strict_mode_rejects_exactly_the_passes_with_a_warning_or_a_sagas_caveat() {
+fn strict_mode_fails_exactly_on_a_warning_or_a_sagas_caveat() {
     let table = [
         ("check", "2pc --participants 1", SOUND),
         ("check", "3pc --participants 2", BROKEN),
@@ -194,7 +201,7 @@ fn strict_mode_rejects_exactly_the_passes_with_a_warning_or_a_sagas_caveat() {
 #[test]
 fn a_saga_data_flow_caveat_names_its_line_and_prints_an_entry_that_accepts_it() {
     let folder = inputs();
-    let text = run(&folder, "saga check constant.yaml --no-outage --verbose").out;
+    let text = run(&folder, "saga check constant.yaml --no-outage").out;
     assert!(
         text.contains("constant.yaml:14: caveat 1: `ReleaseStock` passes on the text `$.id`"),
         "{text}"

@@ -230,6 +230,7 @@ impl Checker {
         if is_searched_code && let Some(workflow) = machine.workflow() {
             table::build::add(&mut review, workflow, self.settings, &self.provenance);
         }
+        conclusion::withhold_pass(&mut review, self.settings);
         review
     }
 }

@@ -1,8 +1,10 @@
 //! Combines the searches of a state machine's readings into a verdict.
 
+mod open;
 mod verdict;
 
 use coordinator_workflow::{Finding, FindingKind, SearchResult, StateId, Workflow};
+pub(crate) use open::withhold_pass;
 pub(crate) use verdict::{Conclusion, Coverage};
 use verdict::{Pass, Undecided};
 
@@ -14,8 +16,8 @@ use super::{
     table::manual,
 };
 use crate::{
-    Acceptance, Error, FindingReport, Format, Machine, Model, Verdict,
-    code::findings::is_on_people, encoding, formats, importer::Importer,
+    Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model,
+    Verdict, code::findings::is_on_people, encoding, formats, importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -102,8 +104,12 @@ fn assess(
     review.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
 
-    let pass = Pass::new(machine, workflow, &requirements, decisions.waivers.as_deref());
+    let pass = Pass::new(workflow, &requirements, decisions.waivers.as_deref());
     decisions.add_caveats(&mut review);
+    // The model of a link records a placeholder, even if the link lacks its caveats.
+    if review.caveats.is_empty() && encoding::has_placeholder(&machine.notes) {
+        review.caveats.push(Caveat::of_kind(CaveatKind::PlaceholderTopic, 0));
+    }
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
@@ -234,6 +240,7 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         defect_tasks: Vec::new(),
         contradicted: decisions.contradiction.is_some(),
         has_guessed_roles: false,
+        rests_on_caveats: false,
         readings: 0,
         accounts: Vec::new(),
         table: None,

@@ -41,8 +41,8 @@ pub(super) fn inconclusive() -> Rule {
     let texts = [
         "The check is inconclusive",
         "No defect is certain, but the check has not ruled one out.",
-        "If the search stopped early, raise `--memory` or allow fewer failures. Otherwise state the uncertain roles \
-         in the assumptions file.",
+        "If the search stopped early, raise `--memory` or allow fewer failures. Otherwise settle the open \
+         caveats and cautions, or state the uncertain roles in the assumptions file.",
     ];
     Rule { id: "inconclusive".into(), level: "warning", texts }
 }

@@ -38,10 +38,10 @@ pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, a
             if read.outcome == Outcome::ObjectItems {
                 caveat.fix = OBJECT_FIX.into();
             }
-            all.caveats.insert(if kind == CaveatKind::Limit {
-                caveat
-            } else {
+            all.caveats.insert(if kind.is_acceptable() {
                 caveat.of_read(name, &read.text)
+            } else {
+                caveat
             });
         } else if doubt.is_none()
             && let (Outcome::Owed(Source::Input, path), Some(index)) =

@@ -2,7 +2,7 @@
 
 use super::{fields::is_computed, syntax::StateMachine};
 use crate::{
-    Caveat, CaveatKind, Error,
+    Error,
     error::{nearest, quoted},
     yaml::Node,
 };
@@ -60,18 +60,17 @@ pub(super) fn is_operator(key: &str) -> bool {
     has(TYPE_TESTS, key) || base == "BooleanEquals" || order.is_some_and(|it| has(ORDERS, it))
 }
 
-/// Returns a caveat for each breach. `nodes` has the source of each state.
-pub(super) fn breaches(machine: &StateMachine, root: &Node, nodes: &[&Node]) -> Vec<Caveat> {
-    let mut all = Vec::new();
+/// Refuses a definition at its first breach. `nodes` has the source of each state.
+pub(super) fn validate(machine: &StateMachine, root: &Node, nodes: &[&Node]) -> Result<(), Error> {
     for (state, node) in machine.states.iter().zip(nodes) {
         let mut found = Vec::new();
         check_state(node, root, &mut found);
-        all.extend(found.into_iter().map(|(line, problem)| {
+        if let Some((line, problem)) = found.first() {
             let message = format!("{} breaks the specification: {problem}", quoted(&state.name));
-            Caveat::new(CaveatKind::InvalidDefinition, line, &message)
-        }));
+            return Err(Error::new(*line, 0, message));
+        }
     }
-    all
+    Ok(())
 }
 
 fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {

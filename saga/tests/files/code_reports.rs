@@ -83,7 +83,7 @@ fn a_caution_about_unconfirmed_roles_does_not_fail_a_strict_check() {
         .replace(r#""retry""#, "2")
         .replace("}}]}", r#"}},{"end":{"kind":"failed","label":"","own_error":true}}]}"#);
     let verdict = |fields| with(&lost_reply, fields).check_verdict(true);
-    assert_eq!(verdict(r#""unconfirmed":false"#), CheckVerdict::RejectedCaveat);
+    assert_eq!(verdict(r#""unconfirmed":false"#), CheckVerdict::Fail);
     assert_eq!(verdict(r#""unconfirmed":true"#), CheckVerdict::Inconclusive);
 }
 

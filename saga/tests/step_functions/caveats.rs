@@ -1,8 +1,8 @@
 //! Caveats about data: their acceptances, their limits, and their way through fixes and links.
 
 use coordinator_saga::{
-    Assumptions, Attachment, CaveatKind, Format, MachineReview, SarifLog, Settings, Verdict,
-    fix_all, markdown, read, review, suggest_fixes,
+    Acceptance, Assumptions, Attachment, CaveatKind, CheckVerdict, Format, MachineReview, SarifLog,
+    Settings, Verdict, fix_all, markdown, read, review, suggest_fixes,
 };
 use serde_json::{Value, json};
 
@@ -16,11 +16,12 @@ fn checked(definition: &Value) -> MachineReview {
     reviewed(definition, &Assumptions::default())
 }
 
-/// Returns the kinds of the open caveats of a saga that passes.
+/// Returns the kinds of the open caveats of a saga that passes if it has none.
 #[track_caller]
 fn kinds(definition: &Value) -> Vec<CaveatKind> {
     let own = checked(definition);
-    assert_eq!(own.verdict, Verdict::Passed, "{:?}", own);
+    assert!(own.has_caveats() || own.verdict == Verdict::Passed, "{own:?}");
+    assert_eq!(own.verdict == Verdict::Passed, own.caveats.is_empty(), "{own:?}");
     own.caveats.iter().map(|it| it.kind).collect()
 }
 
@@ -193,7 +194,7 @@ fn a_field_of_an_unevaluated_expression_is_a_caveat() {
 }
 
 #[test]
-fn each_breach_of_the_specification_is_a_caveat_that_cannot_be_accepted() {
+fn each_breach_of_the_specification_is_an_error() {
     let edits: [(&str, &str, Value, &str); 8] = [
         ("RefundCard", "Parameters", json!({ "id.$": 5 }), "`id.$` needs a path"),
         ("RefundCard", "Parameters", json!({ "ids": [{ "id.$": null }] }), "`id.$` needs a path"),
@@ -207,11 +208,9 @@ fn each_breach_of_the_specification_is_a_caveat_that_cannot_be_accepted() {
     for (state, key, value, text) in edits {
         let mut definition = parsed(if key == "QueryLanguage" { "sound-jsonata" } else { "sound" });
         definition["States"][state][key] = value;
-        let caveats = checked(&definition).caveats;
-        assert!(
-            caveats.iter().any(|it| it.message.contains(text) && it.acceptance.is_none()),
-            "{caveats:?}"
-        );
+        let own = checked(&definition);
+        assert_eq!(own.verdict, Verdict::Invalid, "{own:?}");
+        assert!(own.summary.contains(text), "{own:?}");
     }
 }
 
@@ -281,6 +280,15 @@ fn a_link_carries_the_kind_and_the_line_of_a_caveat_but_no_field() {
 }
 
 #[test]
+fn a_link_with_the_caveat_of_an_invalid_definition_opens_and_does_not_pass() {
+    let (_, own) = received(&parsed("misspelt-input"), &Assumptions::default(), |sent| {
+        sent.caveats[0].kind = CaveatKind::InvalidDefinition;
+    });
+    assert_eq!(own.verdict, Verdict::Inconclusive);
+    assert_eq!(own.headline, "The verdict depends on 1 caveat: correct it");
+}
+
+#[test]
 fn a_link_without_room_counts_its_caveats() {
     let (_, own) = received(&parsed("misspelt-input"), &Assumptions::default(), |sent| {
         sent.caveats = vec![sent.caveats[0].clone(); 20_000];
@@ -341,4 +349,66 @@ fn a_map_over_all_of_its_data_is_a_defect() {
 
     definition["States"]["Between"].as_object_mut().unwrap().remove("ItemsPath");
     assert_eq!(checked(&definition).verdict, Verdict::Defects);
+}
+
+fn audited(name: &str) -> String {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/audit");
+    std::fs::read_to_string(format!("{folder}/{name}.asl.json")).unwrap()
+}
+
+#[test]
+fn an_open_caveat_gives_every_report_the_same_verdict_and_names_its_remedy() {
+    for (name, kind, remedy) in [
+        ("constant-path", CaveatKind::ConstantPath, "correct or accept it"),
+        ("rollback-typo", CaveatKind::RollbackInput, "correct or accept it"),
+        ("context-typo", CaveatKind::PossiblyMissing, "correct or accept it"),
+        ("unevaluated", CaveatKind::Unevaluated, "correct or accept "),
+        ("placeholder-topic", CaveatKind::PlaceholderTopic, "correct it"),
+    ] {
+        let source = audited(name);
+        for (strict, verdict, shared, level) in [
+            (false, Verdict::Inconclusive, CheckVerdict::Inconclusive, "warning"),
+            (true, Verdict::Defects, CheckVerdict::Fail, "error"),
+        ] {
+            let settings = Settings { strict, ..Settings::default() };
+            let checked = review(&source, &Assumptions::default(), settings).unwrap();
+            let own = &checked.machines[0];
+            assert_eq!((own.verdict, own.caveats[0].kind), (verdict, kind), "{name}");
+            assert_eq!(checked.check_verdict(strict), shared, "{name}");
+            assert!(own.headline.contains(remedy), "{name}: {}", own.headline);
+
+            let mut log = SarifLog::default();
+            log.add_review(name, &source, &checked);
+            let log: Value = serde_json::from_str(&log.finish()).unwrap();
+            let first = &log["runs"][0]["results"][0];
+            assert_eq!([&first["ruleId"], &first["level"]], ["inconclusive", level], "{name}");
+        }
+
+        let definition: Value = serde_json::from_str(&source).unwrap();
+        let mut saved = Assumptions::default();
+        assert_eq!(received(&definition, &saved, |_| ()).1.headline, checked(&definition).headline);
+
+        for acceptance in checked(&definition).caveats.into_iter().filter_map(|it| it.acceptance) {
+            saved.accept("StateMachine", Acceptance { reason: "Checked".into(), ..acceptance });
+        }
+        let own = reviewed(&definition, &Assumptions::parse(&saved.to_yaml()).unwrap());
+        assert_eq!(own.caveats.is_empty(), kind != CaveatKind::PlaceholderTopic, "{name}");
+        assert_eq!(own.has_caveats(), kind == CaveatKind::PlaceholderTopic, "{name}");
+    }
+}
+
+#[test]
+fn a_key_that_lacks_its_path_is_an_error_at_its_line() {
+    let checked = review(&audited("invalid-path"), &Assumptions::default(), Settings::default());
+    let own = checked.unwrap().machines.remove(0);
+    assert_eq!((own.check_verdict(false), own.line), (CheckVerdict::Error, 7));
+    assert!(own.summary.contains("`orderId.$` needs a path"), "{own:?}");
+}
+
+#[test]
+fn a_link_that_lacks_the_caveat_of_its_placeholder_does_not_pass() {
+    let definition = serde_json::from_str(&audited("placeholder-topic")).unwrap();
+    let (_, own) = received(&definition, &Assumptions::default(), |sent| sent.caveats.clear());
+    assert_eq!(own.verdict, Verdict::Inconclusive);
+    assert_eq!(own.caveats[0].kind, CaveatKind::PlaceholderTopic);
 }

@@ -16,6 +16,7 @@ enum Expected {
     /// A plain pass, with a text of its assumption.
     Pass(&'static str),
     Question(&'static str),
+    Invalid(&'static str),
 }
 
 const fn lost(text: &'static str) -> Expected {
@@ -27,7 +28,7 @@ const fn possibly_missing(text: &'static str) -> Expected {
 }
 
 const fn invalid(text: &'static str) -> Expected {
-    Expected::Caveat(CaveatKind::InvalidDefinition, text)
+    Expected::Invalid(text)
 }
 
 const SOUND: Expected = Expected::Pass("`$.ticketId`");
@@ -124,12 +125,15 @@ fn is_met(expected: Expected, review: &MachineReview) -> bool {
         Expected::Caveat(kind, text) => {
             let is_listed =
                 review.caveats.iter().any(|it| it.kind == kind && it.message.contains(text));
-            review.has_caveats() && is_listed
+            review.verdict == Verdict::Inconclusive && review.has_caveats() && is_listed
+        }
+        Expected::Invalid(text) => {
+            review.verdict == Verdict::Invalid && review.summary.contains(text)
         }
         Expected::Question(claim) => review.questions.iter().any(|it| it.claim == claim),
         Expected::Pass(text) => {
             let assumption = review.assumed_fields.as_deref().unwrap_or_default();
-            has_passed && !review.has_caveats() && assumption.contains(text)
+            has_passed && assumption.contains(text)
         }
     }
 }

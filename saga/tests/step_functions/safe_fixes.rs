@@ -89,16 +89,14 @@ fn the_error_is_stored_only_in_an_object_that_has_no_other_use_for_the_field() {
 }
 
 #[test]
-fn a_pass_mentions_the_placeholder_until_it_is_replaced() {
+fn a_placeholder_prevents_a_pass_until_it_is_replaced() {
     let (_, fixed) = fixed_with(&order(json!({})), &Assumptions::default());
     assert!(fixed.source.contains(&format!(r#""TopicArn": "{TOPIC}""#)), "{}", fixed.source);
-    for (topic, is_mentioned) in [(TOPIC, true), ("alerts", false)] {
+    for (topic, is_open) in [(TOPIC, true), ("alerts", false)] {
         let definition = serde_json::from_str(&fixed.source.replace(TOPIC, topic)).unwrap();
         let own = reviewed(&definition, &Assumptions::default());
-        assert_eq!(own.verdict, Verdict::Passed);
-        for text in [own.headline, own.summary] {
-            assert_eq!(text.contains("topic is still a placeholder"), is_mentioned, "{text}");
-        }
+        let expected = if is_open { Verdict::Inconclusive } else { Verdict::Passed };
+        assert_eq!((own.verdict, own.has_caveats()), (expected, is_open));
     }
 }
 

@@ -554,7 +554,7 @@ export async function sagaFileTimer(page, url) {
     const start = performance.now();
     await pick(page, { name: `${name}.saga.yaml`, mimeType: 'text/yaml', buffer: Buffer.from(source) });
     const text = await verdict(name);
-    if (!/^(Pass, with caveats\. )?No (defect|run)/.test(text)) throw new Error(`${name}: ${text}`);
+    if (!/^(No (defect|run)|The verdict depends on) /.test(text)) throw new Error(`${name}: ${text}`);
     return { ms: performance.now() - start, text };
   };
 }

@@ -108,7 +108,7 @@ fn check_fixes(failing: &[&Mutant]) {
 }
 
 fn passes(review: &MachineReview) -> bool {
-    review.verdict == Verdict::Passed && !review.has_caveats()
+    review.verdict == Verdict::Passed
 }
 
 /// Checks the mutants of some seeds, except those that have been `seen`.

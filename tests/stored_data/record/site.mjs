@@ -342,7 +342,7 @@ async function cautions() {
   await share('cautions');
 }
 
-/** Shares a pass whose link has room only for the number of its caveats. Clears the storage, which would hold the padding. */
+/** Shares a check whose link has room only for the number of its caveats. Clears the storage, which would hold the padding. */
 async function omittedCaveats() {
   // Hashes do not compress, so these answers exceed the limit of an attachment.
   const tasks = Array.from({ length: 500 }, (_, index) => createHash('sha256').update(String(index)).digest('hex'));
@@ -350,14 +350,14 @@ async function omittedCaveats() {
 
   await open(SAGA);
   await pick(page, fixture('sagas/ticket.asl.json'), file('ticket.asl.json.assumptions.yaml', answers));
-  await verdict(page, /with caveats/);
+  await verdict(page, /^The verdict depends on /);
   await share('omittedCaveats');
 
   await open('learn/index.html');
   await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
 }
 
-/** Shares a pass with caveats of several kinds. Leaves a definition with an accepted caveat as an earlier version. */
+/** Shares a check with caveats of several kinds. Leaves a definition with an accepted caveat as an earlier version. */
 async function caveats() {
   const placeholder = page.getByRole('list', { name: 'Caveats' }).getByText('REPLACE_WITH_YOUR_TOPIC_ARN').first();
   await open(SAGA);

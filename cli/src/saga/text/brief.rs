@@ -33,6 +33,7 @@ impl Text<'_> {
         paragraphs.extend(self.gaps(review));
         paragraphs.extend(self.questions(review));
         paragraphs.push(self.caveats(review));
+        paragraphs.extend(review.has_caveats().then(|| self.how_to_accept(review)));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.cautions(review));
         paragraphs.push(self.requirement_groups(review, &requirements));
@@ -92,7 +93,8 @@ impl Text<'_> {
     ) -> Paragraph {
         let (roles, bounds) = (review.assumptions.len(), review.bounds.len());
         let has_findings = !review.defects.is_empty() || !review.requirements.is_empty();
-        let can_accept = self.code.is_none() && !self.how_to_accept(review).is_empty();
+        let can_accept =
+            self.code.is_none() && !review.has_caveats() && !self.how_to_accept(review).is_empty();
         let parts = [
             has_findings.then(|| "each finding in full".into()),
             (!review.fixes.is_empty()).then(|| "every diff".into()),

@@ -8,7 +8,6 @@ use super::{Paragraph, count, join, section, table};
 use crate::{
     answer::Status,
     saga::check::{Checked, Outcome, several::Skipped, verdict_of},
-    several,
     verdict::CheckVerdict,
 };
 
@@ -17,8 +16,8 @@ pub(super) fn machines(review: &Review) -> Paragraph {
     let rows = review.machines.iter().map(|machine| {
         let verdict = match machine.verdict {
             Verdict::Passed if !machine.accepted.is_empty() => "has accepted defects",
-            Verdict::Passed if machine.has_caveats() => "passed with caveats",
             Verdict::Passed => "passed",
+            Verdict::Defects if machine.has_caveats() => "fails on caveats",
             Verdict::Defects => "has defects",
             Verdict::Inconclusive => "inconclusive",
             Verdict::NotASaga => "not checked: not a saga",
@@ -76,7 +75,7 @@ pub(in crate::saga) fn around(
     verdict: CheckVerdict,
     reports: impl Iterator<Item = String>,
 ) -> String {
-    let first = several::headline(verdict, &totals(outcomes));
+    let first = verdict.headline(&totals(outcomes)) + "\n";
 
     let rows = outcomes.iter().map(|(path, outcome)| {
         [outcome.as_ref().map_or_else(|_| "error".into(), result), (*path).into()]
@@ -90,6 +89,7 @@ fn result(Checked { review, verdict, .. }: &Checked<'_>) -> String {
     let machines = || review.machines.iter();
     let defects: usize = machines().map(|it| it.defects.len()).sum();
     let questions: usize = machines().map(|it| it.questions.len()).sum();
+    let caveats: usize = machines().map(|it| it.caveats.len()).sum();
     let accepted: usize = machines().map(|it| it.accepted.len()).sum();
     let warnings: usize = machines().map(|it| it.warnings.len() + it.source_warnings.len()).sum();
     let has = |verdict| machines().any(|it| it.verdict == verdict);
@@ -99,11 +99,11 @@ fn result(Checked { review, verdict, .. }: &Checked<'_>) -> String {
 
     let parts = [
         (*verdict == CheckVerdict::Pass && accepted == 0).then(|| "passed".into()),
-        (*verdict == CheckVerdict::PassWithCaveats).then(|| "passed with caveats".into()),
         has(Verdict::Invalid).then(|| "error".into()),
         (defects > 0).then(|| count(defects, "defect", "defects")),
         (questions > 0).then(|| count(questions, "question", "questions")),
         is_unexplained.then(|| "inconclusive".into()),
+        (caveats > 0).then(|| count(caveats, "caveat", "caveats")),
         has(Verdict::NotASaga).then(|| "not a saga".into()),
         (accepted > 0).then(|| count(accepted, "accepted defect", "accepted defects")),
         (warnings > 0).then(|| count(warnings, "warning", "warnings")),

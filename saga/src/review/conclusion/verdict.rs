@@ -2,10 +2,8 @@
 
 use coordinator_workflow::{Finding, FindingKind, Role, Workflow};
 
-use crate::{
-    Error, MAX_READINGS, Machine, MachineReview, Verdict, encoding, error::quoted,
-    importer::Importer,
-};
+use super::open::Open;
+use crate::{Error, MAX_READINGS, MachineReview, Verdict, error::quoted, importer::Importer};
 
 /// The result of checking a state machine.
 pub(crate) enum Conclusion<'a> {
@@ -27,6 +25,8 @@ pub(crate) enum Conclusion<'a> {
     OneReading { questions: usize },
     /// The answer to this claim contradicts the definition.
     Contradicted { claim: &'a str },
+    /// No defect is certain, but a caveat, a caution or an outage is not settled.
+    Open(Open),
     /// Some defects are certain and not accepted.
     Defects { defects: usize, coverage: Coverage },
     /// No reading has a defect other than the accepted ones.
@@ -60,6 +60,7 @@ impl Conclusion<'_> {
     /// Sets the verdict, the summary and the headline of a review.
     pub(crate) fn write(&self, review: &mut MachineReview) {
         review.verdict = self.verdict();
+        review.rests_on_caveats = matches!(self, Self::Open(_));
         (review.summary, review.headline) = self.describe();
     }
 
@@ -67,14 +68,15 @@ impl Conclusion<'_> {
         match self {
             Self::Invalid(_) => Verdict::Invalid,
             Self::NotASaga(_) => Verdict::NotASaga,
+            Self::Defects { .. } | Self::Open(Open { is_strict: true, .. }) => Verdict::Defects,
             Self::MaybeASaga
+            | Self::Open(_)
             | Self::Unsearched
             | Self::Unfinished { .. }
             | Self::Gap(_)
             | Self::Undecided { .. }
             | Self::OneReading { .. }
             | Self::Contradicted { .. } => Verdict::Inconclusive,
-            Self::Defects { .. } => Verdict::Defects,
             Self::Passed { .. } => Verdict::Passed,
         }
     }
@@ -124,6 +126,7 @@ impl Conclusion<'_> {
                     format!("This saga can end half done in {}", count(*defects, "way")),
                 )
             }
+            Self::Open(open) => open.describe(),
             Self::Passed { pass, accepted } => pass.describe(*accepted),
         };
 
@@ -162,14 +165,12 @@ pub(crate) struct Pass<'a> {
     /// The number of requirements on the services.
     requirements: usize,
     hands_over: bool,
-    has_placeholder: bool,
     survives_crash: bool,
     waivers: Option<&'a str>,
 }
 
 impl<'a> Pass<'a> {
     pub(super) fn new(
-        machine: &Machine,
         workflow: &'a Workflow,
         requirements: &[Finding],
         waivers: Option<&'a str>,
@@ -185,7 +186,6 @@ impl<'a> Pass<'a> {
                 })
                 .count(),
             hands_over: workflow.definition().tasks.iter().any(|it| it.role == Role::Handover),
-            has_placeholder: encoding::has_placeholder(&machine.notes),
             survives_crash: workflow.survives_crash(),
             waivers,
         }
@@ -194,16 +194,11 @@ impl<'a> Pass<'a> {
     /// Returns the summary and the headline.
     fn describe(&self, accepted: usize) -> (String, String) {
         let when = |condition: bool, text: &str| String::from(if condition { text } else { "" });
-        let topic = |conjunction: &str| {
-            let text = format!(", {conjunction} the alert's topic is still a placeholder");
-            when(self.has_placeholder, &text)
-        };
 
         let (summary, headline) = if accepted > 0 {
             let defects = count(accepted, "accepted defect");
-            let topic = topic("but");
             (
-                format!("Found {defects}, and no other within the bounds{topic}"),
+                format!("Found {defects}, and no other within the bounds"),
                 format!("This saga has {defects}"),
             )
         } else if self.unwatched.is_empty() {
@@ -213,12 +208,10 @@ impl<'a> Pass<'a> {
             let condition = when(self.requirements > 0, &condition);
             let alert = when(self.hands_over, " without an alert");
             let crash = when(!self.survives_crash, ", unless its process crashes");
-            let topic = topic("but");
-            (format!("{start}{condition}{topic}"), format!("{start}{alert}{topic}{crash}"))
+            (format!("{start}{condition}"), format!("{start}{alert}{crash}"))
         } else {
             let task = if let [only] = self.unwatched[..] { only } else { "a compensation" };
-            let alert =
-                format!("but someone must be alerted if {task} keeps failing{}", topic("and"));
+            let alert = format!("but someone must be alerted if {task} keeps failing");
             let crash = when(!self.survives_crash, " unless its process crashes");
             (format!("No defect within the bounds, {alert}"), format!("No defect{crash}, {alert}"))
         };
@@ -229,6 +222,6 @@ impl<'a> Pass<'a> {
     }
 }
 
-fn count(number: usize, noun: &str) -> String {
+pub(super) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -148,7 +148,6 @@ enum Priority {
     Defects,
     Invalid,
     Inconclusive,
-    Caveats,
     Passed,
     NotASaga,
 }
@@ -215,7 +214,6 @@ impl Check {
             Verdict::Defects => Priority::Defects,
             Verdict::Invalid => Priority::Invalid,
             Verdict::Inconclusive => Priority::Inconclusive,
-            Verdict::Passed if machine.review.has_caveats() => Priority::Caveats,
             Verdict::Passed => Priority::Passed,
             Verdict::NotASaga => Priority::NotASaga,
         })

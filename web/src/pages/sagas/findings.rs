@@ -101,8 +101,8 @@ fn machines(check: &Check, dispatch: &Callback<Action>) -> Html {
             Verdict::Passed if !it.review.accepted.is_empty() => {
                 labels::count(it.review.accepted.len(), "accepted defect", "accepted defects")
             }
-            Verdict::Passed if it.review.has_caveats() => "passed with caveats".into(),
             Verdict::Passed => "passed".into(),
+            Verdict::Defects if it.review.has_caveats() => "fails on caveats".into(),
             Verdict::Defects => labels::count(it.review.defects.len(), "defect", "defects"),
             Verdict::Inconclusive => "inconclusive".into(),
             Verdict::NotASaga => "not a saga".into(),
@@ -212,6 +212,8 @@ fn other_run(props: &FindingsProps) -> Html {
 fn summary(props: &FindingsProps, machine: &Machine) -> Html {
     let review = &machine.review;
     match review.verdict {
+        // The caveats follow, and the headline says what settles them.
+        _ if machine.review.has_caveats() => html! {},
         Verdict::Invalid => message("is-error", &review.summary, &props.line(review.line)),
         Verdict::NotASaga => {
             let edit =
@@ -251,7 +253,8 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let gaps: Html =
         gaps.iter().map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
 
-    let crashed = if review.verdict == Verdict::Passed { machine.crash() } else { None };
+    let is_sound = review.verdict == Verdict::Passed || machine.review.has_caveats();
+    let crashed = if is_sound { machine.crash() } else { None };
     let checks = manual_checks::view(props, machine, crashed);
     // Without a defect, the verdict rests on these, so they come first.
     let caveats = html! { <>{ gaps }{ caveats::view(props, &machine.review) }{ checks }</> };

@@ -9,8 +9,6 @@ use super::{
 
 /// The conclusion of a check that passes, while the selected run does not.
 const OUTSIDE: &str = "No defect within the bounds, but this run goes wrong";
-/// The conclusion of a strict check that has caveats.
-const REJECTED: &str = "A strict check does not pass while a caveat remains";
 
 /// The meaning of a headline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +17,7 @@ pub(super) enum Tone {
     Passed,
     /// The best result of a link to pasted code, whose roles are guesses.
     NothingFound,
-    /// Neither a plain pass nor a failure.
+    /// Neither a pass nor a failure.
     Open,
     Failed,
 }
@@ -45,21 +43,16 @@ fn of_verdict(state: &State, machine: &Machine) -> (Tone, String) {
     let is_outside = review.accepted.is_empty() && state.is_run_outside();
     let passed = if is_outside { OUTSIDE } else { &review.headline };
 
-    let verdict = review.check_verdict(state.settings.strict);
-    match verdict {
+    match review.check_verdict(state.settings.strict) {
         CheckVerdict::Pass | CheckVerdict::PassWithWarnings => {
             (tone_of_pass(state, machine), passed.into())
         }
-        CheckVerdict::PassWithCaveats => (Tone::Open, verdict.headline(passed)),
-        CheckVerdict::RejectedCaveat => (Tone::Failed, verdict.headline(REJECTED)),
         CheckVerdict::Fail | CheckVerdict::Error => (Tone::Failed, review.headline.clone()),
-        CheckVerdict::UndecidedCaveat | CheckVerdict::Inconclusive => {
-            (Tone::Open, review.headline.clone())
-        }
+        CheckVerdict::Inconclusive => (Tone::Open, review.headline.clone()),
     }
 }
 
-/// Returns the tone of a pass without caveats. It gets no tick while the page shows a run that
+/// Returns the tone of a pass. It gets no tick while the page shows a run that
 /// ends half done, or if its assumptions are guessed or unknown.
 fn tone_of_pass(state: &State, machine: &Machine) -> Tone {
     let review = &machine.review;

@@ -156,18 +156,16 @@ fn only_what_the_user_states_is_saved() {
 }
 
 #[test]
-fn a_pass_says_with_caveats_exactly_if_a_strict_check_fails() {
+fn an_outage_that_alerts_nobody_is_open_and_fails_a_strict_check() {
     let states: Vec<_> = OPEN.lines().skip(2).collect();
     let mut state =
         opened(&format!(r#"{{"StartAt": "ReserveStock", "States": {{{}"#, states.join("\n")));
     let (tone, text) = headline::of(&state);
-    assert!(tone == Tone::Open && text.starts_with("Pass, with caveats. No defect"), "{text}");
+    assert!(tone == Tone::Open && text.starts_with("The verdict depends on "), "{text}");
 
     let strict = Settings { strict: true, ..Settings::default() };
     perform(&mut state, Action::Configure(strict));
     assert_eq!(headline::of(&state).0, Tone::Failed);
-
-    assert!(!headline::of(&opened(TEMPLATES[0].source)).1.contains("caveats"));
 }
 
 #[test]
@@ -182,7 +180,7 @@ fn a_template_opens_at_the_state_machine_that_has_a_caveat() {
     let resources = [resource("Sound", sound), resource("Doubtful", &doubtful)].join(",\n");
 
     let state = opened(&format!(r#"{{ "Resources": {{ {resources} }} }}"#));
-    assert!(headline::of(&state).1.starts_with("Pass, with caveats."));
+    assert!(headline::of(&state).1.starts_with("The verdict depends on 1 caveat"));
 }
 
 #[test]
