@@ -231,7 +231,7 @@ impl Attachment {
                 Conclusion::OneReading { questions: self.questions.len() }.write(review);
             }
             (defects, _) if defects < found => {
-                Conclusion::Defects { defects, coverage: Coverage::of(review) }.write(review);
+                Conclusion::of_defects(review, Coverage::of(review)).write(review);
             }
             _ => {}
         }

@@ -174,7 +174,7 @@ fn judge<'a>(
     let accepted = review.accepted.len();
     let undecided = |reason| Conclusion::Undecided { reason, questions: review.questions.len() };
     if defects > 0 {
-        Conclusion::Defects { defects, coverage: Coverage::of(review) }
+        Conclusion::of_defects(review, Coverage::of(review))
     } else if review.stopped_early {
         Conclusion::Unfinished { importer, accepted }
     } else if workflow.has_more_alternatives() {
@@ -198,7 +198,7 @@ pub(crate) fn add_gaps(review: &mut MachineReview, gaps: &[Error]) {
     let conclusion = match review.defects.len() {
         0 => Conclusion::Gap(first),
         _ if review.has_guessed_roles => Conclusion::Gap(first),
-        defects => Conclusion::Defects { defects, coverage: Coverage::Gaps },
+        _ => Conclusion::of_defects(review, Coverage::Gaps),
     };
     conclusion.write(review);
 }

@@ -1,9 +1,18 @@
 //! Groups the findings of a state machine by their cause, or by the edit that fixes them.
 
+use coordinator_workflow::FindingKind;
+
 use super::MachineReview;
 use crate::{Fix, words::listed};
 
 impl MachineReview {
+    /// Returns the indices of the defects that are one omission: the tasks that keep the default of
+    /// having no timeout. A report for people shows them once.
+    pub fn missing_timeouts(&self) -> Vec<usize> {
+        let all = 0..self.defects.len();
+        all.filter(|index| self.defects[*index].kind == FindingKind::NoTimeout).collect()
+    }
+
     /// Returns the indices of the defects that one edit fixes, with that edit, in the order of
     /// their first defects. A defect without an edit is a group of its own.
     pub fn defect_groups(&self) -> Vec<(Vec<usize>, Option<&Fix>)> {
@@ -55,12 +64,14 @@ impl MachineReview {
     /// the defects and then the requirements.
     ///
     /// The findings of a group have the same kind. Its defects also depend on the same choices, and
-    /// either all have an edit or all have the same advice.
+    /// either all have an edit or all have the same advice. The [missing
+    /// timeouts](Self::missing_timeouts) are always one group.
     pub fn cause_groups(&self) -> Vec<Vec<usize>> {
+        let omissions = self.missing_timeouts();
         let defects = self.defects.iter().enumerate().map(|(index, defect)| {
             let has_edit = self.fixes.iter().any(|fix| fix.defects.contains(&index));
             let advice = (!has_edit).then_some(&defect.fix);
-            (defect.kind, Some((&defect.depends_on, advice)))
+            (defect.kind, (!omissions.contains(&index)).then_some((&defect.depends_on, advice)))
         });
         let requirements = self.requirements.iter().map(|finding| (finding.kind, None));
 

@@ -59,11 +59,23 @@ impl Text<'_> {
         let mut fixes: Vec<&Fix> = review.fixes.iter().collect();
         fixes.sort_by_key(|fix| fix.defects.iter().min().copied().unwrap_or(usize::MAX));
 
+        let omissions = review.missing_timeouts();
+        let adds_timeout = |fix: &Fix| {
+            !fix.defects.is_empty() && fix.defects.iter().all(|index| omissions.contains(index))
+        };
+        let repeated: Vec<&Fix> =
+            fixes.iter().copied().filter(|fix| adds_timeout(fix)).skip(1).collect();
+        fixes.retain(|fix| !repeated.contains(fix));
+
         let mut lines = Vec::new();
         for (place, fix) in fixes.iter().enumerate() {
             lines.push(format!("Fix for {}: {}.", review.fixed_by_ranges(fix), fix.title));
             if place < MAX_DETAILED && !fix.defects.is_empty() {
                 lines.extend(details(fix));
+            }
+            if adds_timeout(fix) && !repeated.is_empty() {
+                let more = count(repeated.len(), "more fix adds", "more fixes add");
+                lines.push(format!("  Also: {more} a timeout to other tasks."));
             }
         }
         lines.extend((!fixes.is_empty()).then(|| self.how_to_apply()));

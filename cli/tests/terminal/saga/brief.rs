@@ -50,6 +50,21 @@ fn each_cause_is_stated_once_and_each_finding_keeps_its_number_and_line() {
 }
 
 #[test]
+fn an_omitted_timeout_is_shown_and_counted_once_but_each_task_keeps_its_defect() {
+    let source = careless(4) + "handover: { name: Alert, timeout: 5s, retries: forever }\n";
+    let out = saga("check", "", &source).exits(1).out;
+    assert_has(&out, &["can end half done in 1 way.", "  Also: 3 more fixes add a timeout"]);
+    for text in ["has no timeout", "Fix for "] {
+        assert_eq!(out.matches(text).count(), 1, "{out}");
+    }
+
+    let report = saga("check", "--json", &source).json();
+    assert_eq!(report["machines"][0]["defects"].as_array().unwrap().len(), 8);
+    assert_eq!(saga("check", "--sarif", &source).out.matches("has no timeout.").count(), 8);
+    assert_eq!(saga("check", "--verbose", &source).out.matches(r#"kind: "no-timeout""#).count(), 8);
+}
+
+#[test]
 fn defects_that_need_different_advice_are_reported_separately() {
     let out = saga("check", "", include_str!("../sources/two-lost-inputs.asl.yaml")).exits(1).out;
     assert_has(&out, &["Make `RefundCard` keep its input", "A catcher of `BookHotel`"]);

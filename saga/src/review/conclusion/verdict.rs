@@ -28,7 +28,7 @@ pub(crate) enum Conclusion<'a> {
     /// No defect is certain, but a caveat, a caution or an outage is not settled.
     Open(Open),
     /// Some defects are certain and not accepted.
-    Defects { defects: usize, coverage: Coverage },
+    Defects { defects: usize, ways: usize, coverage: Coverage },
     /// No reading has a defect other than the accepted ones.
     Passed { pass: Pass<'a>, accepted: usize },
 }
@@ -57,6 +57,13 @@ pub(crate) enum Undecided {
 }
 
 impl Conclusion<'_> {
+    /// Returns the conclusion of a review that has defects. Its missing timeouts count as one way.
+    pub(crate) fn of_defects(review: &MachineReview, coverage: Coverage) -> Self {
+        let defects = review.defects.len();
+        let ways = defects - review.missing_timeouts().len().saturating_sub(1);
+        Self::Defects { defects, ways, coverage }
+    }
+
     /// Sets the verdict, the summary and the headline of a review.
     pub(crate) fn write(&self, review: &mut MachineReview) {
         review.verdict = self.verdict();
@@ -115,7 +122,7 @@ impl Conclusion<'_> {
                 format!("the answer to {} contradicts the task's role", quoted(claim)),
                 "An answer contradicts the definition".into(),
             ),
-            Self::Defects { defects, coverage } => {
+            Self::Defects { defects, ways, coverage } => {
                 let more = match coverage {
                     Coverage::Complete => "",
                     Coverage::StoppedEarly => "; the search stopped early, so there may be more",
@@ -123,7 +130,7 @@ impl Conclusion<'_> {
                 };
                 (
                     format!("Found {}{more}", count(*defects, "defect")),
-                    format!("This saga can end half done in {}", count(*defects, "way")),
+                    format!("This saga can end half done in {}", count(*ways, "way")),
                 )
             }
             Self::Open(open) => open.describe(),

@@ -11,17 +11,20 @@ use super::{
     played,
     state::Action,
 };
+use crate::run::model::labels;
 
-/// Renders the findings that one edit fixes. Only the selected one shows its run and its fix.
+/// Renders the findings that one edit fixes, or the missing timeouts, of which all but one are
+/// folded. Only the selected finding shows its run and its fix.
 pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize]) -> Html {
     let selected = props.check.finding.filter(|it| findings.contains(it));
+    let is_omission = findings.len() > 1 && machine.review.missing_timeouts() == findings;
     let title = |(place, index): (usize, &usize)| {
         let finding = machine.findings().nth(*index)?;
         let onclick = emit(&props.dispatch, Action::SelectFinding(*index));
         let is_selected = selected == Some(*index);
         Some(html! {
             <>
-                if place == 1 {
+                if place == 1 && !is_omission {
                     <p class="about">{ "The same edit also fixes:" }</p>
                 }
                 <button type="button" class="saga-message" aria-pressed={is_selected.to_string()} {onclick}>
@@ -40,10 +43,19 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
         findings.iter().any(|it| machine.is_defect(*it)).then_some("is-defect"),
         selected.map(|_| "is-selected"),
     );
+    let mut titles: Vec<Html> = findings.iter().enumerate().filter_map(title).collect();
+    let folded = if is_omission { titles.split_off(1) } else { Vec::new() };
+    let more = labels::count(folded.len(), "more task has", "more tasks have");
     let finding = selected.zip(props.check.selected_finding());
     html! {
         <li {class}>
-            { for findings.iter().enumerate().filter_map(title) }
+            { for titles }
+            if is_omission {
+                <details open={selected.is_some_and(|index| index != findings[0])}>
+                    <summary>{ format!("{more} no timeout") }</summary>
+                    { for folded }
+                </details>
+            }
             { finding.map(|(index, finding)| remedy(props, index, finding, machine.fix(index))) }
         </li>
     }

@@ -98,16 +98,21 @@ impl Machine {
         })
     }
 
-    /// Returns the findings whose runs end half done, in groups that one edit fixes.
+    /// Returns the findings whose runs end half done, in groups that one edit fixes. The missing
+    /// timeouts are one group, whatever their edits.
     pub(super) fn cards(&self) -> Vec<Vec<usize>> {
+        let omissions = self.review.missing_timeouts();
         let mut cards: Vec<Vec<usize>> = Vec::new();
         for (index, finding) in self.findings().take(self.first_accepted()).enumerate() {
             if !self.is_defect(index) && finding.kind != FindingKind::MustAlert {
                 continue;
             }
             let fix = self.fix(index);
-            let shares_fix = |card: &[usize]| card.iter().all(|other| self.fix(*other) == fix);
-            match cards.iter_mut().find(|card| fix.is_some() && shares_fix(card)) {
+            let is_alike = |other: &usize| match [index, *other].map(|it| omissions.contains(&it)) {
+                [false, false] => fix.is_some() && self.fix(*other) == fix,
+                [own, others] => own && others,
+            };
+            match cards.iter_mut().find(|card| card.iter().all(is_alike)) {
                 Some(card) => card.push(index),
                 None => cards.push(vec![index]),
             }

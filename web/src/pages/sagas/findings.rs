@@ -261,6 +261,10 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let is_secondary = has_findings || !questions.is_empty();
     let (above, below) = if is_secondary { (None, Some(caveats)) } else { (Some(caveats), None) };
 
+    // Without a defect, the cards are only notes, which a question precedes.
+    let asked = questions.first().map(|first| question(props, first, questions.len()));
+    let (first, last) = if machine.is_defect(0) { (None, asked) } else { (asked, None) };
+
     let table = machine.review.table.as_ref().filter(|table| !table.rows.is_empty());
     html! {
         <>
@@ -269,11 +273,12 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             { machine.review.table.as_ref().and_then(table::guessed_roles) }
             { summary(props, machine) }
             { above }
+            { first }
             { table.map(|table| table::view(props, machine, table)) }
             if !cards.is_empty() {
                 <ol aria-label="Findings">{ for cards.iter().map(|findings| card(props, machine, findings)) }</ol>
             }
-            { questions.first().map(|first| question(props, first, questions.len())) }
+            { last }
             { below }
             { crashed.and_then(|index| Some(crash(props, index, machine.findings().nth(index)?))) }
             { acceptance::list(props, machine) }

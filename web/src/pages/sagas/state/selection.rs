@@ -52,7 +52,7 @@ impl State {
     }
 
     /// Shows the first that exists of: the repaired run, a harmful row, the finding that was
-    /// selected before, the first card, and the run without failures.
+    /// selected before, the first card unless a question precedes it, and the run without failures.
     pub(super) fn show_machine(&mut self) {
         let repair = self.repair.as_ref().filter(|it| it.revision == self.check.revision);
         let repaired = repair.and_then(|it| it.replay(self.check.current()?.workflow.as_ref()?));
@@ -65,11 +65,17 @@ impl State {
             return self.play_row(Some(row));
         }
 
-        let first = self.check.machine().and_then(|it| it.cards().first().map(|card| card[0]));
+        let machine = self.check.machine();
+        let has_defect = machine.is_some_and(|it| it.is_defect(0) && !it.is_pending);
+        let first = machine.filter(|it| it.is_defect(0) || it.review.questions.is_empty());
+        let first = first.and_then(|it| it.cards().first().map(|card| card[0]));
         let same = self.followed.as_ref().and_then(|key| self.check.machine()?.position(key));
         let finding = same.or(first);
         self.play(finding, finding.and_then(|finding| self.check.machine()?.row_of(finding)));
-        self.followed = self.followed.take().or_else(|| self.check.selected_key());
+        // A note or a partial result that the user has not chosen must yield to a later defect.
+        if has_defect && self.followed.is_none() {
+            self.followed = self.check.selected_key();
+        }
     }
 
     /// Returns the row that the user has opened if it is still harmful, or else the first harmful

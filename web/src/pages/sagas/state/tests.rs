@@ -169,6 +169,26 @@ fn an_outage_that_alerts_nobody_is_open_and_fails_a_strict_check() {
 }
 
 #[test]
+fn the_page_opens_on_the_first_defect_or_question_and_not_on_a_note() {
+    let mut state = opened(OPEN);
+    assert!(!state.check.machine().unwrap().cards().is_empty());
+    assert_eq!(state.check.finding, None);
+
+    perform(&mut state, Action::Answer("Frob has an effect".into(), Some(false)));
+    perform(&mut state, Action::Answer("Frob has an effect".into(), Some(true)));
+    assert_eq!((verdict(&state), state.check.finding), (Verdict::Defects, Some(0)));
+}
+
+#[test]
+fn the_missing_timeouts_share_a_card() {
+    let state = opened(&FRAGILE.replace("timeout: 30s, ", ""));
+    let machine = state.check.machine().unwrap();
+    let omissions = machine.review.missing_timeouts();
+    assert_eq!(omissions.len(), 4);
+    assert!(machine.cards().contains(&omissions), "{:?}", machine.cards());
+}
+
+#[test]
 fn a_template_opens_at_the_state_machine_that_has_a_caveat() {
     let resource = |name: &str, definition: &str| {
         format!(
