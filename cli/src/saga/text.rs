@@ -9,8 +9,7 @@ pub(super) mod summary;
 
 use coordinator_core::report::grouped;
 use coordinator_saga::{
-    AssumptionRow, FindingReport, Fix, MachineReview, Review, Verdict,
-    table::FailureTable,
+    AssumptionRow, FindingReport, Fix, MachineReview, Review, Verdict, table::FailureTable,
 };
 use serde_json::Value;
 

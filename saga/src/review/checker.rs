@@ -221,6 +221,7 @@ impl Checker {
         let origin = (self.document.format, machine);
         let mut review =
             conclusion::conclude(origin, self.settings, results, &self.decisions[index]);
+        review.has_unwatched_outage &= self.code.is_some();
         review.cautions.extend_from_slice(&self.cautions);
         review.has_guessed_roles = self.provenance.is_unconfirmed;
         conclusion::add_gaps(&mut review, &self.gaps);

@@ -16,8 +16,8 @@ use super::{
     table::manual,
 };
 use crate::{
-    Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model,
-    Verdict, code::findings::is_on_people, encoding, formats, importer::Importer,
+    Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model, Verdict,
+    code::findings::is_on_people, encoding, formats, importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.

@@ -73,11 +73,17 @@ fn reviewed(case: &Case, saved: &Assumptions) -> MachineReview {
     review(&case.source, saved, settings).expect(&case.source).machines.remove(0)
 }
 
+/// Returns the verdict of the search. A caveat does not show the harm of a mutant, so it counts as
+/// a pass.
+const fn searched(result: &MachineReview) -> Verdict {
+    if result.has_caveats() { Verdict::Passed } else { result.verdict }
+}
+
 /// Answers the questions truthfully until there are none, and returns the verdict.
 fn answered(case: &Case, mut result: MachineReview) -> Verdict {
     let mut saved = Assumptions::default();
     for _ in 0..MAX_ROUNDS {
-        if result.verdict != Verdict::Inconclusive {
+        if searched(&result) != Verdict::Inconclusive {
             break;
         }
         for question in &result.questions {
@@ -86,13 +92,13 @@ fn answered(case: &Case, mut result: MachineReview) -> Verdict {
         }
         result = reviewed(case, &saved);
     }
-    result.verdict
+    searched(&result)
 }
 
 /// Returns the verdict without answers, and what is wrong with the check, if anything is.
 fn judge(case: &Case, style: Style) -> (Verdict, Option<&'static str>) {
     let result = reviewed(case, &Assumptions::default());
-    let (verdict, is_sound) = (result.verdict, case.truth == Truth::Sound);
+    let (verdict, is_sound) = (searched(&result), case.truth == Truth::Sound);
     let problem = match verdict {
         Verdict::Invalid => Some("invalid"),
         Verdict::NotASaga => Some("not a saga"),

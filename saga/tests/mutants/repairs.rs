@@ -21,7 +21,7 @@ fn sweep(format: &str, generate: Generator, flaws: Flaws) {
             let diff = unified_diff(format, &case.source, &fixed.source);
             let context = format!("seed {seed}, {}: {old:?} became {new:?}\n{diff}", case.edit);
             assert!(!old.is_empty() && new.is_subset(&old), "{context}");
-            let passes = fixed.review.machines[0].verdict == Verdict::Passed;
+            let passes = crate::searched(&fixed.review.machines[0]) == Verdict::Passed;
             assert!(new.is_empty() || !passes, "false pass in {context}");
             mutants += 1;
             edited += usize::from(!diff.is_empty());

@@ -35,8 +35,8 @@ fn a_catcher_must_keep_the_input_in_json_path() {
 #[test]
 fn a_catcher_must_keep_the_input_in_jsonata() {
     let judge = |argument: &str, catcher: Value| {
-        let mut definition = reading(&json!({ "Arguments": { "id": argument } }), &catcher);
-        definition["QueryLanguage"] = json!("JSONata");
+        let mut definition =
+            crate::in_jsonata(reading(&json!({ "Arguments": { "id": argument } }), &catcher));
         definition["States"]["ReserveStock"]["Assign"] = json!({ "id": "{% $states.input.id %}" });
         definition["States"]["ChargeCard"]["Assign"] = json!({ "charge": "{% $states.result %}" });
         defects(&definition)

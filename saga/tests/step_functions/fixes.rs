@@ -19,7 +19,7 @@ fn assert_fixed_with(definition: &Value, saved: &Assumptions) -> Value {
     let Fixed { source, review, .. } = fixed_with(definition, saved);
     let after = &review.machines[0];
     let messages: Vec<_> = after.defects.iter().map(|it| &it.message).collect();
-    assert_eq!(after.verdict, Verdict::Passed, "{messages:?} {source}");
+    assert!(crate::is_repaired(after), "{messages:?} {source}");
     assert!(after.requirements.iter().all(|it| it.kind != FindingKind::MustAlert), "{source}");
     serde_json::from_str::<Value>(&source).unwrap()["States"].take()
 }
@@ -98,8 +98,7 @@ fn an_alert_does_not_cut_the_rollback_short() {
 fn a_catcher_keeps_the_input_in_either_language() {
     let mut refund = retried("ReleaseStock");
     refund["Arguments"] = json!({ "id": "{% $states.input.id %}" });
-    let mut definition = dropping_input(order(json!({ "RefundCard": refund })));
-    definition["QueryLanguage"] = json!("JSONata");
+    let definition = crate::in_jsonata(dropping_input(order(json!({ "RefundCard": refund }))));
     let states = assert_fixed(&definition);
     assert_eq!(states["ChargeCard"]["Catch"][0]["Output"], "{% $states.input %}");
     assert!(states["AlertOperator"]["Arguments"].is_object());
@@ -114,7 +113,9 @@ fn a_compensation_passes_its_input_on() {
     let mut definition = order(json!({}));
     let states = &mut definition["States"];
     states["RefundCard"]["Resource"] = json!("arn:aws:states:::lambda:invoke");
-    states["ReleaseStock"]["Parameters"] = json!({ "id.$": "$.id" });
+    for reader in ["ReserveStock", "ReleaseStock"] {
+        states[reader]["Parameters"] = json!({ "id.$": "$.id" });
+    }
     assert_eq!(assert_fixed(&definition)["RefundCard"].get("ResultPath"), Some(&Value::Null));
 }
 

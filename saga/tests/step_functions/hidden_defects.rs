@@ -112,7 +112,7 @@ fn a_name_with_an_unknown_word_in_its_final_clause_is_questioned() {
 
 #[test]
 fn a_final_clause_may_name_another_step_only_as_what_has_failed() {
-    let source = crate::reads::sample("wrong-level");
+    let source = crate::reads::sample("wrong-level").replace("$.holdId", "$$.Execution.Id");
     assert_names(
         (&source, "ReleaseStock", "ReserveStock"),
         "ReleaseStockOnErrorForCard",

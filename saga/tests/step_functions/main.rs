@@ -22,7 +22,7 @@ mod semantics;
 mod templates;
 
 use coordinator_saga::{
-    Assumptions, Machine, MachineReview, Model, Settings, Verdict, read, review,
+    Assumptions, CaveatKind, Machine, MachineReview, Model, Settings, Verdict, read, review,
     workflow::FindingKind,
 };
 use serde_json::{Value, json};
@@ -103,6 +103,24 @@ fn reviewed(definition: &Value, saved: &Assumptions) -> MachineReview {
     review(&format!("{definition:#}"), saved, Settings::default()).unwrap().machines.remove(0)
 }
 
+/// Returns whether a saga passes once the alert that a fix may have added has a topic.
+fn is_repaired(review: &MachineReview) -> bool {
+    let lacks_topic = review.caveats.iter().all(|it| it.kind == CaveatKind::PlaceholderTopic);
+    review.verdict == Verdict::Passed || (review.has_caveats() && lacks_topic)
+}
+
+/// Makes JSONata the language of a definition. The catchers that keep their input still do.
+fn in_jsonata(mut definition: Value) -> Value {
+    definition["QueryLanguage"] = json!("JSONata");
+    let states = definition["States"].as_object_mut().unwrap().values_mut();
+    for catcher in states.filter_map(|state| state.get_mut("Catch")?.as_array_mut()).flatten() {
+        if catcher.as_object_mut().unwrap().remove("ResultPath").is_some() {
+            catcher["Output"] = json!("{% $states.input %}");
+        }
+    }
+    definition
+}
+
 /// Returns the claims of the open questions.
 fn claims(definition: &Value) -> Vec<String> {
     let questions = reviewed(definition, &Assumptions::default()).questions;
@@ -113,7 +131,8 @@ fn claims(definition: &Value) -> Vec<String> {
 #[track_caller]
 fn defects(definition: &Value) -> Vec<FindingKind> {
     let report = report(definition);
-    assert!(matches!(report.verdict, Verdict::Passed | Verdict::Defects), "{}", report.summary);
+    let is_decided = matches!(report.verdict, Verdict::Passed | Verdict::Defects);
+    assert!(is_decided || report.has_caveats(), "{}", report.summary);
     report.defects.iter().map(|it| it.kind).collect()
 }
 

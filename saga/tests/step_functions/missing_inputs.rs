@@ -199,7 +199,9 @@ fn a_choice_is_no_guard_if_every_branch_reaches_the_reader_without_the_value() {
     assert!(advice(source).starts_with("The output of `Shape`"), "{}", advice(source));
 
     let restored = source.replace("Wait, Seconds: 1", "Pass, Result: 1, ResultPath: $.amount");
-    assert_eq!(checked(&restored).verdict, Verdict::Passed);
+    let restored = checked(&restored);
+    assert_eq!(restored.defects, []);
+    assert_eq!(restored.caveats[0].message, "`ChargeCard` reads `$.amount`, which may be missing");
 }
 
 #[test]

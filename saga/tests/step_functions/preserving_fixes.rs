@@ -1,6 +1,6 @@
 //! Fixes keep the result of an execution and the notation of a file.
 
-use coordinator_saga::{Assumptions, Settings, Verdict, fix_all};
+use coordinator_saga::{Assumptions, Settings, fix_all};
 use serde_json::{Value, json};
 
 use crate::{order, retried, step};
@@ -10,7 +10,7 @@ const TRAILING_COMMA: &str = include_str!("definitions/trailing-comma.json");
 #[track_caller]
 fn fixed(source: &str) -> String {
     let fixed = fix_all(source, &Assumptions::default(), Settings::default(), None).unwrap();
-    assert_eq!(fixed.review.machines[0].verdict, Verdict::Passed, "{}", fixed.source);
+    assert!(crate::is_repaired(&fixed.review.machines[0]), "{}", fixed.source);
     fixed.source
 }
 
@@ -29,7 +29,8 @@ fn a_new_rollback_ends_with_the_original_result() {
     assert!(source.contains("HoldFailed: { Type: Pass, Result: { status: failed }, End: true }"));
     assert!(source.contains("    Next: HoldFailed\n"), "{source}");
 
-    let answer = json!({ "Type": "Pass", "Parameters": { "failed.$": "$.id" }, "End": true });
+    let answer =
+        json!({ "Type": "Pass", "Parameters": { "failed.$": "$$.Execution.Id" }, "End": true });
     let notified = json!({
         "ReserveStock": step("ChargeCard", "NotifyCustomer"),
         "NotifyCustomer": retried("Answer"),

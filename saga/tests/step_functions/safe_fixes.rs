@@ -16,7 +16,7 @@ fn fixed_with(definition: &Value, saved: &Assumptions) -> (Value, Fixed) {
 #[track_caller]
 fn fixed(definition: &Value) -> (Value, String) {
     let (mut definition, fixed) = fixed_with(definition, &Assumptions::default());
-    assert_eq!(fixed.review.machines[0].verdict, Verdict::Passed, "{}", fixed.source);
+    assert!(crate::is_repaired(&fixed.review.machines[0]), "{}", fixed.source);
     (definition["States"].take(), fixed.applied.into_iter().filter_map(|it| it.remaining).collect())
 }
 
@@ -39,9 +39,7 @@ fn a_failing_alert_does_not_block_the_rest_of_the_rollback() {
     let expected =
         json!([{ "ErrorEquals": ["States.ALL"], "ResultPath": null, "Next": "ReleaseStock" }]);
     assert_eq!(handler(&fixed(&continuing()).0, "RefundCard")["Catch"], expected);
-    let mut definition = continuing();
-    definition["QueryLanguage"] = json!("JSONata");
-    let states = fixed(&definition).0;
+    let states = fixed(&crate::in_jsonata(continuing())).0;
     assert_eq!(handler(&states, "RefundCard")["Catch"][0]["Output"], "{% $states.input %}");
 }
 

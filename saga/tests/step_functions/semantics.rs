@@ -160,7 +160,7 @@ fn a_choice_without_a_default_can_fail() {
 fn stopped(stop: &Value, catchers: &Value) -> Value {
     let rule = json!({ "Condition": "{% $states.input.stop %}", "Next": "Stop" });
     let watchdog = json!({ "StartAt": "Watch", "States": {
-        "Watch": { "Type": "Choice", "Choices": [rule], "Default": "Idle" },
+        "Watch": { "Type": "Choice", "QueryLanguage": "JSONata", "Choices": [rule], "Default": "Idle" },
         "Idle": { "Type": "Succeed" },
         "Stop": stop,
     }});

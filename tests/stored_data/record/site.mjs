@@ -361,7 +361,8 @@ async function omittedCaveats() {
 async function caveats() {
   const placeholder = page.getByRole('list', { name: 'Caveats' }).getByText('REPLACE_WITH_YOUR_TOPIC_ARN').first();
   await open(SAGA);
-  await pick(page, fixture('sagas/caveats.asl.json'));
+  // The stored definition also breaks the specification, which is an error.
+  await pick(page, file('caveats.asl.json', read('sagas/caveats.asl.json').replace(', "Output": {}', '')));
   await placeholder.waitFor();
   await share('caveats');
 

@@ -136,7 +136,8 @@ fn a_state_with_a_merge_key_gets_its_own_keys() {
         "Type: Task\n        Resource: !GetAtt Check",
         "<<: {Type: Task}\n        Resource: !GetAtt Check",
     );
-    assert_eq!(verdict(&fixed(&source)), Verdict::Passed);
+    let deployed = fixed(&source).source.replace("REPLACE_WITH_YOUR_TOPIC_ARN", "operators");
+    assert_eq!(verdict(&fixed(&deployed)), Verdict::Passed);
 }
 
 #[test]
