@@ -113,10 +113,11 @@ fn a_compensation_passes_its_input_on() {
     let mut definition = order(json!({}));
     let states = &mut definition["States"];
     states["RefundCard"]["Resource"] = json!("arn:aws:states:::lambda:invoke");
-    for reader in ["ReserveStock", "ReleaseStock"] {
-        states[reader]["Parameters"] = json!({ "id.$": "$.id" });
-    }
-    assert_eq!(assert_fixed(&definition)["RefundCard"].get("ResultPath"), Some(&Value::Null));
+    states["ReleaseStock"]["Parameters"] = json!({ "id.$": "$.id" });
+    let entry = "{ kind: rollback-input, tasks: [ReleaseStock], field: $.id, reason: Always set }";
+    let saved = format!("{{ version: 1, accepted: {{ StateMachine: [{entry}] }} }}");
+    let states = assert_fixed_with(&definition, &Assumptions::parse(&saved).unwrap());
+    assert_eq!(states["RefundCard"].get("ResultPath"), Some(&Value::Null));
 }
 
 #[test]
