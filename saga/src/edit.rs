@@ -45,7 +45,7 @@ pub(crate) struct Case<'a> {
     pub(crate) finding: &'a Finding,
     /// The number of earlier attempts. A format that knows several changes takes them in turn.
     pub(crate) attempt: usize,
-    /// Whether the same edit also hands other compensations over.
+    /// Whether the same edit treats so many findings alike that its description names none.
     pub(crate) is_one_of_many: bool,
 }
 

@@ -6,7 +6,7 @@
 mod loops;
 mod trial;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use similar::TextDiff;
 use trial::{Budget, Trials, Version, explain};
@@ -28,6 +28,8 @@ pub struct Fixed {
     pub applied: Vec<Fix>,
     /// The check of the edited source.
     pub review: Review,
+    /// The number of edited files that were checked.
+    pub checks: u32,
 }
 
 /// Fills in the fixes of a review, which must come from checking the same source, assumptions and
@@ -41,7 +43,8 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
         return;
     }
 
-    let mut trials = Trials { saved, settings, budget: SUGGESTING, obstacles: BTreeMap::new() };
+    let mut ignore_progress = || ();
+    let mut trials = Trials::new(saved, settings, SUGGESTING, &mut ignore_progress);
     let mut document = None;
     for own in &mut review.machines {
         own.fixes.clear();
@@ -81,19 +84,30 @@ pub fn fix_all(
     settings: Settings,
     machine: Option<&str>,
 ) -> Result<Fixed, Error> {
-    let open = |source: &str| {
-        let mut checker = Checker::new(source, saved, settings)?;
-        if let Some(name) = machine {
-            checker.select(name);
-        }
-        Ok::<_, Error>(checker)
-    };
+    let mut checker = Checker::new(source, saved, settings)?;
+    if let Some(name) = machine {
+        checker.select(name);
+    }
+    fix_checked(source, saved, settings, checker, &mut || ())
+}
 
-    let checker = open(source)?;
+/// Like [`fix_all`], but continues from a check of the same source, assumptions and settings, which
+/// may have ended. Calls `on_progress` regularly while it checks edited files.
+///
+/// # Errors
+/// In the cases in which [`read`](crate::read) fails.
+pub fn fix_checked(
+    source: &str,
+    saved: &Assumptions,
+    settings: Settings,
+    checker: Checker,
+    on_progress: &mut dyn FnMut(),
+) -> Result<Fixed, Error> {
     let document = checker.document().clone();
-    let mut fixed = Fixed { source: source.into(), applied: Vec::new(), review: checker.finish() };
+    let review = checker.finish();
+    let mut fixed = Fixed { source: source.into(), applied: Vec::new(), review, checks: 0 };
 
-    let mut trials = Trials { saved, settings, budget: FIXING, obstacles: BTreeMap::new() };
+    let mut trials = Trials::new(saved, settings, FIXING, on_progress);
     let mut obstacles = Vec::new();
     for (machine, own) in document.machines.iter().zip(&mut fixed.review.machines) {
         let first = if fixed.applied.is_empty() {
@@ -110,9 +124,11 @@ pub fn fix_all(
         obstacles.push(std::mem::take(&mut trials.obstacles));
     }
 
+    fixed.checks = FIXING.checks - trials.budget.checks;
+
     // An edit moves the lines of the other state machines.
     if document.machines.len() > 1 && !fixed.applied.is_empty() {
-        fixed.review = open(&fixed.source)?.finish();
+        fixed.review = crate::review(&fixed.source, saved, settings)?;
     }
     fixed.review.machines.iter_mut().zip(&obstacles).for_each(|(own, met)| explain(own, met));
     Ok(fixed)

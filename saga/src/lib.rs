@@ -68,7 +68,7 @@ pub use coordinator_workflow as workflow;
 pub use discovery::{Contents, contents, resembles_definition, without_rollback};
 pub use edit::Fix;
 pub use error::Error;
-pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};
+pub use fix::{Fixed, fix_all, fix_checked, suggest_fixes, unified_diff};
 pub use markdown::markdown;
 pub use model::{Document, Format, MAX_MACHINES, Machine, Model};
 pub use readings::MAX_READINGS;

@@ -5,7 +5,7 @@ mod patch;
 use std::io::{self, IsTerminal};
 
 use coordinator_input::unix_line_ends;
-use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_all};
+use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_checked};
 
 use super::{
     check::MEMORY_ADVICE,
@@ -16,11 +16,11 @@ use super::{
 use crate::{
     answer::{Answer, Problem, tell},
     args::saga as args,
-    output,
+    output, progress,
 };
 
 pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
-    let args::Source { file, selection, .. } = &args.source;
+    let args::Source { file, .. } = &args.source;
     if args.write && file == "-" {
         return Err(Problem::new("--write needs a file, not standard input"));
     }
@@ -38,14 +38,18 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     }
 
     let before = search(&mut checker);
-    let fixed = fix_all(&source.text, &source.saved, settings, selection.machine.as_deref());
+    let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
+    let fixed = {
+        let mut line = progress::on_terminal();
+        let mut show = || line.show_time("Checking fixes");
+        fix_checked(&source.text, &source.saved, settings, checker, &mut show)
+    };
     let fixed = fixed.map_err(|error| located(file, &error))?;
 
     let original = &source.decoded.text;
     let edited = source.decoded.with_line_ends(&edited(&source, &fixed.source)?);
 
     let (report, is_changed) = (report(&source, args, &fixed), fixed.source != source.text);
-    let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
 
     let status = |review: &Review| review.check_verdict(settings.strict).status();
     if args.write {

@@ -25,6 +25,9 @@ pub(super) const ATTEMPTS: usize = 4;
 const MAX_EXTENSIONS: usize = 3;
 /// The maximum number of open questions with which a saga gets an edit. Each costs two imports.
 const MAX_QUESTIONS: usize = 8;
+/// The minimum number of findings of one kind that share an edit. Fewer are clearer as separate
+/// fixes, and cost few checks.
+const MIN_BATCH: usize = 5;
 /// The number of moves between two tests of the budget.
 const MOVES: u32 = 2_000;
 
@@ -99,8 +102,9 @@ impl Version {
         saved: &Assumptions,
     ) -> Option<(String, Vec<Change>)> {
         let edit = self.edit(blames, attempt, &self.machine.assumptions, saved)?;
-        let mut others = self.answered.get_or_init(|| self.answered(saved)).as_ref()?.iter();
+        let others = self.answered.get_or_init(|| self.answered(saved)).as_ref()?.iter();
         others
+            .filter(|rows| **rows != self.machine.assumptions)
             .all(|rows| {
                 self.edit(blames, attempt, rows, saved).is_some_and(|(source, _)| source == edit.0)
             })
@@ -135,13 +139,17 @@ impl Version {
 
         let findings =
             || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
-        let is_one_of_many =
-            findings().filter(|(_, finding)| blame::needs_handover(finding)).count() > 1;
+        let handovers = findings().filter(|(_, finding)| blame::needs_handover(finding)).count();
 
         let mut new = old.clone();
         let mut changes = Vec::new();
         let mut untouched = blames.clone();
         for (blame, finding) in findings() {
+            let is_one_of_many = if blame::needs_handover(finding) {
+                handovers > 1
+            } else {
+                blames.iter().filter(|(_, kind)| *kind == blame.1).count() >= MIN_BATCH
+            };
             let case = Case {
                 workflow,
                 rows,
@@ -245,14 +253,28 @@ pub(super) fn explain(review: &mut MachineReview, obstacles: &BTreeMap<Blame, Ca
 }
 
 pub(super) struct Trials<'a> {
-    pub(super) saved: &'a Assumptions,
-    pub(super) settings: Settings,
+    saved: &'a Assumptions,
+    settings: Settings,
     pub(super) budget: Budget,
     /// The caveat that an otherwise successful edit would have added, by the finding that stays.
     pub(super) obstacles: BTreeMap<Blame, Caveat>,
+    /// The maximum size of the next batch, for each kind of finding of which a batch has failed.
+    batch_limits: BTreeMap<FindingKind, usize>,
+    /// Called between the slices of each check.
+    on_progress: &'a mut dyn FnMut(),
 }
 
-impl Trials<'_> {
+impl<'a> Trials<'a> {
+    pub(super) fn new(
+        saved: &'a Assumptions,
+        settings: Settings,
+        budget: Budget,
+        on_progress: &'a mut dyn FnMut(),
+    ) -> Self {
+        let (obstacles, batch_limits) = (BTreeMap::new(), BTreeMap::new());
+        Self { saved, settings, budget, obstacles, batch_limits, on_progress }
+    }
+
     /// Checks one state machine of a source. Returns `None` unless it is a saga whose search ends
     /// within the budget.
     pub(super) fn check(&mut self, source: &str, name: &str) -> Option<Version> {
@@ -261,6 +283,7 @@ impl Trials<'_> {
         checker.select(name);
 
         while !checker.advance(MOVES) {
+            (self.on_progress)();
             if checker.states() > self.budget.states {
                 self.budget.states = 0;
                 return None;
@@ -289,8 +312,12 @@ impl Trials<'_> {
         removed: &mut Blames,
     ) -> Option<(Fix, Version)> {
         let mut tried = BTreeSet::new();
-        let (last, changes) =
-            (0..ATTEMPTS).find_map(|attempt| self.attempt(first, wanted, attempt, &mut tried))?;
+        let (last, changes) = self.batch(first, wanted, removed).or_else(|| {
+            (0..ATTEMPTS).find_map(|attempt| self.attempt(first, wanted, attempt, &mut tried))
+        })?;
+        for (_, kind) in wanted {
+            self.batch_limits.entry(*kind).and_modify(|limit| *limit = limit.saturating_mul(2));
+        }
 
         let old = &first.review.evidence;
         let new = &last.review.evidence;
@@ -309,6 +336,38 @@ impl Trials<'_> {
         removed.extend(old.possible.difference(&new.possible).cloned());
         removed.extend(old.unresolved.difference(&new.unresolved).cloned());
         Some((fix, last))
+    }
+
+    /// Removes a single wanted finding together with the later ones of its kind, so that a defect
+    /// of every step does not cost a check for every step.
+    ///
+    /// A failure halves the size of the next batch, and each fix doubles it again, so a finding
+    /// that resists costs a logarithmic number of checks. Only the first alternative is tried,
+    /// because the others can copy a whole rollback for each finding.
+    fn batch(
+        &mut self,
+        first: &Version,
+        wanted: &Blames,
+        removed: &Blames,
+    ) -> Option<(Version, Vec<Change>)> {
+        let own = wanted.first().filter(|_| wanted.len() == 1)?;
+        let mut alike = blame::alike(&first.review, own);
+        alike.retain(|blame| !removed.contains(blame));
+        alike.truncate(self.batch_limits.get(&own.1).copied().unwrap_or(usize::MAX));
+
+        while alike.len() >= MIN_BATCH {
+            // The obstacle of a batch may concern only one of its findings.
+            let obstacles = std::mem::take(&mut self.obstacles);
+            let batch = alike.iter().copied().cloned().collect();
+            let result = self.attempt(first, &batch, 0, &mut BTreeSet::new());
+            self.obstacles = obstacles;
+            if result.is_some() {
+                return result;
+            }
+            alike.truncate(alike.len() / 2);
+            self.batch_limits.insert(own.1, alike.len());
+        }
+        None
     }
 
     /// Edits a version until it has lost the wanted findings and gained no defect. `tried` has the

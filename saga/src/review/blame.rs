@@ -103,3 +103,16 @@ pub(crate) fn groups(review: &MachineReview) -> Vec<Blames> {
     }
     groups
 }
+
+/// Returns a blame and the later ones whose findings need the same kind of remedy, in order.
+pub(crate) fn alike<'a>(review: &'a MachineReview, own: &Blame) -> Vec<&'a Blame> {
+    let later = review.evidence.findings().skip_while(|(blame, _)| *blame != own);
+    let mut later = later.map(|(blame, finding)| (blame, needs_handover(finding))).peekable();
+    let kind = later.peek().map(|(blame, is_handover)| (blame.1, *is_handover));
+
+    let mut seen = BTreeSet::new();
+    later
+        .filter(|(blame, is_handover)| Some((blame.1, *is_handover)) == kind && seen.insert(*blame))
+        .map(|(blame, _)| blame)
+        .collect()
+}

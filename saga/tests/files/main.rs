@@ -8,6 +8,7 @@ mod code_reports;
 mod discovery;
 mod fixes;
 mod fuzz;
+mod long_fixes;
 mod markdown;
 mod native;
 mod native_errors;

@@ -18,8 +18,9 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
     let name = |task| &*workflow.task(task).name;
     match remedy(workflow, case.finding) {
         Remedy::Timeout(task) => {
-            let is_general = case.attempt == 0
-                && root.get("defaults").is_none_or(|it| it.get("timeout").is_none());
+            // A default without a line comes from the same edit.
+            let default = root.get("defaults").and_then(|it| it.get("timeout"));
+            let is_general = case.attempt == 0 && default.is_none_or(|it| it.line == 0);
             let (place, subject) = if is_general {
                 (section(root, "defaults", map([]))?, "every task")
             } else {
@@ -34,6 +35,12 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
         Remedy::Compensation(task) => {
             let undo = unused(workflow, &format!("Undo{}", name(task)))?;
             call(root, workflow, task)?.set("compensation", string(&undo));
+            if case.is_one_of_many {
+                return Some(Change::new("Declare missing compensations").leaving(
+                    "Implement the new compensations, which the check now assumes to exist. \
+                     If a step cannot be undone, make it the pivot instead",
+                ));
+            }
             let step = format!(
                 "Implement {undo}, which the check now assumes to exist. If {} cannot be undone, make it the pivot instead",
                 name(task)

@@ -97,6 +97,7 @@ impl Editor<'_> {
         match finding.kind {
             K::NoTimeout => {
                 self.draft.set(id, "TimeoutSeconds", literal(TIMEOUT_SECONDS))?;
+                let name = if self.case.is_one_of_many { "each waiting task" } else { &name };
                 let step = format!(
                     "Replace the timeout of {TIMEOUT_SECONDS} seconds with one that suits {name}"
                 );
