@@ -151,6 +151,9 @@ pub struct Assumptions {
     /// The text of each template that deploys the definition as an Express workflow, and its name
     /// there.
     pub(crate) express_in: Vec<(String, String)>,
+    /// Whether to import only the first reading, which is enough to learn the roles. This is never
+    /// saved.
+    pub(crate) skips_alternatives: bool,
 }
 
 /// The serialized form of [`Assumptions`]: a map of roles. Each answer is stored in it

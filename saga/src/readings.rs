@@ -201,6 +201,10 @@ pub(crate) fn explore<T>(
     };
 
     let first = run(Some(&[]));
+    if saved.skips_alternatives {
+        return Readings { first, others: Vec::new(), has_more: true, claims: claims.into_inner() };
+    }
+
     let mut pending = VecDeque::from(variations(&[], &first.0));
     let mut others = Vec::new();
     while others.len() + 1 < MAX_READINGS

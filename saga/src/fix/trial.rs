@@ -9,8 +9,8 @@ use coordinator_workflow::{FindingKind, Workflow};
 
 use super::loops::adds_loop;
 use crate::{
-    AssumptionRow, Assumptions, Caveat, CaveatKind, Checker, Fix, Format, Machine, MachineReview,
-    Settings, TaskRole,
+    Assumption, AssumptionRow, Assumptions, Caveat, CaveatKind, Checker, Fix, Format, Machine,
+    MachineReview, Settings, TaskRole,
     edit::{Case, Change},
     formats,
     lasting::adds_overrun,
@@ -82,6 +82,7 @@ impl Version {
 
         let rows = |(claim, answer): (&String, bool)| {
             let mut saved = saved.clone();
+            saved.skips_alternatives = true;
             saved.set_answer(&self.machine.name, claim, Some(answer));
             let machines = crate::read(&self.source, &saved).ok()?.machines;
             let machine = machines.into_iter().find(|other| other.name == self.machine.name)?;
@@ -104,7 +105,7 @@ impl Version {
         let edit = self.edit(blames, attempt, &self.machine.assumptions, saved)?;
         let others = self.answered.get_or_init(|| self.answered(saved)).as_ref()?.iter();
         others
-            .filter(|rows| **rows != self.machine.assumptions)
+            .filter(|rows| !roles(rows).eq(roles(&self.machine.assumptions)))
             .all(|rows| {
                 self.edit(blames, attempt, rows, saved).is_some_and(|(source, _)| source == edit.0)
             })
@@ -238,6 +239,11 @@ impl Version {
     }
 }
 
+/// Returns the parts of some assumptions on which an edit depends.
+fn roles(rows: &[AssumptionRow]) -> impl Iterator<Item = (&String, &Assumption)> {
+    rows.iter().map(|row| (&row.task, &row.assumption))
+}
+
 /// Starts the advice for each defect that has no fix with the obstacle that its edit has met.
 pub(super) fn explain(review: &mut MachineReview, obstacles: &BTreeMap<Blame, Caveat>) {
     let defects = review.evidence.defects.iter().zip(&mut review.defects);
@@ -354,6 +360,22 @@ impl<'a> Trials<'a> {
         let mut alike = blame::alike(&first.review, own);
         alike.retain(|blame| !removed.contains(blame));
         alike.truncate(self.batch_limits.get(&own.1).copied().unwrap_or(usize::MAX));
+
+        if alike.len() < MIN_BATCH {
+            return None;
+        }
+
+        // Trying an edit is much cheaper than checking it.
+        let has_edit = |blames: &[&Blame]| {
+            let blames = blames.iter().copied().cloned().collect();
+            first.certain_edit(&blames, 0, self.saved).is_some()
+        };
+        if !self.budget.allows(&first.source, &first.review) || !has_edit(&[own]) {
+            return None;
+        }
+        if !has_edit(&alike) {
+            alike.retain(|blame| has_edit(&[blame]));
+        }
 
         while alike.len() >= MIN_BATCH {
             // The obstacle of a batch may concern only one of its findings.

@@ -61,7 +61,6 @@ fn seata(steps: usize) -> Value {
 fn assert_fixed_within(source: &str, checks: u32) -> Fixed {
     let result = fixed(source);
     let titles: Vec<_> = result.applied.iter().map(|it| &it.title).collect();
-    println!("{} checks: {titles:?}", result.checks);
     assert!(!titles.is_empty() && result.checks <= checks, "{} checks: {titles:?}", result.checks);
     assert_eq!(checked(&result.source).defects, []);
     result
@@ -69,18 +68,18 @@ fn assert_fixed_within(source: &str, checks: u32) -> Fixed {
 
 #[test]
 fn a_long_saga_file_gets_its_compensations_at_once_and_one_default_timeout() {
-    let source = assert_fixed_within(&draft(12), 4).source;
+    let source = assert_fixed_within(&draft(12), 2).source;
     assert_eq!((source.matches("UndoS").count(), source.matches("timeout").count()), (12, 1));
 }
 
 #[test]
 fn a_long_step_functions_definition_gets_its_catchers_and_timeouts_at_once() {
-    assert_fixed_within(&format!("{:#}", step_functions(8)), 5);
+    assert_fixed_within(&format!("{:#}", step_functions(8)), 3);
 }
 
 #[test]
 fn a_long_seata_machine_gets_its_catchers_at_once() {
-    assert_fixed_within(&format!("{:#}", seata(12)), 3);
+    assert_fixed_within(&format!("{:#}", seata(12)), 1);
 }
 
 #[test]
@@ -94,11 +93,16 @@ fn one_suggestion_removes_the_same_defect_of_every_step() {
 }
 
 #[test]
-fn a_step_that_cannot_be_edited_does_not_keep_the_others_from_their_fixes() {
-    let source =
-        draft(12).replace("{ service: V0 }", "&first { service: V0 }") + "  Last: *first\n";
+fn a_step_that_cannot_be_edited_does_not_keep_the_others_from_their_fix() {
+    let source = draft(12).replace("{ service: V0 }", "&first { service: V0 }");
+    let result = fixed(&source.replace("{ service: V1 }", "*first"));
+    assert!((2..12).all(|it| result.source.contains(&format!("UndoS{it}"))), "{}", result.source);
+    assert!(result.checks <= 6, "{} checks", result.checks);
+}
+
+#[test]
+fn a_shared_fix_does_not_roll_back_past_a_step_without_a_compensation() {
+    let source = draft(7).replace("{ service: V0 }", "&first { service: V0 }") + "  Last: *first\n";
     let result = fixed(&source);
-    println!("{} checks", result.checks);
-    assert!((1..12).all(|it| result.source.contains(&format!("UndoS{it}"))), "{}", result.source);
-    assert!(result.applied.len() <= 6, "{:#?}", result.applied);
+    assert!(!result.source.contains("compensation"), "{}", result.source);
 }
