@@ -116,6 +116,12 @@ impl Doubt {
         Self { guess: false, hides_defects: true, ..doubt }
     }
 
+    /// The answer holds for the whole state machine, so the doubt has no state.
+    pub(crate) fn catches(line: u32, wildcard: &str, error: &str) -> Self {
+        let question = format!("Does {wildcard} catch {error}?");
+        Self::new(("", line), &format!("{wildcard} catches {error}"), &question, true)
+    }
+
     pub(crate) fn ends(state @ (name, _): Place<'_>) -> Self {
         let question = format!("Does the wait at {name} always end within a limited time?");
         Self::new(state, &format!("{name} always ends"), &question, true)

@@ -37,6 +37,9 @@ struct Chart {
     start: usize,
     /// Whether every task is logged, so that the Seata server can resume a rollback.
     is_persistent: bool,
+    /// Whether the server resumes a failed execution, even after its transaction has timed out
+    /// (`SagaResourceManager`).
+    recovers_forward: bool,
     notes: Vec<String>,
 }
 
@@ -99,6 +102,13 @@ enum Status {
     /// The only status that is not compensated (`CompensationHolder`).
     Failed,
     Unknown,
+}
+
+impl Task {
+    /// Returns whether the engine takes the task to change data (`AbstractTaskState`).
+    const fn is_update(&self) -> bool {
+        self.is_for_update || self.compensation.is_some()
+    }
 }
 
 impl State {
@@ -173,10 +183,11 @@ fn import(root: &Node, saved: &Assumptions) -> Imported {
     let name = name.unwrap_or("StateMachine");
     match standard.and_then(parse::chart) {
         Ok(chart) => {
+            let blind = inputs::blind_steps(&chart, saved.acceptances(name));
             let imported = import::readings((name, root.line), saved, |reading, machine| {
-                model(&chart, saved, reading, machine)
+                model(&chart, &blind, saved, reading, machine)
             });
-            Imported { reliance: inputs::reliance(&chart), ..imported }
+            Imported { reliance: inputs::reliance(&chart, &blind), ..imported }
         }
         Err(error) => Machine::new(name, root.line, Model::Invalid(error)).into(),
     }
@@ -185,6 +196,7 @@ fn import(root: &Node, saved: &Assumptions) -> Imported {
 /// Returns the model of one reading, and adds its assumptions and notes to `machine`.
 fn model(
     chart: &Chart,
+    blind: &BTreeSet<usize>,
     saved: &Assumptions,
     reading: &Reading<'_>,
     machine: &mut Machine,
@@ -210,7 +222,7 @@ fn model(
     }
 
     let abandoned = doubts::abandoning(chart, &rows, reading);
-    let definition = lower::definition(&machine.name, chart, &rows, &abandoned)?;
+    let definition = lower::definition(&machine.name, chart, &rows, (&abandoned, blind))?;
     let workflow = privacy::workflow(definition, &mut machine.notes)?;
 
     machine.notes.extend(roles::early_endings(chart, &rows, &abandoned));
@@ -221,10 +233,13 @@ fn model(
                 .into(),
         );
     }
-    machine.notes.push(
+    let recovery = if chart.recovers_forward {
+        "The server retries a task after an uncaught exception that is not a refusal"
+    } else {
         "Runs end where the definition ends: the server's forward recovery and its transaction timeout are \
-         not modelled".into(),
-    );
+         not modelled"
+    };
+    machine.notes.push(recovery.into());
     if rows.values().any(|row| row.assumption.result_checked) {
         machine.notes.push(
             "`result-checked` is not used, because `Status` says which results are refusals".into(),

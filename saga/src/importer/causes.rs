@@ -1,7 +1,7 @@
 //! Names the causes that a search sees only as a failure, because an importer has modelled them
 //! with ordinary states.
 
-use coordinator_workflow::{Event, Finding, FindingKind, Move, State, Workflow};
+use coordinator_workflow::{Event, Finding, FindingKind, Kind, Move, State, Workflow};
 
 use crate::encoding::{
     EngineFailure, engine_failure, gated_reader, origin, starved_at, starved_name, starved_reader,
@@ -16,6 +16,7 @@ pub(crate) fn refine(workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> 
         let cause = || {
             not_awaited(workflow, finding)
                 .or_else(|| at_gate(workflow, finding))
+                .or_else(|| without_output(workflow, finding))
                 .or_else(|| has_markers.then(|| marked(workflow, finding)).flatten())
         };
         let finding = match finding
@@ -88,6 +89,18 @@ fn at_gate(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, Strin
         format!("The saga succeeds without {}", workflow.names(finding.missing))
     };
     Some((FindingKind::LostInput, format!("{consequence}: {cause}, so it fails before it starts")))
+}
+
+/// Recognises a Seata step whose compensation needs the `Output` that an exception leaves unset.
+fn without_output(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {
+    let (handler, step) = (workflow.state(finding.handler?), workflow.callee(finding.state?)?);
+    let is_cause = finding.kind == FindingKind::SkippedCompensation
+        && finding.applied.contains(step)
+        && matches!(handler.kind, Kind::Pass { .. });
+    starved_reader(handler).filter(|_| is_cause)?;
+
+    let (name, stay) = (&workflow.task(step).name, workflow.stay_applied(finding.applied));
+    Some((FindingKind::LostInput, format!("{stay}: after {name} fails, {}", handler.name)))
 }
 
 fn marked(workflow: &Workflow, finding: &Finding) -> Option<(FindingKind, String)> {

@@ -1,10 +1,12 @@
 //! Lists the ways in which a task can fail, and the rules that handle each.
 
+use std::collections::BTreeSet;
+
 use coordinator_workflow::{Errors, Failure, FailureKind, Retrier};
 
 use super::{Status, Task, TaskType, Test, expression::Truth};
 use crate::{
-    encoding::{BROKEN_STATUS, NO_STATUS, UNKNOWN_STATUS},
+    encoding::{BROKEN_STATUS, NO_STATUS, StatusError, UNKNOWN_STATUS},
     names::Name,
 };
 
@@ -42,6 +44,8 @@ pub(super) struct Behaviour {
     pub(super) retry: Vec<Retrier>,
     /// The errors that each rule of `Catch` applies to.
     pub(super) caught: Vec<Vec<String>>,
+    /// The errors that get the status `SU`, although the call may have done nothing.
+    pub(super) swallowed: Vec<String>,
 }
 
 /// The handling of an exception. Classes with equal treatments are checked as one.
@@ -57,6 +61,8 @@ struct Treatment {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     Compensated,
+    /// The call counts as a success, although the exception does not say that it was one.
+    Swallowed,
     Cleared,
     Throws,
 }
@@ -102,6 +108,8 @@ pub(super) fn is_transport(class: &str) -> bool {
 /// Returns the possible verdicts (`ServiceTaskHandlerInterceptor`). The entries for results are
 /// tried too, with null.
 fn verdicts(task: &Task, class: &str) -> Vec<Verdict> {
+    // An exception of the service's own may mean that the work is already done.
+    let is_technical = [EXCEPTION, RUNTIME].contains(&class) || is_transport(class);
     let mut possible = Vec::new();
     for (test, status) in &task.status {
         let truth = match test {
@@ -111,6 +119,9 @@ fn verdicts(task: &Task, class: &str) -> Vec<Verdict> {
         match truth {
             Truth::Known(false) => continue,
             Truth::Throws => possible.push(Verdict::Throws),
+            Truth::Known(true) if *status == Status::Succeeded && is_technical => {
+                possible.push(Verdict::Swallowed);
+            }
             _ if *status == Status::Failed => possible.push(Verdict::Cleared),
             _ => possible.push(Verdict::Compensated),
         }
@@ -196,7 +207,7 @@ fn results(task: &Task) -> Vec<Failure> {
 /// Lists the failures of a task. `refusals` are the classes that the user has declared to have no
 /// effect.
 pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
-    let (mut failures, mut seen) = (results(task), Vec::new());
+    let (mut failures, mut seen, mut swallowed) = (results(task), Vec::new(), Vec::new());
     let (mut repeated, mut caught) =
         (vec![Vec::new(); task.retry.len()], vec![Vec::new(); task.catch.len()]);
 
@@ -211,7 +222,7 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
         for verdict in verdicts(task, class) {
             let (error, catcher) = match verdict {
                 Verdict::Throws => (format!("{BROKEN_STATUS} after {class}"), None),
-                Verdict::Compensated | Verdict::Cleared => (class.into(), catcher),
+                _ => (class.into(), catcher),
             };
             for &kind in kinds(task, class, refusals) {
                 let treatment = Treatment { kind, retrier, catcher, verdict };
@@ -224,8 +235,11 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
                     error: Some(error.clone()),
                     clears: verdict == Verdict::Cleared,
                 });
-                let rules =
-                    [retrier.map(|it| &mut repeated[it]), catcher.map(|it| &mut caught[it])];
+                let rules = [
+                    retrier.map(|it| &mut repeated[it]),
+                    catcher.map(|it| &mut caught[it]),
+                    (verdict == Verdict::Swallowed).then_some(&mut swallowed),
+                ];
                 rules
                     .into_iter()
                     .flatten()
@@ -240,12 +254,38 @@ pub(super) fn behaviour(task: &Task, refusals: &[String]) -> Behaviour {
         errors: Errors::Only(errors),
         retries: Some(*retries),
     });
-    Behaviour { failures, retry: retry.collect(), caught }
+    Behaviour { failures, retry: retry.collect(), caught, swallowed }
+}
+
+/// Returns the rule by which the server repeats a task after an uncaught exception.
+///
+/// It resumes only an execution with the status `UN` (`DbAndReportTcStateLogStore`). That needs
+/// this status in the task's latest attempt, or an update that has succeeded before
+/// (`DefaultStatusDecisionStrategy`), and otherwise `SagaCore` finishes the transaction. No number of attempts gets past a refusal.
+pub(super) fn forward_recovery(
+    task: &Task,
+    behaviour: &Behaviour,
+    follows_update: bool,
+) -> Retrier {
+    let Behaviour { failures, caught, swallowed, .. } = behaviour;
+    let is_resumed = |it: &Failure| {
+        it.kind != FailureKind::Refused
+            && matches!(StatusError::of(it), Some(StatusError::Thrown))
+            && (follows_update || (task.is_update() && !it.clears))
+    };
+
+    let mut errors: BTreeSet<_> = failures.iter().filter_map(|it| it.error.as_ref()).collect();
+    let others = failures.iter().filter(|it| !is_resumed(it)).filter_map(|it| it.error.as_ref());
+    for error in others.chain(caught.iter().flatten()).chain(swallowed) {
+        errors.remove(error);
+    }
+    Retrier { errors: Errors::Only(errors.into_iter().cloned().collect()), retries: None }
 }
 
 /// Lists the failures of a compensation that a trigger runs. Any status but `SU` stops the
 /// rollback, whatever its `Catch` (`TaskStateRouter`), and the server resumes the rollback of a
-/// persistent machine (`SagaResourceManager`).
+/// persistent machine (`SagaResourceManager`). It skips a compensation with the status `SU`
+/// (`CompensationHolder`).
 pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
     let mut behaviour = behaviour(task, &[]);
     behaviour.caught.clear();
@@ -259,7 +299,10 @@ pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
         }
     }
 
-    if is_persistent {
+    if is_persistent && !behaviour.swallowed.is_empty() {
+        let errors = Errors::AllExcept(behaviour.swallowed.clone());
+        behaviour.retry.insert(0, Retrier { errors, retries: None });
+    } else if is_persistent {
         behaviour.retry = vec![Retrier { errors: Errors::ALL, retries: None }];
     }
     behaviour

@@ -3,7 +3,7 @@
 mod edit;
 
 use coordinator_workflow::{
-    Event, Failure, Finding, FindingKind, Kind, Move, StateId, TaskId, Workflow,
+    Event, Failure, FailureKind, Finding, FindingKind, Kind, Move, StateId, TaskId, Workflow,
 };
 pub(crate) use edit::edit;
 use serde_json::Value;
@@ -144,7 +144,26 @@ impl<'a> Diagnosis<'a> {
         };
         let ending = self.entered.last().and_then(|it| SeataEnding::of(self.workflow.state(*it)));
 
+        // The importer adds these rules for forward recovery and for an exception with the status SU.
+        let is_resumed =
+            self.workflow.state(state).kind.retriers().iter().any(|it| it.retries.is_none());
+        let is_swallowed = task.is_some_and(|it| !self.workflow.is_forward(it))
+            && self.finding.handler.is_some_and(|it| self.workflow.state(it).line == 0);
+
         Remedy::Manual(match self.finding.kind {
+            FindingKind::LostInput => format!(
+                "Pass the compensation an id that exists before {name}, and that {name} reads too, because a task \
+                 that throws sets no `Output`"
+            ),
+            _ if is_swallowed => format!(
+                "Put `\"$Exception{{{THROWABLE}}}\": \"UN\"` in the `Status` of {name}, before any entry that gives a \
+                 general exception or a result of null the status SU, because Seata does not retry that status"
+            ),
+            _ if is_resumed && failure.is_some_and(|(_, it)| it.clears && it.kind == FailureKind::Failed) => format!(
+                "Give {name} a `Status` that starts with `\"$Exception{{{THROWABLE}}}\": \"UN\"`, and has an entry such \
+                 as `\"true\": \"SU\"`. A failure to connect has the status FA, which ends the server's forward \
+                 recovery unless an earlier update has succeeded"
+            ),
             FindingKind::NoCompensation => format!(
                 "Add a `CompensateState` to {name}. If it has no effect or cannot be undone, say so in the assumptions"
             ),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Chart, State};
-use crate::{Caveat, CaveatKind, caveat::Reliance, error::quoted, yaml::Node};
+use crate::{Acceptance, Caveat, CaveatKind, caveat::Reliance, error::quoted, yaml::Node};
 
 /// The names of the states that read or set each variable.
 type Users<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
@@ -31,8 +31,40 @@ fn read_by(state: &State) -> impl Iterator<Item = &str> {
     names.map(|it| it.trim_matches(['\'', '"', ' '])).filter(|it| !it.starts_with('_'))
 }
 
-/// Returns the variables that a compensation may lack, and those that the caller must supply.
-pub(super) fn reliance(chart: &Chart) -> Reliance {
+/// Returns the steps whose compensation reads nothing but their own `Output`, which an exception
+/// leaves unset (`ServiceTaskHandlerInterceptor`). The engine passes null for a missing variable, so
+/// any other variable, or the user's acceptance, may mean that the compensation can do without it.
+pub(super) fn blind_steps(chart: &Chart, accepted: &[Acceptance]) -> BTreeSet<usize> {
+    let routed = chart.routed();
+    let sets = |state: &State, name: &str| {
+        state.task().is_some_and(|task| task.output.iter().any(|(own, _)| own == name))
+    };
+    let is_blind = |step: &usize| {
+        let state = &chart.states[*step];
+        let Some(undo) = state.task().and_then(|task| task.compensation) else { return false };
+        let undo = &chart.states[undo];
+        let later =
+            chart.reach([*step], |it| it.successors().into_iter().chain(it.handlers()).collect());
+        let earlier =
+            || routed.iter().filter(|it| !later.contains(it)).map(|it| &chart.states[*it]);
+
+        let is_unset = |name: &str| {
+            let field = Some(format!("$.[{name}]"));
+            sets(state, name)
+                && earlier().all(|it| !sets(it, name))
+                && earlier().chain([state]).flat_map(read_by).all(|it| it != name)
+                && !accepted.iter().any(|it| it.field == field && it.tasks == [&*undo.name])
+        };
+        read_by(undo).next().is_some()
+            && read_by(undo).all(is_unset)
+            && unevaluated(undo).next().is_none()
+    };
+    routed.iter().copied().filter(is_blind).collect()
+}
+
+/// Returns the variables that a compensation may lack, and those that the caller must supply. The
+/// `blind` steps get a defect instead.
+pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
     let (mut readers, mut setters) = (Users::new(), Users::new());
     for state in chart.routed().into_iter().map(|index| &chart.states[index]) {
         for name in read_by(state) {
@@ -62,7 +94,7 @@ pub(super) fn reliance(chart: &Chart) -> Reliance {
     };
 
     let mut all = Reliance::default();
-    for (index, step) in chart.states.iter().enumerate() {
+    for (index, step) in chart.states.iter().enumerate().filter(|it| !blind.contains(&it.0)) {
         let Some(undo) = step.task().and_then(|task| task.compensation) else { continue };
         let undo = &chart.states[undo];
         all.caveats.extend(unevaluated(undo));

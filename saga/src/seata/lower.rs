@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     Error, TaskRole,
-    encoding::{SeataEnding, UNKNOWN_STATUS},
+    encoding::{SeataEnding, UNKNOWN_STATUS, starved_name},
     names::Name,
     privacy::Lowered,
 };
@@ -27,6 +27,8 @@ struct Builder<'a> {
     rows: &'a Rows,
     /// The choices and targets that give up.
     abandoned: &'a BTreeSet<(usize, usize)>,
+    /// The steps that cannot be compensated after an exception, which leaves no `Output`.
+    blind: &'a BTreeSet<usize>,
     /// The states that routing can reach, and the ids that enter them.
     entries: BTreeMap<usize, StateId>,
     /// The tasks of each of those states. A loop has one for each item.
@@ -46,7 +48,7 @@ pub(super) fn definition(
     name: &str,
     chart: &Chart,
     rows: &Rows,
-    abandoned: &BTreeSet<(usize, usize)>,
+    (abandoned, blind): (&BTreeSet<(usize, usize)>, &BTreeSet<usize>),
 ) -> Result<Lowered, Error> {
     let routed = chart.routed();
     let placeholder = |it: &usize| {
@@ -67,6 +69,7 @@ pub(super) fn definition(
         chart,
         rows,
         abandoned,
+        blind,
     };
 
     for &index in &routed {
@@ -97,7 +100,7 @@ pub(super) fn definition(
     Ok(crate::import::with_task_origins(definition, |task| origins.get(&task).cloned()))
 }
 
-impl Builder<'_> {
+impl<'a> Builder<'a> {
     fn task_id(&mut self) -> Result<TaskId, Error> {
         let index = self.task_count;
         self.task_count += 1;
@@ -159,19 +162,31 @@ impl Builder<'_> {
     /// Adds a task for each item, and returns the name and kind of the first one's state.
     fn task(&mut self, index: usize, task: &Task) -> Result<(String, Kind), Error> {
         let (state, assumption) = (&self.chart.states[index], &self.rows[&index].assumption);
-        let Behaviour { mut failures, retry, caught } =
-            failures::behaviour(task, &assumption.refusals);
+        let behaviour = failures::behaviour(task, &assumption.refusals);
+        let recovery = (self.chart.recovers_forward && self.forward.contains(&index))
+            .then(|| failures::forward_recovery(task, &behaviour, self.follows_update(index)));
+        let Behaviour { mut failures, mut retry, caught, .. } = behaviour;
+        retry.splice(..0, recovery);
 
-        let rules = caught.into_iter().zip(&task.catch).filter(|(errors, _)| !errors.is_empty());
-        let route = |errors, next: usize| Catcher {
-            errors: Errors::Only(errors),
-            next: self.entries[&next],
-        };
-        let mut catch: Vec<Catcher> = rules.map(|(errors, rule)| route(errors, rule.1)).collect();
+        let mut catch = Vec::new();
+        for (errors, (_, handler)) in
+            caught.into_iter().zip(&task.catch).filter(|it| !it.0.is_empty())
+        {
+            let (errors, mut next) = (Errors::Only(errors), self.entries[handler]);
+            if let Some(undo) = self.blind_compensation(index, *handler) {
+                // A compensation without its input undoes nothing, as if the trigger skipped it.
+                for failure in &mut failures {
+                    failure.clears |= failure.error.as_ref().is_some_and(|it| errors.contains(it));
+                }
+                next = self.add(&starved_name(undo), 0, Kind::Pass { next: Some(next) })?;
+            }
+            catch.push(Catcher { errors, next });
+        }
         if let Some(next) = state.next.and_then(|choice| self.unknown_route(choice)) {
             let unknown = failures.iter_mut().filter(|it| it.error.is_none() && !it.clears);
             unknown.for_each(|it| it.error = Some(UNKNOWN_STATUS.into()));
-            catch.push(route(vec![UNKNOWN_STATUS.into()], next));
+            let errors = Errors::Only(vec![UNKNOWN_STATUS.into()]);
+            catch.push(Catcher { errors, next: self.entries[&next] });
         }
 
         let mut next = self.follow(index, state.next)?;
@@ -221,6 +236,28 @@ impl Builder<'_> {
         unreachable!("every task has a first item")
     }
 
+    /// Returns whether an update has been called without an exception on every route to a state.
+    fn follows_update(&self, index: usize) -> bool {
+        let before = self.chart.reach([self.chart.start], |state| {
+            let is_update = |it: &Task| it.is_update() && it.kind == TaskType::Service;
+            let onward =
+                if state.task().is_some_and(is_update) { Vec::new() } else { state.successors() };
+            onward.into_iter().chain(state.handlers()).collect()
+        });
+        !before.contains(&index)
+    }
+
+    /// Returns the name of the compensation that lacks its input when a step's handler rolls back.
+    fn blind_compensation(&self, step: usize, handler: usize) -> Option<&'a str> {
+        let states = &self.chart.states;
+        let undo = states[*self.blind.get(&step)?].task()?.compensation?;
+        let later = self.chart.reach([handler], State::successors);
+        later
+            .iter()
+            .any(|it| matches!(states[*it].body, Body::Trigger))
+            .then_some(&states[undo].name)
+    }
+
     fn tasks_named(&self, names: &[String]) -> Vec<TaskId> {
         let matching =
             self.calls.iter().filter(|(state, _)| names.contains(&self.chart.states[**state].name));
@@ -260,7 +297,7 @@ impl Builder<'_> {
             None => return Ok(None),
         };
 
-        let Behaviour { failures, retry, .. } =
+        let Behaviour { failures, retry, swallowed, .. } =
             failures::of_compensation(task, self.chart.is_persistent);
         let id = self.task_id()?;
         if let Some(items) = self.origins.get(&step).map(|it| it.items.clone()) {
@@ -268,8 +305,12 @@ impl Builder<'_> {
         }
 
         let (name, role) = (name + suffix, Role::Compensation(vec![step]));
-        let state =
-            self.add(&name, line, Kind::Task { task: id, retry, catch: Vec::new(), next: None })?;
+        let mut catch = Vec::new();
+        if !swallowed.is_empty() {
+            let next = self.add("Status SU", 0, Kind::Pass { next: None })?;
+            catch.push(Catcher { errors: Errors::Only(swallowed), next });
+        }
+        let state = self.add(&name, line, Kind::Task { task: id, retry, catch, next: None })?;
         let service = own.service.clone();
         self.tasks.insert(
             id,

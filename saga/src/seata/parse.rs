@@ -98,7 +98,8 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
 
     let mut nodes = entries.iter().map(|it| &it.value).chain([root]);
     let is_persistent = nodes.all(|it| flag(it, "IsPersist") != Some(false));
-    Ok(Chart { states, start, is_persistent, notes: parser.notes })
+    let recovers_forward = is_persistent && root.str("RecoverStrategy") == Some("Forward");
+    Ok(Chart { states, start, is_persistent, recovers_forward, notes: parser.notes })
 }
 
 /// Returns a Boolean without quotes. Seata ignores any other value.
@@ -291,6 +292,14 @@ impl Parser<'_> {
         }
         check_classes(entry, task.catch.iter().map(|(classes, _)| classes))?;
 
+        // `AbstractTaskStateParser` throws without it.
+        if let Some(repeat) = field(node, "Loop")
+            && repeat.get("Parallel").is_none_or(Node::is_null)
+        {
+            return Err(repeat
+                .error("Seata cannot load a `Loop` without `Parallel`: add `\"Parallel\": 1`"));
+        }
+
         // The engine keeps no record of a script, so it has no status and is never compensated.
         if kind == TaskType::Script {
             return Ok(Body::Task(task));
@@ -371,6 +380,14 @@ impl Parser<'_> {
             };
             let class = entry.key.strip_prefix("$Exception{").and_then(|it| it.strip_suffix('}'));
             let test = match class.or_else(|| entry.key.strip_prefix("$Exception.")) {
+                // `ExceptionMatchExpression` throws after every call if it cannot load the class.
+                Some(class) if !class.contains('.') => {
+                    return Err(entry.error(format!(
+                        "Seata cannot load the class {}: write its package too, as in `{}`",
+                        quoted(class),
+                        failures::THROWABLE
+                    )));
+                }
                 Some(class) => Test::Exception(self.class(class, entry.line)),
                 None => Test::Result(Condition::parse(&entry.key)),
             };

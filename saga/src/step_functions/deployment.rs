@@ -4,7 +4,7 @@
 use super::{
     functions,
     resource::Pattern,
-    syntax::{Body, Deadline, StateMachine},
+    syntax::{Body, Deadline, StateMachine, Tolerance},
     template::{self, EXPRESS_LIMIT},
 };
 use crate::{
@@ -19,18 +19,22 @@ pub(super) fn limit(saved: &Assumptions, line: u32) -> Option<Deadline> {
     (!saved.express_in.is_empty()).then_some(Deadline { line, seconds: EXPRESS_LIMIT })
 }
 
-/// Returns an error if a task waits in a way that an Express workflow does not support.
+/// Returns an error if a state does what an Express workflow does not support, according to
+/// "Service integration patterns" and "Distributed mode" in AWS's guide.
 pub(super) fn check_express(machine: &StateMachine) -> Result<(), Error> {
     for state in &machine.states {
-        if let Body::Task(task) = &state.body
-            && matches!(task.resource.pattern, Pattern::Job | Pattern::Callback)
-        {
-            let name = quoted(&state.name);
-            let why = format!(
-                "{name} waits for a job or a task token, which an Express workflow cannot do: use a Standard workflow"
-            );
-            return Err(Error::new(state.line, 1, why));
-        }
+        let action = match &state.body {
+            Body::Task(task) if task.resource.pattern != Pattern::Response => {
+                "waits for a job or a task token"
+            }
+            Body::Map(map) if map.tolerance != Tolerance::Inline => "runs a distributed Map",
+            _ => continue,
+        };
+        let name = quoted(&state.name);
+        let why = format!(
+            "{name} {action}, which an Express workflow cannot do: use a Standard workflow"
+        );
+        return Err(Error::new(state.line, 1, why));
     }
     Ok(())
 }

@@ -7,7 +7,11 @@ use super::{
     waits::Wait,
 };
 pub(super) use crate::encoding::GAVE_UP;
-use crate::{Assumption, TaskRole, names::Name};
+use crate::{
+    Assumption, TaskRole,
+    names::Name,
+    readings::{Doubt, Reading},
+};
 
 pub(super) const ALL: &str = "States.ALL";
 /// A wildcard in a rule. As an error, it stands for every name that the definition does not list.
@@ -28,8 +32,31 @@ const TIMEOUTS: &str = "timeout timedout lambdaunknown sdkclient socket";
 const REFUSALS: &str = "declin refus reject denied insufficient invalid outof soldout notenough \
     ranshort notfound notallowed noteligible nostock noseat noroom limitexceeded expired fraud \
     validation conditionalcheckfailed transactioncanceled";
+/// Parts of the names of the errors with which DynamoDB reports a false condition.
+const FALSE_CONDITIONS: &str = "conditionalcheckfailed transactioncanceled";
 
-/// Returns the errors that an `ErrorEquals` list matches.
+/// Asks whether `States.ALL` matches `States.DataLimitExceeded`, if a task can raise that error.
+///
+/// AWS's guide to error handling says that it does not, but the runs on AWS that `LocalStack`
+/// records in `test_states_errors.py` catch it.
+pub(super) fn all_matches_data_limit(machine: &StateMachine, reading: &Reading<'_>) -> bool {
+    let mut tasks = machine.tasks().map(|(id, _)| id);
+    tasks.find(|id| Rules::of(machine, *id).names.contains(&DATA_LIMIT)).is_some_and(|id| {
+        let reason = "AWS documents that it does not, but has been seen to catch it. A rule that \
+            names the error matches it in either case";
+        reading.ask(Doubt::catches(machine.states[id].line, ALL, DATA_LIMIT).because(reason))
+    })
+}
+
+/// Like [`matched`], but with an answer to [`all_matches_data_limit`].
+pub(super) fn matched_if(names: &[String], all_matches_data_limit: bool) -> Errors {
+    if all_matches_data_limit && names == [ALL] {
+        return Errors::AllExcept(vec![RUNTIME.into()]);
+    }
+    matched(names)
+}
+
+/// Returns the errors that an `ErrorEquals` list certainly matches.
 pub(super) fn matched(names: &[String]) -> Errors {
     let has = |name: &str| names.iter().any(|it| it == name);
     let is_listed =
@@ -53,14 +80,18 @@ pub(super) fn matched(names: &[String]) -> Errors {
 pub(super) struct Rules<'a> {
     /// The `Retry` and the `Catch` of each enclosing state.
     lists: Vec<Vec<Errors>>,
+    /// For each enclosing state, the errors of each retrier, and whether it retries at all.
+    retriers: Vec<Vec<(Errors, bool)>>,
     /// The errors that the rules name, without wildcards.
     pub(super) names: Vec<&'a str>,
 }
 
 impl<'a> Rules<'a> {
     pub(super) fn of(machine: &'a StateMachine, id: usize) -> Self {
-        let mut rules = Self { lists: Vec::new(), names: Vec::new() };
+        let mut rules = Self { lists: Vec::new(), retriers: Vec::new(), names: Vec::new() };
         for state in machine.scopes(id).map(|id| &machine.states[id]) {
+            let retriers = state.retry.iter().map(|it| (matched(&it.errors), it.attempts > 0));
+            rules.retriers.push(retriers.collect());
             rules.add(state.retry.iter().map(|it| &it.errors[..]).collect());
             rules.add(state.catch.iter().map(|it| &it.errors[..]).collect());
         }
@@ -82,6 +113,12 @@ impl<'a> Rules<'a> {
         self.lists.iter().map(|list| list.iter().position(|it| it.contains(error))).collect()
     }
 
+    fn may_retry(&self, error: &str) -> bool {
+        let mut first =
+            self.retriers.iter().filter_map(|all| all.iter().find(|it| it.0.contains(error)));
+        first.any(|(_, retries)| *retries)
+    }
+
     /// Returns the listed errors whose names suggest that the service has declined the request.
     pub(super) fn refusals(&self) -> Vec<String> {
         let is_refusal = |name: &str| {
@@ -101,8 +138,13 @@ impl<'a> Rules<'a> {
 /// took effect.
 ///
 /// `PaymentError` says only that the step failed, which it can do at any point. `CabinUnavailable`
-/// says more.
+/// says more. An HTTP Task names its error after the status of the response, where 4xx blames the
+/// request, and 408 is a timeout.
 pub(super) fn may_be_refusal(error: &str, step: &Name) -> bool {
+    if let Some(status) = error.strip_prefix("States.Http.StatusCode.") {
+        return status.starts_with('4') && status != "408";
+    }
+
     let general = "error exception failed failure fail fault custom handled business";
     let technical = "service server internal unknown unexpected transient retryable retriable network \
         connection runtime response result output memory";
@@ -113,6 +155,11 @@ pub(super) fn may_be_refusal(error: &str, step: &Name) -> bool {
         && !Name::mentions(error, REJECTIONS)
         && !name.has(technical)
         && name.adds_to(step, general)
+}
+
+/// Returns whether an error says that the condition of a DynamoDB write does not hold.
+pub(super) fn is_false_condition(error: &str) -> bool {
+    Name::mentions(error, FALSE_CONDITIONS)
 }
 
 /// Returns the possible outcomes at a service when its task raises an error.
@@ -169,6 +216,18 @@ pub(super) fn failures(
                 failures.push(Failure { kind: *kind, error: Some(error.into()), clears });
             }
         }
+    }
+
+    // The model refuses no request that has taken effect, so one failure stands for the attempt
+    // whose reply is lost and for the retry that its effect makes DynamoDB refuse.
+    let is_repeated = |it: &Failure| {
+        it.kind.takes_effect() && it.error.as_ref().is_some_and(|error| rules.may_retry(error))
+    };
+    if task.refuses_repeat && failures.iter().any(is_repeated) {
+        let kind = FailureKind::FailedAfterEffect;
+        let errors = rules.names.iter().filter(|it| is_false_condition(it));
+        let new = errors.filter(|it| !seen.contains(&(kind, rules.route(it))));
+        failures.extend(new.map(|&it| Failure { kind, error: Some(it.into()), clears: true }));
     }
 
     if assumption.result_checked {

@@ -145,6 +145,7 @@ pub(super) fn task(node: &Node, name: &str) -> Result<Task, Error> {
         results,
         discards_result: is_replaced && node.get("Assign").is_none(),
         accumulation: super::updates::accumulation(node),
+        refuses_repeat: arguments.is_some_and(super::updates::refuses_repeat),
         function_timeout: None,
     })
 }

@@ -226,7 +226,7 @@ impl Lowering<'_> {
         let state = &self.machine.states[*id];
         let next = self.follow(instance, state.next).or_else(|| self.gated_end(instance));
         let next = self.store_result(state, next);
-        let retry = state.retry.iter().map(retrier).collect();
+        let retry = state.retry.iter().map(|it| retrier(it, self.roles)).collect();
         let catch = state.catch.iter().map(|it| self.catcher(it, instance)).collect();
 
         let kind = match &state.body {
@@ -269,7 +269,8 @@ impl Lowering<'_> {
     }
 
     fn catcher(&mut self, catcher: &syntax::Catcher, source: &Instance) -> Catcher {
-        Catcher { errors: errors::matched(&catcher.errors), next: self.enter(source, catcher.next) }
+        let errors = errors::matched_if(&catcher.errors, self.roles.all_matches_data_limit);
+        Catcher { errors, next: self.enter(source, catcher.next) }
     }
 
     /// Returns the target of a transition, which fails if a compensation there lacks its data.
@@ -389,9 +390,9 @@ const fn branch(next: StateId) -> Branch {
     Branch { next, guard: None }
 }
 
-fn retrier(rule: &syntax::Retrier) -> Retrier {
+fn retrier(rule: &syntax::Retrier, roles: &Roles) -> Retrier {
     let count = u8::try_from(rule.attempts).map_or(MAX_RETRIES, |it| it.min(MAX_RETRIES));
     // The largest number is how a definition says "forever".
     let retries = (rule.attempts < MAX_ATTEMPTS).then_some(count);
-    Retrier { errors: errors::matched(&rule.errors), retries }
+    Retrier { errors: errors::matched_if(&rule.errors, roles.all_matches_data_limit), retries }
 }

@@ -40,8 +40,10 @@ pub(super) struct Resource {
     pub(super) constants: Vec<String>,
     /// The arguments that name a resource by a constant, such as `Bucket`.
     identifiers: BTreeMap<String, String>,
-    /// For a DynamoDB write with a condition, whether it uses the SDK integration.
-    condition: Option<bool>,
+    /// Whether this uses the SDK integration of the service, and not the optimised one.
+    pub(super) is_sdk: bool,
+    /// Whether this is a DynamoDB write with a condition.
+    has_condition: bool,
     /// Whether a function is invoked without waiting for its result, or as a dry run.
     is_event: bool,
 }
@@ -156,10 +158,8 @@ impl Resource {
                 .as_ref()
                 .is_none_or(|it| context.iter().any(|part| it.contains(part))),
             arguments: payload,
-            condition: match argument("ConditionExpression") {
-                Some(_) if service == "dynamodb" => Some(arn.contains(":aws-sdk:")),
-                _ => None,
-            },
+            is_sdk: arn.contains(":aws-sdk:"),
+            has_condition: service == "dynamodb" && argument("ConditionExpression").is_some(),
             is_event: matches!(
                 argument("InvocationType").and_then(Node::as_str),
                 Some("Event" | "DryRun")
@@ -171,8 +171,8 @@ impl Resource {
 
     /// Returns the error with which DynamoDB declines this write if its condition does not hold.
     pub(super) fn refusal(&self) -> Option<String> {
-        let prefix = if self.condition? { "DynamoDb" } else { "DynamoDB" };
-        Some(format!("{prefix}.ConditionalCheckFailedException"))
+        let prefix = if self.is_sdk { "DynamoDb" } else { "DynamoDB" };
+        self.has_condition.then(|| format!("{prefix}.ConditionalCheckFailedException"))
     }
 
     /// Returns whether this calls code of the user's own, about which the resource says nothing.
@@ -224,9 +224,18 @@ impl Resource {
     }
 
     /// Returns whether the call succeeds even if its work, or a part of its batch, has failed.
+    ///
+    /// Only the optimised integrations of Lambda and EventBridge turn such a reply into an error
+    /// (their "Key features" in AWS's guide).
     pub(super) fn fails_in_reply(&self) -> bool {
-        // The action of this name in the RDS Data API fails as a whole.
-        self.service != "rdsdata" && FAILING_IN_REPLY.split_whitespace().any(|it| it == self.action)
+        match (&*self.service, &*self.action) {
+            ("lambda", "invoke") | ("eventbridge", "putEvents") => {
+                self.is_sdk && self.pattern == Pattern::Response
+            }
+            // Its `batchExecuteStatement` fails as a whole.
+            ("rdsdata", _) => false,
+            (_, action) => FAILING_IN_REPLY.split_whitespace().any(|it| it == action),
+        }
     }
 
     /// Returns whether both call the same function or action with the same arguments.

@@ -20,6 +20,7 @@ pub(super) use reversal::may_undo;
 
 use super::{
     choices::{self, Exits},
+    errors,
     syntax::{Loss, LossAt, Missing, Origin, State, StateMachine, States},
 };
 use crate::{
@@ -48,6 +49,8 @@ pub(super) struct Roles {
     pub(super) starved: Exits,
     /// The value that is missing after each transition, given as its source and its target.
     pub(super) missing: BTreeMap<(usize, Option<usize>), Missing>,
+    /// Whether `States.ALL` matches `States.DataLimitExceeded`.
+    pub(super) all_matches_data_limit: bool,
 }
 
 /// Returns the name that describes each state. If only the name of its function is clear, that name
@@ -130,7 +133,9 @@ impl Roles {
 
         let starved = roles.starved(machine, reading);
         let missing = missing(machine, reading);
-        Self { abandoned: choices::abandoning(machine, &roles, reading), starved, missing, ..roles }
+        let abandoned = choices::abandoning(machine, &roles, reading);
+        let all_matches_data_limit = errors::all_matches_data_limit(machine, reading);
+        Self { abandoned, starved, missing, all_matches_data_limit, ..roles }
     }
 
     fn starved(&self, machine: &StateMachine, reading: &Reading<'_>) -> Exits {

@@ -1,6 +1,10 @@
 //! Finds the breaches of the States Language specification that leave the control flow readable.
 
-use super::{fields::is_computed, syntax::StateMachine};
+use super::{
+    fields::is_computed,
+    resource::{canonical, text},
+    syntax::StateMachine,
+};
 use crate::{
     Error,
     error::{nearest, quoted},
@@ -65,6 +69,8 @@ pub(super) fn validate(machine: &StateMachine, root: &Node, nodes: &[&Node]) -> 
     for (state, node) in machine.states.iter().zip(nodes) {
         let mut found = Vec::new();
         check_state(node, root, &mut found);
+        check_pattern(node, &mut found);
+        check_output(node, nodes, &mut found);
         if let Some((line, problem)) = found.first() {
             let message = format!("{} breaks the specification: {problem}", quoted(&state.name));
             return Err(Error::new(*line, 0, message));
@@ -87,7 +93,7 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
             found.push((entry.line, format!("a {kind} state has no {}", quoted(&entry.key))));
         }
     }
-    for part in [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices")) {
+    for part in parts(state) {
         check_language(part, is_jsonata, found);
         if let Some(list) =
             part.get("Assign").filter(|it| it.as_sequence().is_some() && !is_computed(it))
@@ -107,6 +113,58 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
             .filter(|it| !has(ERRORS, it))
             .and_then(|it| nearest(it, ERRORS.split_whitespace()));
         found.extend(meant.map(|it| (error.line, format!("the error is spelt `States.{it}`"))));
+    }
+}
+
+/// Returns a state, its catchers and its rules.
+fn parts(state: &Node) -> impl Iterator<Item = &Node> {
+    [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices"))
+}
+
+/// Checks that a task can wait as its resource says ("Service integration patterns" in AWS's
+/// guide). The CDK also rejects a callback without its token.
+fn check_pattern(state: &Node, found: &mut Vec<(u32, String)>) {
+    let Some(resource) = state.get("Resource") else { return };
+    let arn = text(resource);
+    let arguments = ["InputPath", "Parameters", "Arguments"].iter().filter_map(|it| state.get(it));
+    let may_pass_token = |node: &Node| {
+        let is_other = |path: &str| [".Execution", ".State"].iter().any(|it| path.starts_with(it));
+        let text = canonical(node).replace("$states.context", "$$");
+        text.split("$$").skip(1).any(|path| !is_other(path))
+            || (is_computed(node) && !text.starts_with("{%"))
+    };
+
+    let problem = if arn.contains(":aws-sdk:") && arn.contains(".sync") {
+        "an SDK integration has no `.sync`: use the optimised integration of the service"
+    } else if arn.contains(".waitForTaskToken") && !arguments.into_iter().any(may_pass_token) {
+        "it waits for a task token that it does not send: pass on `$$.Task.Token`, or \
+         `$states.context.Task.Token` in JSONata"
+    } else {
+        return;
+    };
+    found.push((resource.line, problem.into()));
+}
+
+/// Checks that an `Output` reads no variable which only the same state assigns, because the new
+/// value exists only in the next state ("Passing data between states with variables" in AWS's guide).
+fn check_output(state: &Node, all: &[&Node], found: &mut Vec<(u32, String)>) {
+    let (Some(output), Some(own)) = (state.get("Output"), state.get("Assign")) else { return };
+    let text = canonical(output);
+    let expressions = text.split("{%").skip(1).filter_map(|it| it.split_once("%}"));
+    let paths = expressions.filter_map(|(it, _)| it.trim().strip_prefix('$'));
+    let paths =
+        paths.filter(|path| path.chars().all(|it| it.is_alphanumeric() || "_.".contains(it)));
+
+    for name in paths.filter_map(|it| it.split('.').next()).filter(|it| own.get(it).is_some()) {
+        let assigns = |node: &&Node| {
+            is_computed(node) || node.get(name).or_else(|| node.get(&format!("{name}.$"))).is_some()
+        };
+        let assignments = all.iter().flat_map(|it| parts(it)).filter_map(|it| it.get("Assign"));
+        if assignments.filter(assigns).count() == 1 {
+            let problem = "which exists only after this state: repeat the expression of `Assign`";
+            let variable = quoted(&format!("${name}"));
+            return found.push((output.line, format!("`Output` reads {variable}, {problem}")));
+        }
     }
 }
 

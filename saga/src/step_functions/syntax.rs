@@ -137,6 +137,8 @@ pub(super) struct Task {
     pub(super) discards_result: bool,
     /// The kind of value to which each call adds again.
     pub(super) accumulation: Option<super::updates::Accumulation>,
+    /// Whether the request's own effect makes its condition fail.
+    pub(super) refuses_repeat: bool,
     /// The timeout of the function, if the same template defines it.
     pub(super) function_timeout: Option<f64>,
 }

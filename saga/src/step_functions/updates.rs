@@ -1,4 +1,4 @@
-//! Recognises the updates that a definition shows are not idempotent.
+//! Recognises the DynamoDB writes that a definition shows cannot simply be repeated.
 
 use std::collections::BTreeSet;
 
@@ -24,8 +24,6 @@ pub(super) fn accumulation(state: &Node) -> Option<Accumulation> {
 
     let request = state.get("Parameters").or_else(|| state.get("Arguments"))?;
     let items = request.items("TransactItems");
-    let has =
-        |node: &Node, key: &str| node.get(key).or_else(|| node.get(&format!("{key}.$"))).is_some();
     // A conditional put or delete in the same transaction can record that it has run.
     let mut markers = items.iter().filter_map(|it| it.get("Put").or_else(|| it.get("Delete")));
     if has(request, "ClientRequestToken") || markers.any(|it| has(it, "ConditionExpression")) {
@@ -38,6 +36,43 @@ pub(super) fn accumulation(state: &Node) -> Option<Accumulation> {
         return None;
     }
     updates.iter().filter_map(|update| update.accumulation).max()
+}
+
+/// Returns whether a write falsifies its own condition, so that DynamoDB refuses a retry after a
+/// lost reply. A transaction with a `ClientRequestToken` succeeds again instead.
+pub(super) fn refuses_repeat(request: &Node) -> bool {
+    let actions = request.items("TransactItems").iter().filter_map(Node::as_mapping).flatten();
+    let writes = actions.filter(|it| it.key != "ConditionCheck").map(|it| &it.value);
+    !has(request, "ClientRequestToken") && writes.chain([request]).any(falsifies_condition)
+}
+
+fn falsifies_condition(write: &Node) -> bool {
+    let Update { counters, others, condition, .. } = Update::new(write);
+    let actions = tokens(write, "UpdateExpression");
+    let is_deletion = !has(write, "Item") && !has(write, "UpdateExpression");
+    let is_updated = |name: &str| counters.contains(&name) || others.contains(&name);
+    let is_in = |key: &str, name: &str| {
+        write.get(key).map_or(has(write, key), |it| it.as_mapping().is_none() || has(it, name))
+    };
+
+    let is_falsified = |test: &[&str]| match *test {
+        ["attribute_not_exists", "(", name] => {
+            !is_deletion && (is_updated(name) || is_in("Item", name) || is_in("Key", name))
+        }
+        ["attribute_exists", "(", _] => is_deletion,
+        [name, "=", _] => {
+            is_deletion || (is_updated(name) && actions.windows(3).all(|it| it != test))
+        }
+        _ => false,
+    };
+    let is_conjunction = condition
+        .iter()
+        .all(|it| !it.eq_ignore_ascii_case("OR") && !it.eq_ignore_ascii_case("NOT"));
+    is_conjunction && condition.windows(3).any(is_falsified)
+}
+
+fn has(node: &Node, key: &str) -> bool {
+    node.get(key).or_else(|| node.get(&format!("{key}.$"))).is_some()
 }
 
 /// The update of one item.

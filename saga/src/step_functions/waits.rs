@@ -91,8 +91,8 @@ impl Context<'_> {
             Some(TaskRole::Step | TaskRole::Pivot | TaskRole::Compensation)
         );
 
-        if matters && resource.fails_in_reply() {
-            return choices::following(machine, id).is_none();
+        if matters && resource.fails_in_reply() && choices::following(machine, id).is_none() {
+            return true;
         }
         if !matters || !(resource.only_starts() || is_command) {
             return false;

@@ -38,7 +38,7 @@ const PIECES: &[&str] = &[
     " or ",
     "==",
     "#root.",
-    "\"Loop\": {\"Collection\": \"x\"},",
+    "\"Loop\": {\"Collection\": \"x\", \"Parallel\": 1},",
     "\"IsAsync\": true,",
     "\"IsForUpdate\": true,",
     "\"IsPersist\": false,",

@@ -6,6 +6,7 @@ mod assumptions;
 mod code;
 mod code_reports;
 mod discovery;
+mod engines;
 mod fixes;
 mod fuzz;
 mod long_fixes;

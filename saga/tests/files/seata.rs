@@ -259,7 +259,7 @@ fn a_script_can_fail_but_is_not_retried() {
 
 #[test]
 fn a_loop_has_two_items() {
-    let each = json!({ "Collection": "$.[items]" });
+    let each = json!({ "Collection": "$.[items]", "Parallel": 1 });
     assert_kinds(&json!({ "Reserve": { "Loop": each } }), BOOLEAN, &[]);
     let report = checked(&machine(&json!({ "Reserve": { "Loop": each, "Catch": null } }), BOOLEAN));
     assert!(

@@ -47,7 +47,8 @@ fn a_rollback_that_ends_in_succeed_is_not_a_success() {
 #[test]
 fn a_key_without_an_effect_is_noted() {
     let retry = json!([{ "MaxAttempts": 1 }]);
-    let repeat = json!({ "Collection": "$.[items]", "CompletionCondition": "[done]" });
+    let repeat =
+        json!({ "Collection": "$.[items]", "Parallel": 1, "CompletionCondition": "[done]" });
     for (keys, text) in [
         (json!({ "Type": "ScriptTask" }), "`CompensateState`"),
         (json!({ "Type": "SubStateMachine", "Retry": retry }), "`Retry`"),

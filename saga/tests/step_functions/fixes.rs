@@ -43,6 +43,7 @@ fn routes(state: &Value) -> Vec<(&str, &str)> {
 fn the_fixes_remove_the_defects() {
     let callback = json!({
         "Resource": "arn:aws:states:::lambda:invoke.waitForTaskToken",
+        "Parameters": { "Payload": { "token.$": "$$.Task.Token" } },
         "Catch": [catch("States.TaskFailed", "RefundCard")],
     });
     let job = json!({ "Resource": "arn:aws:states:::states:startExecution", "Catch": [catch("States.ALL", "RefundCard")] });

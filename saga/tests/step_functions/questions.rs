@@ -76,6 +76,7 @@ fn too_many_readings_never_pass_but_hide_no_certain_defect() {
     assert_eq!(machine.questions.len(), 5);
     definition["States"]["T3"]["Resource"] =
         json!("arn:aws:states:::sqs:sendMessage.waitForTaskToken");
+    definition["States"]["T3"]["Parameters"] = json!({ "MessageBody.$": "$$.Task.Token" });
     let defects = reviewed(&definition, &Assumptions::default()).defects;
     assert_eq!(defects.iter().map(|it| it.kind).collect::<Vec<_>>(), [NoTimeout]);
 }

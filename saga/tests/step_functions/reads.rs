@@ -85,7 +85,7 @@ const SAMPLES: &[(&str, Expected)] = &[
     ("seata-dotted", Expected::Caveat(CaveatKind::Unevaluated, "`ReturnBike` reads `$.rentalId`")),
     ("seata-misspelt", Expected::Caveat(CaveatKind::RollbackInput, "`$.[ticketID]`")),
     ("seata-one-route", possibly_missing("`$.[account]`")),
-    ("seata-own-output", possibly_missing("`RefundCard` reads `$.[second]`")),
+    ("seata-own-output", lost("a task that throws sets no `Output`")),
     ("seata-sound", Expected::Pass("`ticketId` in the start parameters")),
     ("second-rule", lost("`$.first.size`")),
     ("sound", SOUND),
@@ -160,9 +160,11 @@ fn each_kind_of_read_gets_its_verdict_and_is_named() {
 #[test]
 fn only_a_callback_is_known_to_have_a_task_token() {
     let plain = sample("context").replace("Execution.Arn", "Task.Token");
-    let callback = plain.replace("lambda:invoke", "lambda:invoke.waitForTaskToken");
+    let mut callback: serde_json::Value = serde_json::from_str(&plain).unwrap();
+    callback["States"]["RefundCard"]["Resource"] =
+        "arn:aws:states:::lambda:invoke.waitForTaskToken".into();
 
-    let doubts = [plain, callback].map(|source| {
+    let doubts = [plain, callback.to_string()].map(|source| {
         let checked = review(&source, &Assumptions::default(), Settings::default()).unwrap();
         checked.machines[0].caveats.iter().any(|caveat| caveat.message.contains("`$$.Task.Token`"))
     });

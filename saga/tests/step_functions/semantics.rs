@@ -113,6 +113,7 @@ fn a_callback_needs_a_timeout() {
     let mut definition = order(json!({}));
     definition["States"]["ChargeCard"]["Resource"] =
         json!("arn:aws:states:::sqs:sendMessage.waitForTaskToken");
+    definition["States"]["ChargeCard"]["Parameters"] = json!({ "MessageBody.$": "$$.Task.Token" });
     assert_eq!(defects(&definition), [NoTimeout]);
     definition["States"]["ChargeCard"]["TimeoutSeconds"] = json!(60);
     assert_eq!(defects(&definition), []);

@@ -221,7 +221,13 @@ impl Transfer<'_> {
             input = Value::object([("Items", Value::list(input)), shared]);
         }
 
-        let output = run(map.start, effective.with_input(input));
+        // A distributed Map cannot read outer variables ("Variable scope" in AWS's guide).
+        let mut inner = effective.with_input(input);
+        if map.tolerance != Tolerance::Inline {
+            inner.variables = Value::object([]);
+        }
+
+        let output = run(map.start, inner);
         if map.has_writer { Source::Reply(self.id).into() } else { Value::list(output) }
     }
 

@@ -14,7 +14,7 @@ use crate::{
     Machine,
     encoding::EngineFailure,
     error, privacy,
-    step_functions::errors::{ALL, TASK_FAILED},
+    step_functions::errors::{ALL, TASK_FAILED, is_false_condition},
     words::listed,
 };
 
@@ -50,6 +50,12 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
 
     let (name, steps) = (graph.name(state), graph.list(finding.applied));
     match finding.kind {
+        _ if refuses_own_retry(workflow, finding) => format!(
+            "If the reply to `{name}` is lost, its own write makes DynamoDB refuse the retry. Write the \
+             execution's name into the row, and let the condition accept that name, as in \
+             `attribute_not_exists(id) OR execution = :name`. Do not compensate the refusal, because \
+             the row may belong to another execution"
+        ),
         FindingKind::UncaughtError
         | FindingKind::SkippedCompensation
         | FindingKind::IgnoredFailure => {
@@ -64,8 +70,9 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
         FindingKind::NotAwaited => format!(
             "Make `{name}` wait for its work: end the Resource of a job with `.sync`, invoke a function without \
              `\"InvocationType\": \"Event\"`, or send a task token with `.waitForTaskToken`. \
-             An Express workflow cannot wait for a job or a token. \
+             An Express workflow cannot wait for a job or a token, and an `aws-sdk:` Resource has no `.sync`. \
              After `startSyncExecution`, test the `Status` of the result in a Choice, \
+             after `aws-sdk:lambda:invoke` its `FunctionError`, \
              and after a batch call such as `deleteObjects` its list of failed items"
         ),
         FindingKind::EndlessLoop => format!(
@@ -91,6 +98,15 @@ fn change(graph: &Graph<'_>, finding: &Finding) -> String {
         FindingKind::NotIdempotent => deduplicate(name, finding),
         _ => format!("Compensate {steps} before the execution ends"),
     }
+}
+
+/// Returns whether the only cause of a defect is a false condition after the write's own effect.
+pub(super) fn refuses_own_retry(workflow: &Workflow, finding: &Finding) -> bool {
+    let Some(task) = finding.state.and_then(|it| workflow.callee(it)) else { return false };
+    finding.applied.contains(task)
+        && !finding.errors.is_empty()
+        && finding.errors.iter().all(|error| is_false_condition(error))
+        && workflow.task(task).failures.iter().any(|it| it.clears && it.kind.takes_effect())
 }
 
 /// Returns the advice for an update that can be repeated, or that can run although it has nothing

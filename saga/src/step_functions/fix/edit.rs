@@ -103,6 +103,7 @@ impl Editor<'_> {
                 );
                 Some(Change::new(format!("Give {name} a timeout")).leaving(step))
             }
+            _ if super::advice::refuses_own_retry(self.case.workflow, finding) => None,
             _ if barrier == finding.state => self.hand_over_step(id, true),
             _ if barrier.is_some() => self.persist(id),
             K::NotAwaited => self.await_work(id),
@@ -152,14 +153,12 @@ impl Editor<'_> {
         }
 
         // Only the optimised integrations of a Standard workflow can wait for a job.
-        if self.is_express == Some(true) || !task.resource.only_starts() {
+        if self.is_express == Some(true) || task.resource.is_sdk || !task.resource.only_starts() {
             return None;
         }
 
         let resource = state.get_mut("Resource")?;
-        let arn = resource
-            .as_str()
-            .filter(|arn| !arn.contains("aws-sdk:") && arn.ends_with(&task.resource.action))?;
+        let arn = resource.as_str().filter(|arn| arn.ends_with(&task.resource.action))?;
         *resource = Node { tag: resource.tag.clone(), ..string(&format!("{arn}.sync")) };
         if task.timeout.is_none() {
             self.draft.set(id, "TimeoutSeconds", literal(TIMEOUT_SECONDS))?;
