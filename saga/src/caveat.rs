@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Acceptance, CaveatKind,
     error::{printable, quoted},
+    premise::Premises,
     words::listed,
 };
 
@@ -84,6 +85,7 @@ pub(crate) struct Reliance {
     pub(crate) caveats: BTreeSet<Caveat>,
     /// The fields that each source, such as `the execution's input`, is assumed to have.
     pub(crate) fields: BTreeMap<String, BTreeSet<String>>,
+    pub(crate) premises: Premises,
 }
 
 impl Reliance {

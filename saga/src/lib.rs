@@ -40,6 +40,7 @@ mod markdown;
 mod model;
 mod names;
 mod native;
+mod premise;
 mod privacy;
 mod readings;
 mod report;

@@ -7,6 +7,7 @@ mod decisions;
 mod groups;
 mod harm;
 mod lost_replies;
+mod premises;
 mod questions;
 pub(crate) mod table;
 
@@ -16,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Acceptance, AssumptionRow, Assumptions, Caution, Caveat, Code, Document, Error, FindingReport,
-    Fix, Format, Machine, Model, TaskRole, Verdict,
+    Fix, Format, Verdict,
 };
 
 /// The failures that a check tries, and how it judges them.
@@ -170,40 +171,6 @@ impl MachineReview {
         self.rests_on_caveats
     }
 
-    /// Replaces the findings with the question [whether this is a saga](Question::IS_SAGA), unless
-    /// some task is certainly a compensation. A pass and an error do not depend on the answer, so
-    /// they stay.
-    ///
-    /// This suits a Step Functions workflow that was found in a folder, and that nobody has called
-    /// a saga.
-    pub fn ask_whether_saga(&mut self) {
-        let compensates = |row: &AssumptionRow| {
-            row.assumption.role == TaskRole::Compensation && !row.is_uncertain()
-        };
-        if matches!(self.verdict, Verdict::Passed | Verdict::Invalid)
-            || self.assumptions.iter().any(compensates)
-        {
-            return;
-        }
-
-        let question = Question {
-            claim: Question::IS_SAGA.into(),
-            text: "Is this a saga?".into(),
-            reason: "A task may undo an earlier one, but none is certainly a compensation. \
-                     Answer yes if the workflow must complete all of its steps or none"
-                .into(),
-            line: self.line,
-            consequence: None,
-        };
-        let machine = Machine::new(&self.name, self.line, Model::NotASaga(String::new()));
-        let warnings = std::mem::take(&mut self.warnings);
-        let source_warnings = std::mem::take(&mut self.source_warnings);
-
-        let blank = conclusion::unsearched(&machine, &decisions::Decisions::default());
-        *self = Self { questions: vec![question], warnings, source_warnings, ..blank };
-        conclusion::Conclusion::MaybeASaga.write(self);
-    }
-
     /// Returns the acceptance of the defect with this index, for
     /// [`Assumptions::accept`].
     ///
@@ -248,11 +215,14 @@ pub struct Question {
     /// A harm that the other answer removes, such as `If not: ChargeCard stays applied: …`, if one
     /// was found.
     pub consequence: Option<String>,
+    /// Whether the question is about a fact that the search has taken for true, such as that a
+    /// field exists. A yes then changes no finding, and neither answer changes a fix.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_premise: bool,
 }
 
 impl Question {
-    /// The claim of the question that [`MachineReview::ask_whether_saga`] asks. Its answer does not
-    /// affect a check.
+    /// The claim of the question whether a workflow without a certain compensation is a saga.
     pub const IS_SAGA: &str = "this is a saga";
 }
 
@@ -267,7 +237,7 @@ pub struct ServiceRequirements {
 
 /// Reads a definition in any [`Format`]. The `saved` assumptions replace the inferred ones.
 ///
-/// An error inside one state machine is returned as [`Model::Invalid`], so that it does not hide
+/// An error inside one state machine is returned as [`Model::Invalid`](crate::Model::Invalid), so that it does not hide
 /// the others.
 ///
 /// # Errors

@@ -187,7 +187,7 @@ impl SarifLog {
     }
 
     fn add_question(&mut self, file: &File<'_>, machine: &str, question: &Question) {
-        let Question { claim, text, reason, line, consequence } = question;
+        let Question { claim, text, reason, line, consequence, .. } = question;
         let mut text = format!("{text}\nReason: {reason}.");
         if let Some(consequence) = consequence {
             _ = write!(text, "\n{consequence}.");

@@ -15,6 +15,7 @@ use crate::{
     Acceptance, AssumptionRow, Assumptions, Caution, Caveat, CaveatKind, Checker, Error,
     FindingReport, Format, MachineReview, Question, Settings, Verdict,
     error::printable,
+    premise::{ALARM, lists_fields, without_fields},
     review::conclusion::{Conclusion, Coverage, withhold_pass},
 };
 use hiding::Hiding;
@@ -82,19 +83,21 @@ impl Attachment {
         settings: Settings,
     ) -> Self {
         let has_others = !workflow.alternatives().is_empty() || workflow.has_more_alternatives();
-        let answers = saved.answers(&review.name).map(|(claim, answer)| (claim.into(), answer));
+        let is_open = review.contradicted || !review.questions.is_empty();
+        let answers = saved.answers(&review.name).filter(|(claim, _)| !lists_fields(claim));
+        let answers = answers.map(|(claim, answer)| (claim.into(), answer));
         let mut attachment = Self {
             format,
             bounds: [settings.bounds.steps, settings.bounds.compensations],
             outage: settings.outage,
             strict: settings.strict,
-            readings: (has_others || review.contradicted).then(|| Readings {
+            readings: (has_others || is_open).then(|| Readings {
                 has_passed: review.verdict == Verdict::Passed || review.has_caveats(),
                 certain: review.defects.iter().map(|it| (it.kind, it.line)).collect(),
             }),
             rows: review.assumptions.clone(),
             answers: answers.collect(),
-            questions: review.questions.clone(),
+            questions: review.questions.iter().map(without_fields).collect(),
             is_abridged: false,
             is_pasted: review.table.as_ref().is_some_and(|table| table.is_pasted),
             cautions: review.cautions.clone(),
@@ -183,6 +186,7 @@ impl Attachment {
     pub fn checker(&self, workflow: Workflow, notes: Vec<String>, settings: Settings) -> Checker {
         Checker::of_workflow(workflow, notes, settings)
             .with_import(self.format, &self.rows)
+            .with_alarm(self.answers().find(|it| it.0 == ALARM).map(|it| it.1))
             .pasted(self.is_pasted)
             .accepting(&self.accepted)
     }
@@ -190,7 +194,11 @@ impl Attachment {
     /// Adds the open questions to the review of the link's model, which was checked with
     /// `settings`, and withdraws the conclusions that depend on a reading which the link lacks.
     pub fn qualify(&self, review: &mut MachineReview, settings: Settings) {
-        review.questions.clone_from(&self.questions);
+        // The search finds the question about an alarm itself, even if an older link lacks it.
+        let has_asked = !review.questions.is_empty();
+        if !self.questions.is_empty() {
+            review.questions.clone_from(&self.questions);
+        }
         // The search finds the cautions about lost replies itself, even if an older link lacks
         // them.
         review.cautions.retain(|found| self.cautions.iter().all(|own| own.line != found.line));
@@ -230,6 +238,9 @@ impl Attachment {
             (0, verdict) if verdict != Verdict::Inconclusive || review.has_caveats() => {
                 Conclusion::OneReading { questions: self.questions.len() }.write(review);
             }
+            (0, _) if has_asked => {
+                Conclusion::OneReading { questions: review.questions.len() }.write(review);
+            }
             (defects, _) if defects < found => {
                 Conclusion::of_defects(review, Coverage::of(review)).write(review);
             }
@@ -244,7 +255,9 @@ impl Attachment {
             texts.extend([task, reason]);
             texts.extend(assumption.undoes.iter_mut().chain(&mut assumption.refusals));
         }
-        for Question { claim, text, reason, line: _, consequence } in &mut self.questions {
+        for Question { claim, text, reason, line: _, consequence, is_premise: _ } in
+            &mut self.questions
+        {
             texts.extend([claim, text, reason].into_iter().chain(consequence));
         }
         for Caution { line: _, message, fix } in &mut self.cautions {

@@ -17,6 +17,7 @@ mod functions;
 mod loops;
 mod lower;
 mod parse;
+mod premises;
 mod resource;
 mod roles;
 mod specification;
@@ -98,7 +99,7 @@ fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
 
 fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
     let mut common = Vec::new();
-    let Analysed { machine, inputs, uses, reliance } =
+    let Analysed { machine, inputs, uses, reliance, is_express } =
         state_machine(root, source, saved, &mut common)?;
     let reliance = RefCell::new(reliance);
     let names = roles::names(&machine);
@@ -111,6 +112,7 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
     }
 
     let loops = loops::loops(&machine);
+    let lateness = premises::Lateness::new(&machine, saved, &source.name);
     let imported = import::readings((&source.name, source.line), saved, |reading, result| {
         let roles = Roles::new(&machine, &names, &|task| saved.get(&source.name, task), reading);
         result.assumptions = roles.table(&machine);
@@ -122,8 +124,19 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         }
 
         let (waits, mut notes) = (Waits::new(&machine, &loops, &roles, reading), common.clone());
-        let definition = lower::definition(&source.name, &machine, (&roles, &waits), &mut notes)?;
-        caveats::add(&machine, &roles, &uses, &mut reliance.borrow_mut());
+        let definition = lower::definition(
+            &source.name,
+            &machine,
+            (&roles, &waits),
+            &lateness.late,
+            &mut notes,
+        )?;
+        let reliance = &mut *reliance.borrow_mut();
+        caveats::add(&machine, &roles, &uses, reliance);
+        lateness.add(&machine, &roles, &mut reliance.premises);
+        if is_express && let Some(premise) = premises::synchronous(&machine, &roles) {
+            reliance.premises.add(premise);
+        }
         if !reading.is_first() {
             return privacy::workflow(definition, &mut notes).map(Model::Saga);
         }
@@ -150,6 +163,7 @@ struct Analysed {
     inputs: Vec<String>,
     uses: BTreeSet<data::Use>,
     reliance: Reliance,
+    is_express: bool,
 }
 
 /// Parses a definition, and applies the facts that its template and its data flow determine.
@@ -168,18 +182,22 @@ fn state_machine(
 
     let (mut machine, states) = parse::state_machine(&definition, notes)?;
     specification::validate(&machine, &definition, &states)?;
-    if let Some(limit) = source.limit.or_else(|| deployment::limit(saved, source.line)) {
+    let mut reliance = Reliance::default();
+    let mut limit = source.limit.or_else(|| deployment::limit(saved, source.line));
+    if source.has_computed_type() {
+        let premise = premises::standard(source.line);
+        if saved.answer(&source.name, &premise.question.claim) == Some(false) {
+            limit = Some(syntax::Deadline { line: source.line, seconds: template::EXPRESS_LIMIT });
+        }
+        reliance.premises.add(premise);
+    }
+    if let Some(limit) = limit {
         deployment::check_express(&machine)?;
-        machine.deadline = machine.deadline.filter(|it| it.seconds < limit.seconds).or(Some(limit));
+        let may_be_shorter =
+            |own: &syntax::Deadline| own.seconds < limit.seconds || own.seconds.is_infinite();
+        machine.deadline = machine.deadline.filter(may_be_shorter).or(Some(limit));
         notes.push(
             "An Express workflow ends after 300 seconds. It may also run twice, which is not checked".into(),
-        );
-    }
-    if source.has_computed_type() {
-        notes.push(
-            "The type is a placeholder, so this is checked as a Standard workflow, \
-             without the limit of an Express one"
-                .into(),
         );
     }
 
@@ -188,9 +206,8 @@ fn state_machine(
     let uses = data::specialise(&mut machine, &definition, &states, notes);
 
     let inputs: Vec<String> = states.iter().map(|it| fix::input_text(it)).collect();
-    let mut reliance = Reliance::default();
     reliance.caveats.extend(caveats::placeholders(&machine, &inputs));
-    Ok(Analysed { machine, inputs, uses, reliance })
+    Ok(Analysed { machine, inputs, uses, reliance, is_express: limit.is_some() })
 }
 
 /// The importer of the Amazon States Language.

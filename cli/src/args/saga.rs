@@ -159,8 +159,8 @@ pub(crate) struct CheckFlags {
     pub(crate) save_assumptions: bool,
     /// Skips the workflows in a folder that are not sagas.
     ///
-    /// Skips and lists those that have no compensation and no assumptions file. If the only sign of a rollback is
-    /// uncertain, asks whether the workflow is a saga.
+    /// Skips and lists those that have at most one effect, no compensation and no assumptions file, and those that you
+    /// have said are not sagas.
     #[arg(long, conflicts_with = "exec", help_heading = heading::DEFINITION)]
     pub(crate) only_sagas: bool,
     /// Prints every finding, diff, assumption and bound in full.

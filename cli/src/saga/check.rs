@@ -109,9 +109,6 @@ struct Pending<'a> {
     checker: Checker,
     /// The state machines that are skipped, or checked in another file.
     omitted: Vec<String>,
-    /// The state machines that `--only-sagas` has kept, although nobody has said that they are
-    /// sagas.
-    undeclared: Vec<String>,
 }
 
 impl<'a> Pending<'a> {
@@ -121,7 +118,7 @@ impl<'a> Pending<'a> {
         args: &args::CheckFlags,
     ) -> Result<Self, Failure> {
         let checker = source.checker(Settings::from(&args.bounds))?;
-        Ok(Self { source, checker, omitted, undeclared: Vec::new() })
+        Ok(Self { source, checker, omitted })
     }
 
     fn is_empty(&self) -> bool {
@@ -130,13 +127,8 @@ impl<'a> Pending<'a> {
 
     /// Completes the check, and prints the errors of the invalid state machines.
     fn finish(self, args: &args::CheckFlags, base: &BaseUrl) -> Checked<'a> {
-        let Self { source, mut checker, omitted, undeclared } = self;
+        let Self { source, mut checker, omitted } = self;
         let mut review = search(&mut checker);
-        for machine in &mut review.machines {
-            if undeclared.contains(&machine.name) {
-                machine.ask_whether_saga();
-            }
-        }
 
         // SARIF has no place for a diff that code review tools would show.
         if !args.sarif {

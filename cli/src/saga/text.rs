@@ -239,8 +239,7 @@ impl<'a> Text<'a> {
             Some(path) => {
                 format!("To answer, put this in {path}, and keep one word of `yes or no`:")
             }
-            // A named file is never asked this, so `--save-assumptions` would not write the
-            // question.
+            // This is mostly asked in a folder, for which `--save-assumptions` does not work.
             None if needs_file => format!(
                 "To answer, put this in {}{}, and keep one word of `yes or no`:",
                 self.file,

@@ -59,8 +59,17 @@ States:
   GetReport: { Type: Task, Resource: 'arn:aws:states:::lambda:invoke', End: true }
 ";
 
-fn fixed() -> String {
+/// Returns the saga without its defect. If a compensation keeps failing, it alerts nobody.
+fn unwatched() -> String {
     ORDER.replace("States.TaskFailed", "States.ALL")
+}
+
+fn fixed() -> String {
+    let retry = "    Retry: [{ ErrorEquals: [States.ALL] }]\n";
+    let catch =
+        "    Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: AlertOperator }]\n";
+    unwatched().replace(retry, &[retry, catch].concat())
+        + "  AlertOperator: { Type: Task, Resource: 'arn:aws:states:::sns:publish', Next: Failed }\n"
 }
 
 fn broken() -> String {
@@ -187,8 +196,8 @@ fn a_saga_defect_names_the_choice_branch_taken_without_claiming_to_depend_on_it(
 #[test]
 fn the_step_and_compensation_failure_flags_set_the_bounds_of_saga_check() {
     assert_has(&saga("check", "--step-failures 0", ORDER).exits(0).out, &["No forward task fails"]);
-    saga("check", "--compensation-failures 3", &fixed()).exits(0);
-    saga("check", "--compensation-failures 4", &fixed()).exits(1);
+    saga("check", "--compensation-failures 3 --no-outage", &unwatched()).exits(0);
+    saga("check", "--compensation-failures 4", &unwatched()).exits(1);
 }
 
 #[test]

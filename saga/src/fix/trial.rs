@@ -75,7 +75,7 @@ impl Version {
     /// Returns the roles after each answer to each open question, or `None` if there are too many
     /// questions.
     fn answered(&self, saved: &Assumptions) -> Option<Vec<Vec<AssumptionRow>>> {
-        let questions = &self.review.questions;
+        let questions: Vec<_> = self.review.questions.iter().filter(|it| !it.is_premise).collect();
         if questions.len() > MAX_QUESTIONS {
             return None;
         }
@@ -234,7 +234,7 @@ impl Version {
         };
 
         has_more(self) <= has_more(earlier)
-            && self.review.questions.iter().all(|question| is_known(&question.claim))
+            && self.review.questions.iter().all(|it| it.is_premise || is_known(&it.claim))
             && earlier.machine.assumptions.iter().all(keeps_role)
     }
 }

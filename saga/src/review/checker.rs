@@ -2,7 +2,7 @@
 
 use coordinator_workflow::{Search, SearchResult, Workflow};
 
-use super::{MachineReview, Review, Settings, conclusion, decisions::Decisions, table};
+use super::{MachineReview, Review, Settings, conclusion, decisions::Decisions, premises, table};
 use crate::{
     Acceptance, Assumptions, Caution, Code, CodeError, Document, Error, Format, Machine, Model,
     code::{self, endings::Provenance},
@@ -97,6 +97,14 @@ impl Checker {
         };
         for decisions in &mut self.decisions {
             decisions.accepted = accepted.iter().map(clean).collect();
+        }
+        self
+    }
+
+    /// Sets the answer to the question whether an alarm watches failed executions.
+    pub(crate) fn with_alarm(mut self, has_alarm: Option<bool>) -> Self {
+        for decisions in &mut self.decisions {
+            decisions.has_alarm = has_alarm;
         }
         self
     }
@@ -219,9 +227,15 @@ impl Checker {
     fn conclude(&self, index: usize, results: &[SearchResult]) -> MachineReview {
         let machine = &self.document.machines[index];
         let origin = (self.document.format, machine);
-        let mut review =
-            conclusion::conclude(origin, self.settings, results, &self.decisions[index]);
-        review.has_unwatched_outage &= self.code.is_some();
+        let decisions = &self.decisions[index];
+        // Without an alarm, an outage that alerts nobody is a defect, as it is in a strict check.
+        let strict = decisions.has_alarm.map_or(self.settings.strict, |has_alarm| !has_alarm);
+        let settings = Settings { strict, ..self.settings };
+        let mut review = conclusion::conclude(origin, settings, results, decisions);
+        if self.code.is_none() {
+            premises::ask_whether_saga(&mut review, machine, decisions);
+            premises::ask(&mut review, decisions);
+        }
         review.cautions.extend_from_slice(&self.cautions);
         review.has_guessed_roles = self.provenance.is_unconfirmed;
         conclusion::add_gaps(&mut review, &self.gaps);

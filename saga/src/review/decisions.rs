@@ -7,13 +7,14 @@ use std::{
 
 use coordinator_workflow::{Finding, FindingKind, Search, SearchResult, TaskSet, Workflow};
 
-use super::MachineReview;
+use super::{MachineReview, Question};
 use crate::{
     Acceptance, Assumptions, Document, Format, Machine, Model, TaskRole,
     caveat::Reliance,
     encoding::source_name,
     error::{printable, quoted, suggestion},
     formats::{self, Asked},
+    premise::{ALARM, Premise},
     readings::{Answers, Doubt},
 };
 
@@ -29,6 +30,12 @@ pub(crate) struct Decisions {
     /// The acceptances that name a field, and so are about caveats.
     pub(super) accepted_reads: Vec<Acceptance>,
     pub(super) reliance: Reliance,
+    /// The premises that have no answer.
+    pub(super) premises: Vec<Question>,
+    /// A premise that the user has denied, and that calls for a change.
+    pub(super) denied: Option<Premise>,
+    pub(super) has_alarm: Option<bool>,
+    pub(super) is_saga: Option<bool>,
     pub(super) warnings: Vec<String>,
     pub(super) source_warnings: Vec<crate::Error>,
     /// The first claim whose answer contradicts the model.
@@ -55,11 +62,20 @@ impl Decisions {
 
         let acceptances = saved.acceptances(&machine.name).iter().cloned();
         let (accepted_reads, accepted) = acceptances.partition(|it| it.field.is_some());
+        let (premises, denied) = reliance.premises.settle(saved, &machine.name);
         let mut decisions = Self {
             answers,
             accepted,
             accepted_reads,
             reliance,
+            premises,
+            denied,
+            has_alarm: saved.answer(&machine.name, ALARM),
+            // Only Step Functions also runs workflows that are not meant as sagas.
+            is_saga: match document.format {
+                Format::StepFunctions => saved.answer(&machine.name, Question::IS_SAGA),
+                Format::Saga | Format::Seata => Some(true),
+            },
             warnings: warnings.collect(),
             source_warnings,
             ..Self::default()
@@ -74,7 +90,7 @@ impl Decisions {
     /// Returns the decisions that a model records itself.
     pub(super) fn of(machine: &Machine) -> Self {
         let contradiction = machine.workflow().and_then(Workflow::contradiction).map(String::from);
-        Self { contradiction, ..Self::default() }
+        Self { contradiction, is_saga: Some(true), ..Self::default() }
     }
 
     /// Returns the result of a search. A finding shows only one of its runs, so once it is
@@ -173,7 +189,7 @@ impl Decisions {
             saved.answers(&machine.name).filter(|&(claim, _)| !claims.contains(claim))
         {
             match facts.get(claim) {
-                None if claim == super::Question::IS_SAGA => {}
+                None if self.reliance.premises.knows(claim) => {}
                 None => unused.push(claim),
                 Some(fact) if *fact == answer => {}
                 Some(_) => {

@@ -136,6 +136,7 @@ pub(super) fn open(answers: &[Answers], outcomes: &[Outcome<'_>], has_more: bool
         reason: doubt.reason.clone(),
         line: doubt.line,
         consequence: example(&doubt.claim).and_then(|it| it.1.clone()),
+        is_premise: false,
     };
 
     // A doubt that only another reading raises is asked once the answers lead there.
@@ -173,6 +174,7 @@ pub(super) fn add_refusals(
                     reason: doubt.reason.clone(),
                     line: doubt.line,
                     consequence: is_removed.then(|| format!("If not: {}", defect.message)),
+                    is_premise: false,
                 });
             }
         }

@@ -51,6 +51,9 @@ pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, a
         {
             all.caveats.insert(misplaced(name, read, &path[index]));
         } else if let Some((source, field)) = assumed(machine, read) {
+            if judge.is_first_after_effect(read, &required, &exposed) {
+                all.premises.add_field(&source, &field, read.line);
+            }
             all.fields.entry(source).or_default().insert(field);
         }
     }
@@ -234,6 +237,28 @@ impl<'a> Judge<'a> {
             }
             _ => return None,
         })
+    }
+
+    /// Returns whether a step can stay applied because an assumed field is missing, which no earlier
+    /// read would have revealed.
+    fn is_first_after_effect(
+        &self,
+        read: &Use,
+        required: &BTreeSet<&[Key]>,
+        exposed: &BTreeSet<&str>,
+    ) -> bool {
+        let is_established = match &read.outcome {
+            Outcome::Owed(Source::Input, path) => required.contains(&path[..]),
+            // An undocumented field of the context is a caveat. Longer paths lead into the input.
+            Outcome::Owed(Source::Context, path) => {
+                path.get(2..).is_none_or(|rest| rest.is_empty() || required.contains(rest))
+            }
+            _ => false,
+        };
+        !is_established
+            && read.need != Need::Guarded
+            && read.before.is_some_and(|id| exposed.contains(&*self.machine.states[id].name))
+            && self.matters(read, CaveatKind::PossiblyMissing, exposed)
     }
 
     /// Returns whether a read could leave a step applied.

@@ -18,8 +18,7 @@ use super::{
     errors::{self, GAVE_UP, RUNTIME, Rules, TASK_FAILED},
     fields::MAX_ATTEMPTS,
     roles::Roles,
-    syntax::{self, Body, Choice, ErrorName, Loss, Map, Origin, StateMachine, Tolerance},
-    timing,
+    syntax::{self, Body, Choice, ErrorName, Loss, Map, Origin, StateMachine, States, Tolerance},
     waits::{HISTORY_FULL, Wait, Waits},
 };
 use crate::{Error, TaskRole, encoding::starved_name, names::Name, privacy};
@@ -35,6 +34,7 @@ pub(super) fn definition(
     name: &str,
     machine: &StateMachine,
     (roles, waits): (&Roles, &Waits),
+    late: &States,
     notes: &mut Vec<String>,
 ) -> Result<privacy::Lowered, Error> {
     let instances = instances(machine, roles, notes)?;
@@ -55,11 +55,9 @@ pub(super) fn definition(
         gates: BTreeMap::new(),
     };
 
-    let latest = timing::latest(machine);
-    let is_late = |id: usize| machine.deadline.is_some_and(|it| latest[id] >= it.seconds);
     let tasks: Vec<Task> = instances
         .iter()
-        .filter_map(|instance @ (id, _)| lowering.task(instance, is_late(*id)))
+        .filter_map(|instance @ (id, _)| lowering.task(instance, late.contains(id)))
         .collect();
 
     let mut states: Vec<State> = instances.iter().map(|it| lowering.state(it)).collect();
@@ -96,12 +94,12 @@ fn add_notes(machine: &StateMachine, tasks: &[Task], notes: &mut Vec<String>) {
         notes.push(format!("A `MaxAttempts` above {MAX_RETRIES} is checked as {MAX_RETRIES}"));
     }
 
-    if let Some(deadline) = machine.deadline
+    if let Some(deadline) = machine.deadline.filter(|it| it.seconds.is_finite())
         && tasks.iter().all(|task| !task.interruptible)
     {
         let seconds = deadline.seconds;
         notes.push(format!(
-            "The task timeouts, waits and retries fit into the limit of {seconds} seconds"
+            "The declared timeouts, waits and retries fit into the limit of {seconds} seconds"
         ));
     }
 

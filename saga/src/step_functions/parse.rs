@@ -65,13 +65,6 @@ pub(super) fn state_machine<'a>(
     if let Some((seconds, entry)) =
         number(root, "TimeoutSeconds")?.zip(root.entry("TimeoutSeconds"))
     {
-        if seconds.is_infinite() {
-            notes.push(
-                "The top-level `TimeoutSeconds` is a placeholder, so it can pass at any time"
-                    .into(),
-            );
-        }
-        let seconds = if seconds.is_finite() { seconds } else { 0.0 };
         deadline = Some(Deadline { line: entry.line, seconds });
     }
 
@@ -265,17 +258,14 @@ impl<'a> Parser<'a, '_> {
         if let Some(config) = processor.get("ProcessorConfig") {
             let name = "`ProcessorConfig`";
             check_keys(literal(config, name)?, name, &["Mode ExecutionType Comment"])?;
-            if config.get("ExecutionType").is_some_and(|it| it.as_str() != Some("STANDARD")) {
-                self.notes.push(format!(
-                    "Each item of {subject} is assumed to end within the 300 seconds of an Express workflow"
-                ));
-            }
         }
 
+        let execution = processor.get("ProcessorConfig").and_then(|it| it.get("ExecutionType"));
         Ok(Body::Map(Map {
             start: self.branch(processor, "an item processor", "ProcessorConfig", id)?,
             is_sequential: number(node, "MaxConcurrency")? == Some(1.0),
             tolerance: fields::tolerance(node, processor)?,
+            may_be_express: execution.is_some_and(|it| it.as_str() != Some("STANDARD")),
             has_reader: node.get("ItemReader").is_some(),
             has_writer: node.get("ResultWriter").is_some(),
         }))

@@ -16,6 +16,7 @@ pub(super) struct StateMachine {
 #[derive(Clone, Copy)]
 pub(super) struct Deadline {
     pub(super) line: u32,
+    /// A placeholder is infinite.
     pub(super) seconds: f64,
 }
 
@@ -156,10 +157,13 @@ pub(super) struct Choice {
 }
 
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct Map {
     pub(super) start: usize,
     pub(super) is_sequential: bool,
     pub(super) tolerance: Tolerance,
+    /// Whether each item may run as an Express workflow.
+    pub(super) may_be_express: bool,
     pub(super) has_reader: bool,
     pub(super) has_writer: bool,
 }

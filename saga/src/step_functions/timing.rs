@@ -2,21 +2,45 @@
 
 use super::{
     resource::Pattern,
-    syntax::{Body, State, StateMachine, Task},
+    syntax::{Body, State, StateMachine, States, Task},
 };
 
 /// The longest time for which a Lambda function can run, in seconds.
 const LAMBDA_LIMIT: f64 = 900.0;
-/// The time that a call to another service is assumed to take at most. It is also the limit of an
-/// HTTP task.
-const CALL_LIMIT: f64 = 60.0;
+/// The time limit of an HTTP task, in seconds.
+const HTTP_LIMIT: f64 = 60.0;
 /// The number of retries above which a state counts as taking any time.
 const MAX_RETRIES: u32 = 10_000;
 
+/// The time that is counted for a task or a wait whose duration the file does not declare.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Undeclared {
+    Instant,
+    /// The limit of its service, or else any time.
+    Longest,
+}
+
+/// Returns the states during which the execution's time limit can pass.
+pub(super) fn late(machine: &StateMachine, undeclared: Undeclared) -> States {
+    let Some(deadline) = machine.deadline else { return States::new() };
+    // A limit that is a placeholder is infinite, and may stand for any time.
+    let seconds = match undeclared {
+        _ if deadline.seconds.is_finite() => deadline.seconds,
+        Undeclared::Instant => return States::new(),
+        Undeclared::Longest => 0.0,
+    };
+    let ends = latest(machine, undeclared).into_iter().enumerate();
+    ends.filter(|(_, end)| *end >= seconds).map(|(id, _)| id).collect()
+}
+
+/// Returns the longest time that the branch with this first state can take, in seconds.
+pub(super) fn longest(machine: &StateMachine, start: usize) -> f64 {
+    Times::new(machine, Undeclared::Longest).branch(start)
+}
+
 /// Returns for each state the latest time, in seconds, at which it can be in progress.
-pub(super) fn latest(machine: &StateMachine) -> Vec<f64> {
-    let count = machine.states.len();
-    let mut times = Times { machine, once: vec![0.0; count], ends: vec![0.0; count] };
+pub(super) fn latest(machine: &StateMachine, undeclared: Undeclared) -> Vec<f64> {
+    let mut times = Times::new(machine, undeclared);
     times.branch(machine.start);
 
     // Each end is relative to the start of its branch so far. An enclosing state has a smaller
@@ -32,12 +56,18 @@ pub(super) fn latest(machine: &StateMachine) -> Vec<f64> {
 
 struct Times<'a> {
     machine: &'a StateMachine,
+    undeclared: Undeclared,
     /// The duration of one attempt at each state, or of one item of a Map state.
     once: Vec<f64>,
     ends: Vec<f64>,
 }
 
-impl Times<'_> {
+impl<'a> Times<'a> {
+    fn new(machine: &'a StateMachine, undeclared: Undeclared) -> Self {
+        let count = machine.states.len();
+        Self { machine, undeclared, once: vec![0.0; count], ends: vec![0.0; count] }
+    }
+
     /// Returns the longest duration of a branch. States in or after a loop can end at any time.
     fn branch(&mut self, start: usize) -> f64 {
         let machine = self.machine;
@@ -76,8 +106,9 @@ impl Times<'_> {
     fn duration(&mut self, id: usize) -> f64 {
         let state = &self.machine.states[id];
         let once = match &state.body {
-            Body::Task(task) => attempt(task),
-            Body::Pass { seconds } => *seconds,
+            Body::Task(task) => attempt(task, self.undeclared),
+            Body::Pass { seconds } if self.undeclared == Undeclared::Longest => *seconds,
+            Body::Pass { seconds } => Some(*seconds).filter(|it| it.is_finite()).unwrap_or(0.0),
             _ => state.branches().iter().map(|start| self.branch(*start)).fold(0.0, f64::max),
         };
         self.once[id] = once;
@@ -99,14 +130,16 @@ impl Times<'_> {
     }
 }
 
-fn attempt(task: &Task) -> f64 {
+fn attempt(task: &Task, undeclared: Undeclared) -> f64 {
     let limit = match (task.resource.pattern, &*task.resource.service) {
-        (Pattern::Job | Pattern::Callback, _) => f64::INFINITY,
-        (Pattern::Response, "" | "lambda") => task.function_timeout.unwrap_or(LAMBDA_LIMIT),
-        (Pattern::Response, _) => CALL_LIMIT,
+        // A token that is lost never returns, so that wait is no guess.
+        (Pattern::Callback, _) if task.timeout.is_none() => return f64::INFINITY,
+        (Pattern::Response, "" | "lambda") => LAMBDA_LIMIT,
+        (Pattern::Response, "http") => HTTP_LIMIT,
+        _ => f64::INFINITY,
     };
-    match task.timeout {
-        Some(own) if task.function_timeout.is_some() => own.min(limit),
-        own => own.unwrap_or(limit),
-    }
+    let function = task.function_timeout.filter(|_| task.resource.pattern == Pattern::Response);
+    let declared = task.timeout.into_iter().chain(function).filter(|it| it.is_finite());
+    let otherwise = if undeclared == Undeclared::Longest { limit } else { 0.0 };
+    declared.reduce(f64::min).unwrap_or(otherwise)
 }

@@ -3,9 +3,10 @@
 mod hiding;
 
 use coordinator_saga::{
-    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, markdown, read, review,
+    Assumptions, Attachment, Review, SarifLog, Settings, Verdict, markdown, read,
 };
 
+use crate::confirmed::review;
 use crate::origins::unguarded;
 
 fn checked(source: &str, saved: &Assumptions) -> Review {
@@ -18,6 +19,7 @@ fn each_acceptance_covers_one_defect_in_every_output() {
     let mut saved = Assumptions::default();
     for left in [2, 1] {
         let own = checked(&source, &saved).machines.remove(0);
+        saved.set_answer(&own.name, "an alarm watches failed executions", Some(true));
         assert_eq!((own.verdict, own.defects.len()), (Verdict::Defects, left));
         saved.accept(&own.name, own.acceptance(0, "secret: <b>").unwrap());
     }

@@ -1,12 +1,13 @@
 //! Definitions whose result depends on a detail of Step Functions or of Seata.
 
 use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, review,
+    Assumptions, MachineReview, Settings, Verdict,
     workflow::FindingKind::{self, *},
 };
 use serde_json::{Value, json};
 
 use crate::assert_error;
+use crate::confirmed::review;
 
 fn source(name: &str) -> String {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/audit");

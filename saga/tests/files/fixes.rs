@@ -5,11 +5,11 @@ pub(crate) mod layouts;
 use std::fs;
 
 use coordinator_saga::{
-    Assumptions, Fixed, Review, Settings, TEMPLATES, Verdict, fix_all, review, suggest_fixes,
-    workflow::FindingKind,
+    Assumptions, Fixed, Review, Settings, TEMPLATES, Verdict, suggest_fixes, workflow::FindingKind,
 };
 use serde_json::json;
 
+use crate::confirmed::{fix_all, review};
 use crate::{
     seata::{BOOLEAN, machine},
     template,

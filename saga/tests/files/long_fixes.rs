@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
-use coordinator_saga::{Assumptions, Fixed, Settings, review, suggest_fixes};
+use coordinator_saga::{Assumptions, Fixed, Settings, suggest_fixes};
 use serde_json::{Value, json};
 
+use crate::confirmed::review;
 use crate::{checked, fixes::fixed};
 
 fn draft(steps: usize) -> String {

@@ -5,6 +5,8 @@ mod accepted;
 mod assumptions;
 mod code;
 mod code_reports;
+#[path = "../support/confirmed.rs"]
+mod confirmed;
 mod discovery;
 mod engines;
 mod fixes;
@@ -28,8 +30,10 @@ mod shared;
 mod table;
 
 use coordinator_saga::{
-    Assumptions, MachineReview, Model, Settings, TEMPLATES, read, review, workflow::FindingKind,
+    Assumptions, MachineReview, Model, Settings, TEMPLATES, read, workflow::FindingKind,
 };
+
+use confirmed::review;
 
 fn template(id: &str) -> &'static str {
     TEMPLATES.iter().find(|it| it.id == id).unwrap().source

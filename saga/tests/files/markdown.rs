@@ -1,8 +1,9 @@
 //! The report as Markdown.
 
-use coordinator_saga::{Assumptions, Review, Settings, markdown, review, suggest_fixes};
+use coordinator_saga::{Assumptions, Review, Settings, markdown, suggest_fixes};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 
+use crate::confirmed::review;
 use crate::template;
 
 /// A saga that is sound only if `Beta` undoes `Alpha`, which nothing in it settles.

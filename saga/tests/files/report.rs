@@ -1,8 +1,9 @@
 //! Verdicts and SARIF.
 
-use coordinator_saga::{Assumptions, Review, SarifLog, Verdict, read, review, workflow::Bounds};
+use coordinator_saga::{Assumptions, Review, SarifLog, Verdict, read, workflow::Bounds};
 use serde_json::Value;
 
+use crate::confirmed::review;
 use crate::template;
 
 fn report(source: &str, bounds: Bounds) -> Review {

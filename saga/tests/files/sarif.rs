@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::{Assumptions, Checker, SarifLog, Settings, read, review};
+use coordinator_saga::{Assumptions, Checker, SarifLog, Settings, read};
 use serde_json::{Value, json};
 
+use crate::confirmed::review;
 use crate::{markdown::UNCLEAR, template};
 
 fn run_of(files: &[(&str, &str)], settings: Settings) -> Value {

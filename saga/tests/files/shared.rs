@@ -58,9 +58,14 @@ fn an_open_question_prevents_a_pass_under_any_settings() {
 
     let mut saved = Assumptions::default();
     saved.set_answer(&own.name, &own.questions[0].claim, Some(false));
+    let alarm = "an alarm watches failed executions";
+    saved.set_answer(&own.name, alarm, Some(true));
     let (_, model, attachment) = share(OPEN, &saved);
     assert_eq!(receive(&model, &attachment, Settings::default()).verdict, Verdict::Passed);
-    assert_eq!(attachment.answers().collect::<Vec<_>>(), [(&*own.questions[0].claim, false)]);
+    assert_eq!(
+        attachment.answers().collect::<Vec<_>>(),
+        [(&*own.questions[0].claim, false), (alarm, true)]
+    );
 }
 
 #[test]

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::{Assumptions, Settings, fix_all, review};
+use coordinator_saga::{Assumptions, Settings};
 use serde_json::{Value, json};
+
+use crate::confirmed::{fix_all, review};
 
 /// Each step and its compensation.
 const STEPS: [[&str; 2]; 4] = [

@@ -4,6 +4,8 @@
 //! `SAGA_MUTANTS=n` sets the number of sagas in each format, and `SAGA_MUTANTS_FROM=n` the first seed.
 #![cfg(test)] // Lets Clippy accept `unwrap` in helpers.
 
+#[path = "../support/confirmed.rs"]
+mod confirmed;
 mod lasting;
 mod names;
 mod native;
@@ -22,7 +24,9 @@ use std::{
     ops::Range,
 };
 
-use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, review};
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict};
+
+use confirmed::review;
 
 use names::Style;
 use random::Random;

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_saga::{Assumptions, Settings, Verdict, fix_all, unified_diff};
+use coordinator_saga::{Assumptions, Settings, Verdict, unified_diff};
 
+use crate::confirmed::fix_all;
 use crate::{Generator, names::Style, native, random::Random, seata, seeds};
 
 /// Returns the rules of a sound saga's construction that a definition breaks.

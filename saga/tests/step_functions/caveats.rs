@@ -2,10 +2,11 @@
 
 use coordinator_saga::{
     Acceptance, Assumptions, Attachment, CaveatKind, CheckVerdict, Format, MachineReview, SarifLog,
-    Settings, Verdict, fix_all, markdown, read, review, suggest_fixes,
+    Settings, Verdict, markdown, read, suggest_fixes,
 };
 use serde_json::{Value, json};
 
+use crate::confirmed::{fix_all, review};
 use crate::{reads::sample, reviewed};
 
 fn parsed(name: &str) -> Value {

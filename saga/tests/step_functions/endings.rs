@@ -138,14 +138,18 @@ fn a_late_compensation_is_rejected_by_attempt() {
 }
 
 #[test]
-fn a_time_limit_that_is_not_checked_is_noted() {
-    let mut processor = crate::branch("Work", task("", json!({})));
+fn a_time_limit_that_is_not_checked_is_asked_about() {
+    let mut processor = crate::branch("ChargeCard", task("", json!({})));
     processor["ProcessorConfig"] = json!({ "Mode": "DISTRIBUTED", "ExecutionType": "EXPRESS" });
-    let map = json!({ "Type": "Map", "ItemProcessor": processor, "Next": "Done" });
-    let mut definition = order(json!({ "ChargeCard": step("Each", "RefundCard"), "Each": map }));
-    assert!(has_note(&definition, "300 seconds"));
+    let catchers = [catch("States.ALL", "RefundCard")];
+    let map =
+        json!({ "Type": "Map", "ItemProcessor": processor, "Next": "Done", "Catch": catchers });
+    let first = step("Each", "ReleaseStock");
+    let mut definition = order(json!({ "ReserveStock": first, "ChargeCard": null, "Each": map }));
+    assert!(crate::denied(&definition.to_string()).headline.contains("300 seconds"));
     definition["States"]["Each"]["ItemProcessor"]["ProcessorConfig"]["mode"] = json!("INLINE");
     assert_eq!(report(&definition).verdict, Verdict::Invalid);
     let unknown = json!({ "type": "${self:custom.type}", "definition": order(json!({})) });
-    assert!(has_note(&unknown, "checked as a Standard workflow"));
+    let express = crate::denied(&unknown.to_string());
+    assert_eq!(express.questions[0].claim, "the execution ends within 300 seconds");
 }

@@ -1,8 +1,9 @@
 //! The edits and the written advice for Step Functions.
 
-use coordinator_saga::{Assumptions, Fixed, Settings, Verdict, fix_all, workflow::FindingKind};
+use coordinator_saga::{Assumptions, Fixed, Settings, Verdict, workflow::FindingKind};
 use serde_json::{Value, json};
 
+use crate::confirmed::fix_all;
 use crate::{
     branch, catch, dropping_input, order, report, report_with, retried, saved, step, task,
 };
@@ -179,6 +180,7 @@ fn the_fix_for_a_branch_goes_on_its_parallel_state() {
 fn the_fix_for_a_deadline_removes_it() {
     let mut definition = order(json!({}));
     definition["TimeoutSeconds"] = json!(30);
+    definition["States"]["ChargeCard"]["TimeoutSeconds"] = json!(60);
     assert_fixed(&definition);
 }
 

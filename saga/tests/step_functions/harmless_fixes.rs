@@ -1,8 +1,9 @@
 //! An edit follows no guess, adds no loop, keeps Fail states, and corrupts no counter.
 
-use coordinator_saga::{Assumptions, Settings, fix_all};
+use coordinator_saga::{Assumptions, Settings};
 use serde_json::{Value, json};
 
+use crate::confirmed::fix_all;
 use crate::{catch, claims, order, report, report_with, retried, saved, step, task};
 
 fn fixed(definition: &Value, saved: &Assumptions) -> Value {

@@ -1,9 +1,8 @@
 //! Definitions in which a name, another defect or a misspelling could hide a defect.
 
-use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, fix_all, review, workflow::FindingKind,
-};
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, workflow::FindingKind};
 
+use crate::confirmed::{fix_all, review};
 use crate::error;
 
 const DECLINED: &str = include_str!("definitions/declined.asl.yaml");

@@ -2,6 +2,8 @@
 #![cfg(test)]
 
 mod caveats;
+#[path = "../support/confirmed.rs"]
+mod confirmed;
 mod data;
 mod doubts;
 mod endings;
@@ -11,6 +13,7 @@ mod hidden_defects;
 mod invalid;
 mod missing_inputs;
 mod outages;
+mod premises;
 mod preserving_fixes;
 mod questions;
 mod reads;
@@ -22,10 +25,12 @@ mod semantics;
 mod templates;
 
 use coordinator_saga::{
-    Assumptions, CaveatKind, Machine, MachineReview, Model, Settings, Verdict, read, review,
+    Assumptions, CaveatKind, Machine, MachineReview, Model, Settings, Verdict, read,
     workflow::FindingKind,
 };
 use serde_json::{Value, json};
+
+use confirmed::review;
 
 /// Returns a task that ends its branch if `next` is empty, with some more fields.
 fn task(next: &str, fields: Value) -> Value {
@@ -125,6 +130,20 @@ fn in_jsonata(mut definition: Value) -> Value {
 fn claims(definition: &Value) -> Vec<String> {
     let questions = reviewed(definition, &Assumptions::default()).questions;
     questions.into_iter().map(|it| it.claim).collect()
+}
+
+/// Returns the check of a file after a no to its only question, other than that about an alarm.
+#[track_caller]
+fn denied(source: &str) -> MachineReview {
+    let checked = |saved: &Assumptions| {
+        coordinator_saga::review(source, saved, Settings::default()).unwrap().machines.remove(0)
+    };
+    let mut saved = Assumptions::default();
+    saved.set_answer(&checked(&saved).name, "an alarm watches failed executions", Some(true));
+    let open = checked(&saved);
+    let [question] = &open.questions[..] else { panic!("{open:?}") };
+    saved.set_answer(&open.name, &question.claim, Some(false));
+    checked(&saved)
 }
 
 /// Returns the kinds of the defects of a saga.

@@ -1,10 +1,11 @@
 //! States that lack their input, and the advice that names the cause.
 
 use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, review, workflow::FindingKind::LostInput,
+    Assumptions, MachineReview, Settings, Verdict, workflow::FindingKind::LostInput,
 };
 use serde_json::{Value, json};
 
+use crate::confirmed::review;
 use crate::{branch, claims, defects, order, report, step, task};
 
 const PUT: &str = "arn:aws:states:::dynamodb:putItem";

@@ -1,11 +1,12 @@
 //! A compensation that fails on every attempt.
 
 use coordinator_saga::{
-    Assumptions, Settings, Verdict, review,
+    Assumptions, Settings, Verdict,
     workflow::FindingKind::{self, FailedCompensation, MustAlert, SilentOutage},
 };
 use serde_json::{Value, json};
 
+use crate::confirmed::review;
 use crate::{catch, order, retried, step};
 
 /// Returns a saga in which `RefundCard` is retried, and then leads to a state named `Handler`.

@@ -1,8 +1,9 @@
 //! Fixes keep the result of an execution and the notation of a file.
 
-use coordinator_saga::{Assumptions, Settings, fix_all};
+use coordinator_saga::{Assumptions, Settings};
 use serde_json::{Value, json};
 
+use crate::confirmed::fix_all;
 use crate::{order, retried, step};
 
 const TRAILING_COMMA: &str = include_str!("definitions/trailing-comma.json");

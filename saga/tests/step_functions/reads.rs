@@ -3,8 +3,10 @@
 use std::fs;
 
 use coordinator_saga::{
-    Assumptions, CaveatKind, MachineReview, Settings, Verdict, review, workflow::FindingKind,
+    Assumptions, CaveatKind, MachineReview, Settings, Verdict, workflow::FindingKind,
 };
+
+use crate::confirmed::review;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/reads");
 

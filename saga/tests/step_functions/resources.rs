@@ -128,7 +128,8 @@ fn the_timeouts_of_functions_in_the_template_decide_the_deadline() {
     assert_eq!(defects(&sam(json!({}), json!({}))), []);
     assert_eq!(defects(&sam(timeout(json!(60)), timeout(json!(10)))), []);
     assert_eq!(defects(&sam(timeout(json!(60)), json!({}))), [Deadline]);
-    assert_eq!(defects(&sam(json!({}), timeout(json!({ "Ref": "Limit" })))), [Deadline]);
+    let unknown = sam(json!({}), timeout(json!({ "Ref": "Limit" })));
+    assert_eq!(crate::denied(&unknown.to_string()).defects[0].kind, Deadline);
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Edits must also be right on AWS, in the respects that the check of the edited file does not cover.
 
-use coordinator_saga::{Assumptions, Fixed, Settings, Verdict, fix_all};
+use coordinator_saga::{Assumptions, Fixed, Settings, Verdict};
 use serde_json::{Value, json};
 
+use crate::confirmed::fix_all;
 use crate::{branch, catch, order, report, retried, reviewed, step, task};
 
 const TOPIC: &str = "REPLACE_WITH_YOUR_TOPIC_ARN";

@@ -1,9 +1,11 @@
 //! One definition for each way in which names alone would mislead the check. The expected results are model-labelled.
 
 use coordinator_saga::{
-    Assumptions, MachineReview, Settings, Verdict, read, review,
+    Assumptions, MachineReview, Settings, Verdict, read,
     workflow::{FindingKind, FindingKind::*},
 };
+
+use crate::confirmed::review;
 
 /// A file, the true answers to its questions, and a kind of defect that it then has.
 type Sample = (&'static str, &'static [(&'static str, bool)], Option<FindingKind>);

@@ -128,19 +128,21 @@ fn the_deadline_passes_only_if_the_tasks_can_take_that_long() {
     // Each step takes 10 seconds, and each compensation 4 × 10 + 1 + 2 + 4.
     definition["TimeoutSeconds"] = json!(115);
     assert_eq!(defects(&definition), []);
-    for limit in [json!(114), json!("${Limit}")] {
+    let with_limit = |limit: Value| {
         let mut definition = definition.clone();
         definition["TimeoutSeconds"] = limit;
-        assert_eq!(defects(&definition), [Deadline]);
-    }
+        definition
+    };
+    assert_eq!(defects(&with_limit(json!(114))), [Deadline]);
+    assert_eq!(crate::denied(&with_limit(json!("${Limit}")).to_string()).defects[0].kind, Deadline);
     definition["States"]["ReserveStock"]["Next"] = json!("Pause");
-    for (wait, expected) in
-        [(json!(0), vec![]), (json!(5), vec![Deadline]), (json!("{% $delay %}"), vec![Deadline])]
-    {
+    for (wait, expected) in [(json!(0), vec![]), (json!(5), vec![Deadline])] {
         definition["States"]["Pause"] =
             json!({ "Type": "Wait", "Seconds": wait, "Next": "ChargeCard" });
         assert_eq!(defects(&definition), expected);
     }
+    definition["States"]["Pause"]["Seconds"] = json!("${Delay}");
+    assert_eq!(crate::denied(&definition.to_string()).defects[0].kind, Deadline);
 }
 
 #[test]

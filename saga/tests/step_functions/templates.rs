@@ -1,8 +1,9 @@
 //! Definitions inside SAM, CloudFormation and Serverless Framework templates.
 
-use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, read, review};
+use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, read};
 use serde_json::json;
 
+use crate::confirmed::review;
 use crate::error;
 
 /// A saga whose only defect is on its third line.
@@ -75,7 +76,7 @@ fn an_express_workflow_has_a_deadline() {
     let source =
         format!("{RESOURCE}      StateMachineType: EXPRESS\n      Definition:\n{}", lines("", ""));
     assert!(
-        reports(&source)[0]
+        reports(&source.replace(r#""End": true, "#, r#""End": true, "TimeoutSeconds": 300, "#))[0]
             .defects
             .iter()
             .any(|it| it.line == 5 && it.message.contains("deadline"))

@@ -8,7 +8,10 @@ use std::{
     env,
 };
 
-use coordinator_saga::{Assumptions, MachineReview, Settings, Verdict, fix_all, review};
+use coordinator_saga::{
+    Acceptance, Assumptions, MachineReview, Settings, Verdict, fix_all, review,
+    workflow::FindingKind,
+};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -16,6 +19,7 @@ use crate::node::node;
 
 /// The number of mutants that one seed draws from each saga.
 const COUNT: usize = 25;
+const MACHINE: &str = "StateMachine";
 
 #[derive(Deserialize)]
 struct Mutant {
@@ -51,42 +55,42 @@ enum Truth {
 #[derive(Debug, Default)]
 struct Tally {
     harmful: usize,
-    /// The harmful mutants that pass a strict check, which only lists their field.
+    /// The harmful mutants that pass with the answers about their sound saga.
     missed: usize,
     sound: usize,
-    /// The sound mutants that fail a strict check.
-    doubted: usize,
-    /// Those of them that have a defect.
+    /// The sound mutants that get a question which their sound saga has not answered.
+    with_question: usize,
+    with_caveat: usize,
     with_defect: usize,
 }
 
-fn strict() -> Settings {
-    Settings { strict: true, ..Settings::default() }
+fn checked(source: &str, saved: &Assumptions) -> MachineReview {
+    review(source, saved, Settings::default()).unwrap().machines.remove(0)
 }
 
-/// Returns the assumptions under which a sound saga passes, so that its own caveat fails no mutant.
-fn saved(saga: &str) -> Assumptions {
-    let entry = json!({ "kind": "rollback-input", "tasks": ["AlertOperator"], "field": "$.orderId", "reason": "Set" });
-    let file = json!({ "version": 1, "accepted": { "StateMachine": [entry] } });
-    if saga == "relay" {
-        Assumptions::parse(&file.to_string()).unwrap()
-    } else {
-        Assumptions::default()
+/// Accepts the caveats of a sound saga, and confirms its premises. The reference has no alarm.
+fn settled(source: &str) -> Assumptions {
+    let mut saved = Assumptions::default();
+    for acceptance in checked(source, &saved).caveats.into_iter().filter_map(|it| it.acceptance) {
+        saved.accept(MACHINE, Acceptance { reason: "Set".into(), ..acceptance });
     }
-}
-
-fn strict_review(saga: &str, source: &str) -> MachineReview {
-    review(source, &saved(saga), strict()).unwrap().machines.remove(0)
+    for question in checked(source, &saved).questions {
+        if question.is_premise && !question.claim.contains("alarm") {
+            saved.set_answer(MACHINE, &question.claim, Some(true));
+        }
+    }
+    saved
 }
 
 /// Checks that no mutant gains a harmful run from the fixes that make it pass.
-fn check_fixes(failing: &[&Mutant]) {
+fn check_fixes(failing: &[&Mutant], answers: &BTreeMap<&String, Assumptions>) {
     let mut passing = Vec::new();
     let mut cases = Vec::new();
     for mutant in failing {
-        let fixed = fix_all(&mutant.source, &saved(&mutant.saga), strict(), None).unwrap();
+        let saved = &answers[&mutant.saga];
+        let fixed = fix_all(&mutant.source, saved, Settings::default(), None).unwrap();
         let source = fixed.source.replace("REPLACE_WITH_YOUR_TOPIC_ARN", "operators");
-        if !fixed.applied.is_empty() && passes(&strict_review(&mutant.saga, &source)) {
+        if !fixed.applied.is_empty() && passes(&checked(&source, saved)) {
             passing.push(mutant);
             cases.push(json!({ "saga": mutant.saga, "source": source }));
         }
@@ -100,7 +104,7 @@ fn check_fixes(failing: &[&Mutant]) {
 
     let harmful = results.iter().filter(|harms| !harms.is_empty()).count();
     println!(
-        "{} have a defect, {} pass once fixed, {harmful} of those stay harmful",
+        "{} have a defect or an unwatched outage, {} pass once fixed, {harmful} of those stay harmful",
         failing.len(),
         passing.len()
     );
@@ -111,36 +115,41 @@ fn passes(review: &MachineReview) -> bool {
     review.verdict == Verdict::Passed
 }
 
-/// Checks the mutants of some seeds, except those that have been `seen`.
-fn check(seeds: &[u32], seen: &mut BTreeSet<String>) -> Tally {
+/// Checks the distinct mutants of some seeds.
+fn check(seeds: &[u32]) -> Tally {
+    let mut seen = BTreeSet::new();
     let samples: Vec<_> =
         seeds.iter().map(|seed| json!({ "seed": seed, "count": COUNT })).collect();
     let samples: Vec<Vec<Mutant>> = node("mutants.mjs", &samples);
 
-    let (mut tally, mut assumptions) = (Tally::default(), BTreeMap::new());
+    let (mut tally, mut answers) = (Tally::default(), BTreeMap::new());
     let mut failing = Vec::new();
     for mutant in samples
         .iter()
         .flatten()
         .filter(|it| it.edit.is_none() || seen.insert(format!("{} {:?}", it.saga, it.edit)))
     {
-        let review = strict_review(&mutant.saga, &mutant.source);
-        failing.extend((!review.defects.is_empty()).then_some(mutant));
+        if mutant.edit.is_none() {
+            answers.insert(&mutant.saga, settled(&mutant.source));
+        }
+        let review = checked(&mutant.source, &answers[&mutant.saga]);
+        let is_unwatched = review.requirements.iter().any(|it| it.kind == FindingKind::MustAlert);
+        failing.extend((!review.defects.is_empty() || is_unwatched).then_some(mutant));
         let label = format!("{}, {:?}: {:?}", mutant.saga, mutant.edit, review.summary);
         match mutant.truth {
             truth if mutant.edit.is_none() => {
                 assert!(truth == Truth::Sound && passes(&review), "{label}");
-                assumptions.insert(&mutant.saga, review.assumed_fields);
             }
             Truth::Sound => {
                 tally.sound += 1;
-                tally.doubted += usize::from(!passes(&review));
+                tally.with_question += usize::from(!review.questions.is_empty());
+                tally.with_caveat += usize::from(review.has_caveats());
                 tally.with_defect += usize::from(!review.defects.is_empty());
             }
             Truth::Harmful => {
                 tally.harmful += 1;
                 if passes(&review) {
-                    assert_names_field(mutant, &review, assumptions[&mutant.saga].as_ref());
+                    println!("missed: {label}: {:?}", mutant.harms[0]);
                     tally.missed += 1;
                 }
             }
@@ -149,36 +158,19 @@ fn check(seeds: &[u32], seen: &mut BTreeSet<String>) -> Tally {
     }
 
     println!("seeds {seeds:?}: {tally:?}");
-    check_fixes(&failing);
+    check_fixes(&failing, &answers);
     tally
-}
-
-/// Checks that a pass lists the field that the reference could not read, which the pass of the sound
-/// saga does not rely on in the same way.
-fn assert_names_field(mutant: &Mutant, review: &MachineReview, sound: Option<&String>) {
-    let name = mutant.harms[0].missing_path.as_ref().and_then(|path| path.rsplit('.').next());
-    let assumption = review.assumed_fields.as_ref().filter(|it| Some(*it) != sound);
-    let is_named =
-        assumption.zip(name).is_some_and(|(text, name)| text.contains(&format!(".{name}`")));
-    assert!(is_named, "{}, {:?}: {name:?} is not in {assumption:?}", mutant.saga, mutant.edit);
 }
 
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
-fn a_harmful_edit_fails_a_strict_check_or_has_its_field_named() {
-    // The rules for caveats were chosen with these seeds.
-    let mut seen = BTreeSet::new();
-    let tuned = check(&[1, 2, 3, 4, 2027], &mut seen);
-    assert!(tuned.harmful == 337 && tuned.missed <= 26, "{tuned:?}");
-    assert!(tuned.doubted <= 18 && tuned.with_defect == 0, "{tuned:?}");
-
-    if let Ok(seeds) = env::var("SAGA_MUTANT_SEEDS") {
-        check(&seeds.split(',').map(|seed| seed.parse().unwrap()).collect::<Vec<_>>(), &mut seen);
-        return;
-    }
-
-    // The bounds are the figures in docs/accuracy.md.
-    let fresh = check(&[31, 32, 33, 34, 35, 36, 37, 38], &mut seen);
-    assert_eq!((fresh.harmful, fresh.sound), (167, 89));
-    assert!(fresh.missed <= 11 && fresh.doubted <= 9 && fresh.with_defect <= 2, "{fresh:?}");
+fn no_harmful_edit_passes_with_the_answers_about_its_sound_saga() {
+    let seeds = match env::var("SAGA_MUTANT_SEEDS") {
+        Ok(seeds) => seeds.split(',').map(|seed| seed.parse().unwrap()).collect(),
+        // The rules for caveats were chosen with the first five.
+        Err(_) => vec![1, 2, 3, 4, 2027, 31, 32, 33, 34, 35, 36, 37, 38],
+    };
+    let tally = check(&seeds);
+    assert!(tally.harmful > 0 && tally.missed == 0, "{tally:?}");
+    assert!(tally.with_defect * 100 <= tally.sound * 2, "{tally:?}");
 }

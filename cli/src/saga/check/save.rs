@@ -23,8 +23,11 @@ pub(super) fn assumptions<'a>(
 ) -> Result<Source<'a>, Failure> {
     let mut source = Source::without_assumptions(file, selection)?;
     let mut checker = source.checker_of_all(settings)?;
+    let review = search(&mut checker);
     let document = checker.document();
-    if document.machines.iter().all(|it| it.assumptions.is_empty()) {
+    if document.machines.iter().all(|it| it.assumptions.is_empty())
+        && review.machines.iter().all(|it| it.questions.is_empty())
+    {
         let needless =
             || problem(format_args!("`{file}` needs no assumptions: remove --save-assumptions"));
         return Err(errors(file, document).next().unwrap_or_else(needless).into());
@@ -39,7 +42,7 @@ pub(super) fn assumptions<'a>(
     }
 
     let inferred = Assumptions::of(document);
-    create(Path::new(&path), &inferred.to_yaml_with_questions(&search(&mut checker)))?;
+    create(Path::new(&path), &inferred.to_yaml_with_questions(&review))?;
     source.saved_in = Some(path);
     Ok(source)
 }

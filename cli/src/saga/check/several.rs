@@ -1,6 +1,5 @@
 //! `saga check` with several files or a folder.
 
-use coordinator_core::workflow::{Role, Workflow};
 use coordinator_saga::{Format, Machine, Model, Question, TaskRole, without_rollback};
 use serde::Serialize;
 
@@ -59,7 +58,7 @@ pub(crate) fn check(
                     outcomes.push((&*file.path, Ok(pending.finish(args, base))));
                 } else {
                     // The search is dropped, so that only one takes memory at a time.
-                    slow.push((pending.source, pending.omitted, pending.undeclared));
+                    slow.push((pending.source, pending.omitted));
                 }
             }
             Err(failure) => {
@@ -70,7 +69,7 @@ pub(crate) fn check(
     }
 
     let mut printed = 0;
-    for (source, omitted, undeclared) in slow {
+    for (source, omitted) in slow {
         if !args.json && !args.sarif {
             reports(&outcomes[printed..], args)
                 .try_for_each(|it| print(&base.present(&(it + "\n"))))?;
@@ -83,8 +82,7 @@ pub(crate) fn check(
             summary::totals(&outcomes),
             plain(file)
         ));
-        let finish = |pending| Pending { undeclared, ..pending }.finish(args, base);
-        outcomes.push((file, Pending::new(source, omitted, args).map(finish)));
+        outcomes.push((file, Pending::new(source, omitted, args).map(|it| it.finish(args, base))));
     }
 
     if outcomes.is_empty() && skipped.is_empty() {
@@ -174,14 +172,12 @@ fn open<'a>(
         let answer = pending.source.saved.answer(name, Question::IS_SAGA);
         let is_kept = match answer {
             Some(is_saga) => is_saga || matches!(machine.model, Model::Invalid(_)),
-            None => is_declared || !ordinary.contains(name) || may_compensate(machine),
+            None => is_declared || !ordinary.contains(name) || may_have_defects(machine),
         };
 
         if !is_kept {
             pending.omitted.push(name.clone());
             skipped.push(Skipped { file: &file.path, name: name.clone(), line: *line });
-        } else if answer.is_none() && !is_declared {
-            pending.undeclared.push(name.clone());
         }
     }
     Ok(pending)
@@ -197,19 +193,10 @@ fn has_assumptions(source: &Source<'_>, machines: &[Machine]) -> bool {
     source.saved_in.is_some() && (rest == source.saved || !rest.is_empty())
 }
 
-/// Returns whether any reading has a compensation. An error in the definition could hide one.
-fn may_compensate(machine: &Machine) -> bool {
-    let compensates = |workflow: &Workflow| {
-        workflow.definition().tasks.iter().any(|it| matches!(it.role, Role::Compensation(_)))
-    };
-    machine.assumptions.iter().any(|it| it.assumption.role == TaskRole::Compensation)
-        || match &machine.model {
-            Model::Saga(first) => {
-                compensates(first) || first.alternatives().iter().any(compensates)
-            }
-            Model::NotASaga(_) => false,
-            Model::Invalid(_) => true,
-        }
+/// Returns whether a workflow is checked, or has a compensation although it is not.
+fn may_have_defects(machine: &Machine) -> bool {
+    !matches!(machine.model, Model::NotASaga(_))
+        || machine.assumptions.iter().any(|it| it.assumption.role == TaskRole::Compensation)
 }
 
 fn ends_quickly(Pending { checker, .. }: &mut Pending<'_>) -> bool {

@@ -60,7 +60,7 @@ fn group(outcome: &Outcome<'_>) -> (u8, &'static str) {
 pub(in crate::saga) fn skipped(all: &[Skipped<'_>]) -> String {
     let workflows = count(all.len(), "workflow", "workflows");
     let heading = format!(
-        "Skipped {workflows} with no compensation, or declared not to be a saga (to check one, name its file):"
+        "Skipped {workflows} with at most one effect, or declared not to be a saga (to check one, name its file):"
     );
     join(&[section(
         &heading,

@@ -71,13 +71,13 @@ fn defects_that_need_different_advice_are_reported_separately() {
 }
 
 #[test]
-fn a_passing_saga_check_prints_its_bounds_caveats_and_assumptions() {
+fn a_passing_saga_check_prints_its_bounds_and_assumptions() {
     let out = saga("check", "", &fixed()).exits(0).out;
     let report = saga("check", "--json", &fixed()).json();
     for bound in report["machines"][0]["bounds"].as_array().unwrap() {
         assert_has(&out, &[bound.as_str().unwrap()]);
     }
-    assert_has(&out, &["  Caveat: ", "undoes ChargeCard", "requirement 1: "]);
+    assert_has(&out, &["undoes ChargeCard", "requirement 1: "]);
 }
 
 #[test]

@@ -50,7 +50,7 @@ fn a_folder_is_checked_in_path_order_and_an_invalid_file_does_not_stop_the_check
         "Error. Checked 6 files: 1 with defects, 3 with errors, 1 inconclusive, 1 passed.\n";
     assert!(heard.out.starts_with(totals), "{}", heard.out);
     assert!(
-        heard.out.contains("  passed with caveats  d.yaml\n  error                e.yaml\n  not a saga           f.yaml\n"),
+        heard.out.contains("  passed      d.yaml\n  error       e.yaml\n  not a saga  f.yaml\n"),
         "{}",
         heard.out
     );

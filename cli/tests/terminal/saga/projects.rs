@@ -13,10 +13,10 @@ States:
 ";
 
 #[test]
-fn the_only_sagas_flag_skips_and_lists_workflows_without_a_compensation() {
-    let mixed = template(&[&fixed(), WRITES]);
+fn the_only_sagas_flag_skips_and_lists_workflows_with_at_most_one_effect() {
+    let mixed = template(&[&fixed(), REPORT]);
     let folder = folder("only", &[("mixed.yaml", &mixed), ("report.yaml", REPORT)]);
-    saga_in(&folder, "check .").exits(1);
+    saga_in(&folder, "check .").exits(3);
     let listed = ["Skipped 2 workflows", "M1", "report.yaml:1"];
     assert_has(&saga_in(&folder, "check . --only-sagas").exits(0).out, &listed);
     assert_has(&saga_in(&folder, "check . --only-sagas --sarif").exits(0).err, &listed);
@@ -30,8 +30,8 @@ fn the_only_sagas_flag_skips_and_lists_workflows_without_a_compensation() {
 #[test]
 fn the_only_sagas_flag_keeps_named_declared_or_invalid_files_and_needs_at_least_one_saga() {
     let files = [
-        ("plain/a.yaml", WRITES),
-        ("saved/a.yaml", WRITES),
+        ("plain/a.yaml", REPORT),
+        ("saved/a.yaml", REPORT),
         ("saved/a.yaml.assumptions.yaml", "version: 1\nmachines:\n"),
         ("native/a.yaml", "version: 1\nsteps: { ChargeCard: {}, BookSeat: {} }"),
         ("invalid/a.yaml", &broken()),
@@ -39,10 +39,20 @@ fn the_only_sagas_flag_keeps_named_declared_or_invalid_files_and_needs_at_least_
     let folder = folder("only-kept", &files);
     let check = |paths: &str| saga_in(&folder, &format!("check --only-sagas {paths}"));
     assert_has(&check("plain").exits(3).err, &["no saga was checked"]);
-    for paths in ["plain/a.yaml", "plain ./plain/a.yaml", "saved", "native"] {
-        check(paths).exits(1);
+    for paths in ["plain/a.yaml", "plain ./plain/a.yaml", "saved"] {
+        assert!(!check(paths).exits(3).err.contains("no saga was checked"), "{paths}");
     }
+    check("native").exits(1);
     check("invalid").exits(2);
+}
+
+#[test]
+fn the_only_sagas_flag_does_not_hide_a_saga_without_a_rollback() {
+    let folder = folder("only-no-rollback", &[("a.yaml", WRITES), ("b.yaml", &fixed())]);
+    for command in ["check .", "check . --only-sagas", "check . --only-sagas --sarif"] {
+        let out = saga_in(&folder, command).exits(3).out;
+        assert_has(&out, &["Is this a saga?", "ChargeCard stays applied"]);
+    }
 }
 
 #[test]
@@ -95,7 +105,7 @@ fn a_workflow_with_one_write_per_run_is_not_a_saga_unless_the_write_can_repeat()
         "Type: Task, Resource: b, End: true, Catch: [{ ErrorEquals: [Busy], Next: BookSeat }]",
         "Type: Map, End: true, Iterator: { StartAt: BookRoom, States: { BookRoom: { Type: Task, Resource: b, End: true } } }",
     ] {
-        assert_eq!(verdict(state), "defects", "{state}");
+        assert_eq!(verdict(state), "inconclusive", "{state}");
     }
 }
 
@@ -112,16 +122,22 @@ fn an_express_definition_is_checked_with_the_time_limits_of_its_template() {
              DefinitionSubstitutions: {{ Arn: !GetAtt F.Arn }} }} }}"
         )
     };
-    let files =
-        [("seat.tftpl", definition), ("quick.yaml", &template(3)), ("slow.yaml", &template(600))];
+    let saved =
+        "version: 1\nanswers: { StateMachine: { an alarm watches failed executions: yes } }";
+    let files = [
+        ("seat.tftpl", definition),
+        ("seat.tftpl.assumptions.yaml", saved),
+        ("quick.yaml", &template(3)),
+        ("slow.yaml", &template(600)),
+    ];
     let folder = folder("express", &files);
     assert_has(&saga_in(&folder, "check seat.tftpl quick.yaml").exits(0).out, &["300 seconds"]);
-    for arguments in ["check seat.tftpl slow.yaml", "check ."] {
-        assert_has(
-            &saga_in(&folder, arguments).exits(1).out,
-            &["seat.tftpl:1: defect", "the deadline passes"],
-        );
-    }
+    assert_has(
+        &saga_in(&folder, "check seat.tftpl slow.yaml").exits(1).out,
+        &["seat.tftpl:1: defect", "the deadline passes"],
+    );
+    // With two deployments, the function's timeout is unknown.
+    assert_has(&saga_in(&folder, "check .").exits(3).out, &["always end within 300 seconds?"]);
     // A Standard deployment of the same file has neither of the other's limits.
     std::fs::write(folder.join("slow.yaml"), template(600).replace("EXPRESS", "STANDARD")).unwrap();
     assert_has(&saga_in(&folder, "check .").exits(2).err, &["quick.yaml", "Express workflow"]);
@@ -135,7 +151,8 @@ fn the_printed_acceptance_entry_suppresses_its_defect_and_warns_once_the_defect_
     let out = saga("check", "--verbose", ORDER).out;
     let entry = out.lines().skip_while(|it| !it.starts_with("To accept")).skip(1).take(4);
     let blank = entry.collect::<Vec<_>>().join("\n");
-    let saved = blank.replace(r#""""#, "Reconciled nightly");
+    let alarm = "\n  answers: { StateMachine: { an alarm watches failed executions: yes } }";
+    let saved = blank.replace(r#""""#, "Reconciled nightly") + alarm;
     let project = |source: &str, saved: &str| {
         folder("accepted", &[("a.yaml", source), ("a.yaml.assumptions.yaml", saved)])
     };
@@ -151,11 +168,11 @@ fn the_printed_acceptance_entry_suppresses_its_defect_and_warns_once_the_defect_
     assert_has(&saga_in(&folder, "check .").exits(0).out, &parts);
 
     let out = saga_in(&project(&fixed(), &saved), "check .").exits(0).out;
-    assert_has(&out, &["a.yaml.assumptions.yaml: warning: ", "passed with caveats, 1 warning"]);
+    assert_has(&out, &["a.yaml.assumptions.yaml: warning: ", "passed, 1 warning"]);
 }
 
 #[test]
-fn the_only_sagas_flag_keeps_a_workflow_in_which_a_task_may_be_a_compensation() {
+fn the_only_sagas_flag_keeps_a_workflow_in_which_a_task_may_be_a_compensation_or_a_second_effect() {
     let caught = "End: true, Catch: [{ ErrorEquals: [States.ALL], Next: LAST }] }";
     let chosen = "Next: Route }\n  Done: { Type: Succeed }\n  \
         Route: { Type: Choice, Default: LAST, Choices: [{ Variable: $.a, IsNull: true, Next: Done }] }";
@@ -167,8 +184,8 @@ fn the_only_sagas_flag_keeps_a_workflow_in_which_a_task_may_be_a_compensation() 
         (chosen, "Gutschrift", "b", true),
         ("Next: LAST }", "Refund", "b", true),
         (caught, "NotifyCustomer", queue, false),
-        ("Next: LAST }", "RemoveSpaces", "b", false),
-        (chosen, "BookSeat", "b", false),
+        ("Next: LAST }", "RemoveSpaces", "b", true),
+        (chosen, "BookSeat", "b", true),
     ] {
         let text = format!(
             "StartAt: Debit\nStates:\n  Debit: {{ Type: Task, Resource: a, {route}\n  \
@@ -192,7 +209,7 @@ fn the_only_sagas_flag_asks_whether_a_workflow_with_an_unclear_rollback_is_a_sag
     let machine = &report["files"][0]["machines"][0];
     assert_eq!(machine["defects"], json!([]));
     assert_eq!(machine["questions"].as_array().unwrap().len(), 1);
-    saga_in(&folder, "check a.yaml --only-sagas").exits(1);
+    saga_in(&folder, "check a.yaml --only-sagas").exits(3);
 
     let out = saga_in(&folder, "check . --only-sagas").out;
     assert_has(&out, &["Is this a saga?", "a.yaml.assumptions.yaml"]);
@@ -203,6 +220,6 @@ fn the_only_sagas_flag_asks_whether_a_workflow_with_an_unclear_rollback_is_a_sag
         std::fs::write(folder.join("a.yaml.assumptions.yaml"), saved).unwrap();
         let out = saga_in(&folder, "check . --only-sagas").exits(status).out;
         assert!(!out.contains("warning") && !out.contains("Is this a saga?"), "{out}");
-        saga_in(&folder, "check a.yaml").exits(1);
+        saga_in(&folder, "check a.yaml").exits(if answer == "yes" { 1 } else { 3 });
     }
 }

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use super::{assert_has, findings, fixed, folder, saga, saga_in};
+use super::{assert_has, findings, folder, saga, saga_in, unwatched};
 
 /// A saga that is sound only if `Beta` undoes `Alpha`, which nothing in it settles.
 const UNCLEAR: &str = "\
@@ -18,7 +18,9 @@ States:
     Type: Task
     Resource: arn:aws:lambda:eu-west-1:123456789012:function:two
     Retry: [{ ErrorEquals: [States.ALL] }]
+    Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: AlertOperator }]
     Next: Failed
+  AlertOperator: { Type: Task, Resource: 'arn:aws:states:::sns:publish', Next: Failed }
   Failed: { Type: Fail }
 ";
 
@@ -57,12 +59,22 @@ fn the_answers_block_that_saga_check_prints_can_be_pasted_into_an_assumptions_fi
 }
 
 #[test]
+fn the_question_about_a_saga_files_alarm_is_saved_and_answered() {
+    let source = include_str!("../../../../saga/tests/samples/audit/no-handover.saga.yaml");
+    let folder = folder("alarm", &[("a.yaml", source)]);
+    saga_in(&folder, "check a.yaml --save-assumptions").exits(3);
+    let beside = folder.join("a.yaml.assumptions.yaml");
+    let saved = fs::read_to_string(&beside).unwrap().replace("# \"", "\"");
+    for (answer, status) in [("yes", 0), ("no", 1)] {
+        fs::write(&beside, saved.replace("yes or no", answer)).unwrap();
+        saga_in(&folder, "check a.yaml").exits(status);
+    }
+}
+
+#[test]
 fn an_outage_of_a_compensation_fails_a_strict_check_except_with_the_no_outage_flag() {
-    let source = fixed();
-    assert_has(
-        saga("check", "", &source).exits(0).out.lines().next().unwrap(),
-        &["must be alerted"],
-    );
+    let source = unwatched();
+    assert_has(&saga("check", "", &source).exits(3).out, &["Does an alarm watch failed"]);
     assert_has(
         &saga("check", "--strict", &source).exits(1).out,
         &["saga fix FILE --strict --write"],
@@ -73,10 +85,11 @@ fn an_outage_of_a_compensation_fails_a_strict_check_except_with_the_no_outage_fl
 #[test]
 fn saga_check_and_saga_run_number_findings_alike_with_strict_or_no_outage() {
     for flags in ["--strict", "--no-outage"] {
-        let findings = findings(&saga("check", &format!("{flags} --json"), &fixed()).json());
+        let findings = findings(&saga("check", &format!("{flags} --json"), &unwatched()).json());
         assert!(findings.len() > 1);
         for (number, finding) in (1..).zip(&findings) {
-            let run = saga("run", &format!("{flags} --finding {number} --json"), &fixed()).json();
+            let run =
+                saga("run", &format!("{flags} --finding {number} --json"), &unwatched()).json();
             assert_eq!(run["failures"], finding["failures"]);
         }
     }

@@ -11,7 +11,7 @@ pub(crate) enum Conclusion<'a> {
     Invalid(&'a Error),
     /// The definition is not a saga, for this reason.
     NotASaga(&'a str),
-    /// The only evidence of a rollback is uncertain.
+    /// No task is certainly a compensation, and the user has not said that this is a saga.
     MaybeASaga,
     /// No reading has been searched.
     Unsearched,
@@ -27,6 +27,10 @@ pub(crate) enum Conclusion<'a> {
     Contradicted { claim: &'a str },
     /// No defect is certain, but a caveat, a caution or an outage is not settled.
     Open(Open),
+    /// The saga passes if the answer to each of these questions is yes.
+    Unconfirmed { questions: usize },
+    /// The saga would pass, but the answer to this question is no.
+    Denied { question: &'a str, fix: &'a str },
     /// Some defects are certain and not accepted.
     Defects { defects: usize, ways: usize, coverage: Coverage },
     /// No reading has a defect other than the accepted ones.
@@ -83,6 +87,8 @@ impl Conclusion<'_> {
             | Self::Gap(_)
             | Self::Undecided { .. }
             | Self::OneReading { .. }
+            | Self::Unconfirmed { .. }
+            | Self::Denied { .. }
             | Self::Contradicted { .. } => Verdict::Inconclusive,
             Self::Passed { .. } => Verdict::Passed,
         }
@@ -94,7 +100,7 @@ impl Conclusion<'_> {
             Self::Invalid(error) => (error.message.clone(), "This definition has an error".into()),
             Self::NotASaga(reason) => ((*reason).into(), "This does not look like a saga".into()),
             Self::MaybeASaga => {
-                ("the only sign of a rollback is uncertain".into(), "This may be a saga".into())
+                ("no task is certainly a compensation".into(), "This may be a saga".into())
             }
             Self::Unsearched => {
                 ("the saga has not been searched".into(), "This saga has not been checked".into())
@@ -117,6 +123,11 @@ impl Conclusion<'_> {
                     format!("the result depends on {doubt}"),
                     format!("The verdict depends on {doubt}"),
                 )
+            }
+            Self::Unconfirmed { questions } => Undecided::SomeSound.describe(*questions),
+            Self::Denied { question, fix } => {
+                let cause = format!("answer to “{question}” is no, so {fix}");
+                (format!("the {cause}"), format!("The {cause}"))
             }
             Self::Contradicted { claim } => (
                 format!("the answer to {} contradicts the task's role", quoted(claim)),

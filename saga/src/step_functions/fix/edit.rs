@@ -122,9 +122,12 @@ impl Editor<'_> {
 
     fn deadline(&mut self) -> Option<Change> {
         self.draft.root.get("TimeoutSeconds")?;
+        // The user's limit stays unless the declared durations exceed it.
+        timing::late(&self.draft.machine, timing::Undeclared::Instant).first()?;
 
         if self.case.attempt > 0 {
-            let latest = timing::latest(&self.draft.machine).into_iter().fold(0.0, f64::max);
+            let latest = timing::latest(&self.draft.machine, timing::Undeclared::Longest);
+            let latest = latest.into_iter().fold(0.0, f64::max);
             let seconds = Some(latest.floor() + 1.0).filter(|seconds| seconds.is_finite())?;
             self.draft.root.set("TimeoutSeconds", literal(&seconds.to_string()));
             return Some(Change::new(

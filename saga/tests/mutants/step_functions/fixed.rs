@@ -1,9 +1,10 @@
 //! Fixes every mutant, and simulates the edited definition without the checker.
 
-use coordinator_saga::{Assumptions, Settings, fix_all, unified_diff};
+use coordinator_saga::{Assumptions, Settings, unified_diff};
 use serde_json::Value;
 
 use super::{Body, Call, Catcher, Errors, Machine, Resource, Retries, State, edits, generator};
+use crate::confirmed::fix_all;
 use crate::{Truth, names::Style, one_of_each, random::Random, seeds};
 
 /// Reads an edited definition back into the graph that it was written from.

@@ -138,6 +138,7 @@ fn a_fix_can_be_undone_and_applies_only_to_its_own_source() {
 fn only_what_the_user_states_is_saved() {
     let mut state = opened(OPEN);
     let claim = state.check.machine().unwrap().review.questions[0].claim.clone();
+    perform(&mut state, Action::Answer("an alarm watches failed executions".into(), Some(true)));
     perform(&mut state, Action::Assume("ReserveStock".into(), TaskRole::Step.into()));
     let file = state.check.assumptions_file().unwrap();
     assert!(file.lines().all(|it| !it.contains("Frob") || it.trim().starts_with('#')), "{file}");

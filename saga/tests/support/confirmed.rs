@@ -1,0 +1,42 @@
+//! Checks for a user who has confirmed that the workflow is a saga, and that its premises hold.
+
+use coordinator_saga::{Assumptions, Error, Fixed, Question, Review, Settings};
+
+/// Repeats a check with more answers, until it asks about no premise.
+fn confirming<T>(
+    saved: &Assumptions,
+    check: impl Fn(&Assumptions) -> Result<T, Error>,
+    review: impl Fn(&T) -> &Review,
+) -> Result<T, Error> {
+    let result = check(saved)?;
+    let mut more = saved.clone();
+    for machine in &review(&result).machines {
+        for question in &machine.questions {
+            if question.is_premise || question.claim == Question::IS_SAGA {
+                more.set_answer(&machine.name, &question.claim, Some(true));
+            }
+        }
+    }
+    if more == *saved { Ok(result) } else { confirming(&more, check, review) }
+}
+
+pub(crate) fn review(
+    source: &str,
+    saved: &Assumptions,
+    settings: Settings,
+) -> Result<Review, Error> {
+    confirming(saved, |saved| coordinator_saga::review(source, saved, settings), |it| it)
+}
+
+pub(crate) fn fix_all(
+    source: &str,
+    saved: &Assumptions,
+    settings: Settings,
+    machine: Option<&str>,
+) -> Result<Fixed, Error> {
+    confirming(
+        saved,
+        |saved| coordinator_saga::fix_all(source, saved, settings, machine),
+        |it| &it.review,
+    )
+}
