@@ -4,12 +4,49 @@ use serde::{Deserialize, Serialize};
 
 /// A requirement on a line of code that the check cannot verify. It never contains a value of the
 /// program.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Caution {
     /// The line that the requirement is about, or 0 if it is unknown.
     pub line: u32,
+    /// The reason, which the links of earlier releases lack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kind: Option<CautionKind>,
     /// The requirement and the harm if it is not met, without a final full stop.
     pub message: String,
     /// The edit or declaration that settles it, without a final full stop.
     pub fix: String,
+    /// The names with which `accepted` settles this kind, or none if it does not.
+    #[serde(skip)]
+    pub(crate) tasks: Vec<String>,
+}
+
+/// The reason for a [`Caution`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CautionKind {
+    /// A compensation gets an argument that is always empty.
+    EmptyArgument,
+    /// After a handover, the function returns a result that no successful run has.
+    SpecialResult,
+    /// A handler makes a further request of a step, and both stay in effect.
+    ReusedStep,
+    /// The code calls a compensation again after it has seen it succeed.
+    RepeatedCompensation,
+    /// The failure of a handover skips a compensation.
+    UnguardedAlert,
+    /// The last step stays applied while the caller gets its error.
+    LostReply,
+    /// An old JavaScript kit cannot tell whether the caller gets the error of a step.
+    OutdatedKit,
+}
+
+impl Caution {
+    pub(crate) fn new(kind: CautionKind, line: u32, message: &str, fix: &str) -> Self {
+        Self { line, kind: Some(kind), message: message.into(), fix: fix.into(), tasks: Vec::new() }
+    }
+
+    /// Lets the user accept the caution by its kind and these names.
+    pub(crate) fn about<'a>(self, tasks: impl IntoIterator<Item = &'a str>) -> Self {
+        Self { tasks: tasks.into_iter().map(String::from).collect(), ..self }
+    }
 }

@@ -1,6 +1,7 @@
 //! Imports a saga that is written as code, from the recordings of a kit
 //! (`docs/recording-format.md`).
 
+mod accepted;
 mod account;
 pub(crate) mod advice;
 mod cautions;
@@ -28,7 +29,6 @@ use tree::Tree;
 
 use crate::{
     Acceptance, Account, Assumptions, Caution, Error, Format, Machine, Model,
-    assumptions::MAX_ACCEPTED,
     edit::{Case, Change},
     error::printable,
     importer::{Importer, requirement_fix},
@@ -63,6 +63,8 @@ pub(crate) struct Imported {
     pub(crate) gaps: Vec<Error>,
     pub(crate) cautions: Vec<Caution>,
     pub(crate) accepted: Vec<Acceptance>,
+    /// The problems with the acceptances of cautions.
+    pub(crate) warnings: Vec<String>,
     /// The failures that the declaration rules out, as a clause.
     pub(crate) waivers: Option<String>,
 }
@@ -96,13 +98,7 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let difference = (first != second).then(|| Recording::parse(second)).transpose()?;
     let difference = difference.and_then(|second| gaps::difference(&recording, &second));
 
-    let accepted = recording.accepted.clone();
-    if accepted.len() > MAX_ACCEPTED || accepted.iter().any(|it| it.reason.trim().is_empty()) {
-        return Err(CodeError::new(format!(
-            "`accepted` must have at most {MAX_ACCEPTED} findings, each with a reason"
-        )));
-    }
-
+    let (accepted, accepted_cautions) = accepted::read(&recording.accepted)?;
     let mut recording = matching::resolve(recording)?;
     returns::resolve(&mut recording)?;
     let tree = Tree::new(&recording).map_err(recording::malformed)?;
@@ -118,7 +114,9 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
         reactions.nodes = vec![Reaction::default()];
     }
 
-    let mut notes = notes::all(&recording);
+    let mut cautions = cautions::all(&recording, &tree);
+    let (settled, warnings) = accepted::settle(&mut cautions, &accepted_cautions, recording.kit);
+    let mut notes = [settled, notes::all(&recording)].concat();
     let origin = |task: TaskId| {
         let mut origin = tree.tasks.all.get(usize::from(task.0))?.origin();
         origin.is_stand_in = recording.pasted;
@@ -136,9 +134,8 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let machine = Machine { notes, ..Machine::new(&name, recording.line, Model::Saga(workflow)) };
     let code = Code { kit: recording.kit.id().into(), file };
     let provenance = Provenance::new(&recording, &tree);
-    let cautions = cautions::all(&recording, &tree);
     let waivers = notes::waivers(&recording);
-    Ok(Imported { machine, code, provenance, gaps, cautions, accepted, waivers })
+    Ok(Imported { machine, code, provenance, gaps, cautions, accepted, warnings, waivers })
 }
 
 /// The importer of recorded code. Its input is two recordings rather than a document, so [`import`]

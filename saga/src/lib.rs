@@ -60,7 +60,7 @@ mod yaml;
 
 pub use account::{Account, Fate};
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
-pub use caution::Caution;
+pub use caution::{Caution, CautionKind};
 pub use caveat::Caveat;
 pub use caveat_kind::CaveatKind;
 pub use code::{Code, CodeError, MAX_RECORDING};

@@ -260,7 +260,7 @@ impl Attachment {
         {
             texts.extend([claim, text, reason].into_iter().chain(consequence));
         }
-        for Caution { line: _, message, fix } in &mut self.cautions {
+        for Caution { message, fix, .. } in &mut self.cautions {
             texts.extend([message, fix]);
         }
         for text in texts {

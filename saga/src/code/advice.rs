@@ -5,10 +5,12 @@ use coordinator_workflow::{
 };
 
 use super::{
+    accepted::entry,
     account::{Attempt, usual_steps},
     findings::{declared_name, origin},
     recording::Kit,
 };
+use crate::Acceptance;
 
 const HANDOVER: &str = "list that call in `handovers`";
 
@@ -53,14 +55,12 @@ impl Words {
     }
 }
 
-/// Returns the changes that remove the caution about a step's lost reply, given the acceptance that
-/// would cover it.
-pub(crate) fn lost_reply_fix(step: &str, acceptance: Option<crate::Acceptance>) -> String {
-    let accept = acceptance.map(|acceptance| {
-        let identity = acceptance.identity();
-        format!(". If the caller checks the outcome, list this finding in `accepted`: `{identity}`")
-    });
-    format!("Alert a person when {step} fails{}", accept.unwrap_or_default())
+/// Returns the sentence that offers to accept a finding on a condition, with a full stop before it.
+/// It is empty if the finding cannot be accepted, or is not about code.
+pub(crate) fn offer(workflow: &Workflow, condition: &str, acceptance: &Acceptance) -> String {
+    let reactions = workflow.reactions().filter(|_| acceptance.is_specific());
+    let entry = reactions.map(|it| entry(Kit::named(&it.kit), acceptance.kind, &acceptance.tasks));
+    entry.map(|it| format!(". If {condition}, add {it} to `accepted`")).unwrap_or_default()
 }
 
 /// Returns the change that removes a finding, unless the advice is the same as for a definition.

@@ -6,11 +6,10 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
-    gaps::MAX_GAPS,
     recording::{Recording, Role, To},
     tree::{Edge, Event, Node, Tree},
 };
-use crate::{Caution, error::quoted, words::listed};
+use crate::{Caution, CautionKind, error::quoted, words::listed};
 
 /// The effects of the run to a node.
 #[derive(Clone, Copy, Default)]
@@ -20,6 +19,8 @@ struct Past {
     applied: TaskSet,
     /// The requests whose compensation has been called since they were made, whatever its outcome.
     withdrawn: TaskSet,
+    /// The requests whose compensation has succeeded since they were made.
+    undone: TaskSet,
 }
 
 /// The requests that may stay applied if a run continues without faults.
@@ -33,55 +34,60 @@ struct Left {
 struct Runs<'a> {
     tree: &'a Tree<'a>,
     pasts: Vec<Past>,
+    /// The requests that each task undoes.
+    links: Vec<TaskSet>,
 }
 
 /// Returns the cautions that follow from a recording without a search.
 pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
     let runs = Runs::new(tree);
     let reuses = runs.reuses().into_iter().map(|(line, step)| reuse(line, step));
+    let repeats = runs.repeats().into_iter().map(|(line, name)| repeat(line, name));
 
     let skipped = Vec::from_iter(runs.skipped_by_alerts());
     let alerts = skipped.chunk_by(|one, next| one.0 == next.0).map(|group| {
         let (line, alert) = group[0].0;
-        let compensations: Vec<_> = group.iter().map(|(_, name)| quoted(name)).collect();
-        failed_alert(line, &quoted(alert), &listed(&compensations, "and"))
+        failed_alert(line, alert, &group.iter().map(|(_, name)| *name).collect::<Vec<_>>())
     });
 
     let renamed = tree.renamed_errors.iter().copied().map(renamed_error);
-    let found = reuses.chain(alerts).chain(renamed);
-    recording.cautions.iter().cloned().chain(found).take(MAX_GAPS).collect()
+    let found = reuses.chain(repeats).chain(alerts).chain(renamed);
+    recording.cautions.iter().cloned().chain(found).collect()
 }
 
 fn renamed_error(line: u32) -> Caution {
-    Caution {
-        line,
-        message: "The caller gets an error whose `name` is not that of its class, and this kit is too old \
-            to record whether it is the step's own"
-            .into(),
-        fix: "Update the kit with the files that `coordinator saga new javascript` writes".into(),
-    }
+    let message = "The caller gets an error whose `name` is not that of its class, and this kit is too old \
+                   to record whether it is the step's own";
+    let fix = "Update the kit with the files that `coordinator saga new javascript` writes";
+    Caution::new(CautionKind::OutdatedKit, line, message, fix)
 }
 
 fn reuse(line: u32, step: &str) -> Caution {
-    let step = quoted(step);
-    Caution {
-        line,
-        message: format!(
-            "{step} can be applied twice, because this request and an earlier one both stay in effect"
-        ),
-        fix: "Undo the earlier request first. If you want both, declare two calls with `where`"
-            .into(),
-    }
+    let message = format!(
+        "{} can be applied twice, because this request and an earlier one both stay in effect",
+        quoted(step)
+    );
+    let fix = "Undo the earlier request first. If you want both, declare two calls with `where`";
+    Caution::new(CautionKind::ReusedStep, line, &message, fix).about([step])
 }
 
-fn failed_alert(line: u32, alert: &str, compensations: &str) -> Caution {
-    Caution {
-        line,
-        message: format!(
-            "If {alert} fails here, the function skips {compensations}, so the saga can stay half done"
-        ),
-        fix: format!("Catch the error of {alert} and continue the rollback, or roll back first"),
-    }
+fn repeat(line: u32, compensation: &str) -> Caution {
+    let name = quoted(compensation);
+    let message =
+        format!("{name} is called again after it has succeeded, so it can undo its step twice");
+    let fix = format!("Call {name} once or, if a repeat has no effect, list it in `idempotent`");
+    Caution::new(CautionKind::RepeatedCompensation, line, &message, &fix).about([compensation])
+}
+
+fn failed_alert(line: u32, alert: &str, compensations: &[&str]) -> Caution {
+    let skipped: Vec<_> = compensations.iter().copied().map(quoted).collect();
+    let (name, skipped) = (quoted(alert), listed(&skipped, "and"));
+    let message = format!(
+        "If {name} fails here, the function skips {skipped}, so the saga can stay half done"
+    );
+    let fix = format!("Catch the error of {name} and continue the rollback, or roll back first");
+    Caution::new(CautionKind::UnguardedAlert, line, &message, &fix)
+        .about([alert].into_iter().chain(compensations.iter().copied()))
 }
 
 impl<'a> Runs<'a> {
@@ -97,6 +103,7 @@ impl<'a> Runs<'a> {
             past.applied = past.applied | node.abandons.iter().copied().collect();
             for &(task, _) in &node.calls {
                 past.withdrawn = (past.withdrawn - TaskSet::one(task)) | undone_by(task);
+                past.undone = past.undone - TaskSet::one(task);
             }
             pasts[index] = past;
 
@@ -111,10 +118,16 @@ impl<'a> Runs<'a> {
                     }
                     _ => past.applied,
                 };
-                pasts[child] = Past { parent: Some(index), applied, ..past };
+                let undone = match edge.event {
+                    Event::Result(task, _) if tasks.get(task).has_effect() => {
+                        past.undone | (undone_by(task) & node.called)
+                    }
+                    _ => past.undone,
+                };
+                pasts[child] = Past { parent: Some(index), applied, undone, ..past };
             }
         }
-        Self { tree, pasts }
+        Self { tree, pasts, links }
     }
 
     /// Returns the line and the name of the latest call of a task in the run to a node.
@@ -133,6 +146,21 @@ impl<'a> Runs<'a> {
             if node.is_known && node.end.is_some() {
                 let reused = self.tree.reused(node, past.applied - past.withdrawn);
                 calls.extend(reused.iter().filter_map(|task| self.call(index, task)));
+            }
+        }
+        calls
+    }
+
+    /// Returns the calls of compensations whose request is already undone, unless the user has
+    /// declared them idempotent.
+    fn repeats(&self) -> BTreeSet<(u32, &'a str)> {
+        let mut calls = BTreeSet::new();
+        for (node, past) in self.tree.nodes.iter().zip(&self.pasts) {
+            for &(task, line) in &node.calls {
+                let is_repeat = !(self.links[usize::from(task.0)] & past.undone).is_empty();
+                let declared = self.tree.tasks.get(task).declared;
+                let repeated = declared.filter(|it| is_repeat && it.idempotent != Some(true));
+                calls.extend(repeated.map(|it| (line, &*it.name)));
             }
         }
         calls

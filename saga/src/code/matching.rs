@@ -69,8 +69,7 @@ struct Changes {
     /// followed.
     nodes: Vec<(usize, Result<Vec<usize>, Problem>)>,
     doubts: BTreeSet<(u32, String)>,
-    /// The line, the message and the fix of each caution.
-    cautions: BTreeSet<(u32, (String, String))>,
+    cautions: BTreeSet<Caution>,
     /// The endings of the runs in which a further request seems to replace another.
     replacements: Vec<usize>,
     has_equal_calls: bool,
@@ -124,8 +123,7 @@ pub(super) fn resolve(mut recording: Recording) -> Result<Recording, CodeError> 
         recording.nodes[index].has_replacement = true;
     }
 
-    let caution = |(line, (message, fix))| Caution { line, message, fix };
-    recording.cautions = changes.cautions.into_iter().take(MAX_GAPS).map(caution).collect();
+    recording.cautions = changes.cautions;
     let doubts = changes.doubts.into_iter();
     recording.problems.extend(doubts.map(|(line, text)| Problem { line, message: Text(text) }));
     recording.notes.extend(changes.has_equal_calls.then(|| EQUAL_CALLS.into()));
@@ -366,13 +364,8 @@ impl<'a> Matcher<'a> {
                         .doubts
                         .extend(comparison.doubt(request, is_blind).map(|it| (call.line, it)));
                 }
-                if request.is_made()
-                    && !is_blind
-                    && declared.role == Role::Compensation
-                    && self.changes.cautions.len() < MAX_GAPS
-                {
-                    let cautions = comparison.cautions(request).into_iter();
-                    self.changes.cautions.extend(cautions.map(|caution| (call.line, caution)));
+                if request.is_made() && !is_blind && declared.role == Role::Compensation {
+                    self.changes.cautions.extend(comparison.cautions(request, call.line));
                 }
             }
         }

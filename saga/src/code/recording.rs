@@ -2,7 +2,10 @@
 
 mod parse;
 
-use std::{collections::BTreeMap, fmt::Display};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Display,
+};
 
 use serde::Deserialize;
 
@@ -53,12 +56,12 @@ pub(super) struct Recording {
     #[serde(default)]
     pub(super) notes: Vec<String>,
     #[serde(default)]
-    pub(super) accepted: Vec<crate::Acceptance>,
+    pub(super) accepted: Vec<serde_json::Value>,
     #[serde(default)]
     pub(super) problems: Vec<Problem>,
     /// The requirements that the importer's reading of the recording relies on.
     #[serde(skip)]
-    pub(super) cautions: Vec<crate::Caution>,
+    pub(super) cautions: BTreeSet<crate::Caution>,
 }
 
 #[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
@@ -164,8 +167,10 @@ pub(super) struct Node {
     pub(super) starts: Vec<usize>,
     pub(super) edges: Vec<Edge>,
     pub(super) end: Option<End>,
-    /// The line of the return, if its result differs from that of every run without a handover.
+    /// The line of the return, if its result differs from that of the usual run.
     pub(super) differs: Option<u32>,
+    /// A number that the endings with `differs` share if their results are equal.
+    pub(super) returned: Evidence<Option<usize>>,
     /// Whether the run that ends here has made a further request whose values suggest that it
     /// replaces another.
     #[serde(skip)]
@@ -262,8 +267,8 @@ pub(super) struct Problem {
 #[derive(Default, Deserialize, Eq)]
 pub(super) struct Text(pub(super) String);
 
-/// Data that only the matcher reads. The digests of the arguments cover it, so comparisons of
-/// recordings ignore it.
+/// Data about the program's values, which comparisons of recordings ignore. The digests of the
+/// arguments cover the part that must be equal.
 #[derive(Clone, Default, Deserialize)]
 pub(super) struct Evidence<T>(pub(super) T);
 

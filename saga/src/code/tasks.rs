@@ -115,7 +115,7 @@ impl Request<'_> {
         }
     }
 
-    fn has_effect(&self) -> bool {
+    pub(super) fn has_effect(&self) -> bool {
         self.role().is_some_and(|it| it != Role::NoEffect) && self.call.is_some_and(|it| !it.blind)
     }
 

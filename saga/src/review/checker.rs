@@ -53,9 +53,17 @@ impl Checker {
     /// # Errors
     /// If an output has no valid recording, or has the kit's own error instead.
     pub fn of_code(first: &str, second: &str, settings: Settings) -> Result<Self, CodeError> {
-        let code::Imported { machine, code, provenance, gaps, cautions, accepted, waivers } =
-            code::import(first, second, settings.bounds)?;
-        let decisions = vec![Decisions { waivers, ..Decisions::of(&machine) }];
+        let code::Imported {
+            machine,
+            code,
+            provenance,
+            gaps,
+            cautions,
+            accepted,
+            warnings,
+            waivers,
+        } = code::import(first, second, settings.bounds)?;
+        let decisions = vec![Decisions { warnings, waivers, ..Decisions::of(&machine) }];
         Ok(Self {
             decisions,
             code: Some(code),

@@ -73,7 +73,11 @@ fn assess(
         is_on_people(finding.kind) || finding.kind == FindingKind::MustDeliverAlert
     });
 
-    let describe = |it: &Finding| FindingReport::new(importer, workflow, it, machine);
+    let describe = |it: &Finding| {
+        let mut report = FindingReport::new(importer, workflow, it, machine);
+        report.fix += &decisions.offer_for_outage(workflow, it);
+        report
+    };
     for defect in defects {
         if let Some(acceptance) = covering(&decisions.accepted, workflow, &defect).cloned() {
             review.accepted.push(accepted(workflow, &defect, describe(&defect), acceptance));

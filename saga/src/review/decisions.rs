@@ -11,6 +11,7 @@ use super::{MachineReview, Question};
 use crate::{
     Acceptance, Assumptions, Document, Format, Machine, Model, TaskRole,
     caveat::Reliance,
+    code::advice::offer,
     encoding::source_name,
     error::{printable, quoted, suggestion},
     formats::{self, Asked},
@@ -139,6 +140,18 @@ impl Decisions {
             }
         }
         result
+    }
+
+    /// Returns the end of the advice for an outage in code that alerts nobody and is not accepted.
+    pub(super) fn offer_for_outage(&self, workflow: &Workflow, finding: &Finding) -> String {
+        let is_open = finding.kind == FindingKind::MustAlert
+            && covering(&self.accepted, workflow, finding).is_none();
+        let condition = "someone watches for this error";
+        if is_open {
+            offer(workflow, condition, &acceptance(workflow, finding))
+        } else {
+            String::new()
+        }
     }
 
     /// Adds the doubts about the data, and warns of the acceptances that match none.
@@ -315,6 +328,12 @@ pub(super) fn tasks(workflow: &Workflow, finding: &Finding) -> Vec<String> {
         .filter(|name| Some(*name) != blamed || finding.kind != FindingKind::NoCompensation)
         .collect();
     blamed.into_iter().chain(others).map(String::from).collect()
+}
+
+/// Returns the acceptance that would cover a defect, without a reason.
+pub(super) fn acceptance(workflow: &Workflow, finding: &Finding) -> Acceptance {
+    let (kind, tasks) = (finding.kind, tasks(workflow, finding));
+    Acceptance { kind, tasks, caveat: None, field: None, reason: String::new() }
 }
 
 /// Returns the acceptance that covers a defect.

@@ -2,10 +2,10 @@
 
 use coordinator_workflow::{Finding, FindingKind, Search, Workflow};
 
-use super::decisions::{covering, tasks};
+use super::decisions::{acceptance, covering};
 use crate::{
-    Acceptance, Caution,
-    code::{advice::lost_reply_fix, findings::refine},
+    Acceptance, Caution, CautionKind,
+    code::{advice::offer, findings::refine},
     encoding::source_name,
     error::quoted,
 };
@@ -48,17 +48,10 @@ fn caution(
         return None;
     }
 
-    let acceptance = own.next().map(|defect| Acceptance {
-        caveat: None,
-        field: None,
-        kind: defect.kind,
-        tasks: tasks(workflow, defect),
-        reason: String::new(),
-    });
+    let acceptance = own.next().map(|defect| acceptance(workflow, defect));
     let name = quoted(source_name(workflow, state));
-    Some(Caution {
-        line: reply.line,
-        message: format!("{name} can stay applied while the caller gets its error"),
-        fix: lost_reply_fix(&name, acceptance.filter(Acceptance::is_specific)),
-    })
+    let message = format!("{name} can stay applied while the caller gets its error");
+    let offer = acceptance.map(|it| offer(workflow, "the caller checks the outcome", &it));
+    let fix = format!("Alert a person when {name} fails{}", offer.unwrap_or_default());
+    Some(Caution::new(CautionKind::LostReply, reply.line, &message, &fix))
 }

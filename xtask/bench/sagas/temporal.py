@@ -28,4 +28,4 @@ class Checkout:
 
 
 if __name__ == "__main__":
-    Saga(Checkout, args=["order-1"], steps=STEPS).record()
+    Saga(Checkout, args=["order-1"], steps=STEPS, cancellation=False).record()

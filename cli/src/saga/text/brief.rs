@@ -1,6 +1,6 @@
 //! The default text of a state machine, which states each cause once and counts what it leaves out.
 
-use coordinator_saga::{FindingReport, Fix, MachineReview, Verdict};
+use coordinator_saga::{FindingReport, Fix, MachineReview, Verdict, workflow::FindingKind};
 
 use super::{
     Paragraph, Text, accepted::acceptable, bounds, conditions, count, failures, links, section,
@@ -87,7 +87,12 @@ impl Text<'_> {
             let FindingReport { line, message, .. } = finding(review, group[0]);
             let first =
                 format!("  {}: requirement {}: {message}.", self.place(*line), group[0] + 1);
-            [vec![first], others(review, group, "    ")].concat()
+            // Code has no assumptions file, so only the advice names the entry that accepts an outage.
+            let outages = group.iter().map(|index| finding(review, *index));
+            let outages =
+                outages.filter(|it| self.code.is_some() && it.kind == FindingKind::MustAlert);
+            let fixes = outages.map(|it| format!("    Fix:  {}.", it.fix)).collect();
+            [vec![first], others(review, group, "    "), fixes].concat()
         });
         let heading = match self.code {
             Some(_) => "Requirements, which do not fail the check:",

@@ -20,7 +20,7 @@ import { isObject, partsOf } from './values.mjs';
  * @property {string[]} [synchronous] Calls in an async saga that do not return a promise.
  * @property {Record<string, string[]>} [intended] What a call does on purpose, such as 'other-amount'.
  * @property {boolean} [infallible] Whether the saga may pass although no call can fail.
- * @property {{ kind: string, tasks?: string[], reason: string }[]} [accepted] Findings that are listed but do not fail the check.
+ * @property {{ kind: string, tasks?: string[], reason: string }[]} [accepted] Findings and cautions that are listed but do not prevent a pass.
  */
 
 /** @typedef {{ name: string, kind: string, create: () => unknown }} Failure */

@@ -50,7 +50,6 @@ export class Execution {
   result;
   /** Whether a call has failed or been compensated, or a timer has overtaken one. */
   isRecovering = false;
-  hasHandover = false;
   /** @type {{ leaves?: Leaves, after: number } | undefined} The function's result, and the line of the last call before it. */
   returned;
   /** @type {Ending | undefined} The function's own ending. Calls may still be in progress. */
@@ -83,13 +82,12 @@ export class Execution {
   }
 
   #start() {
-    const { saga, args, thisArg, succeeded, calls } = this.recorder.declaration;
+    const { saga, args, thisArg, succeeded } = this.recorder.declaration;
     /** @param {unknown} result */
     const returned = (result) => {
       try {
         const detail = `returned ${describe(result)}`;
-        if (!succeeded && [...calls.values()].some(({ role }) => role === 'handover'))
-          this.returned = { leaves: leavesOf(result), after: this.#lastLine };
+        if (!succeeded) this.returned = { leaves: leavesOf(result), after: this.#lastLine };
         this.#ending =
           !succeeded || succeeded(result)
             ? { kind: 'succeeded' }
@@ -331,7 +329,6 @@ export class Execution {
     const isUsual = this.recorder.baseline?.of(name).some((it) => it.digest === request.digest);
     const recovery = role === 'no-effect' && this.isRecovering && !isUsual;
     this.isRecovering ||= role === 'compensation';
-    this.hasHandover ||= role === 'handover';
     const failures = declared.failures.map(({ name, kind }) => ({ name, kind }));
     const id = this.recorder.intern({
       name,

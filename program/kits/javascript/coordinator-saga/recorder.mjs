@@ -12,7 +12,7 @@ import { Variations } from './variations.mjs';
 /** @import { Timer } from './timers.mjs' */
 /** @import { Leaves } from './values.mjs' */
 
-/** @typedef {{ result?: number, abandons: number[], starts: number[], edges?: Edge[], end?: Ending, differs?: number }} Node */
+/** @typedef {{ result?: number, abandons: number[], starts: number[], edges?: Edge[], end?: Ending, differs?: number, returned?: number }} Node */
 
 const MAX_EXECUTIONS = 50_000;
 const MAX_NODES = 190_000;
@@ -231,10 +231,10 @@ class Walk {
   /** @param {Execution} execution @param {Ending} end */
   end(execution, end) {
     const node = this.#visit(execution, { ...this.#changes(execution.calls), end });
-    const { returned, hasHandover } = execution;
+    const { returned } = execution;
     if (!node || !returned || end.kind !== 'succeeded') return;
-    const key = JSON.stringify([returned, hasHandover]);
-    if (!this.recorder.returns.has(key)) this.recorder.returns.set(key, { ...returned, hasHandover, nodes: [] });
+    const key = JSON.stringify(returned);
+    if (!this.recorder.returns.has(key)) this.recorder.returns.set(key, { ...returned, nodes: [] });
     this.recorder.returns.get(key)?.nodes.push(node);
   }
 }
@@ -256,7 +256,7 @@ export class Recorder {
   /** Whether the function returns no promise, so that its calls need not either. */
   isSynchronous = false;
   executions = 0;
-  /** @type {Map<string, { leaves?: Leaves, after: number, hasHandover: boolean, nodes: Node[] }>} The function's different results. */
+  /** @type {Map<string, { leaves?: Leaves, after: number, nodes: Node[] }>} The function's different results. */
   returns = new Map();
   /** @type {Set<string>} The texts in the results of steps. */
   issued = new Set();
@@ -375,17 +375,17 @@ export class Recorder {
 
   #markOtherResults() {
     const returns = [...this.returns.values()];
-    const usual = returns.filter(({ hasHandover }) => !hasHandover);
-    for (const { leaves: own, after, nodes } of returns.filter(({ hasHandover }) => hasHandover)) {
+    // The first run has no fault.
+    const usual = returns[0]?.leaves;
+    const issued = [...this.issued].filter(Boolean);
+    /** @type {Map<string, number>} */
+    const numbers = new Map();
+    for (const { leaves: own, after, nodes } of returns) {
       const line = this.#returnAfter(after);
-      const statement = this.place.lines[line - 1] ?? '';
-      if (
-        !own ||
-        usual.length === 0 ||
-        !usual.every(({ leaves }) => leaves && differs(own, leaves, [...this.issued].filter(Boolean), statement))
-      )
-        continue;
-      for (const node of nodes) node.differs = line || after;
+      if (!own || !usual || !differs(own, usual, issued, this.place.lines[line - 1] ?? '')) continue;
+      const key = JSON.stringify(own);
+      if (!numbers.has(key)) numbers.set(key, numbers.size);
+      for (const node of nodes) [node.differs, node.returned] = [line || after, numbers.get(key)];
     }
   }
 

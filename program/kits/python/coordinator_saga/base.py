@@ -59,12 +59,12 @@ class BaseSaga(ABC):
             handovers: Calls that alert a person, who then finishes the saga.
             results: Maps a call to its result: a value, a function of its arguments, `one_of(...)` or `lookup(...)`.
             refusals: Maps a call to the failures that certainly have no effect: exceptions, or `returns(value)`.
-            succeeded: Tells whether a result of the function is a success. By default, every result is.
+            succeeded: Tells whether a result is a success. It is needed if a result can report a failure.
             errors: Maps a call to the exceptions that replace its generic error and timeout.
             optional: Steps without which the saga may succeed.
             fallbacks: Maps a step to the step that may take its place.
             idempotent: Calls for which a repeated request has no further effect.
-            accepted: Findings that are listed but do not fail the check. `finding(...)` declares each.
+            accepted: Findings and cautions that are listed but do not prevent a pass. `finding(...)` declares each.
             intended: Maps a compensation to "other-amount" or "after-refusal", or a step to "remembers-refusal".
             infallible: Whether the saga may pass although no failure can reach its code.
         """
@@ -109,7 +109,7 @@ class BaseSaga(ABC):
             is_success = self.succeeded is None or bool(self.succeeded(result))
         except Exception as error:
             raise DeclarationError(f"`succeeded` raised {error!r}; it must accept every result") from error
-        if self.succeeded is None and self._options["handovers"]:
+        if self.succeeded is None:
             return {"kind": "succeeded", "returned": Returned(result, line)}
         return {"kind": "succeeded"} if is_success else failed(result, line)
 

@@ -102,6 +102,7 @@ def _behaviour(recording: dict[str, Any]) -> dict[str, Any]:
     for call in recording.get("calls", ()):
         call.pop("arguments", None)
     for node in recording.get("nodes", ()):
+        node.pop("returned", None)
         ending = node.get("end", {})
         ending.pop("detail", None)
         if "label" in ending:

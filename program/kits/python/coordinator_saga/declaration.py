@@ -48,7 +48,7 @@ class Finding:
 
 
 def finding(kind: str, *tasks: object, reason: str) -> Finding:
-    """Identifies a finding for `accepted`. Each task is a declared call, or its name."""
+    """Identifies a finding or a caution for `accepted`. Each task is a declared call, or its name."""
     return Finding(kind, tasks, reason)
 
 
@@ -91,6 +91,8 @@ class Declared:
     looks_up: Declared | None = None
     intended: tuple[object, ...] = ()
     timeout_removed: bool = False
+    has_listed_failures: bool = False
+    """Whether `refusals` or `errors` has an entry for the call, even an empty one."""
 
     def to_json(self) -> dict[str, object]:
         fields = {
@@ -176,6 +178,7 @@ def declare(options: Mapping[str, Any], name_of: Any) -> list[Declared]:
     for option in ("refusals", "errors"):
         for target, causes in _pairs(options, option):
             setattr(find(target, option), option, _list(causes, f"{option}[{name_of(target)}]"))
+            find(target, option).has_listed_failures = True
     for target, other in _pairs(options, "fallbacks"):
         if target == other:
             raise DeclarationError(f"`{name_of(target)}` cannot be its own fallback")

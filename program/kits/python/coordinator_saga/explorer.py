@@ -49,10 +49,10 @@ class Explorer:
         self._endless: set[tuple[str | None, int, str, int]] = set()
         self._has_given_up = False
         self._issued: set[str] = set()
-        self._usual: set[Leaves | None] = set()
-        """The results of the runs without a handover."""
-        self._handed_over: dict[tuple[Leaves, int], list[Node]] = {}
-        """The endings of the other runs, by their result and the line of its return."""
+        self._usual: Leaves | None = None
+        """The result of the first run that returns without a fault."""
+        self._returns: dict[tuple[Leaves, int], list[Node]] = {}
+        """The endings that return, by their result and the line of its return."""
 
     def report(self, line: int, message: str) -> None:
         """Adds a problem, which prevents a pass."""
@@ -80,17 +80,17 @@ class Explorer:
             return
         returned, node.end = node.end["returned"], {"kind": "succeeded"}
         self._issued |= run.issued
-        if not any(call.declared and call.declared.role == "handover" for call in run.history):
-            self._usual.add(returned.leaves)
-        elif returned.leaves:
-            self._handed_over.setdefault((returned.leaves, returned.line), []).append(node)
+        if not run.is_disturbed:
+            self._usual = self._usual or returned.leaves
+        if returned.leaves:
+            self._returns.setdefault((returned.leaves, returned.line), []).append(node)
 
     def _mark_other_results(self) -> None:
-        for (own, line), nodes in self._handed_over.items():
-            statement = linecache.getline(self._file, line)
-            if self._usual and all(usual and differs(own, usual, self._issued, statement) for usual in self._usual):
+        numbers: dict[Leaves, int] = {}
+        for (own, line), nodes in self._returns.items():
+            if self._usual and differs(own, self._usual, self._issued, linecache.getline(self._file, line)):
                 for node in nodes:
-                    node.differs = line
+                    node.differs, node.returned = line, numbers.setdefault(own, len(numbers))
 
     def to_json(self) -> dict[str, object]:
         self._mark_other_results()

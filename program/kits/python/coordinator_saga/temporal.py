@@ -30,6 +30,9 @@ _EXCLUSIONS = (
     "The workflow itself is not retried, terminated or timed out",
 )
 _NOT_CANCELLED = "The workflow is not cancelled. To check that too, declare `cancellation=True`"
+_MAY_BE_CANCELLED = (
+    "no cancellation was tried; declare `cancellation=True`, or `cancellation=False` if nobody cancels this workflow"
+)
 _LATE_CANCELLATION = (
     "a cancellation that arrives together with an activity's result raises `asyncio.CancelledError` instead of "
     "`ActivityError`, and the workflow then makes different calls; handle both exceptions in the same way"
@@ -47,7 +50,7 @@ class Saga(BaseSaga):
         *,
         signals: Sequence[Any] = (),
         unsent: Sequence[Any] = (),
-        cancellation: bool = False,
+        cancellation: bool | None = None,
         workflow_type: str | None = None,
         workflow_runner: Any = None,
         data_converter: Any = None,
@@ -59,7 +62,7 @@ class Saga(BaseSaga):
             function: The class that has `@workflow.defn`.
             signals: The signals that may arrive. Each is a handler, a name, or a tuple of one and its arguments.
             unsent: The signals and updates that the check assumes never arrive.
-            cancellation: Whether the workflow may be cancelled.
+            cancellation: Whether the workflow may be cancelled. A pass needs True or False.
             workflow_type: The name with which a dynamic workflow is started.
             workflow_runner: The option of your `Worker`, if it has one. The default is the SDK's sandbox.
             data_converter: The option of your `Client`, if it has one.
@@ -125,6 +128,11 @@ class Saga(BaseSaga):
         for name, _ in signals.values():
             if name not in accepted and "*" not in accepted:
                 raise DeclarationError(f"`signals` names `{name}`, but the workflow has no handler for it")
+
+        for message, line in setup.questions.items():
+            explorer.report(line, message)
+        if self.cancellation is None:
+            explorer.report(code.co_firstlineno, _MAY_BE_CANCELLED)
 
 
 def _omit(explorer: Explorer, line: int, message: str) -> None:

@@ -65,6 +65,8 @@ class Setup:
     """Receives each activity whose sample has a Boolean, and a line that calls it."""
     undone: list[tuple[set[str], int]] = field(default_factory=list)
     """Receives the values that each call of a compensation shares with the steps before it, and its line."""
+    questions: dict[str, int] = field(default_factory=dict)
+    """Receives each failure that the declaration must still describe, and its line."""
 
 
 class Execution:
@@ -77,6 +79,7 @@ class Execution:
         self._timers: dict[int, Call] = {}
         self._stacks: dict[int, list[int]] = {}
         """The lines that started each activity."""
+        self._steps: set[Call] = set()
         self._step_values: set[str] = set()
         self._step_errors: set[tuple[str, str]] = set()
         """The activity's id and the message of each `ActivityError` that a step has raised."""
@@ -105,7 +108,7 @@ class Execution:
             self._explorer.notes.add("The workflow's clock advances with timers, and by a second for any other input")
 
     def _react(self, job: dict[str, Any]) -> Reaction:
-        reaction = Reaction(signals=list(self._signals), cancellable=self._saga.cancellation)
+        reaction = Reaction(signals=list(self._signals), cancellable=bool(self._saga.cancellation))
         jobs = [job]
         for _ in range(MAX_ACTIVATIONS):
             self._watchdog.restart()
@@ -195,6 +198,7 @@ class Execution:
         call.repeats = policy.is_local
         values = {scalar for it in call.arguments.values() for scalar in it.scalars}
         if declared.role == "step":
+            self._steps.add(call)
             self._step_values |= values
         elif declared.role == "compensation":
             self._setup.undone.append((values & self._step_values, line))
@@ -244,6 +248,7 @@ class Execution:
             return {"cancel_workflow": {}}
         command, policy = call.handle
         del self._activities[command.seq]
+        self._ask(call, call.declared, policy)
         if event.failure and event.failure.kind != "negative":
             error = policy.error(event.failure)
             if call.declared.role == "step" and error.HasField("activity_failure_info"):
@@ -256,6 +261,23 @@ class Execution:
                 self._step_values.update(Snapshot(value).scalars)
             result = {"completed": {"result": self._worker.encode([value])[0]}}
         return {"resolve_activity": {"seq": command.seq, "result": result}}
+
+    def _ask(self, call: Call, declared: Declared, policy: Policy) -> None:
+        """Asks about the permanent errors of an activity that has ended.
+
+        An activity can end its retries by raising a non-retryable `ApplicationError`, whatever its policy
+        (https://docs.temporal.io/design-patterns/non-retryable-errors).
+        """
+        name, named = declared.name, ", ".join(f"`{it}`" for it in policy.unexplained(declared))
+        is_answered = declared.has_listed_failures or self._saga.infallible
+        is_forward = declared.role in ("step", "no-effect")
+        if named and declared.role == "step":
+            message = f"the retry policy of `{name}` names {named}; list each type in its `refusals` if the step then"
+            self._setup.questions.setdefault(f"{message} has no effect, or else declare its `errors`", call.line)
+        elif is_forward and policy.attempts is None and not named and not is_answered and self._steps - {call}:
+            message = f"no error of `{name}` was tried, because Temporal retries it until it succeeds; list its"
+            remedy = "non-retryable errors in `refusals` or `errors`, or give it an empty list in `refusals`"
+            self._setup.questions.setdefault(f"{message} {remedy}", call.line)
 
     def _sample(self, call: Call, declared: Declared, text: str) -> object:
         seq, definition, branches = call.handle[0].seq, _definition(declared.target), self._branches

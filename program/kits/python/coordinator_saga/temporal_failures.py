@@ -44,15 +44,22 @@ class Policy:
             attempts, elapsed = attempts + 1, elapsed + interval
         return attempts
 
+    def unexplained(self, declared: Declared) -> list[str]:
+        """Returns the types of error that the policy names, and so expects, but that the declaration does not."""
+        refused = {self._application(declared, it, "refusal").name for it in declared.refusals}
+        listed = dict.fromkeys(self._retry.non_retryable_error_types if declared.errors is None else ())
+        return [it for it in listed if it not in refused and not it.startswith("TemporalTimeout:")]
+
     def failures(self, declared: Declared) -> tuple[Failure, ...]:
         """Returns the failures of an attempt. Unless it is a result, the cause of each is what the workflow sees."""
-        refusals = [self._application(declared, it, "refusal") for it in declared.refusals]
+        named = self.unexplained(declared)
+        # Until the user says whether such an error can follow the effect of a step, no defect may depend on that.
+        assumed, named = (named, []) if declared.role == "step" else ([], named)
+        refusals = [self._application(declared, it, "refusal") for it in (*declared.refusals, *assumed)]
         errors = declared.errors
         if errors is None:
-            # A type that the policy names is evidently one that the activity can raise.
-            listed = [it for it in self._retry.non_retryable_error_types if not it.startswith("TemporalTimeout:")]
             refused = {it.name for it in refusals}
-            errors = tuple(it for it in dict.fromkeys(["Error", *listed]) if it not in refused)
+            errors = tuple(it for it in dict.fromkeys(["Error", *named]) if it not in refused)
         return (*(self._application(declared, it, "error") for it in errors), *self._timeouts(declared), *refusals)
 
     def _application(self, declared: Declared, cause: object, kind: str) -> Failure:

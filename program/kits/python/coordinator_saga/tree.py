@@ -47,6 +47,7 @@ class Node:
     edges: list[Edge] = field(default_factory=list)
     result: int | None = None
     differs: int | None = None
+    returned: int | None = None
 
 
 def to_json(nodes: list[Node]) -> dict[str, object]:
@@ -69,6 +70,7 @@ def to_json(nodes: list[Node]) -> dict[str, object]:
             "edges": [edge_json(it) for it in node.edges if it.to is not None],
             "end": node.end,
             "differs": node.differs,
+            "returned": node.returned,
         }
         return {key: value for key, value in fields.items() if value or value == 0}
 

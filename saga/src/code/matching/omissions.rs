@@ -7,7 +7,7 @@ use super::{
     ledger::Request,
     values::{is_amount_name, is_id_name, is_position},
 };
-use crate::{code::recording::Kit, error::quoted};
+use crate::{Caution, CautionKind, code::recording::Kit, error::quoted};
 
 /// An argument, or a field of an object of options, that is always empty.
 pub(super) struct Omission<'a> {
@@ -84,18 +84,18 @@ impl<'a> Comparison<'a, '_> {
             .collect()
     }
 
-    /// Returns the message and the fix of a caution for each empty extra argument.
-    pub(super) fn cautions(&self, request: &Request<'_>) -> Vec<(String, String)> {
+    /// Returns a caution for each empty extra argument of the call on a line.
+    pub(super) fn cautions(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
         let (name, step) = (quoted(&self.declared.name), quoted(request.step));
         let caution = |omission: Omission<'_>| {
             let argument = quoted(omission.name);
-            (
-                format!(
-                    "{name} must find its request without {argument}, which is always empty. Otherwise {step} stays \
-                     applied"
-                ),
-                format!("Leave {argument} out or, if {name} needs it, pass the result of {step}"),
-            )
+            let message = format!(
+                "{name} must find its request without {argument}, which is always empty. Otherwise {step} stays applied"
+            );
+            let fix =
+                format!("Leave {argument} out or, if {name} needs it, pass the result of {step}");
+            Caution::new(CautionKind::EmptyArgument, line, &message, &fix)
+                .about([&self.declared.name, omission.name])
         };
         self.omissions(request).into_iter().filter(|it| it.is_extra).map(caution).collect()
     }

@@ -38,7 +38,7 @@ pub(crate) fn add_cautions(review: &mut MachineReview) {
         requirement.is_some_and(|finding| finding.kind == FindingKind::MustBeIdempotent)
     };
     let place = checks.iter().take_while(is_repeat).count();
-    let check = |Caution { line, message, fix }: &Caution| ManualCheck {
+    let check = |Caution { line, message, fix, .. }: &Caution| ManualCheck {
         fact: message.clone(),
         harm: fix.clone(),
         line: *line,

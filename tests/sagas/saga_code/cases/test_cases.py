@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import runpy
 import shutil
 import subprocess
@@ -25,6 +26,8 @@ UNDONE = "must-tolerate-nothing-to-undo"
 
 # A program with its arguments, its status, the code on the line of a reason, and the texts that this reason contains.
 CASES = [
+    ("code-returns-false.py", INCONCLUSIVE, "return False", "declare `succeeded`"),
+    ("code-sound.py", PASS, "release(", UNDONE),
     ("dual-write.py", DEFECT, "commit_order(", "no-compensation", "publish_event fails before its effect"),
     ("endless-retry.py", PASS, "charge(", "must-be-idempotent"),
     ("equal-items.py", DEFECT, "take(", "take[2]"),
@@ -46,11 +49,14 @@ CASES = [
     ("step-classes-share-method-names.py", PASS, "step.undo(", UNDONE),
     ("swallowing-decorator.py", INCONCLUSIVE, "@quiet", "may hide a failure"),
     ("synchronous-context.py", PASS, "repay(", UNDONE),
-    ("temporal-errors-keep-timeouts.py", PASS, "(pay,", "must-check-outcome", "StartToCloseTimeout"),
+    ("temporal-cancelled.py", INCONCLUSIVE, "@workflow.run", "declare `cancellation=True`"),
     ("temporal-late-attempt-then-refusal.py", DEFECT, "(pay,", "no-compensation", "StartToCloseTimeout", "Declined"),
     ("temporal-local-activity-repeats.py", PASS, "(pay,", "must-be-idempotent"),
     ("temporal-local-error.py", DEFECT, "(pay,", "skipped-compensation", "`except Exception`"),
+    ("temporal-named-refusal.py", DEFECT, "(deposit,", "StartToCloseTimeout", "`remembers-refusal`"),
+    ("temporal-non-retryable.py", INCONCLUSIVE, "(charge,", "no error of `charge` was tried"),
     ("temporal-nothing-can-fail.py", INCONCLUSIVE, "@workflow.run", "no failure reaches the workflow"),
+    ("temporal-returns-text.py", INCONCLUSIVE, "The trip was cancelled", "declare `succeeded`"),
     ("temporal-success-after-handover.py", DEFECT, "(pay,", "ignored-failure"),
     ("temporal-tests-clock.py", INCONCLUSIVE, "> deadline", "depends on the time"),
     ("temporal-tests-result.py", INCONCLUSIVE, "(approve,", "tests the result of `approve`"),
@@ -59,11 +65,38 @@ CASES = [
     ("undo-has-other-amount.py", INCONCLUSIVE, "credit(", "another amount than `debit`"),
 ]
 
-# A program that passes, the line of its only caution, and a part of that caution.
+# A program with one caution, its kind, the code on its line, and a part of its message.
 CAUTIONS = [
-    ("alert-before-rollback.py", 15, "skips `recall` and `refund`"),
-    ("lost-reply-strict.py", 7, "`charge` can stay applied"),
-    ("second-carrier.py", 16, "`book` can be applied twice"),
+    ("alert-before-rollback.py", "unguarded-alert", "alert(", "skips `recall` and `refund`"),
+    ("code-alert-before-undo.py", "unguarded-alert", "alert(", "skips `release`"),
+    ("code-empty-argument.py", "empty-argument", "receipt=None", "without `receipt`"),
+    ("code-lost-reply.py", "lost-reply", "charge(", "`charge` can stay applied"),
+    ("code-reused-step.py", "reused-step", "south", "`book` can be applied twice"),
+    ("code-special-result.py", "special-result", "pending review", "as a failure"),
+    ("lost-reply-strict.py", "lost-reply", "charge(", "`charge` can stay applied"),
+    ("restocks-twice.py", "repeated-compensation", "restock(", "`restock` is called again"),
+    ("second-carrier.py", "reused-step", "book(", "`book` can be applied twice"),
+    ("temporal-errors-keep-timeouts.py", "lost-reply", "(pay,", "`pay` can stay applied"),
+]
+
+# A program, the options that answer its questions, and the status and the kinds of the defects that follow.
+NEVER_CANCELLED = "cancellation=False"
+TRIP = 'succeeded=lambda text: "cancelled" not in text, results=dict.fromkeys([book_car, book_hotel, book_flight], "x")'
+ANSWERS = [
+    ("code-returns-false.py", "succeeded=bool", PASS, set()),
+    ("outage-without-alert.py", "", INCONCLUSIVE, set()),
+    ("restocks-twice.py", "idempotent=[restock]", PASS, set()),
+    ("temporal-cancelled.py", NEVER_CANCELLED, PASS, set()),
+    ("temporal-cancelled.py", "cancellation=True", DEFECT, {"cancellation"}),
+    ("temporal-non-retryable.py", NEVER_CANCELLED, INCONCLUSIVE, set()),
+    ("temporal-non-retryable.py", NEVER_CANCELLED + ", refusals={charge: []}", PASS, set()),
+    ("temporal-non-retryable.py", 'refusals={charge: ["Declined"]}', DEFECT,
+     {"skipped-compensation", "no-compensation"}),
+    ("temporal-named-refusal.py", 'intended=dict.fromkeys([withdraw, deposit], ["remembers-refusal"])', DEFECT,
+     {"failed-compensation"}),
+    ("temporal-returns-text.py", f"{NEVER_CANCELLED}, {TRIP}", INCONCLUSIVE, set()),
+    ("temporal-returns-text.py", f"{NEVER_CANCELLED}, {TRIP}, errors=dict.fromkeys([book_car, book_hotel, book_flight],"
+     ' ["Exception"])', PASS, set()),
 ]
 
 
@@ -76,9 +109,16 @@ class Cases(unittest.TestCase):
             shutil.copytree(source, folder, dirs_exist_ok=True)
         return folder
 
-    def check(self, folder: str, name: str, *args: str, flags: tuple[str, ...] = ()) -> tuple[int, Any]:
+    def check(
+        self, folder: str, name: str, *args: str, flags: tuple[str, ...] = (), options: str = "",
+    ) -> tuple[int, Any]:
+        """Checks a program. `options` are added to a declaration in Python."""
         path = shutil.copy(PROGRAMS / name, folder)
-        command = ["node" if name.endswith(".mjs") else sys.executable, name, *args]
+        if options:
+            source = Path(path).read_text(encoding="utf-8").replace("steps={", f"{options}, steps={{")
+            path = str(Path(path).with_stem(f"{Path(path).stem}-{abs(hash(options))}"))
+            Path(path).write_text(source.replace("import Saga", "import Saga, finding"), encoding="utf-8")
+        command = ["node" if name.endswith(".mjs") else sys.executable, Path(path).name, *args]
         if name.startswith("temporal"):
             # Importing the SDK takes longer than a check, so these programs share this process.
             with open(f"{path}.json", "w", encoding="utf-8") as file, contextlib.redirect_stdout(file):
@@ -92,17 +132,46 @@ class Cases(unittest.TestCase):
         return done.returncode, json.loads(done.stdout)["machines"][0]
 
     def test_every_program_is_in_the_table(self) -> None:
-        self.assertEqual({it.name for it in PROGRAMS.glob("*.*")}, {it[0].split()[0] for it in (*CASES, *CAUTIONS)})
+        listed = {it[0].split()[0] for it in (*CASES, *CAUTIONS, *ANSWERS)}
+        self.assertEqual({it.name for it in PROGRAMS.glob("*.*")}, listed)
 
-    def test_a_caution_fails_only_a_strict_check(self) -> None:
+    def accepting(self, fix: str) -> str:
+        """Returns the option with the entry that a fix names."""
+        (entry,) = re.findall(r"`(finding\(.*\))`", fix)
+        return "accepted=[" + entry.replace('reason=""', 'reason="Known"') + "]"
+
+    def test_a_caution_prevents_a_pass_until_its_entry_is_accepted(self) -> None:
         folder = self.folder()
-        for name, line, text in CAUTIONS:
+        for name, kind, code, text in CAUTIONS:
             with self.subTest(name):
                 status, machine = self.check(folder, name)
                 (caution,) = machine["cautions"]
-                self.assertEqual((status, caution["line"]), (PASS, line))
+                self.assertEqual((status, caution["kind"], machine["gaps"]), (INCONCLUSIVE, kind, []))
+                self.assertIn(code, (PROGRAMS / name).read_text(encoding="utf-8").splitlines()[caution["line"] - 1])
                 self.assertIn(text, caution["message"])
                 self.assertEqual(self.check(folder, name, flags=("--strict",))[0], DEFECT)
+
+                status, machine = self.check(folder, name, options=self.accepting(caution["fix"]))
+                self.assertEqual((status, machine["cautions"], machine["warnings"]), (PASS, [], []))
+
+    def test_an_outage_without_an_alert_passes_once_its_entry_is_accepted(self) -> None:
+        folder, name = self.folder(), "outage-without-alert.py"
+        (alert,) = (it for it in self.check(folder, name)[1]["requirements"] if it["kind"] == "must-alert")
+        for flags in ((), ("--strict",)):
+            status, machine = self.check(folder, name, flags=flags, options=self.accepting(alert["fix"]))
+            self.assertEqual((status, machine["warnings"]), (PASS, []))
+
+    def test_an_answer_decides_the_verdict(self) -> None:
+        folder = self.folder()
+        for name, options, expected, kinds in ANSWERS:
+            with self.subTest(name, options=options):
+                status, machine = self.check(folder, name, options=options)
+                self.assertEqual((status, {it["kind"] for it in machine["defects"]}), (expected, kinds))
+
+    def test_a_type_that_only_the_retry_policy_names_is_a_question(self) -> None:
+        _, machine = self.check(self.folder(), "temporal-named-refusal.py")
+        self.assertIn("the retry policy of `deposit` names `InvalidAccountError`", str(machine["gaps"]))
+        self.assertNotIn("fails after its effect (InvalidAccountError)", str(machine["defects"]))
 
     def test_the_starters_guard_their_alerts(self) -> None:
         folder = self.folder()

@@ -8,7 +8,7 @@ const REUSE = "steps: { charge: null }, handovers: [], optional: ['charge'], noE
 const ALERT = 'steps: { charge: null }, errors: { alert: [] }';
 
 /**
- * Returns the kinds of the defects and the messages of the gaps, or else 'pass' and the cautions.
+ * Returns the kinds of the defects and the messages of the gaps, the cautions, or 'pass'.
  * @param {string} body @param {string} options @param {string} [omitted] A field to leave out of the recording.
  */
 function outcome(body, options, omitted) {
@@ -23,13 +23,16 @@ function outcome(body, options, omitted) {
   assert.notEqual(status, 2, stderr);
   assert.doesNotMatch(stdout, /order-1|pending review/);
   const [{ defects, gaps = [], cautions = [] }] = JSON.parse(stdout).machines;
-  if (status === 0) return ['pass', ...cautions.map(({ line, message }) => `line ${line}: ${message}`)].join(' ');
+  if (defects.length + gaps.length === 0) {
+    assert.equal(status, cautions.length > 0 ? 3 : 0);
+    return cautions.map(({ line, message, fix }) => `caution line ${line}: ${message}. ${fix}`).join(' ') || 'pass';
+  }
   return String([...defects.map(({ kind }) => kind), ...gaps.map(({ message }) => message)]);
 }
 
 for (const [args, expected] of [
-  ['order.id, { reason: null }', /^pass line 3: .*`reason`/],
-  ["{ order: order.id, note: '' }", /^pass line 3: .*`note`/],
+  ['order.id, { reason: null }', /^caution line 3: .*`reason`/],
+  ["{ order: order.id, note: '' }", /^caution line 3: .*`note`/],
   ['order.id', /^pass$/],
   ['order.id, null', /always gets an empty/],
   ['order.id, { chargeId: undefined }', /always gets an empty/],
@@ -39,9 +42,27 @@ for (const [args, expected] of [
   test(`refund(${args})`, () => assert.match(outcome(body, UNDO), expected));
 }
 
+test('a caution passes once the entry that it names is accepted', () => {
+  const body = `try { await charge(order.id); await reserve(order.id); }
+    catch (error) { await refund(order.id); await refund(order.id); throw error; }`;
+  const [entry] = /\{ kind: "repeated-compensation".*\}/.exec(outcome(body, UNDO));
+  assert.equal(outcome(body, `${UNDO}, accepted: [${entry.replace('""', '"Known"')}]`), 'pass');
+  assert.equal(outcome(body, `${UNDO}, idempotent: ['refund']`), 'pass');
+});
+
+for (const [handler, expected, options = ''] of [
+  ['await refund(order.id); return false', /^an incomplete run returns another result.*`succeeded`/],
+  ['await refund(order.id); return false', /^pass$/, 'succeeded: Boolean'],
+  ['await refund(order.id)', /^ignored-failure/],
+  ['return false', /^ignored-failure/],
+]) {
+  const body = `try { await charge(order.id); await reserve(order.id); }\ncatch { ${handler}; }\nreturn true;`;
+  test(`a failure, and then ${handler} ${options}`, () => assert.match(outcome(body, `${UNDO}, ${options}`), expected));
+}
+
 const NOTE = "const note = async (text) => { try { await charge(order.id, text); } catch {} };\nawait note('paid');";
 for (const [rest, expected] of [
-  ["try { await reserve(); } catch { await note('no receipt'); }", /^pass line 2: `charge` can be applied twice/],
+  ["try { await reserve(); } catch { await note('no receipt'); }", /^caution line 2: `charge` can be applied twice/],
   ["try { await reserve(); } catch { await note('try-2'); }", /applied-twice/],
   ["try { await reserve(); } catch { await note({ key: 'again' }); }", /applied-twice/],
   ["try { await reserve(); } catch { await note('again'); await reserve().catch(() => {}); }", /applied-twice/],
@@ -51,7 +72,7 @@ for (const [rest, expected] of [
 }
 
 for (const [alerting, expected] of [
-  ['await alert(order.id)', /^pass line 3: If `alert` fails here, the function skips `refund`/],
+  ['await alert(order.id)', /^caution line 3: If `alert` fails here, the function skips `refund`/],
   ['await alert(order.id).catch(() => {})', /^pass$/],
 ]) {
   const body = `try { await charge(order.id); await reserve(order.id); }\ncatch (error) { ${alerting}; await refund(order.id); throw error; }`;
@@ -60,7 +81,7 @@ for (const [alerting, expected] of [
 
 const ONE = 'steps: { charge: null }, handovers: []';
 for (const [handler, expected] of [
-  ['throw error', /^pass line 2: `charge` can stay applied/],
+  ['throw error', /^caution line 2: `charge` can stay applied/],
   ["throw new Error('Not charged: ' + error.message)", /^no-compensation/],
   ["error.message = 'Not charged'; throw error", /^no-compensation/],
 ]) {
@@ -71,7 +92,7 @@ for (const [handler, expected] of [
   });
 }
 
-const CAUTION = /^pass line 5: The caller must/;
+const CAUTION = /^caution line 5: The caller must/;
 for (const [handler, usual, expected, options = ''] of [
   ["return 'pending review'", 'undefined', CAUTION],
   ["return 'pending review'", 'paid', CAUTION],

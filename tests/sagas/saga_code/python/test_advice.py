@@ -4,7 +4,7 @@ import json
 import textwrap
 import unittest
 
-from support import DEFECT, PASS, check_once, program
+from support import DEFECT, INCONCLUSIVE, PASS, check_once, program
 
 ONE = "steps={charge: None}"
 UNDONE = "steps={charge: refund}"
@@ -47,10 +47,10 @@ RETRIED = "for attempt in range(2):\n    try: return charge(key%s)\n    except E
 
 
 class LostReplies(unittest.TestCase):
-    def test_the_own_error_of_a_complete_saga_is_a_requirement(self):
+    def test_the_own_error_of_a_complete_saga_is_a_caution(self):
         for body in ("charge(key)", guarded("charge(key)", "print('failed')", "raise")):
             status, report = check(body, ONE)
-            self.assertEqual(status, PASS, report)
+            self.assertEqual((status, kinds(report["cautions"])), (INCONCLUSIVE, ["lost-reply"]), report)
             self.assertIn("must-check-outcome", kinds(report["requirements"]))
 
     def test_any_other_lost_reply_is_a_defect(self):

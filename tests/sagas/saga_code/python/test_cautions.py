@@ -44,10 +44,12 @@ def review(recording: dict[str, Any], *options: str) -> dict[str, Any]:
 
 
 def outcome(body: str, options: str) -> str:
-    """Returns the kinds of the defects and the messages of the gaps, or else "pass" and the lines of the cautions."""
+    """Returns the kinds of the defects and the messages of the gaps, the lines of the cautions, or "pass"."""
     machine = review(record(body, options))
-    if machine["status"] == 0:
-        return " ".join(["pass", *(f"line {caution['line']}" for caution in machine.get("cautions", []))])
+    if not machine["defects"] and not machine["gaps"]:
+        lines = [f"line {caution['line']}" for caution in machine["cautions"]]
+        assert machine["status"] == (3 if lines else 0), machine
+        return " ".join(["caution", *lines]) if lines else "pass"
     return str([defect["kind"] for defect in machine["defects"]] + [gap["message"] for gap in machine.get("gaps", [])])
 
 
@@ -60,9 +62,9 @@ def alerting(handler: str, usual: str) -> str:
 
 
 class EmptyArguments(unittest.TestCase):
-    def test_an_empty_keyword_beside_the_key_passes_with_a_caution(self):
+    def test_an_empty_keyword_beside_the_key_is_a_caution(self):
         for arguments in ("order, reason=None", "order, note=''"):
-            self.assertEqual(outcome(undoing(arguments), UNDO), "pass line 5")
+            self.assertEqual(outcome(undoing(arguments), UNDO), "caution line 5")
         self.assertEqual(outcome(undoing("order"), UNDO), "pass")
 
     def test_the_caution_names_the_argument_and_no_value(self):
@@ -83,14 +85,14 @@ class EmptyArguments(unittest.TestCase):
         for arguments in ("reason=None", "'card', reason=None", "order, reason=paid"):
             with self.subTest(arguments):
                 body = undoing(arguments).replace("charge(", "paid = charge(")
-                self.assertNotRegex(outcome(body, UNDO), "^pass")
+                self.assertNotRegex(outcome(body, UNDO), "^(pass|caution)")
 
 
 class ReusedSteps(unittest.TestCase):
     HANDLER = "try: note(order, 'paid')\nexcept Exception: return\ntry: confirm(order)\nexcept Exception: %s"
 
     def test_a_step_may_be_reused_after_another_call_fails(self):
-        self.assertEqual(outcome(self.HANDLER % "note(order, 'no receipt')", REUSE), "pass line 7")
+        self.assertEqual(outcome(self.HANDLER % "note(order, 'no receipt')", REUSE), "caution line 7")
 
     def test_a_reuse_that_is_undone_needs_no_caution(self):
         handler = "note(order, 'no receipt'); refund(order, 'paid'); refund(order, 'no receipt'); raise"
@@ -100,7 +102,7 @@ class ReusedSteps(unittest.TestCase):
     def test_the_reuse_may_come_from_the_same_line(self):
         body = "def add(text):\n    try: note(order, text)\n    except Exception: pass\nadd('paid')\n"
         body += "try: confirm(order)\nexcept Exception: add('no receipt')"
-        self.assertEqual(outcome(body, REUSE), "pass line 5")
+        self.assertEqual(outcome(body, REUSE), "caution line 5")
 
     def test_a_request_that_looks_like_a_replacement_does_not_pass(self):
         for handler in (
@@ -122,6 +124,77 @@ class ReusedSteps(unittest.TestCase):
         self.assertIn("applied-twice", outcome(body, REUSE))
 
 
+class Acceptances(unittest.TestCase):
+    def review(self, arguments: str, *entries: str) -> dict[str, Any]:
+        accepted = ", ".join(f"finding({it}, reason='Private')" for it in entries)
+        return review(record(undoing(arguments), f"{UNDO}, accepted=[{accepted}]"))
+
+    def test_an_accepted_caution_is_listed_without_its_reason(self):
+        machine = self.review("order, reason=None", "'empty-argument', refund, 'reason'")
+        self.assertEqual(machine["status"], 0)
+        self.assertIn('accepts a caution with `finding("empty-argument", "refund", "reason"', str(machine["bounds"]))
+        self.assertNotIn("Private", str(machine))
+
+    def test_an_entry_covers_only_its_kind_and_names(self):
+        for entry in ("'empty-argument', refund, 'note'", "'reused-step', refund, 'reason'", "'empty-argument'"):
+            with self.subTest(entry):
+                machine = self.review("order, reason=None", entry)
+                self.assertEqual((machine["status"], len(machine["cautions"])), (3, 1))
+                self.assertIn("matches no caution", machine["warnings"][0])
+
+    def test_accepted_cautions_do_not_crowd_out_an_open_one(self):
+        names = [f"note_{letter}" for letter in "abcdefghijklmnopqrstuvwxyz"]
+        arguments = ", ".join(["order", *(f"{name}=None" for name in names)])
+        machine = self.review(arguments, *(f"'empty-argument', refund, '{name}'" for name in names[:-1]))
+        self.assertEqual(machine["status"], 3)
+        self.assertIn("`note_z`", machine["cautions"][0]["message"])
+
+    def test_an_unknown_kind_is_an_error(self):
+        with self.assertRaisesRegex(AssertionError, 'invalid entry of the kind "empty-arguments"'):
+            self.review("order", "'empty-arguments', refund")
+
+
+class RepeatedCompensations(unittest.TestCase):
+    def test_only_a_repeat_after_a_success_is_a_caution(self):
+        twice = undoing("order); refund(order")
+        self.assertEqual(outcome(twice, UNDO), "caution line 5")
+        self.assertEqual(outcome(twice, UNDO + ", idempotent=[refund]"), "pass")
+
+        retry = "try: charge(order); confirm(order)\nexcept Exception:\n    while True:\n"
+        retry += "        try: refund(order); break\n        except Exception: pass\n    raise"
+        self.assertEqual(outcome(retry, "steps={charge: refund}, no_effect=[confirm]"), "pass")
+
+    def test_each_request_may_be_undone_once(self):
+        body = "try: charge('a'); charge('b'); confirm(order)\nexcept Exception: refund('b'); refund('a'); %s raise"
+        self.assertEqual(outcome(body % "", UNDO), "pass")
+        self.assertEqual(outcome(body % "refund('b');", UNDO), "caution line 5")
+
+
+class ResultsWithoutAlerts(unittest.TestCase):
+    BODY = "try: charge(order); confirm(order)\nexcept Exception: %s\nreturn True"
+    QUESTION = r"^\['an incomplete run returns another result[^']*'\]$"
+
+    def test_another_result_after_a_rollback_is_a_question(self):
+        body = self.BODY % "refund(order); return False"
+        self.assertRegex(outcome(body, UNDO), self.QUESTION)
+        self.assertEqual(outcome(body, UNDO + ", succeeded=bool"), "pass")
+
+    def test_an_early_return_does_not_make_it_a_success(self):
+        body = "if not ticket(order): return False\n" + self.BODY % "refund(order); return False"
+        roles = UNDO.replace("[confirm]", "[confirm, ticket]") + ", results={ticket: one_of(True, False)}"
+        self.assertRegex(outcome(body, roles), self.QUESTION)
+
+    def test_the_result_of_any_success_stays_a_defect(self):
+        self.assertIn("ignored-failure", outcome(self.BODY % "refund(order)", UNDO))
+        body = "try: charge(order)\nexcept Exception: refund(order); return 'no mail'\n"
+        body += "try: confirm(order)\nexcept Exception: return 'no mail'\nreturn 'ok'"
+        self.assertIn("ignored-failure", outcome(body, UNDO))
+
+    def test_a_missing_rollback_is_a_defect_whatever_the_result_means(self):
+        body = "try: charge(order)\nexcept Exception: return False\nreturn True"
+        self.assertIn("no-compensation", outcome(body, "steps={charge: None}"))
+
+
 class FailedAlerts(unittest.TestCase):
     def outcome(self, *handler: str) -> str:
         body = "\n    ".join(["try: charge(order); confirm(order)\nexcept Exception:", *handler, "raise"])
@@ -134,7 +207,7 @@ class FailedAlerts(unittest.TestCase):
             (["try: ticket(order)", "except Exception: ticket(order)", "refund(order)"], 7),
         ):
             with self.subTest(handler):
-                self.assertEqual(self.outcome(*handler), f"pass line {line}")
+                self.assertEqual(self.outcome(*handler), f"caution line {line}")
 
     def test_a_guarded_or_final_alert_has_none(self):
         for handler in (
@@ -161,18 +234,18 @@ class LostReplies(unittest.TestCase):
                 self.assertEqual((machine["status"], machine["defects"]), (1, []))
 
                 (caution,) = machine["cautions"]
-                ((kind, tasks),) = re.findall(r"`kind: (.+), tasks: \[(.+)\]`", caution["fix"])
-                recording["accepted"] = [{"kind": kind, "tasks": tasks.split(", "), "reason": "Reconciled"}]
+                ((kind, tasks),) = re.findall(r'`finding\("(.+?)", (.+), reason', caution["fix"])
+                recording["accepted"] = [{"kind": kind, "tasks": json.loads(f"[{tasks}]"), "reason": "Reconciled"}]
                 machine = review(recording, "--strict")
                 self.assertEqual((machine["status"], len(machine["accepted"])), (0, 1))
 
     def test_another_acceptance_leaves_the_caution(self):
         roles = "steps={confirm: None, charge: None}, accepted=[finding('no-compensation', confirm, reason='Free')]"
-        self.assertEqual(outcome("confirm(order)\ncharge(order)", roles), "pass line 5")
+        self.assertEqual(outcome("confirm(order)\ncharge(order)", roles), "caution line 5")
 
     def test_only_the_unchanged_exception_is_the_own_error_of_a_step(self):
         for handler, expected in (
-            ("raise error", "pass line 4"),
+            ("raise error", "caution line 4"),
             ("raise type(error)(*error.args)", "['no-compensation']"),
             ("error.args = ('not charged',); raise", "['no-compensation']"),
         ):
@@ -181,7 +254,7 @@ class LostReplies(unittest.TestCase):
                 self.assertEqual(outcome(body, "steps={charge: None}"), expected)
 
     def test_an_older_recording_needs_the_whole_name_of_the_error(self):
-        for name, status in (("KeyError", 0), ("KeyErrorNotCharged", 1)):
+        for name, status in (("KeyError", 3), ("KeyErrorNotCharged", 1)):
             recording = record("charge(order)", "steps={charge: None}, errors={charge: [KeyError]}")
             end = recording["nodes"][-1]["end"]
             del end["own_error"]
@@ -190,13 +263,13 @@ class LostReplies(unittest.TestCase):
 
 
 class ResultsAfterAlerts(unittest.TestCase):
-    def test_another_result_passes_with_a_caution(self):
+    def test_another_result_is_a_caution(self):
         for own, usual in (
             ("'pending review'", "None"), ("'pending review'", "paid"), ("False", "True"), ("None", "'ok'"),
             ("202", "200"), ("{'state': 'pending'}", "{'state': 'ok', 'receipt': paid}"), ("False, None", "True, paid"),
         ):
             with self.subTest(own=own, usual=usual):
-                self.assertEqual(outcome(alerting(f"return {own}", usual), ALERT), "pass line 7")
+                self.assertEqual(outcome(alerting(f"return {own}", usual), ALERT), "caution line 7")
 
     def test_the_caution_fails_a_strict_check(self):
         self.assertEqual(review(record(alerting("raise", "'ok'"), ALERT), "--strict")["status"], 0)
@@ -223,7 +296,7 @@ class ResultsAfterAlerts(unittest.TestCase):
 
     def test_another_result_needs_an_alert(self):
         body = "try: charge(order)\nexcept TimeoutError: ticket(order); raise\nexcept Exception: return 'pending'"
-        self.assertIn("ignored-failure", outcome(body, ALERT))
+        self.assertRegex(outcome(body, ALERT), "no-compensation.*declare `succeeded`")
 
     def test_another_result_excuses_no_duplicate(self):
         body = alerting("try: charge(order, 'try-2')\n    finally: return 'pending'", "'ok'")

@@ -4,7 +4,7 @@ import random
 import unittest
 import uuid
 
-from support import PASS, check, follow, load, program, record
+from support import INCONCLUSIVE, PASS, check, follow, load, program, record
 
 POST = """
     def post(path, key): os._exit(70)
@@ -23,7 +23,8 @@ class Declarations(unittest.TestCase):
     def test_one_function_is_a_step_and_its_undo(self):
         for caught, is_left in (("Exception", False), ("TimeoutError", True)):
             status, output = check(program(POST % (caught, "lambda path, key: path == '/refunds'")))
-            self.assertEqual((status, "must-check-outcome" in output), (PASS, is_left), output)
+            expected = INCONCLUSIVE if is_left else PASS
+            self.assertEqual((status, "must-check-outcome" in output), (expected, is_left), output)
 
     def test_each_call_must_be_selected_once(self):
         for test, text in (("lambda path, key: True", "the same call"), ("lambda: True", "must accept")):

@@ -15,7 +15,7 @@ from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, check_once, program
 EXCUSES = (
     "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
     "may undo the wrong thing", "gets another id", "its own key", "tests the result of `status`",
-    "always gets an empty",
+    "always gets an empty", "an incomplete run returns another result",
 )
 
 
@@ -57,11 +57,11 @@ class Verdicts(unittest.TestCase):
             status, output = verdict(saga)
             direct = harm[0] if harm else "no harm"
             counts[saga.family, direct, ("pass", "defect", "error", "inconclusive")[status]] += 1
-            # An outage that the saga reports to its caller is a requirement, and not a defect.
+            # An outage that the saga reports to its caller is no defect, but prevents a pass until it is accepted.
             is_required = harm and isinstance(harm[1].compensation, str) and '"must-alert"' in output
-            if harm and not is_required:
+            if harm:
                 with self.subTest(source=saga.source, harm=harm):
-                    is_excused = any(it in output for it in EXCUSES)
+                    is_excused = is_required or any(it in output for it in EXCUSES)
                     self.assertIn(status, [DEFECT, INCONCLUSIVE] if is_excused else [DEFECT], output)
             elif status == DEFECT and not harm and size == "all":
                 print(f"A defect that direct execution does not show:\n{saga.source}\n")

@@ -21,6 +21,7 @@ from workflows import Cases, Counting, Handlers, Options, Receipt, charge  # noq
 
 
 def record(function, *args, **options):
+    options = {"cancellation": False, **options}
     return Saga(function, args=args, steps={charge: None}, **options).recording(1, 1)
 
 

@@ -41,6 +41,7 @@ STEPS = "steps={pay: 'repay'}"
 
 def program(body: str, annotation: str = "None", options: str = STEPS) -> str:
     body = textwrap.indent(textwrap.dedent(body).strip(), " " * 8)
+    options += "" if "cancellation" in options else ", cancellation=False"
     return PROGRAM.format(body=body, annotation=annotation, options=options)
 
 
@@ -72,7 +73,8 @@ class Untried(unittest.TestCase):
 
     def test_a_request_can_be_repeated_with_another_policy(self) -> None:
         body = f"try: await {PAY}\nexcept Exception:\n %s\n await call(pay, 'o-1', options=FOREVER)"
-        self.assertEqual(check_once(program(body % "pass", options="steps={pay: None}"))[0], PASS)
+        options = "steps={pay: None}, errors={pay: ['Error']}"
+        self.assertEqual(check_once(program(body % "pass", options=options))[0], PASS)
         body %= "await call('repay', 'o-1', options=FOREVER)"
         self.assertEqual(check_once(program(body, options=STEPS + ", idempotent=[pay]"))[0], DEFECT)
 
@@ -122,7 +124,7 @@ class Untried(unittest.TestCase):
                 await call('repay', 'b' if isinstance(error, Exception) else %r, repr(error), options=FOREVER)
                 raise
         """
-        options = f"{STEPS}, cancellation=True"
+        options = f"{STEPS}, refusals={{pay: []}}, cancellation=True"
         self.assertEqual(record(body % "b", "None", options)["problems"], [])
         self.assert_problem(record(body % "a", "None", options), 4, "together with an activity's result")
 
@@ -137,6 +139,16 @@ class Untried(unittest.TestCase):
         options = "steps={pay: None}"
         self.assertNotIn("applied-twice", check_once(program(body % "key", options=options))[1])
         self.assertIn("applied-twice", check_once(program(body % "str(int(workflow.time()))", options=options))[1])
+
+    def test_an_activity_that_cannot_fail_after_an_effect_is_a_question(self) -> None:
+        first, second = "call('hold', 'o-1', options=FOREVER)", "call(pay, 'o-1', options=FOREVER)"
+        steps = "steps={'hold': None, pay: None}"
+        self.assert_problem(record(f"await {first}\nawait {second}", "None", steps), 1, "no error of `pay`")
+        for answer in ("refusals={pay: []}", "errors={pay: ['Busy']}", "infallible=True"):
+            self.assertEqual(record(f"await {first}\nawait {second}", "None", f"{steps}, {answer}")["problems"], [])
+
+        both = record(f"await asyncio.gather({first}, {second})", "None", f"{steps}, refusals={{pay: []}}")
+        self.assertIn("no error of `hold`", str(both["problems"]))
 
     def test_io_in_the_workflow_is_a_problem(self) -> None:
         self.assert_problem(record(f"await {PAY}\nopen(os.devnull).close()"), 1, "does I/O")
@@ -162,6 +174,7 @@ class Untried(unittest.TestCase):
                 raise
         """
         options = "steps={charge: refund}, no_effect=['find', 'verify'], results={'find': lookup(charge, found=True)}"
+        options += ", refusals={'find': []}"
         status, output = check_once(program(body % "FOREVER", options=options))
         self.assertEqual(status, PASS, output)
         status, output = check_once(program(body % "ONCE", options=options))

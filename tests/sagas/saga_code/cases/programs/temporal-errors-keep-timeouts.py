@@ -30,4 +30,4 @@ class Flow:
             raise
 
 if __name__ == "__main__":
-    Saga(Flow, args=["ref-1"], steps={pay: repay}, errors={pay: ["GatewayError"]}).record()
+    Saga(Flow, args=["ref-1"], steps={pay: repay}, errors={pay: ["GatewayError"]}, cancellation=False).record()

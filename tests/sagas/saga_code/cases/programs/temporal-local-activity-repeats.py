@@ -25,4 +25,4 @@ class Flow:
             raise
 
 if __name__ == "__main__":
-    Saga(Flow, args=["ref-1"], steps={pay: repay}).record()
+    Saga(Flow, args=["ref-1"], steps={pay: repay}, cancellation=False).record()

@@ -20,4 +20,4 @@ class Flow:
         await workflow.execute_activity(pay, ref, **FOREVER)
 
 if __name__ == "__main__":
-    Saga(Flow, args=["ref-1"], steps={hold: None, pay: None}).record()
+    Saga(Flow, args=["ref-1"], steps={hold: None, pay: None}, refusals={hold: [], pay: []}, cancellation=False).record()
