@@ -143,25 +143,18 @@ type ByMachine<T> = BTreeMap<String, BTreeMap<String, T>>;
 /// The assumptions that a user has saved, by state machine and task, and the answers to questions.
 /// They replace what would be inferred.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Serialized", into = "Serialized")]
 pub struct Assumptions {
     pub(crate) accepted: BTreeMap<String, Vec<Acceptance>>,
     pub(crate) roles: ByMachine<Assumption>,
     pub(crate) answers: ByMachine<bool>,
     /// The text of each template that deploys the definition as an Express workflow, and its name
     /// there.
+    #[serde(skip)]
     pub(crate) express_in: Vec<(String, String)>,
     /// Whether to import only the first reading, which is enough to learn the roles. This is never
     /// saved.
     pub(crate) skips_alternatives: bool,
 }
-
-/// The serialized form of [`Assumptions`]: a map of roles. Each answer is stored in it
-/// as the role `step` or `no-effect` of its claim, after a control character that no task's name
-/// can contain. An acceptance is a key too: its JSON, after another such character.
-#[derive(Serialize, Deserialize)]
-#[serde(rename = "Assumptions")]
-struct Serialized(ByMachine<Assumption>);
 
 impl Assumptions {
     /// The text to append to a definition's file name to get the name of its assumptions file.

@@ -26,10 +26,6 @@ pub(crate) const BLIND: &str = " (without an id)";
 pub(crate) const WAIT: &str = "wait for a signal";
 /// The start of a [`loop_label`].
 const LOOP: &str = "the loop on line ";
-/// The start of a claim among serialized roles.
-pub(crate) const CLAIM: char = '\u{1}';
-/// The start of an acceptance among serialized roles.
-pub(crate) const ACCEPTED: char = '\u{2}';
 /// The error of an execution that has polled until its history is full.
 pub(crate) const HISTORY_FULL: &str = "History quota reached";
 /// The error that ends an execution which succeeds although the saga has given up. No rule matches
@@ -134,14 +130,6 @@ impl StatusError {
             _ => Self::Thrown,
         })
     }
-}
-
-pub(crate) fn claim(key: &str) -> Option<&str> {
-    key.strip_prefix(CLAIM)
-}
-
-pub(crate) fn accepted<T: serde::de::DeserializeOwned>(key: &str) -> Option<T> {
-    serde_json::from_str(key.strip_prefix(ACCEPTED)?).ok()
 }
 
 pub(crate) fn is_uncertain(reason: &str) -> bool {

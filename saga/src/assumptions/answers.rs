@@ -2,13 +2,8 @@
 
 use std::fmt::Write;
 
-use super::{Assumptions, Serialized, TaskRole, entries, key, scalar};
-use crate::{
-    Error,
-    encoding::{self, ACCEPTED, CLAIM},
-    error::quoted,
-    yaml::Node,
-};
+use super::{Assumptions, entries, key, scalar};
+use crate::{Error, error::quoted, yaml::Node};
 
 impl Assumptions {
     /// Returns the saved answer to the question with this [claim](crate::Question::claim).
@@ -71,43 +66,5 @@ impl Assumptions {
             }
         }
         Ok(())
-    }
-}
-
-impl From<Assumptions> for Serialized {
-    fn from(Assumptions { mut roles, accepted, answers, .. }: Assumptions) -> Self {
-        for (machine, answers) in answers {
-            let role = |answer| if answer { TaskRole::Step } else { TaskRole::NoEffect }.into();
-            let entries =
-                answers.into_iter().map(|(claim, it)| (format!("{CLAIM}{claim}"), role(it)));
-            roles.entry(machine).or_default().extend(entries);
-        }
-        for (machine, all) in accepted {
-            let keys = all.iter().map(|it| format!("{ACCEPTED}{}", serde_json::json!(it)));
-            roles
-                .entry(machine)
-                .or_default()
-                .extend(keys.map(|it| (it, TaskRole::NoEffect.into())));
-        }
-        Self(roles)
-    }
-}
-
-impl From<Serialized> for Assumptions {
-    fn from(Serialized(machines): Serialized) -> Self {
-        let mut all = Self::default();
-        for (machine, entries) in machines {
-            for (key, assumption) in entries {
-                if let Some(acceptance) = encoding::accepted(&key) {
-                    all.accept(&machine, acceptance);
-                    continue;
-                }
-                match encoding::claim(&key) {
-                    Some(claim) => all.set_answer(&machine, claim, Some(assumption.role.is_step())),
-                    None => all.set(&machine, &key, assumption),
-                }
-            }
-        }
-        all
     }
 }
