@@ -144,7 +144,7 @@ pub(crate) struct Recorded;
 
 impl Importer for Recorded {
     fn format(&self) -> Format {
-        Format::Saga
+        Format::Code
     }
 
     fn detect(&self, _: &Node) -> bool {
@@ -163,10 +163,6 @@ impl Importer for Recorded {
 
     fn edit(&self, _: &mut Node, _: &Case<'_>, _: Option<bool>) -> Option<Change> {
         None
-    }
-
-    fn owns(&self, _: Format, workflow: &Workflow) -> bool {
-        workflow.reactions().is_some()
     }
 
     fn refine(&self, workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {

@@ -21,6 +21,9 @@ pub enum Format {
     StepFunctions,
     /// The Seata state language.
     Seata,
+    /// A recording of code. JSON has `saga` for it, so reading that gives [`Self::Saga`].
+    #[serde(rename = "saga", skip_deserializing)]
+    Code,
 }
 
 /// The contents of a file.
@@ -66,6 +69,7 @@ impl Format {
             Self::Saga => "saga file",
             Self::StepFunctions => "AWS Step Functions",
             Self::Seata => "Seata",
+            Self::Code => "code",
         }
     }
 }

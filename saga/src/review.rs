@@ -55,7 +55,7 @@ impl Settings {
 /// The result of checking a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Review {
-    /// The format of the file. It is [`Format::Saga`] for code.
+    /// The format of the file.
     pub format: Format,
     /// The origin of a saga that is written as code.
     #[serde(default, skip_serializing_if = "Option::is_none")]

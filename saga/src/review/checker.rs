@@ -40,7 +40,7 @@ impl Checker {
     }
 
     /// Prepares the check of a model without its source, such as that of a link. Its format counts
-    /// as a saga file.
+    /// as a saga file, unless it is that of code.
     pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
         let (name, code) = (workflow.definition().name.clone(), Code::of(&workflow));
         let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
@@ -77,7 +77,9 @@ impl Checker {
 
     fn of_machine(machine: Machine, settings: Settings) -> Self {
         let decisions = vec![Decisions::of(&machine)];
-        let document = Document { format: Format::Saga, machines: vec![machine] };
+        let is_code = machine.workflow().and_then(Workflow::reactions).is_some();
+        let format = if is_code { Format::Code } else { Format::Saga };
+        let document = Document { format, machines: vec![machine] };
         Self::of(document, decisions, settings)
     }
 
@@ -125,7 +127,10 @@ impl Checker {
 
     /// Sets the format and the assumptions from which the findings derive their advice.
     pub(crate) fn with_import(mut self, format: Format, rows: &[crate::AssumptionRow]) -> Self {
-        self.document.format = format;
+        // A link stores the format of code as `saga`.
+        if self.document.format != Format::Code {
+            self.document.format = format;
+        }
         for machine in &mut self.document.machines {
             machine.assumptions = rows.into();
         }

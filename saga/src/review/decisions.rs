@@ -75,7 +75,7 @@ impl Decisions {
             // Only Step Functions also runs workflows that are not meant as sagas.
             is_saga: match document.format {
                 Format::StepFunctions => saved.answer(&machine.name, Question::IS_SAGA),
-                Format::Saga | Format::Seata => Some(true),
+                Format::Saga | Format::Seata | Format::Code => Some(true),
             },
             warnings: warnings.collect(),
             source_warnings,

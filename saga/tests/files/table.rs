@@ -124,10 +124,12 @@ fn a_link_keeps_the_table_and_the_headline() {
     let checker = checker(&charge(), &call(0, Flow::Return, insist(1, Flow::Raise)));
     let workflow = checker.document().machines[0].workflow().unwrap().clone();
     let (review, settings) = (checker.finish().machines.remove(0), Settings::default());
-    let code = Attachment::new(Format::Saga, &workflow, &review, &Assumptions::default(), settings);
+    let code = Attachment::new(Format::Code, &workflow, &review, &Assumptions::default(), settings);
 
     let attachment = Attachment::decode(&code.encode()).unwrap();
-    let opened = attachment.checker(workflow, Vec::new(), settings).finish().machines.remove(0);
+    let mut opened = attachment.checker(workflow, Vec::new(), settings).finish();
+    assert_eq!((opened.format, json!(opened.format)), (Format::Code, json!("saga")));
+    let opened = opened.machines.remove(0);
     assert_eq!(opened.headline, review.headline);
     assert_eq!(opened.table.unwrap().rows.len(), review.table.unwrap().rows.len());
 }
