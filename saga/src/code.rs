@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use tree::Tree;
 
 use crate::{
-    Acceptance, Account, Assumptions, Caution, Error, Format, Machine, Model,
+    Acceptance, Assumptions, Caution, Error, Format, Machine, Model,
     edit::{Case, Change},
     error::printable,
     importer::{Importer, requirement_fix},
@@ -167,10 +167,6 @@ impl Importer for Recorded {
 
     fn refine(&self, workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
         findings::refine(workflow, findings)
-    }
-
-    fn account(&self, workflow: &Workflow, finding: &Finding) -> Option<Account> {
-        Some(Account::of(workflow, finding))
     }
 
     fn limits(&self, workflow: &Workflow) -> Vec<&'static str> {

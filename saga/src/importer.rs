@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{Finding, FindingKind, Move, Run, StateId, Workflow};
 
 use crate::{
-    Account, Assumptions, Error, Format, Machine,
+    Assumptions, Error, Format, Machine,
     edit::{Case, Change, Hazard},
     encoding::{gated_reader, starved_at, starved_name},
     import::Imported,
@@ -56,11 +56,6 @@ pub(crate) trait Importer {
     /// Returns the findings with their precise causes, and without repetitions.
     fn refine(&self, workflow: &Workflow, findings: &[Finding]) -> Vec<Finding> {
         causes::refine(workflow, findings)
-    }
-
-    /// Explains a defect call by call, if the source is a sequence of calls.
-    fn account(&self, _: &Workflow, _: &Finding) -> Option<Account> {
-        None
     }
 
     /// Returns the limits of the model, which a report lists among its bounds.

@@ -21,7 +21,6 @@
 //! # Ok::<(), coordinator_saga::Error>(())
 //! ```
 
-mod account;
 mod assumptions;
 mod caution;
 mod caveat;
@@ -58,7 +57,6 @@ mod verdict;
 mod words;
 mod yaml;
 
-pub use account::{Account, Fate};
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
 pub use caution::{Caution, CautionKind};
 pub use caveat::Caveat;

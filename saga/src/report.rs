@@ -3,7 +3,7 @@
 use coordinator_workflow::{Finding, FindingKind, Run, Workflow};
 use serde::{Deserialize, Serialize};
 
-use crate::{Machine, importer::Importer, lasting};
+use crate::{Machine, encoding, importer::Importer, lasting};
 
 /// The conclusion about one state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,6 +42,13 @@ pub struct FindingReport {
     pub run: Run,
     /// The address of the run. This crate leaves it to the caller.
     pub link: Option<String>,
+    /// The tasks by which an acceptance would identify an open defect. Empty for any other finding.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tasks: Vec<String>,
+    /// The name and the items of the state that the finding is about. Empty if there is none, or if
+    /// the finding was deserialised.
+    #[serde(skip)]
+    pub subject: String,
 }
 
 impl FindingReport {
@@ -61,6 +68,14 @@ impl FindingReport {
             depends_on: choices.map(|it| workflow.state(it).name.clone()).collect(),
             run: finding.run.clone(),
             link: None,
+            tasks: Vec::new(),
+            subject: subject(workflow, finding),
         }
     }
+}
+
+/// Returns the name and the items of the state that a finding is about, or an empty string.
+fn subject(workflow: &Workflow, finding: &Finding) -> String {
+    let origin = finding.state.map(|it| encoding::origin(workflow, it)).unwrap_or_default();
+    origin.items.iter().fold(origin.name, |name, item| format!("{name}[{item}]"))
 }

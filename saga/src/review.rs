@@ -12,7 +12,7 @@ mod questions;
 pub(crate) mod table;
 
 pub use checker::Checker;
-use coordinator_workflow::{Bounds, Finding, Search, Workflow};
+use coordinator_workflow::{Bounds, Search, Workflow};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -119,9 +119,6 @@ pub struct MachineReview {
     pub stopped_early: bool,
     /// The number of readings that were searched.
     pub readings: usize,
-    /// The explanation of each defect of code, in the same order. Empty for a definition.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub accounts: Vec<crate::Account>,
     /// The effects after each failure, for code whose search has ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub table: Option<crate::table::FailureTable>,
@@ -141,9 +138,6 @@ pub struct MachineReview {
     /// The problems of the definition that do not affect the verdict, such as a repeated `Comment`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub source_warnings: Vec<Error>,
-    /// The tasks that identify each of the defects.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) defect_tasks: Vec<Vec<String>>,
     /// The result of [`Self::has_caveats`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) rests_on_caveats: bool,
@@ -153,13 +147,6 @@ pub struct MachineReview {
     /// Whether the findings rest on unconfirmed roles of pasted code, so that none fails the check.
     #[serde(skip)]
     pub(crate) has_guessed_roles: bool,
-    /// The name of the state that each defect and then each requirement is about, or an empty
-    /// string.
-    #[serde(skip)]
-    pub(crate) subjects: Vec<String>,
-    /// The finding behind each of the defects.
-    #[serde(skip)]
-    pub(crate) findings: Vec<Finding>,
     #[serde(skip)]
     pub(crate) evidence: blame::Evidence,
 }
@@ -177,10 +164,10 @@ impl MachineReview {
     /// Returns `None` if the defect cannot be accepted, because it names no task or a task whose
     /// name is hidden.
     pub fn acceptance(&self, defect: usize, reason: &str) -> Option<Acceptance> {
-        let kind = self.defects.get(defect)?.kind;
+        let FindingReport { kind, tasks, .. } = self.defects.get(defect)?;
         Some(Acceptance {
-            kind,
-            tasks: self.defect_tasks.get(defect)?.clone(),
+            kind: *kind,
+            tasks: tasks.clone(),
             caveat: None,
             field: None,
             reason: reason.trim().into(),
@@ -196,9 +183,6 @@ pub struct AcceptedFinding {
     pub finding: FindingReport,
     /// The acceptance that covers it.
     pub acceptance: Acceptance,
-    /// The name of the state that the defect is about, or an empty string.
-    #[serde(skip)]
-    pub(crate) subject: String,
 }
 
 /// A question that a definition does not settle, and whose answer decides whether it has a defect.

@@ -170,17 +170,17 @@ impl SarifLog {
         let level = if machine.verdict == Verdict::Inconclusive { "warning" } else { "error" };
         let defects = machine.defects.iter().map(|it| (it, level));
         let requirements = machine.requirements.iter().map(|it| (it, "note"));
-        for (index, (finding, level)) in defects.chain(requirements).enumerate() {
+        for (finding, level) in defects.chain(requirements) {
             let entry = Entry::new(rules::of_finding(finding.kind), message(finding), finding.line);
-            let subject = machine.subjects.get(index).unwrap_or(&finding.message);
+            let subject = &finding.subject;
             self.add(file, Entry { level, machine: &machine.name, subject, ..entry });
         }
     }
 
     fn add_accepted(&mut self, file: &File<'_>, machine: &str, accepted: &AcceptedFinding) {
-        let AcceptedFinding { finding, acceptance, subject } = accepted;
+        let AcceptedFinding { finding, acceptance } = accepted;
         let entry = Entry::new(rules::of_finding(finding.kind), message(finding), finding.line);
-        self.add(file, Entry { level: "error", machine, subject, ..entry });
+        self.add(file, Entry { level: "error", machine, subject: &finding.subject, ..entry });
         if let Some(result) = self.results.last_mut() {
             result["suppressions"] = json!([{ "kind": "external", "status": "accepted", "justification": acceptance.reason }]);
         }

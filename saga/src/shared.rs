@@ -12,8 +12,8 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Acceptance, AssumptionRow, Assumptions, Caution, Caveat, CaveatKind, Checker, Error,
-    FindingReport, Format, MachineReview, Question, Settings, Verdict,
+    Acceptance, AssumptionRow, Assumptions, Caution, Caveat, CaveatKind, Checker, Error, Format,
+    MachineReview, Question, Settings, Verdict,
     error::printable,
     premise::{ALARM, lists_fields, without_fields},
     review::conclusion::{Conclusion, Coverage, withhold_pass},
@@ -222,13 +222,7 @@ impl Attachment {
         let known = if settings == self.settings() { self.readings.as_ref() } else { None };
         let found = review.defects.len();
         if let Some(known) = known.filter(|it| !it.has_passed) {
-            let is_certain = |it: &FindingReport| known.certain.contains(&(it.kind, it.line));
-            let kept: Vec<bool> = review.defects.iter().map(is_certain).collect();
-            retain_kept(&mut review.defects, &kept);
-            retain_kept(&mut review.findings, &kept);
-            retain_kept(&mut review.defect_tasks, &kept);
-            retain_kept(&mut review.accounts, &kept);
-            retain_kept(&mut review.subjects, &kept);
+            review.defects.retain(|it| known.certain.contains(&(it.kind, it.line)));
         }
 
         let has_passed = known.is_some_and(|it| it.has_passed) && self.questions.is_empty();
@@ -267,10 +261,4 @@ impl Attachment {
             *text = rewrite(text);
         }
     }
-}
-
-/// Removes the items for which `kept` is false. The items past its end stay.
-fn retain_kept<T>(items: &mut Vec<T>, kept: &[bool]) {
-    let mut kept = kept.iter();
-    items.retain(|_| kept.next() != Some(&false));
 }

@@ -1,10 +1,10 @@
-//! Describes a defect of code: the failure and its harm, the reason, and the fate of each step.
+//! Describes a defect of code: the attempts of its run, the failure and its harm.
 
 use coordinator_workflow::{
     Execution, FailureKind, Finding, FindingKind, Move, Script, TaskId, TaskSet, Workflow,
 };
 
-use crate::{Account, Fate, encoding::source_name};
+use crate::encoding::source_name;
 
 /// The number of events that a headline names.
 const MAX_CLAUSES: usize = 3;
@@ -42,91 +42,11 @@ impl Attempt {
 
         attempts
     }
-
-    fn takes_effect(self) -> bool {
-        self.failure.is_none_or(FailureKind::takes_effect)
-    }
-}
-
-impl Account {
-    pub(super) fn of(workflow: &Workflow, finding: &Finding) -> Self {
-        let attempts = Attempt::all(workflow, finding);
-        let applied = finding.run.outcome(workflow).applied;
-
-        let called = |test: fn(&&Attempt) -> bool| -> TaskSet {
-            attempts.iter().filter(test).map(|attempt| attempt.task).collect()
-        };
-        let ended = called(|_| true);
-        let undone = called(|attempt| attempt.takes_effect()) - applied;
-        let fate = |step| {
-            let fates = [(applied, Fate::Applied), (undone, Fate::Undone), (ended, Fate::Failed)];
-            fates
-                .iter()
-                .find(|(tasks, _)| tasks.contains(step))
-                .map_or(Fate::NeverRan, |&(_, fate)| fate)
-        };
-
-        let steps = (usual_steps(workflow) | ended | applied | finding.missing) & workflow.steps();
-        let mark = |attempt: &Attempt| Some((attempt.line, mark(attempt.failure?).into()));
-        Self {
-            reason: reason(workflow, finding, &attempts, undone & steps),
-            mark: attempts.iter().rev().filter(|attempt| attempt.line > 0).find_map(mark),
-            steps: steps
-                .iter()
-                .map(|step| (workflow.task(step).name.clone(), fate(step)))
-                .collect(),
-        }
-    }
 }
 
 /// Returns the steps that the run without faults applies.
 pub(super) fn usual_steps(workflow: &Workflow) -> TaskSet {
     Script::default().run(workflow).map(|run| run.outcome(workflow).applied).unwrap_or_default()
-}
-
-const fn mark(failure: FailureKind) -> &'static str {
-    match failure {
-        FailureKind::Refused => "This call is refused",
-        FailureKind::Failed => "This call fails",
-        FailureKind::FailedAfterEffect => "This call takes effect, and then fails",
-        FailureKind::TimedOut => "This call times out",
-        FailureKind::TimedOutAfterEffect => "This call takes effect, and then times out",
-        FailureKind::Late => "This call times out, and takes effect later",
-    }
-}
-
-fn reason(workflow: &Workflow, finding: &Finding, attempts: &[Attempt], undone: TaskSet) -> String {
-    let names = |tasks: TaskSet| {
-        let names: Vec<_> =
-            tasks.iter().map(|task| format!("`{}`", workflow.task(task).name)).collect();
-        names.join(" or ")
-    };
-    let failed = || attempts.iter().filter(|attempt| attempt.failure.is_some());
-
-    if !finding.missing.is_empty() {
-        return format!("The caller cannot tell that {} is not in effect", names(finding.missing));
-    }
-
-    let mut sentences: Vec<String> = Vec::new();
-    if failed().any(|attempt| !workflow.is_forward(attempt.task)) {
-        sentences.push("A call in the rollback can fail like any other".into());
-    } else if failed().any(|attempt| finding.applied.contains(attempt.task)) {
-        sentences.push("A call that fails may still have taken effect".into());
-    }
-
-    if !finding.applied.is_empty() && !finding.run.outcome(workflow).is_completed {
-        let undoing = attempts.iter().filter(|attempt| attempt.line > 0 && attempt.takes_effect());
-        let mut undoing = undoing.filter_map(|attempt| {
-            Some((attempt.line, (workflow.opposites(attempt.task) & undone).iter().next()?))
-        });
-        let start = undoing.next().map_or_else(
-            || "In this run,".into(),
-            |(line, step)| format!("Line {line} undoes {}, but", names(TaskSet::one(step))),
-        );
-        sentences.push(format!("{start} nothing undoes {}", names(finding.applied)));
-    }
-
-    sentences.join(". ")
 }
 
 /// Returns the failure and the harm of a half-done ending as one sentence, or `None` for any other

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model, Verdict,
-    code::findings::is_on_people, encoding, formats, importer::Importer,
+    code::findings::is_on_people, formats, importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -78,13 +78,14 @@ fn assess(
         report.fix += &decisions.offer_for_outage(workflow, it);
         report
     };
+    let mut certain = Vec::new();
     for defect in defects {
         if let Some(acceptance) = covering(&decisions.accepted, workflow, &defect).cloned() {
-            review.accepted.push(accepted(workflow, &defect, describe(&defect), acceptance));
+            review.accepted.push(AcceptedFinding { finding: describe(&defect), acceptance });
         } else if is_certain(&defect) {
-            review.defect_tasks.push(decisions::tasks(workflow, &defect));
-            review.accounts.extend(importer.account(workflow, &defect));
-            review.findings.push(defect);
+            let tasks = decisions::tasks(workflow, &defect);
+            review.defects.push(FindingReport { tasks, ..describe(&defect) });
+            certain.push(defect);
         }
     }
 
@@ -92,17 +93,14 @@ fn assess(
     let listed: Vec<_> = review.accepted.iter().map(|it| it.acceptance.clone()).collect();
     let outcomes = if listed.is_empty() { outcomes } else { outcomes_without(&listed) };
     review.questions = questions::open(answers, &outcomes, workflow.has_more_alternatives());
-    questions::add_refusals(&mut review.questions, workflow, &review.findings, answers, &outcomes);
+    questions::add_refusals(&mut review.questions, workflow, &certain, answers, &outcomes);
 
     review.services = services(workflow, &requirements);
     review.manual_checks = manual::list(workflow, &requirements);
     review.readings = results.len();
     review.evidence =
-        Evidence::new(workflow, (&review.findings, &requirements), (results, answers), is_defect);
-    review.subjects =
-        review.findings.iter().chain(&requirements).map(|it| subject(workflow, it)).collect();
+        Evidence::new(workflow, (&certain, &requirements), (results, answers), is_defect);
 
-    review.defects = review.findings.iter().map(describe).collect();
     review.requirements = requirements.iter().map(describe).collect();
     review.states = results.iter().map(|it| it.states).fold(0, u32::saturating_add);
     review.bounds.splice(..0, stated_bounds(importer, workflow, settings));
@@ -117,15 +115,6 @@ fn assess(
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
-}
-
-fn accepted(
-    workflow: &Workflow,
-    defect: &Finding,
-    finding: FindingReport,
-    acceptance: Acceptance,
-) -> AcceptedFinding {
-    AcceptedFinding { finding, acceptance, subject: subject(workflow, defect) }
 }
 
 /// Returns the defects of each reading, except the accepted ones.
@@ -237,28 +226,18 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         has_unwatched_outage: false,
         services: Vec::new(),
         stopped_early: machine.workflow().is_some(),
-        subjects: Vec::new(),
         accepted: Vec::new(),
         warnings: decisions.warnings.clone(),
         source_warnings: decisions.source_warnings.clone(),
-        defect_tasks: Vec::new(),
         contradicted: decisions.contradiction.is_some(),
         has_guessed_roles: false,
         rests_on_caveats: false,
         readings: 0,
-        accounts: Vec::new(),
         table: None,
         manual_checks: Vec::new(),
         fixes: Vec::new(),
-        findings: Vec::new(),
         evidence: Evidence::default(),
     }
-}
-
-/// Returns the name and the items of the state that a finding is about, or an empty string.
-fn subject(workflow: &Workflow, finding: &Finding) -> String {
-    let origin = finding.state.map(|it| encoding::origin(workflow, it)).unwrap_or_default();
-    origin.items.iter().fold(origin.name, |name, item| format!("{name}[{item}]"))
 }
 
 fn services(workflow: &Workflow, requirements: &[Finding]) -> Vec<ServiceRequirements> {

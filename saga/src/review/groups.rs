@@ -88,6 +88,7 @@ impl MachineReview {
     /// Returns the name of the state that a finding is about. The index counts the defects and then
     /// the requirements. A deserialised review has no names.
     pub fn subject(&self, index: usize) -> Option<&str> {
-        self.subjects.get(index).map(String::as_str).filter(|name| !name.is_empty())
+        let finding = self.defects.iter().chain(&self.requirements).nth(index)?;
+        Some(&*finding.subject).filter(|name| !name.is_empty())
     }
 }

@@ -1,6 +1,6 @@
 //! The sentences, advice and bounds in the report on recorded code.
 
-use coordinator_saga::{CheckVerdict, Checker, Fate, MachineReview, Settings, Verdict};
+use coordinator_saga::{CheckVerdict, Checker, MachineReview, Settings, Verdict};
 use serde_json::json;
 
 /// `commit` and then `publish`, without a handler.
@@ -29,12 +29,9 @@ fn with(recording: &str, fields: &str) -> MachineReview {
 #[test]
 fn a_dual_write_shows_the_commit_succeeding_and_the_publication_failing() {
     let review = review(DUAL_WRITE, "", "");
-    let (defect, account) = (&review.defects[0], &review.accounts[0]);
+    let defect = &review.defects[0];
     assert_eq!(defect.message, "If publish fails, commit stays applied, because nothing undoes it");
     assert!(defect.fix.contains("outbox"), "{}", defect.fix);
-    assert_eq!(account.mark, Some((3, "This call fails".into())));
-    assert_eq!(account.steps, [("commit".into(), Fate::Applied), ("publish".into(), Fate::Failed)]);
-    assert!(review.accounts[1].reason.starts_with("A call that fails may still have taken effect"));
 }
 
 #[test]
@@ -100,6 +97,7 @@ fn a_pass_states_what_was_not_tried() {
 #[test]
 fn a_method_is_not_hidden_like_a_host() {
     for (name, shown) in [("Payment.do", "Payment.do"), ("shop.example.com", "hidden-1")] {
-        assert_eq!(review(DUAL_WRITE, "commit", name).accounts[0].steps[0].0, shown);
+        let message = review(DUAL_WRITE, "commit", name).defects.remove(0).message;
+        assert!(message.starts_with(&format!("If publish fails, {shown} stays")), "{message}");
     }
 }

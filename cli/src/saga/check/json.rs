@@ -59,7 +59,7 @@ struct Machine<'a> {
     summary: &'a str,
     bounds: &'a [String],
     assumptions: &'a [AssumptionRow],
-    defects: &'a [FindingReport],
+    defects: Vec<FindingReport>,
     requirements: &'a [FindingReport],
     states: u32,
     headline: &'a str,
@@ -130,7 +130,7 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         summary: &review.summary,
         bounds: &review.bounds,
         assumptions: &review.assumptions,
-        defects: &review.defects,
+        defects: review.defects.iter().map(defect).collect(),
         requirements: &review.requirements,
         states: review.states,
         headline: &review.headline,
@@ -150,6 +150,11 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         manual_checks: &review.manual_checks,
         table: review.table.as_ref(),
     }
+}
+
+/// Leaves out the tasks, which are internal.
+fn defect(finding: &FindingReport) -> FindingReport {
+    FindingReport { tasks: Vec::new(), ..finding.clone() }
 }
 
 fn edit(Fix { title, defects, requirements, diff, remaining, .. }: &Fix) -> Edit<'_> {
