@@ -9,7 +9,7 @@ mod duties;
 pub(crate) mod endings;
 pub(crate) mod findings;
 mod fold;
-mod gaps;
+pub(crate) mod gaps;
 mod matching;
 mod notes;
 mod picture;

@@ -16,7 +16,7 @@ use crate::{
     MachineReview, Question, Settings, Verdict,
     error::printable,
     premise::{ALARM, lists_fields, without_fields},
-    review::conclusion::{Conclusion, Coverage, withhold_pass},
+    review::conclusion::{Conclusion, Coverage, add_gaps, withhold_pass},
 };
 use hiding::Hiding;
 
@@ -49,6 +49,9 @@ pub struct Attachment {
     /// Whether the model is that of pasted code.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_pasted: bool,
+    /// Whether nobody has confirmed the roles of the calls, so that no finding is certain.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_guessed_roles: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     cautions: Vec<Caution>,
     /// The kind and the line of each open caveat. Its text would reveal the definition's data.
@@ -100,6 +103,7 @@ impl Attachment {
             questions: review.questions.iter().map(without_fields).collect(),
             is_abridged: false,
             is_pasted: review.table.as_ref().is_some_and(|table| table.is_pasted),
+            has_guessed_roles: review.has_guessed_roles,
             cautions: review.cautions.clone(),
             caveats: review.caveats.iter().map(|it| (it.kind, it.line)).collect(),
             omitted_caveats: None,
@@ -210,6 +214,11 @@ impl Attachment {
             review.caveats = caveats.chain(self.omitted_caveats.map(Caveat::omitted)).collect();
         }
         withhold_pass(review, settings);
+
+        if self.has_guessed_roles {
+            review.has_guessed_roles = true;
+            add_gaps(review, &[crate::code::gaps::guessed_roles()]);
+        }
 
         let notes = &mut review.bounds;
         notes.extend(self.is_abridged.then(|| "The link had no room for the assumptions".into()));

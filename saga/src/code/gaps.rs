@@ -67,11 +67,16 @@ pub(super) fn find(
 
     // It comes first, because every other result rests on the roles.
     if recording.unconfirmed {
-        let message = "the roles of the calls were only guessed, so no finding is certain: declare \
-                       the calls, and record the function again";
-        gaps.insert(0, Error::new(0, 0, message));
+        gaps.insert(0, guessed_roles());
     }
     gaps
+}
+
+/// Returns the gap of a recording whose roles nobody has confirmed.
+pub(crate) fn guessed_roles() -> Error {
+    let message = "the roles of the calls were only guessed, so no finding is certain: declare \
+                   the calls, and record the function again";
+    Error::new(0, 0, message)
 }
 
 /// Returns whether the run without faults is known to end badly, and no other run without faults

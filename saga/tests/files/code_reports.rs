@@ -1,6 +1,8 @@
 //! The sentences, advice and bounds in the report on recorded code.
 
-use coordinator_saga::{CheckVerdict, Checker, MachineReview, Settings, Verdict};
+use coordinator_saga::{
+    Assumptions, Attachment, CheckVerdict, Checker, Format, MachineReview, Settings, Verdict,
+};
 use serde_json::json;
 
 /// `commit` and then `publish`, without a handler.
@@ -71,6 +73,25 @@ fn unconfirmed_roles_make_a_recording_inconclusive_whatever_it_shows() {
         for is_strict in [false, true] {
             assert_eq!(unconfirmed.check_verdict(is_strict), CheckVerdict::Inconclusive);
         }
+    }
+}
+
+#[test]
+fn a_link_is_inconclusive_only_if_its_roles_are_unconfirmed() {
+    for (flag, verdict) in [(true, Verdict::Inconclusive), (false, Verdict::Defects)] {
+        let fields = format!(r#""unconfirmed":{flag},"declared""#);
+        let text = DUAL_WRITE.replace('\n', "").replace(r#""declared""#, &fields);
+        let (saved, settings) = (Assumptions::default(), Settings::default());
+        let checker = Checker::of_code(&text, &text, settings).unwrap();
+        let workflow = checker.document().machines[0].workflow().unwrap().clone();
+        let sent = checker.finish().machines.remove(0);
+
+        let code = Attachment::new(Format::Code, &workflow, &sent, &saved, settings).encode();
+        let link = Attachment::decode(&code).unwrap();
+        let mut opened = link.checker(workflow, Vec::new(), settings).finish().machines.remove(0);
+        link.qualify(&mut opened, settings);
+        assert_eq!((sent.verdict, opened.verdict), (verdict, verdict));
+        assert_eq!((opened.summary, opened.defects.len()), (sent.summary, sent.defects.len()));
     }
 }
 
