@@ -118,6 +118,7 @@ impl fmt::Display for Assumption {
 
 /// An assumption and its origin.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredRow")]
 pub struct AssumptionRow {
     /// The name of the task.
     pub task: String,
@@ -129,12 +130,32 @@ pub struct AssumptionRow {
     pub reason: String,
     /// Whether the importer inferred the assumption, rather than taking it from the user.
     pub is_inferred: bool,
+    /// Whether the inference depends on an open question.
+    #[serde(skip)]
+    pub(crate) is_in_doubt: bool,
 }
 
 impl AssumptionRow {
     /// Returns whether the assumption is a guess that depends on an open question.
     pub fn is_uncertain(&self) -> bool {
-        self.is_inferred && encoding::is_uncertain(&self.reason)
+        self.is_inferred && self.is_in_doubt
+    }
+}
+
+/// An [`AssumptionRow`] as JSON has it. Only its reason says whether it is in doubt.
+#[derive(Deserialize)]
+struct StoredRow {
+    task: String,
+    line: u32,
+    assumption: Assumption,
+    reason: String,
+    is_inferred: bool,
+}
+
+impl From<StoredRow> for AssumptionRow {
+    fn from(StoredRow { task, line, assumption, reason, is_inferred }: StoredRow) -> Self {
+        let is_in_doubt = encoding::is_uncertain(&reason);
+        Self { task, line, assumption, reason, is_inferred, is_in_doubt }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Decodes the facts that links, reports and assumptions store in names and sentences.
+//! Decodes the facts that links store in names and sentences.
 //!
 //! Stored data contains these texts, so they must not change. Other modules write them, but only
 //! this one tests them.
@@ -7,18 +7,11 @@ mod inputs;
 
 use coordinator_workflow::{Failure, Kind, Origin, State, StateId, Workflow};
 pub(crate) use inputs::{
-    Discarder, discard_note, discarded, empty_output, empty_output_note, ending_name, gate_name,
-    gated_reader, lacking, lacking_note, starved_at, starved_name, starved_reader,
+    ending_name, gate_name, gated_reader, starved_at, starved_name, starved_reader,
 };
-
-use crate::error::quoted;
 
 /// The start of the reason for an assumption that depends on an open question.
 pub(crate) const UNCERTAIN: &str = "Uncertain. ";
-
-/// The note on a definition in which a task still uses the placeholder of a new alert.
-pub(crate) const PLACEHOLDER_NOTE: &str =
-    "The topic of an alert is still a placeholder. The alert is assumed to reach an operator";
 
 /// The end of the name of a compensation that cannot find its step.
 pub(crate) const BLIND: &str = " (without an id)";
@@ -136,10 +129,6 @@ pub(crate) fn is_uncertain(reason: &str) -> bool {
     reason.starts_with(UNCERTAIN)
 }
 
-pub(crate) fn has_placeholder(notes: &[String]) -> bool {
-    notes.iter().any(|it| it == PLACEHOLDER_NOTE)
-}
-
 /// Returns the origin of a state. It is decoded from the name only if no importer has recorded it.
 pub(crate) fn origin(workflow: &Workflow, id: StateId) -> Origin {
     let Some(origins) = workflow.origins() else { return decode(workflow, id).1 };
@@ -207,40 +196,6 @@ pub(crate) fn without_items(mut word: &str) -> &str {
         word = shorter;
     }
     word
-}
-
-/// Returns the start of the note on a compensation that reads the result of a task after its step.
-/// The path follows.
-pub(crate) fn late_read_note(compensation: &str, task: &str) -> String {
-    format!(
-        "`{}` can only run after `{}` has stored ",
-        compensation.escape_debug(),
-        task.escape_debug()
-    )
-}
-
-/// Returns the quoted path in a [`late_read_note`].
-pub(crate) fn late_read<'a>(
-    notes: &'a [String],
-    compensation: &str,
-    task: &str,
-) -> Option<&'a str> {
-    let start = late_read_note(compensation, task);
-    notes.iter().find_map(|it| it.strip_prefix(&start))
-}
-
-/// Returns the note on a compensation that reads the result of its own step.
-pub(crate) fn result_note(compensation: &str, step: &str) -> String {
-    format!(
-        "{} reads the result of {}, which a failure of that step does not leave",
-        quoted(compensation),
-        quoted(step)
-    )
-}
-
-/// Returns whether the notes include a [`result_note`].
-pub(crate) fn reads_result(notes: &[String], compensation: &str, step: &str) -> bool {
-    notes.contains(&result_note(compensation, step))
 }
 
 #[cfg(test)]

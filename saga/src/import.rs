@@ -33,7 +33,14 @@ impl From<Machine> for Imported {
 
 impl Machine {
     pub(crate) fn new(name: &str, line: u32, model: Model) -> Self {
-        Self { name: name.into(), line, model, assumptions: Vec::new(), notes: Vec::new() }
+        Self {
+            name: name.into(),
+            line,
+            model,
+            assumptions: Vec::new(),
+            notes: Vec::new(),
+            facts: Vec::new(),
+        }
     }
 }
 
@@ -64,6 +71,7 @@ pub(crate) fn readings(
             machine
         });
     machine.notes.dedup();
+    machine.facts.dedup();
 
     let mut answers = vec![guesses];
     let mut alternatives: Vec<Workflow> = Vec::new();
@@ -86,9 +94,11 @@ pub(crate) fn readings(
         let mut doubts = answers.iter().flatten().map(|(doubt, _)| doubt);
         if let Some(doubt) = doubts.find(|it| it.state == row.task) {
             row.reason = format!("{UNCERTAIN}{} {}", doubt.question, doubt.reason);
+            row.is_in_doubt = true;
         } else if varying.contains(&row.task) {
             row.reason =
                 format!("{UNCERTAIN}It depends on a question about another task. {}", row.reason);
+            row.is_in_doubt = true;
         }
     }
 

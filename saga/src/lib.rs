@@ -26,6 +26,7 @@ mod caution;
 mod caveat;
 mod caveat_kind;
 mod code;
+mod data_fact;
 mod discovery;
 mod edit;
 mod encoding;

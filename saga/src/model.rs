@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     AssumptionRow, Assumptions, Error,
+    data_fact::DataFact,
     error::{quoted, suggestion},
 };
 
@@ -48,6 +49,8 @@ pub struct Machine {
     pub assumptions: Vec<AssumptionRow>,
     /// The bounds and readings that a verdict depends on, each without a final full stop.
     pub notes: Vec<String>,
+    /// The facts behind some of the notes.
+    pub(crate) facts: Vec<DataFact>,
 }
 
 /// The result of importing a state machine.

@@ -109,7 +109,7 @@ fn import(root: &Node) -> Machine {
         Ok((workflow, notes)) => (Model::Saga(workflow), notes),
         Err(error) => (Model::Invalid(error), Vec::new()),
     };
-    Machine { name: name.into(), line: root.line, model, assumptions: Vec::new(), notes }
+    Machine { notes, ..Machine::new(name, root.line, model) }
 }
 
 fn workflow(root: &Node, name: &str) -> Result<(Workflow, Vec<String>), Error> {

@@ -254,7 +254,7 @@ impl Attachment {
     /// Replaces every text.
     fn rewrite(&mut self, rewrite: impl Fn(&str) -> String) {
         let mut texts: Vec<&mut String> = self.answers.iter_mut().map(|it| &mut it.0).collect();
-        for AssumptionRow { task, line: _, assumption, reason, is_inferred: _ } in &mut self.rows {
+        for AssumptionRow { task, assumption, reason, .. } in &mut self.rows {
             texts.extend([task, reason]);
             texts.extend(assumption.undoes.iter_mut().chain(&mut assumption.refusals));
         }

@@ -41,6 +41,7 @@ use coordinator_workflow::{Finding, Workflow};
 use crate::{
     Assumptions, Error, Format, MAX_MACHINES, Machine, Model,
     caveat::Reliance,
+    data_fact::DataFact,
     edit::{Case, Change, Hazard},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
@@ -99,7 +100,7 @@ fn import(root: &Node, saved: &Assumptions) -> Result<Vec<Imported>, Error> {
 
 fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imported, Error> {
     let mut common = Vec::new();
-    let Analysed { machine, inputs, uses, reliance, is_express } =
+    let Analysed { machine, inputs, uses, facts, reliance, is_express } =
         state_machine(root, source, saved, &mut common)?;
     let reliance = RefCell::new(reliance);
     let names = roles::names(&machine);
@@ -141,9 +142,13 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
             return privacy::workflow(definition, &mut notes).map(Model::Saga);
         }
 
+        let of_replies = lower::missing_fields(&machine, &roles);
+        let of_reads = fix::facts(&machine, &inputs, &result.assumptions);
+        notes.extend(of_replies.iter().map(DataFact::to_string));
         notes.extend(choices::early_endings(&machine, &roles));
         notes.extend(roles.notes());
-        notes.extend(fix::notes(&machine, &inputs, &result.assumptions));
+        notes.extend(of_reads.iter().map(DataFact::to_string));
+        result.facts = facts.iter().cloned().chain(of_replies).chain(of_reads).collect();
         notes.push(
             "Any task can time out, or fail with an error that the definition does not list. Errors in \
              expressions and payload sizes are checked only where a rule names them".into(),
@@ -162,6 +167,7 @@ struct Analysed {
     /// The text of each state's input fields.
     inputs: Vec<String>,
     uses: BTreeSet<data::Use>,
+    facts: Vec<DataFact>,
     reliance: Reliance,
     is_express: bool,
 }
@@ -203,11 +209,12 @@ fn state_machine(
 
     functions::resolve(root, source, &mut machine);
     deployment::resolve_functions(saved, &mut machine);
-    let uses = data::specialise(&mut machine, &definition, &states, notes);
+    let (uses, facts) = data::specialise(&mut machine, &definition, &states, notes);
+    notes.extend(facts.iter().map(DataFact::to_string));
 
     let inputs: Vec<String> = states.iter().map(|it| fix::input_text(it)).collect();
     reliance.caveats.extend(caveats::placeholders(&machine, &inputs));
-    Ok(Analysed { machine, inputs, uses, reliance, is_express: limit.is_some() })
+    Ok(Analysed { machine, inputs, uses, facts, reliance, is_express: limit.is_some() })
 }
 
 /// The importer of the Amazon States Language.

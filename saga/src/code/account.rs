@@ -1,7 +1,7 @@
 //! Describes a defect of code: the attempts of its run, the failure and its harm.
 
 use coordinator_workflow::{
-    Execution, FailureKind, Finding, FindingKind, Move, Script, TaskId, TaskSet, Workflow,
+    FailureKind, Finding, FindingKind, Move, Script, TaskId, TaskSet, Workflow,
 };
 
 use crate::encoding::source_name;
@@ -13,7 +13,6 @@ const MAX_CLAUSES: usize = 3;
 #[derive(Clone, Copy)]
 pub(super) struct Attempt {
     pub(super) task: TaskId,
-    pub(super) line: u32,
     pub(super) failure: Option<FailureKind>,
     /// Whether the failure is an exception, and not a result.
     pub(super) raises: bool,
@@ -23,21 +22,16 @@ impl Attempt {
     /// Returns the attempts of a finding's run, in the order in which they end.
     pub(super) fn all(workflow: &Workflow, finding: &Finding) -> Vec<Self> {
         let mut attempts = Vec::new();
-        let mut events = Vec::new();
-        let mut execution = Execution::start(workflow, &mut events);
-
         for &next in &finding.run.moves {
             if let Move::Finish { task, failure } = next {
                 let failure =
                     failure.and_then(|index| workflow.task(task).failures.get(usize::from(index)));
                 attempts.push(Self {
                     task,
-                    line: execution.line_of(workflow, task),
                     failure: failure.map(|failure| failure.kind),
                     raises: failure.is_some_and(|failure| failure.error.is_some()),
                 });
             }
-            execution.apply(workflow, next, &mut events);
         }
 
         attempts

@@ -6,6 +6,7 @@ use super::{MachineReview, Review, Settings, conclusion, decisions::Decisions, p
 use crate::{
     Acceptance, Assumptions, Caution, Code, CodeError, Document, Error, Format, Machine, Model,
     code::{self, endings::Provenance},
+    data_fact::DataFact,
 };
 
 /// A resumable check of a file.
@@ -43,7 +44,11 @@ impl Checker {
     /// as a saga file, unless it is that of code.
     pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
         let (name, code) = (workflow.definition().name.clone(), Code::of(&workflow));
-        let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
+        // Of the facts behind the notes, only this one affects the verdict.
+        let placeholder =
+            Some(DataFact::PlaceholderTopic).filter(|it| notes.contains(&it.to_string()));
+        let facts = placeholder.into_iter().collect();
+        let machine = Machine { notes, facts, ..Machine::new(&name, 0, Model::Saga(workflow)) };
         Self { code, ..Self::of_machine(machine, settings) }
     }
 

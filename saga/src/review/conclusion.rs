@@ -17,7 +17,7 @@ use super::{
 };
 use crate::{
     Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model, Verdict,
-    code::findings::is_on_people, formats, importer::Importer,
+    code::findings::is_on_people, data_fact::DataFact, formats, importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -109,7 +109,7 @@ fn assess(
     let pass = Pass::new(workflow, &requirements, decisions.waivers.as_deref());
     decisions.add_caveats(&mut review);
     // The model of a link records a placeholder, even if the link lacks its caveats.
-    if review.caveats.is_empty() && encoding::has_placeholder(&machine.notes) {
+    if review.caveats.is_empty() && machine.facts.contains(&DataFact::PlaceholderTopic) {
         review.caveats.push(Caveat::of_kind(CaveatKind::PlaceholderTopic, 0));
     }
     decisions.warn_of_unused(&mut review, workflow, &requirements);

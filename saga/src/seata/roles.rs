@@ -63,6 +63,7 @@ pub(super) fn rows<'a>(chart: &Chart, saved: impl Fn(&str) -> Option<&'a Assumpt
             assumption: own.cloned().unwrap_or(inferred),
             reason: if own.is_some() { "set in the assumptions" } else { reason }.into(),
             is_inferred: own.is_none(),
+            is_in_doubt: false,
         };
         Some((index, row))
     };

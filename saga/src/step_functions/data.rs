@@ -29,7 +29,7 @@ use super::{
     roles,
     syntax::{Body, LossAt, Origin, State, StateMachine, States},
 };
-use crate::{encoding::starved_name, yaml::Node};
+use crate::{data_fact::DataFact, encoding::starved_name, yaml::Node};
 
 /// The maximum number of groups. With more, each state has one.
 const MAX_GROUPS: usize = 5_000;
@@ -56,13 +56,14 @@ pub(super) struct Use {
 }
 
 /// Removes the impossible branches of a machine, and marks the transitions on which a value is
-/// certainly missing. Returns the other reads. `sources` has the source of each state.
+/// certainly missing. Returns the other reads, and the causes of the missing values. `sources` has
+/// the source of each state.
 pub(super) fn specialise(
     machine: &mut StateMachine,
     root: &Node,
     sources: &[&Node],
     notes: &mut Vec<String>,
-) -> BTreeSet<Use> {
+) -> (BTreeSet<Use>, Vec<DataFact>) {
     let program = Program::new(machine, root, sources);
     let mut visits = routes::follow(&program);
     let sites = missing::settle(&program, &mut visits);
@@ -93,7 +94,7 @@ pub(super) fn specialise(
                 .into(),
         );
     }
-    notes.extend(missing::causes(&sites, &visits, &exceptions));
+    let causes = missing::causes(&sites, &visits, &exceptions);
 
     let lacks_values = reached().any(|group| !group.missing.is_empty());
     let places = (is_decided || lacks_values).then(|| rebuild(machine, &groups, &classes));
@@ -102,7 +103,7 @@ pub(super) fn specialise(
     for (group, loss) in losses {
         machine.states[place(group)].losses.push(LossAt { next: place(loss.next), ..loss });
     }
-    uses
+    (uses, causes.into_iter().collect())
 }
 
 /// Returns the states that must not be copied: those that contain others, and the tasks that may be

@@ -6,21 +6,21 @@ mod cautions;
 mod draft;
 mod edit;
 mod endings;
+mod facts;
 mod graph;
 mod handover;
 mod hazards;
 mod input;
 mod lost_input;
-mod notes;
 mod obstacles;
 mod rollback;
 
 pub(crate) use advice::fix;
 use coordinator_workflow::{Finding, TaskSet, Workflow};
 pub(crate) use edit::edit;
+pub(super) use facts::{facts, input_text};
 pub(super) use handover::TOPIC;
 pub(super) use hazards::hazards;
-pub(super) use notes::{input_text, notes};
 
 use super::template;
 use crate::yaml::Node;

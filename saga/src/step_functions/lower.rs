@@ -10,6 +10,7 @@ use coordinator_workflow::{
     Branch, Catcher, Definition, Errors, Guard, Interrupt, Kind, Lane, Retrier, Role, State,
     StateId, Task, TaskId,
 };
+pub(super) use gates::missing_fields;
 use instances::instances;
 pub(super) use instances::too_large;
 
@@ -67,7 +68,6 @@ pub(super) fn definition(
     endings::distinguish(sources.zip(&mut states));
 
     add_notes(machine, &tasks, notes);
-    notes.extend(gates::notes(machine, roles));
 
     let origins = lowering.states.iter().map(|((id, path), state)| {
         let items = path.iter().copied().map(u32::from);

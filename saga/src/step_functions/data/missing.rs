@@ -10,7 +10,8 @@ use super::{
     value::Key,
 };
 use crate::{
-    encoding::{Discarder, discard_note, empty_output_note, ending_name, lacking_note},
+    data_fact::{DataFact, Discarder},
+    encoding::ending_name,
     privacy::quoted_field,
     step_functions::syntax::{Body, States},
 };
@@ -66,7 +67,7 @@ pub(super) fn causes(
     sites: &[Site<'_>],
     visits: &[Visit],
     exceptions: &BTreeSet<(usize, Stage)>,
-) -> BTreeSet<String> {
+) -> BTreeSet<DataFact> {
     let mut entries = vec![Vec::new(); visits.len()];
     for (index, visit) in visits.iter().enumerate() {
         for (exit, next) in visit.next.iter().enumerate() {
@@ -79,7 +80,7 @@ pub(super) fn causes(
     let is_certain = |site: &&Site<'_>| {
         site.failing.iter().any(|it| !exceptions.contains(&(*it, site.read.stage)))
     };
-    sites.iter().filter(is_certain).flat_map(|site| site.notes(visits, &entries)).collect()
+    sites.iter().filter(is_certain).flat_map(|site| site.facts(visits, &entries)).collect()
 }
 
 impl Site<'_> {
@@ -135,7 +136,7 @@ impl Site<'_> {
     }
 
     /// Describes the cause. `entries` has the transitions to each visit.
-    fn notes(&self, visits: &[Visit], entries: &[Vec<(usize, usize)>]) -> Vec<String> {
+    fn facts(&self, visits: &[Visit], entries: &[Vec<(usize, usize)>]) -> Vec<DataFact> {
         let states = &self.program.machine.states;
         let (state, Read { key, text, stage, .. }) = (&states[self.reader], &self.read);
         let keys = self.read.reference.iter().flat_map(|it| &it.path);
@@ -153,12 +154,17 @@ impl Site<'_> {
             Stage::End => Some(ending_name(&state.name)),
         };
         if let Some(next) = next {
-            return vec![empty_output_note(&state.name, key, &next, &path)];
+            let (state, key) = (state.name.clone(), key.clone());
+            return vec![DataFact::EmptyOutput { state, key, next, path }];
         }
 
         let discards = self.reference().filter(|it| it.root == Root::Input);
         let discards = discards.map(|it| self.discards(&it, visits, entries)).unwrap_or_default();
-        if discards.is_empty() { vec![lacking_note(&state.name, &path)] } else { discards }
+        if discards.is_empty() {
+            vec![DataFact::Lacking { reader: state.name.clone(), path }]
+        } else {
+            discards
+        }
     }
 
     /// Follows the failing visits back to the transitions that discard the value.
@@ -167,7 +173,7 @@ impl Site<'_> {
         reference: &Reference,
         visits: &[Visit],
         entries: &[Vec<(usize, usize)>],
-    ) -> Vec<String> {
+    ) -> Vec<DataFact> {
         let states = &self.program.machine.states;
         let root = if self.program.is_jsonata(self.reader) { "$states.input" } else { "$" };
         let text = reference.path.iter().fold(root.to_owned(), |text, key| format!("{text}{key}"));
@@ -175,7 +181,7 @@ impl Site<'_> {
 
         let failing = self.failing.iter().filter(|it| lacks(&visits[**it], reference));
         let mut pending: Vec<_> = failing.flat_map(|it| &entries[*it]).collect();
-        let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
+        let (mut facts, mut seen) = (Vec::new(), BTreeSet::new());
         while let Some(&(index, exit)) = pending.pop() {
             let state = &states[visits[index].state];
             if !lacks(&visits[index], reference) {
@@ -184,12 +190,13 @@ impl Site<'_> {
                     _ if exit < state.onward().count() => Discarder::Output,
                     _ => Discarder::Catcher,
                 };
-                notes.push(discard_note(discarder, &state.name, &states[self.reader].name) + &path);
+                let reader = &states[self.reader].name;
+                facts.push(DataFact::discarded(discarder, &state.name, reader, path.clone()));
             } else if seen.insert(index) {
                 pending.extend(&entries[index]);
             }
         }
-        notes
+        facts
     }
 }
 

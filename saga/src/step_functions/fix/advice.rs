@@ -27,7 +27,7 @@ const DEADLINE: &str = "Remove the top-level TimeoutSeconds, because no Catch ca
 pub(crate) fn fix(workflow: &Workflow, machine: &Machine, finding: &Finding) -> String {
     let graph = Graph { workflow, rows: &machine.assumptions };
     if finding.kind == FindingKind::LostInput {
-        return graph.restore_input(finding, &machine.notes);
+        return graph.restore_input(finding, &machine.facts);
     }
     let stub = graph.stub(finding).into_iter();
     if let Some(question) = graph.open_compensation(finding) {
@@ -35,9 +35,9 @@ pub(crate) fn fix(workflow: &Workflow, machine: &Machine, finding: &Finding) -> 
     }
 
     let first = stub
-        .chain(graph.missing_result(finding, &machine.notes))
+        .chain(graph.missing_result(finding, &machine.facts))
         .chain(graph.open_refusals(finding));
-    let first = first.chain(graph.cautions(finding, &machine.notes));
+    let first = first.chain(graph.cautions(finding, &machine.facts));
     first.chain([change(&graph, finding)]).collect::<Vec<_>>().join(". ")
 }
 

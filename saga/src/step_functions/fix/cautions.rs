@@ -4,14 +4,14 @@
 use coordinator_workflow::{Finding, FindingKind, Kind, StateId, TaskId};
 
 use super::graph::Graph;
-use crate::encoding::{is_uncertain, late_read, origin};
+use crate::{data_fact::DataFact, encoding::origin};
 
 const GUARD: &str =
     "for example with a condition on a marker that the step sets and the compensation removes";
 
 impl Graph<'_> {
     /// Returns the changes that must come before the usual remedy for a finding.
-    pub(super) fn cautions(&self, finding: &Finding, notes: &[String]) -> Vec<String> {
+    pub(super) fn cautions(&self, finding: &Finding, facts: &[DataFact]) -> Vec<String> {
         use FindingKind as K;
         let Some(state) = finding.state else { return Vec::new() };
         match finding.kind {
@@ -24,7 +24,7 @@ impl Graph<'_> {
                 .misdirection(finding, state)
                 .into_iter()
                 .chain(self.guess(finding))
-                .chain(self.absent_input(finding, state, notes))
+                .chain(self.absent_input(finding, state, facts))
                 .collect(),
             _ => Vec::new(),
         }
@@ -40,8 +40,8 @@ impl Graph<'_> {
     fn guess(&self, finding: &Finding) -> Option<String> {
         let tasks = finding.applied.iter().flat_map(|it| self.workflow.opposites(it).iter());
         let mut names = tasks.map(|it| self.name(self.workflow.caller(it)));
-        let name = names
-            .find(|name| self.rows.iter().any(|it| it.task == *name && is_uncertain(&it.reason)))?;
+        let name =
+            names.find(|name| self.rows.iter().any(|it| it.task == *name && it.is_uncertain()))?;
         Some(format!(
             "The role of `{name}` is uncertain. If it is not a compensation, keep it out of the rollback"
         ))
@@ -74,12 +74,17 @@ impl Graph<'_> {
     }
 
     /// Warns of a compensation that reads the result of the state that fails, or of a later one.
-    fn absent_input(&self, finding: &Finding, state: StateId, notes: &[String]) -> Option<String> {
+    fn absent_input(
+        &self,
+        finding: &Finding,
+        state: StateId,
+        facts: &[DataFact],
+    ) -> Option<String> {
         let unfinished = self.reach(vec![state, self.outermost(state)], Kind::successors);
         finding.applied.iter().find_map(|step| {
             self.workflow.opposites(step).iter().find_map(|task| {
                 let name = self.name(self.workflow.caller(task));
-                let path = unfinished.iter().find_map(|it| late_read(notes, name, self.name(*it)))?;
+                let path = unfinished.iter().find_map(|it| late_read(facts, name, self.name(*it)))?;
                 Some(format!(
                     "First pass `{name}` an id from the execution's input. It reads {path}, which does not exist \
                      at this point, so leading to it would fail the execution without a rollback"
@@ -87,4 +92,16 @@ impl Graph<'_> {
             })
         })
     }
+}
+
+/// Returns the path at which a compensation reads the result of a task after its step.
+fn late_read<'a>(facts: &'a [DataFact], reader: &str, writer: &str) -> Option<&'a str> {
+    facts.iter().find_map(|fact| match fact {
+        DataFact::ReadsLate { compensation, task, path }
+            if compensation == reader && task == writer =>
+        {
+            Some(&**path)
+        }
+        _ => None,
+    })
 }

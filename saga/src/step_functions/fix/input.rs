@@ -1,6 +1,6 @@
 //! Chooses how a catcher keeps the input of its state.
 
-use super::{draft::Draft, notes::mentions};
+use super::{draft::Draft, facts::mentions};
 use crate::{
     step_functions::{
         resource::canonical,

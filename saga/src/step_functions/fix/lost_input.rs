@@ -4,10 +4,8 @@ use coordinator_workflow::{Event, Finding, Move, StateId};
 
 use super::{advice::KEEP_INPUT, graph::Graph};
 use crate::{
-    encoding::{
-        Discarder, discard_note, discarded, empty_output, gated_reader, lacking, reads_result,
-        starved_reader,
-    },
+    data_fact::{DataFact, Discarder},
+    encoding::{gated_reader, starved_reader},
     words::listed,
 };
 
@@ -20,17 +18,17 @@ const ARRAY: &str =
 
 impl Graph<'_> {
     /// Returns the advice for a lost input.
-    pub(super) fn restore_input(&self, finding: &Finding, notes: &[String]) -> String {
+    pub(super) fn restore_input(&self, finding: &Finding, facts: &[DataFact]) -> String {
         let events = finding.run.outcome(self.workflow).events.into_iter();
         let entered: Vec<StateId> = events
             .filter_map(|event| if let Event::Entered(state) = event { Some(state) } else { None })
             .collect();
         let remedy = |reader: &str| {
-            entered.iter().rev().find_map(|state| self.keep(finding, *state, reader, notes))
+            entered.iter().rev().find_map(|state| self.keep(finding, *state, reader, facts))
         };
         let with_cause = |reader: Option<&str>, advice: String| {
-            let causes = reader.map(|it| lacking(notes, it)).unwrap_or_default();
-            causes.into_iter().take(MAX_CAUSES).chain([&*advice]).collect::<Vec<_>>().join(". ")
+            let causes = reader.map(|it| lacking(facts, it)).unwrap_or_default();
+            causes.into_iter().take(MAX_CAUSES).chain([advice]).collect::<Vec<_>>().join(". ")
         };
 
         if let Some(reader) = finding.state.and_then(|it| gated_reader(self.workflow, it)) {
@@ -42,11 +40,11 @@ impl Graph<'_> {
 
         let reader = entered.last().and_then(|it| starved_reader(self.workflow.state(*it)));
         let remedy = reader.and_then(remedy);
-        let needs_result = reader
-            .zip(finding.state)
-            .is_some_and(|(reader, step)| reads_result(notes, reader, self.name(step)));
+        let needs_result = reader.zip(finding.state).is_some_and(|(reader, step)| {
+            facts.contains(&DataFact::reads_result(reader, self.name(step)))
+        });
         if (needs_result || remedy.is_none())
-            && let Some(result) = self.missing_result(finding, notes)
+            && let Some(result) = self.missing_result(finding, facts)
         {
             return [result].into_iter().chain(remedy).collect::<Vec<_>>().join(". ");
         }
@@ -59,7 +57,7 @@ impl Graph<'_> {
             );
             with_cause(reader, advice)
         });
-        let first = self.open_refusals(finding).into_iter().chain(self.cautions(finding, notes));
+        let first = self.open_refusals(finding).into_iter().chain(self.cautions(finding, facts));
         first.chain([remedy]).collect::<Vec<_>>().join(". ")
     }
 
@@ -70,20 +68,29 @@ impl Graph<'_> {
         finding: &Finding,
         state: StateId,
         reader: &str,
-        notes: &[String],
+        facts: &[DataFact],
     ) -> Option<String> {
         let name = self.name(state);
         let discarder =
             if self.has_failed(finding, state) { Discarder::Catcher } else { Discarder::Output };
-        if let Some(cause) = empty_output(notes, name, reader) {
+        let is_empty = |fact: &&DataFact| matches!(fact, DataFact::EmptyOutput { state, next, .. } if state == name && next == reader);
+        if let Some(cause) = facts.iter().find(is_empty) {
             return Some(format!(
                 "{cause}. Correct that path, or make the earlier states pass on its value"
             ));
         }
 
-        let paths = Some(discarded(notes, discarder, name, reader)).filter(|it| !it.is_empty())?;
+        let paths = facts.iter().filter_map(|fact| match fact {
+            DataFact::Discarded { discarder: part, state, reader: own, path }
+                if *part == discarder && state == name && own == reader =>
+            {
+                Some(path.clone())
+            }
+            _ => None,
+        });
+        let paths = Some(paths.collect::<Vec<_>>()).filter(|it| !it.is_empty())?;
 
-        let cause = discard_note(discarder, name, reader) + &listed(&paths, "or");
+        let cause = DataFact::discarded(discarder, name, reader, listed(&paths, "or"));
         Some(match discarder {
             Discarder::Catcher => format!(
                 "{cause}. This happens after every error that it catches, even one without an effect. \
@@ -109,4 +116,13 @@ impl Graph<'_> {
             self.workflow.task(own).failures[usize::from(index)].error.is_some()
         })
     }
+}
+
+/// Describes the values that a reader lacks, or else those of any state, which may be inside it.
+fn lacking(facts: &[DataFact], name: &str) -> Vec<String> {
+    let all = facts.iter().filter(|fact| matches!(fact, DataFact::Lacking { .. }));
+    let (own, others): (Vec<_>, _) =
+        all.partition(|fact| matches!(fact, DataFact::Lacking { reader, .. } if reader == name));
+    let shown = if own.is_empty() { others } else { own };
+    shown.into_iter().map(DataFact::to_string).collect()
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{Finding, FindingKind, Kind, State, TaskId, Workflow};
 
 use super::graph::Graph;
-use crate::{encoding::reads_result, names::Name, readings::Doubt};
+use crate::{data_fact::DataFact, names::Name, readings::Doubt};
 
 /// Returns the errors that are refusals of the task with some name.
 fn refusals<'a>(workflow: &'a Workflow, name: &str) -> BTreeSet<&'a String> {
@@ -81,8 +81,8 @@ impl Graph<'_> {
     }
 
     /// Returns the remedy for a compensation that reads the result of the step that has failed, as
-    /// the notes say.
-    pub(super) fn missing_result(&self, finding: &Finding, notes: &[String]) -> Option<String> {
+    /// the facts say.
+    pub(super) fn missing_result(&self, finding: &Finding, facts: &[DataFact]) -> Option<String> {
         if !is_mishandled(finding) {
             return None;
         }
@@ -91,7 +91,7 @@ impl Graph<'_> {
         let task = self.workflow.callee(state).filter(|it| finding.applied.contains(*it))?;
         let (step, undoing) = (self.name(state), self.workflow.opposites(task));
         let mut names = undoing.iter().map(|it| self.name(self.workflow.caller(it)));
-        let compensation = names.find(|it| reads_result(notes, it, step))?;
+        let compensation = names.find(|it| facts.contains(&DataFact::reads_result(it, step)))?;
         Some(format!(
             "Pass `{compensation}` an id that exists before `{step}` runs, such as the execution's name, \
              and send `{step}` the same id. It now reads the step's result, but a failed step leaves none"

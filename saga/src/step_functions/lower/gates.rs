@@ -9,7 +9,8 @@ use coordinator_workflow::{Kind, StateId};
 
 use super::{Instance, Lowering, branch, lane};
 use crate::{
-    encoding::{Discarder, discard_note, ending_name, gate_name, starved_name},
+    data_fact::{DataFact, Discarder},
+    encoding::{ending_name, gate_name, starved_name},
     privacy::quoted_field,
     step_functions::{
         errors,
@@ -18,15 +19,23 @@ use crate::{
     },
 };
 
-/// Returns a note on each field that a reply lacks according to the user's answers.
-pub(super) fn notes(machine: &StateMachine, roles: &Roles) -> BTreeSet<String> {
+/// Returns a fact about each field that a reply lacks according to the user's answers.
+pub(in crate::step_functions) fn missing_fields(
+    machine: &StateMachine,
+    roles: &Roles,
+) -> BTreeSet<DataFact> {
     let name = |id: usize| &machine.states[id].name;
-    let notes = roles.missing.iter().filter_map(|((id, reader), missing)| {
+    let facts = roles.missing.iter().filter_map(|((id, reader), missing)| {
         let field = missing.unless.as_ref()?;
         let path = quoted_field(&field.name, std::slice::from_ref(&field.name));
-        Some(discard_note(Discarder::Output, name(field.task), name(reader.unwrap_or(*id))) + &path)
+        Some(DataFact::discarded(
+            Discarder::Output,
+            name(field.task),
+            name(reader.unwrap_or(*id)),
+            path,
+        ))
     });
-    notes.collect()
+    facts.collect()
 }
 
 impl Lowering<'_> {

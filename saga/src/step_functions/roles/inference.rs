@@ -102,6 +102,7 @@ impl<'a> Inference<'a> {
             assumption: assumption.into(),
             reason: reason.into(),
             is_inferred: !self.is_saved(id),
+            is_in_doubt: false,
         };
         self.roles.rows.insert(id, row);
     }

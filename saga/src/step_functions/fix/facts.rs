@@ -1,10 +1,9 @@
-//! The importer's notes on which the advice and the conclusion depend, because the workflow lacks
-//! these facts.
+//! Finds the facts about the inputs of tasks on which the advice and the conclusion depend.
 
 use super::handover::TOPIC;
 use crate::{
     AssumptionRow,
-    encoding::{PLACEHOLDER_NOTE, late_read_note, result_note},
+    data_fact::DataFact,
     error::quoted,
     privacy,
     step_functions::{
@@ -28,13 +27,13 @@ pub(super) fn mentions(text: &str, path: &str) -> bool {
         .any(|rest| !rest.starts_with(|it: char| it.is_alphanumeric() || it == '_'))
 }
 
-/// Returns the notes on a state machine. `inputs` has the [`input_text`] of each state of the
+/// Returns the facts about a state machine. `inputs` has the [`input_text`] of each state of the
 /// source.
-pub(in crate::step_functions) fn notes(
+pub(in crate::step_functions) fn facts(
     machine: &StateMachine,
     inputs: &[String],
     rows: &[AssumptionRow],
-) -> Vec<String> {
+) -> Vec<DataFact> {
     let id = |name: &str| machine.states.iter().position(|it| it.name == name);
     let reads = |id: usize, path: &str| inputs.get(id).is_some_and(|it| mentions(it, path));
 
@@ -52,21 +51,22 @@ pub(in crate::step_functions) fn notes(
         })
     };
 
-    let mut notes = Vec::new();
+    let mut facts = Vec::new();
     for row in rows {
         let steps = row.assumption.undoes.iter().filter(|it| reads_result(&row.task, it).is_some());
-        notes.extend(steps.map(|it| result_note(&row.task, it)));
+        facts.extend(steps.map(|it| DataFact::reads_result(&row.task, it)));
 
         let own: States = row.assumption.undoes.iter().filter_map(|it| id(it)).collect();
         for later in &machine.reach(own.clone(), |_, it| it.onward().collect()) - &own {
             let task = &machine.states[later].name;
             if let Some(path) = reads_result(&row.task, task) {
                 let path = if privacy::is_private(path) { "a result".into() } else { quoted(path) };
-                notes.push(late_read_note(&row.task, task) + &path);
+                let (compensation, task) = (row.task.clone(), task.clone());
+                facts.push(DataFact::ReadsLate { compensation, task, path });
             }
         }
     }
 
-    notes.extend(inputs.iter().any(|it| it.contains(TOPIC)).then(|| PLACEHOLDER_NOTE.into()));
-    notes
+    facts.extend(inputs.iter().any(|it| it.contains(TOPIC)).then_some(DataFact::PlaceholderTopic));
+    facts
 }
