@@ -2,6 +2,7 @@
 
 from coordinator_saga import Saga
 
+
 def reserve(order_id): ...
 def release(order_id): ...
 

@@ -5,6 +5,7 @@ from temporalio import activity, workflow
 from temporalio.common import RetryPolicy
 from temporalio.exceptions import ActivityError, ApplicationError
 
+
 @activity.defn
 async def withdraw(key: str) -> str: ...
 
