@@ -21,6 +21,11 @@ const accepted = (page) => page.getByRole('list', { name: 'Accepted defects' });
 const warnings = (page) => page.getByRole('group', { name: 'Warnings' });
 /** @param {Page} page */
 const field = (page) => page.getByLabel('Why is this risk acceptable?');
+/**
+ * Answers the question about an alarm, which the template gets once its defect is accepted.
+ * @param {Page} page
+ */
+const confirmAlarm = (page) => button(page.getByRole('group', { name: 'Question' }), 'Yes').click();
 
 /**
  * Accepts the selected defect.
@@ -45,6 +50,7 @@ suite('accepted defects', (test) => {
       assert.equal(await field(page).inputValue(), ' ');
       await assertAccessible(page);
       await page.keyboard.type(`${REASON}\n`);
+      await confirmAlarm(page);
       await verdict(page, /accepted/);
       await page.reload();
       await accepted(page).getByText(REASON).waitFor();
@@ -65,6 +71,8 @@ suite('accepted defects', (test) => {
         // The arrival of the fix moves the buttons.
         await button(page, 'Apply fix').waitFor();
         await accept(page, reason);
+        if (reason === REASON) await confirmAlarm(page);
+        await verdict(page, /accepted/);
         links.push(await sharedLink(page));
         await button(page, 'Withdraw').click();
         await verdict(page, DEFECTS);
