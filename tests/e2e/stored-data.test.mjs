@@ -77,13 +77,14 @@ suite('data saved by 0.1.5', (test) => {
       await showsSource(page, sources[DESIGN]);
       await shows(page, 'The run that breaks the rule');
 
-      for (const [name, task] of [
-        ['accepted', 'CreateInvoice'],
-        ['pasted', 'stock.hold'],
+      for (const [name, task, headline] of [
+        // This saga's compensation alerts nobody, and the link has no answer about an alarm.
+        ['accepted', 'CreateInvoice', 'The verdict depends on 1 question'],
+        ['pasted', 'stock.hold', ACCEPTED],
       ]) {
         await page.goto(url + links[name]);
         await accepted(page).getByText(task).first().waitFor();
-        await verdict(page, ACCEPTED);
+        await verdict(page, headline);
       }
 
       await page.goto(url + links.script);

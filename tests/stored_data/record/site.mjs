@@ -207,7 +207,7 @@ async function acceptances() {
   await pick(page, fixture('sagas/invoice.asl.json'));
   await showsSource(page, read('sagas/invoice.asl.json'));
   await page.locator('.is-stale').first().waitFor({ state: 'detached' });
-  await accept('Finance voids invoices by hand');
+  await accept('Finance voids invoices by hand', 'The verdict depends on 1 question');
   await share('accepted');
   sources[SAGA] = read('sagas/invoice.asl.json');
 }
