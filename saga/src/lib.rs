@@ -42,6 +42,7 @@ mod names;
 mod native;
 mod premise;
 mod privacy;
+mod question;
 mod readings;
 mod report;
 mod review;
@@ -71,11 +72,11 @@ pub use error::Error;
 pub use fix::{Fixed, fix_all, fix_checked, suggest_fixes, unified_diff};
 pub use markdown::markdown;
 pub use model::{Document, Format, MAX_MACHINES, Machine, Model};
+pub use question::Question;
 pub use readings::MAX_READINGS;
 pub use report::{FindingReport, Verdict};
 pub use review::{
-    AcceptedFinding, Checker, MachineReview, Question, Review, ServiceRequirements, Settings, read,
-    review,
+    AcceptedFinding, Checker, MachineReview, Review, ServiceRequirements, Settings, read, review,
 };
 pub use sarif::SarifLog;
 pub use shared::Attachment;
