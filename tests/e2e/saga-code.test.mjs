@@ -10,7 +10,7 @@ import { STILL, file, showsSource } from './harness/programs.mjs';
 import { DEFECTS, SAGA, failures, findings, openRow, pick, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
-const SURVIVES_FAILURES = /^(No .*crash|The verdict depends on .*(caution|outage))/;
+const SURVIVES_FAILURES = /^No .*crash/;
 const UNREADABLE = 'The file cannot be checked';
 
 /** Returns the model answer of the exercise, which registers the refund before the charge. */

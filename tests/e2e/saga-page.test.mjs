@@ -135,11 +135,12 @@ suite('the page Check my saga', (test) => {
       await page.reload();
       await button(page, 'What was checked').click();
       await page.getByLabel('Frob has an effect').selectOption('No');
-      await verdict(page, /^The verdict depends on /);
+      await eventually(async () => assert.notEqual(await page.getByLabel('Role: Frob').inputValue(), 'Uncertain'));
+      await verdict(page, 'The verdict depends on 1 question');
       assert.match((await download(page, button(page, 'Save the assumptions'))).text, /"Frob has an effect": no/);
       await page.getByLabel('Frob has an effect').selectOption('Ask again');
+      await eventually(async () => assert.equal(await page.getByLabel('Role: Frob').inputValue(), 'Uncertain'));
       await verdict(page, 'The verdict depends on 1 question');
-      assert.equal(await page.getByLabel('Role: Frob').inputValue(), 'Uncertain');
       assert.equal(await page.getByLabel('Idempotent: Frob').count(), 0);
 
       await page.goto(url);
