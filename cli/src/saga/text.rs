@@ -234,6 +234,7 @@ impl<'a> Text<'a> {
         }
 
         let needs_file = self.assumptions.is_none()
+            && self.file != "-"
             && review.questions[0].claim == coordinator_saga::Question::IS_SAGA;
         let heading = match self.assumptions {
             Some(path) => {

@@ -44,7 +44,11 @@ fn design_check_names_the_line_with_a_stale_read_and_passes_once_its_advice_is_a
 
 #[test]
 fn a_saga_check_question_mentions_only_harm_that_depends_on_its_answer() {
-    let text = say_with(&["saga", "check", "-"], UNCLEAR_ROLLBACK).exits(1).out;
+    let saved = tempfile::NamedTempFile::new().unwrap();
+    let answers = "{ version: 1, answers: { StateMachine: { this is a saga: yes } } }";
+    std::fs::write(&saved, answers).unwrap();
+    let words = ["saga", "check", "-", "--assumptions", saved.path().to_str().unwrap()];
+    let text = say_with(&words, UNCLEAR_ROLLBACK).exits(1).out;
     let questions: Vec<_> =
         text.split("\n\n").filter(|part| part.contains(": question ")).collect();
     assert_eq!(questions.len(), 5, "{text}");

@@ -53,10 +53,16 @@ fn each_cause_is_stated_once_and_each_finding_keeps_its_number_and_line() {
 fn an_omitted_timeout_is_shown_and_counted_once_but_each_task_keeps_its_defect() {
     let source = careless(4) + "handover: { name: Alert, timeout: 5s, retries: forever }\n";
     let out = saga("check", "", &source).exits(1).out;
-    assert_has(&out, &["can end half done in 1 way.", "  Also: 3 more fixes add a timeout"]);
+    assert_has(&out, &["can end half done in 1 way.", "Fix for defects 1 to 8: "]);
     for text in ["has no timeout", "Fix for "] {
         assert_eq!(out.matches(text).count(), 1, "{out}");
     }
+
+    // So few tasks get an edit each.
+    let short = careless(2) + source.lines().last().unwrap();
+    let out = saga("check", "", &short).exits(1).out;
+    assert_has(&out, &["  Also: 1 more fix adds a timeout"]);
+    assert_eq!(out.matches("Fix for ").count(), 1, "{out}");
 
     let report = saga("check", "--json", &source).json();
     assert_eq!(report["machines"][0]["defects"].as_array().unwrap().len(), 8);

@@ -7,7 +7,7 @@ use super::{ORDER, REPORT, assert_has, folder, saga, saga_in, template};
 /// Returns what `--write` makes of a source.
 fn written(test: &str, source: &str) -> String {
     let folder = folder(test, &[("a.yaml", source)]);
-    saga_in(&folder, "fix a.yaml --write").exits(0);
+    saga_in(&folder, "fix a.yaml --write").exits(3);
     fs::read_to_string(folder.join("a.yaml")).unwrap()
 }
 
@@ -21,8 +21,11 @@ fn saga_fix_prints_a_diff_and_changes_the_file_only_with_the_write_flag() {
     assert_has(&heard.err, &["Found ", "The edited file:", "add --write"]);
     assert_eq!(read(), source);
 
-    assert_has(&saga_in(&folder, "fix a.yaml --write").exits(0).out, &["Applied "]);
+    assert_has(&saga_in(&folder, "fix a.yaml --write").exits(3).out, &["Applied "]);
     assert!(read().starts_with("# A comment.\n") && read() != source);
+    saga_in(&folder, "check a.yaml").exits(3);
+    fs::write(folder.join("a.yaml"), read().replace("REPLACE_WITH_YOUR_TOPIC_ARN", "operators"))
+        .unwrap();
     saga_in(&folder, "check a.yaml").exits(0);
     assert_eq!(saga_in(&folder, "fix a.yaml").exits(0).out, "");
     assert_eq!(fs::read_dir(&folder).unwrap().count(), 1);
@@ -60,7 +63,7 @@ fn saga_fix_keeps_symlinks_and_file_permissions() {
     assert_eq!(fs::read_to_string(&target).unwrap(), ORDER);
 
     fs::set_permissions(&target, fs::Permissions::from_mode(0o750)).unwrap();
-    saga_in(&folder, "fix link.yaml --write").exits(0);
+    saga_in(&folder, "fix link.yaml --write").exits(3);
     assert!(link.is_symlink());
     assert_ne!(fs::read_to_string(&target).unwrap(), ORDER);
     assert_eq!(fs::metadata(&target).unwrap().permissions().mode() & 0o777, 0o750);
@@ -87,8 +90,8 @@ fn saga_fix_changes_only_the_selected_state_machine() {
         &saga_in(&folder, "check a.yaml --machine M1").out,
         &["a.yaml --machine=M1 --write"],
     );
-    saga_in(&folder, "fix a.yaml --machine=M1 --write").exits(0);
-    saga_in(&folder, "check a.yaml --machine M1").exits(0);
+    saga_in(&folder, "fix a.yaml --machine=M1 --write").exits(3);
+    assert_has(&saga_in(&folder, "check a.yaml --machine M1").exits(3).out, &["on 1 caveat"]);
     saga_in(&folder, "check a.yaml --machine M0").exits(1);
 }
 
@@ -96,7 +99,7 @@ fn saga_fix_changes_only_the_selected_state_machine() {
 fn suggested_commands_include_the_template_so_they_reproduce_express_workflow_findings() {
     let definition = "StartAt: BookSeat\nStates:\n  \
         BookSeat: { Type: Task, Resource: a, Next: ChargeCard }\n  \
-        ChargeCard: { Type: Task, Resource: b, End: true, Catch: [{ ErrorEquals: [States.ALL], ResultPath: $.e, Next: RefundCard }] }\n  \
+        ChargeCard: { Type: Task, Resource: b, TimeoutSeconds: 400, End: true, Catch: [{ ErrorEquals: [States.ALL], ResultPath: $.e, Next: RefundCard }] }\n  \
         RefundCard: { Type: Task, Resource: c, Next: CancelSeat }\n  \
         CancelSeat: { Type: Task, Resource: d, Next: Failed }\n  \
         Failed: { Type: Fail }\n";
