@@ -73,11 +73,7 @@ fn assess(
         is_on_people(finding.kind) || finding.kind == FindingKind::MustDeliverAlert
     });
 
-    let describe = |it: &Finding| {
-        let mut report = FindingReport::new(importer, workflow, it, machine);
-        report.fix += &decisions.offer_for_outage(workflow, it);
-        report
-    };
+    let describe = |it: &Finding| decisions.describe(importer, workflow, it, machine);
     let mut certain = Vec::new();
     for defect in defects {
         if let Some(acceptance) = covering(&decisions.accepted, workflow, &defect).cloned() {

@@ -9,12 +9,13 @@ use coordinator_workflow::{Finding, FindingKind, Search, SearchResult, TaskSet, 
 
 use super::{MachineReview, Question};
 use crate::{
-    Acceptance, Assumptions, Document, Format, Machine, Model, TaskRole,
+    Acceptance, Assumptions, Document, FindingReport, Format, Machine, Model, TaskRole,
     caveat::Reliance,
     code::advice::offer,
     encoding::source_name,
     error::{printable, quoted, suggestion},
     formats::{self, Asked},
+    importer::Importer,
     premise::{ALARM, Premise},
     readings::{Answers, Doubt},
 };
@@ -142,16 +143,22 @@ impl Decisions {
         result
     }
 
-    /// Returns the end of the advice for an outage in code that alerts nobody and is not accepted.
-    pub(super) fn offer_for_outage(&self, workflow: &Workflow, finding: &Finding) -> String {
-        let is_open = finding.kind == FindingKind::MustAlert
-            && covering(&self.accepted, workflow, finding).is_none();
-        let condition = "someone watches for this error";
-        if is_open {
-            offer(workflow, condition, &acceptance(workflow, finding))
-        } else {
-            String::new()
+    /// Describes a finding. The advice for an open outage in code names the entry that accepts it.
+    pub(super) fn describe(
+        &self,
+        importer: &dyn Importer,
+        workflow: &Workflow,
+        finding: &Finding,
+        machine: &Machine,
+    ) -> FindingReport {
+        let mut report = FindingReport::new(importer, workflow, finding, machine);
+        if finding.kind == FindingKind::MustAlert
+            && covering(&self.accepted, workflow, finding).is_none()
+        {
+            let condition = "someone watches for this error";
+            report.fix += &offer(workflow, condition, &acceptance(workflow, finding));
         }
+        report
     }
 
     /// Adds the doubts about the data, and warns of the acceptances that match none.
