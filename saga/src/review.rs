@@ -202,7 +202,7 @@ pub struct ServiceRequirements {
 /// # Errors
 /// If the text is not YAML or JSON, exceeds a limit, or has no definition in a supported format.
 pub fn read(source: &str, saved: &Assumptions) -> Result<Document, Error> {
-    Checker::new(source, saved, Settings::default()).map(Checker::into_document)
+    crate::formats::read_with_answers(source, saved).map(|(document, _)| document)
 }
 
 /// Reads a definition, and searches every reading of every saga in it.

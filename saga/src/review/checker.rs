@@ -6,7 +6,6 @@ use super::{MachineReview, Review, Settings, conclusion, decisions::Decisions, p
 use crate::{
     Acceptance, Assumptions, Caution, Code, CodeError, Document, Error, Format, Machine, Model,
     code::{self, endings::Provenance},
-    data_fact::DataFact,
 };
 
 /// A resumable check of a file.
@@ -44,11 +43,7 @@ impl Checker {
     /// as a saga file, unless it is that of code.
     pub fn of_workflow(workflow: Workflow, notes: Vec<String>, settings: Settings) -> Self {
         let (name, code) = (workflow.definition().name.clone(), Code::of(&workflow));
-        // Of the facts behind the notes, only this one affects the verdict.
-        let placeholder =
-            Some(DataFact::PlaceholderTopic).filter(|it| notes.contains(&it.to_string()));
-        let facts = placeholder.into_iter().collect();
-        let machine = Machine { notes, facts, ..Machine::new(&name, 0, Model::Saga(workflow)) };
+        let machine = Machine { notes, ..Machine::new(&name, 0, Model::Saga(workflow)) };
         Self { code, ..Self::of_machine(machine, settings) }
     }
 
@@ -68,7 +63,7 @@ impl Checker {
             warnings,
             waivers,
         } = code::import(first, second, settings.bounds)?;
-        let decisions = vec![Decisions { warnings, waivers, ..Decisions::of(&machine) }];
+        let decisions = vec![Decisions { warnings, waivers, ..Decisions::of_model() }];
         Ok(Self {
             decisions,
             code: Some(code),
@@ -81,7 +76,7 @@ impl Checker {
     }
 
     fn of_machine(machine: Machine, settings: Settings) -> Self {
-        let decisions = vec![Decisions::of(&machine)];
+        let decisions = vec![Decisions::of_model()];
         let is_code = machine.workflow().and_then(Workflow::reactions).is_some();
         let format = if is_code { Format::Code } else { Format::Saga };
         let document = Document { format, machines: vec![machine] };
@@ -145,17 +140,6 @@ impl Checker {
     /// Returns the state machines. The runs of a machine's findings belong to its workflow.
     pub const fn document(&self) -> &Document {
         &self.document
-    }
-
-    /// Returns the state machines. Each workflow records its contradiction, for a check that lacks
-    /// the answers.
-    pub(super) fn into_document(mut self) -> Document {
-        for (machine, decisions) in self.document.machines.iter_mut().zip(self.decisions) {
-            if let Model::Saga(workflow) = &mut machine.model {
-                workflow.set_contradiction(decisions.contradiction);
-            }
-        }
-        self.document
     }
 
     /// Leaves out every state machine but the one with this name, and starts the check again.

@@ -16,8 +16,8 @@ use super::{
     table::manual,
 };
 use crate::{
-    Acceptance, Caveat, CaveatKind, Error, FindingReport, Format, Machine, Model, Verdict,
-    code::findings::is_on_people, data_fact::DataFact, formats, importer::Importer,
+    Acceptance, Error, FindingReport, Format, Machine, Model, Verdict,
+    code::findings::is_on_people, formats, importer::Importer,
 };
 
 /// Returns the workflow of each reading of a saga.
@@ -68,10 +68,7 @@ fn assess(
     let found = covered.into_iter().chain(others).map(|found| manual::reword(workflow, found));
     let (defects, mut requirements): (Vec<_>, Vec<_>) = found.partition(is_defect);
     requirements.extend(crate::code::findings::awaited_signal(workflow));
-    // The requirements on people and alerts come after those on services.
-    requirements.sort_by_key(|finding| {
-        is_on_people(finding.kind) || finding.kind == FindingKind::MustDeliverAlert
-    });
+    requirements.sort_by_key(is_listed_last);
 
     let describe = |it: &Finding| decisions.describe(importer, workflow, it, machine);
     let mut certain = Vec::new();
@@ -104,13 +101,14 @@ fn assess(
 
     let pass = Pass::new(workflow, &requirements, decisions.waivers.as_deref());
     decisions.add_caveats(&mut review);
-    // The model of a link records a placeholder, even if the link lacks its caveats.
-    if review.caveats.is_empty() && machine.facts.contains(&DataFact::PlaceholderTopic) {
-        review.caveats.push(Caveat::of_kind(CaveatKind::PlaceholderTopic, 0));
-    }
     decisions.warn_of_unused(&mut review, workflow, &requirements);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
+}
+
+/// Returns whether a requirement is on people or alerts, and so comes after those on services.
+fn is_listed_last(requirement: &Finding) -> bool {
+    is_on_people(requirement.kind) || requirement.kind == FindingKind::MustDeliverAlert
 }
 
 /// Returns the defects of each reading, except the accepted ones.

@@ -89,10 +89,9 @@ impl Decisions {
         decisions
     }
 
-    /// Returns the decisions that a model records itself.
-    pub(super) fn of(machine: &Machine) -> Self {
-        let contradiction = machine.workflow().and_then(Workflow::contradiction).map(String::from);
-        Self { contradiction, is_saga: Some(true), ..Self::default() }
+    /// Returns the decisions about a model that has no definition, and so is certainly a saga.
+    pub(super) fn of_model() -> Self {
+        Self { is_saga: Some(true), ..Self::default() }
     }
 
     /// Returns the result of a search. A finding shows only one of its runs, so once it is

@@ -168,26 +168,7 @@ impl<'a> Builder<'a> {
         let Behaviour { mut failures, mut retry, caught, .. } = behaviour;
         retry.splice(..0, recovery);
 
-        let mut catch = Vec::new();
-        for (errors, (_, handler)) in
-            caught.into_iter().zip(&task.catch).filter(|it| !it.0.is_empty())
-        {
-            let (errors, mut next) = (Errors::Only(errors), self.entries[handler]);
-            if let Some(undo) = self.blind_compensation(index, *handler) {
-                // A compensation without its input undoes nothing, as if the trigger skipped it.
-                for failure in &mut failures {
-                    failure.clears |= failure.error.as_ref().is_some_and(|it| errors.contains(it));
-                }
-                next = self.add(&starved_name(undo), 0, Kind::Pass { next: Some(next) })?;
-            }
-            catch.push(Catcher { errors, next });
-        }
-        if let Some(next) = state.next.and_then(|choice| self.unknown_route(choice)) {
-            let unknown = failures.iter_mut().filter(|it| it.error.is_none() && !it.clears);
-            unknown.for_each(|it| it.error = Some(UNKNOWN_STATUS.into()));
-            let errors = Errors::Only(vec![UNKNOWN_STATUS.into()]);
-            catch.push(Catcher { errors, next: self.entries[&next] });
-        }
+        let catch = self.catchers(index, task, caught, &mut failures)?;
 
         let mut next = self.follow(index, state.next)?;
         let is_check = assumption.role == TaskRole::NoEffect
@@ -234,6 +215,40 @@ impl<'a> Builder<'a> {
             next = Some(self.add(&name, state.line, kind)?);
         }
         unreachable!("every task has a first item")
+    }
+
+    /// Returns the catchers of a task, given the errors that each rule of its `Catch` takes, and
+    /// adapts its failures to them.
+    fn catchers(
+        &mut self,
+        index: usize,
+        task: &Task,
+        caught: Vec<Vec<String>>,
+        failures: &mut [model::Failure],
+    ) -> Result<Vec<Catcher>, Error> {
+        let mut catch = Vec::new();
+        for (errors, (_, handler)) in
+            caught.into_iter().zip(&task.catch).filter(|it| !it.0.is_empty())
+        {
+            let (errors, mut next) = (Errors::Only(errors), self.entries[handler]);
+            if let Some(undo) = self.blind_compensation(index, *handler) {
+                // A compensation without its input undoes nothing, as if the trigger skipped it.
+                for failure in &mut *failures {
+                    failure.clears |= failure.error.as_ref().is_some_and(|it| errors.contains(it));
+                }
+                next = self.add(&starved_name(undo), 0, Kind::Pass { next: Some(next) })?;
+            }
+            catch.push(Catcher { errors, next });
+        }
+        if let Some(next) =
+            self.chart.states[index].next.and_then(|choice| self.unknown_route(choice))
+        {
+            let unknown = failures.iter_mut().filter(|it| it.error.is_none() && !it.clears);
+            unknown.for_each(|it| it.error = Some(UNKNOWN_STATUS.into()));
+            let errors = Errors::Only(vec![UNKNOWN_STATUS.into()]);
+            catch.push(Catcher { errors, next: self.entries[&next] });
+        }
+        Ok(catch)
     }
 
     /// Returns whether an update has been called without an exception on every route to a state.

@@ -133,6 +133,17 @@ fn entries<'a>(node: &'a Node, key: &str) -> Result<&'a [Entry], Error> {
     field(node, key).map_or(Ok(&[]), |it| limited(it, key, it.mapping(&quoted(key))?))
 }
 
+/// Refuses a `Loop` on which `AbstractTaskStateParser` throws.
+fn check_loop(task: &Node) -> Result<(), Error> {
+    match field(task, "Loop") {
+        Some(repeat) if repeat.get("Parallel").is_none_or(Node::is_null) => {
+            Err(repeat
+                .error("Seata cannot load a `Loop` without `Parallel`: add `\"Parallel\": 1`"))
+        }
+        _ => Ok(()),
+    }
+}
+
 fn check_classes<'a>(
     task: &Entry,
     rules: impl Iterator<Item = &'a Vec<String>>,
@@ -292,13 +303,7 @@ impl Parser<'_> {
         }
         check_classes(entry, task.catch.iter().map(|(classes, _)| classes))?;
 
-        // `AbstractTaskStateParser` throws without it.
-        if let Some(repeat) = field(node, "Loop")
-            && repeat.get("Parallel").is_none_or(Node::is_null)
-        {
-            return Err(repeat
-                .error("Seata cannot load a `Loop` without `Parallel`: add `\"Parallel\": 1`"));
-        }
+        check_loop(node)?;
 
         // The engine keeps no record of a script, so it has no status and is never compensated.
         if kind == TaskType::Script {

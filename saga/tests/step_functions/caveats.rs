@@ -405,11 +405,3 @@ fn a_key_that_lacks_its_path_is_an_error_at_its_line() {
     assert_eq!((own.check_verdict(false), own.line), (CheckVerdict::Error, 7));
     assert!(own.summary.contains("`orderId.$` needs a path"), "{own:?}");
 }
-
-#[test]
-fn a_link_that_lacks_the_caveat_of_its_placeholder_does_not_pass() {
-    let definition = serde_json::from_str(&audited("placeholder-topic")).unwrap();
-    let (_, own) = received(&definition, &Assumptions::default(), |sent| sent.caveats.clear());
-    assert_eq!(own.verdict, Verdict::Inconclusive);
-    assert_eq!(own.caveats[0].kind, CaveatKind::PlaceholderTopic);
-}

@@ -238,13 +238,16 @@ fn qualify_bare(review: &mut MachineReview, is_code: bool) {
         }
     }
     if review.verdict == Verdict::Passed {
+        review.verdict = Verdict::Inconclusive;
         review.headline = "No defect found, but this link omits its assumptions".into();
+        review.summary = format!("{}. Open the saga itself to get a verdict", review.headline);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use coordinator_saga::TEMPLATES;
+    use coordinator_core::simulate::workflow_scenario;
+    use coordinator_saga::{TEMPLATES, workflow::Run};
 
     use super::*;
     use crate::{JobQueue, messages::Request};
@@ -276,6 +279,17 @@ mod tests {
         assert_eq!(verdict(next(&mut whole)).0, Verdict::Passed);
         let stopped = check(0, "").unwrap().stopped(Figures::default());
         assert_eq!(verdict(Some(stopped)), (Verdict::Inconclusive, false, false));
+    }
+
+    #[test]
+    fn a_link_that_omits_its_assumptions_does_not_pass() {
+        let document = coordinator_saga::read(TEMPLATES[0].source, &Assumptions::default());
+        let workflow = document.unwrap().machines[0].workflow().unwrap().clone();
+        let code = Link::new(workflow_scenario(&workflow, &Run::default()).unwrap()).code();
+
+        let input = Input::Link { code, attachment: None };
+        let mut check = SagaCheck::new(input, Settings::default()).unwrap();
+        assert_eq!(verdict(next(&mut check)), (Verdict::Inconclusive, false, false));
     }
 
     #[test]

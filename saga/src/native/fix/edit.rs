@@ -32,21 +32,7 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
         }
         // Only a change to the service makes it idempotent.
         Remedy::Idempotence(_) => None,
-        Remedy::Compensation(task) => {
-            let undo = unused(workflow, &format!("Undo{}", name(task)))?;
-            call(root, workflow, task)?.set("compensation", string(&undo));
-            if case.is_one_of_many {
-                return Some(Change::new("Declare missing compensations").leaving(
-                    "Implement the new compensations, which the check now assumes to exist. \
-                     If a step cannot be undone, make it the pivot instead",
-                ));
-            }
-            let step = format!(
-                "Implement {undo}, which the check now assumes to exist. If {} cannot be undone, make it the pivot instead",
-                name(task)
-            );
-            Some(Change::new(format!("Declare a compensation for {}", name(task))).leaving(step))
-        }
+        Remedy::Compensation(task) => declare_compensation(root, case, task),
         // Unlimited retries would never end during an outage, so they are only advice.
         Remedy::Completion(task) | Remedy::Handover(task) => hand_over(root, case, task),
         Remedy::Retries(task) => {
@@ -77,6 +63,23 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
             Some(Change::new(format!("Start {} only after {}", name(pivot), workflow.names(steps))))
         }
     }
+}
+
+fn declare_compensation(root: &mut Node, case: &Case<'_>, task: TaskId) -> Option<Change> {
+    let name = &case.workflow.task(task).name;
+    let undo = unused(case.workflow, &format!("Undo{name}"))?;
+    call(root, case.workflow, task)?.set("compensation", string(&undo));
+
+    if case.is_one_of_many {
+        return Some(Change::new("Declare missing compensations").leaving(
+            "Implement the new compensations, which the check now assumes to exist. \
+             If a step cannot be undone, make it the pivot instead",
+        ));
+    }
+    let step = format!(
+        "Implement {undo}, which the check now assumes to exist. If {name} cannot be undone, make it the pivot instead"
+    );
+    Some(Change::new(format!("Declare a compensation for {name}")).leaving(step))
 }
 
 fn hand_over(root: &mut Node, case: &Case<'_>, task: TaskId) -> Option<Change> {
