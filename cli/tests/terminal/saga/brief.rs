@@ -58,11 +58,10 @@ fn an_omitted_timeout_is_shown_and_counted_once_but_each_task_keeps_its_defect()
         assert_eq!(out.matches(text).count(), 1, "{out}");
     }
 
-    // So few tasks get an edit each.
-    let short = careless(2) + source.lines().last().unwrap();
-    let out = saga("check", "", &short).exits(1).out;
+    // Step Functions has no setting for all tasks, so each gets an edit.
+    let out = saga("check", "", include_str!("../sources/two-callbacks.asl.yaml")).exits(1).out;
     assert_has(&out, &["  Also: 1 more fix adds a timeout"]);
-    assert_eq!(out.matches("Fix for ").count(), 1, "{out}");
+    assert_eq!(out.matches("Fix for defect").count(), 1, "{out}");
 
     let report = saga("check", "--json", &source).json();
     assert_eq!(report["machines"][0]["defects"].as_array().unwrap().len(), 8);
