@@ -120,6 +120,7 @@ fn an_edited_example_loses_its_name_but_a_file_keeps_it() {
 fn a_fix_can_be_undone_and_applies_only_to_its_own_source() {
     let source = TEMPLATES[1].source;
     let mut state = opened(source);
+    perform(&mut state, Action::Answer("an alarm watches failed executions".into(), Some(true)));
     let mut edited = state.clone();
     perform(&mut state, Action::ApplyFix(0));
     assert_eq!(verdict(&state), Verdict::Passed);
@@ -220,7 +221,8 @@ fn a_link_under_an_open_question_is_never_a_plain_pass() {
 
 #[test]
 fn an_outage_in_a_link_counts_as_one_attempt() {
-    let state = opened(&FRAGILE.replace("retries: 1", "retries: 4"));
+    let mut state = opened(&FRAGILE.replace("retries: 1", "retries: 4"));
+    perform(&mut state, Action::Answer("an alarm watches failed executions".into(), Some(true)));
     let other = received(without_attachment(&state.share().unwrap().0));
     assert_eq!(other.settings, Settings::default());
     let message = |it: &State| it.check.selected_finding().unwrap().message.clone();
