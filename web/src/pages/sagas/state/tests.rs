@@ -254,7 +254,8 @@ fn a_link_is_checked_with_bounds_that_cover_its_run() {
     assert_eq!((other.settings, other.check.finding), (without_outage(2), Some(0)));
     assert!(!other.is_run_outside());
 
-    state.update(Action::Open(Content::Run(link.into(), None)));
+    let attachment = state.check.machine().unwrap().attachment.as_deref().map(Into::into);
+    state.update(Action::Open(Content::Run(link.into(), attachment)));
     perform(&mut state, Action::Configure(without_outage(0)));
     assert_eq!(verdict(&state), Verdict::Passed);
     assert!(headline::report(&state).unwrap().contains("but this run goes wrong"));
