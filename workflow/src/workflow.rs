@@ -35,7 +35,6 @@ pub struct Workflow {
     has_more_alternatives: bool,
     reactions: Option<Box<Reactions>>,
     origins: Origins,
-    contradiction: Option<String>,
 }
 
 impl Workflow {
@@ -101,7 +100,6 @@ impl Workflow {
             has_more_alternatives: false,
             reactions: None,
             origins: Origins::default(),
-            contradiction: None,
         })
     }
 
@@ -182,17 +180,6 @@ impl Workflow {
     /// none.
     pub const fn origins(&self) -> Option<&BTreeMap<StateId, Origin>> {
         self.origins.0.as_ref()
-    }
-
-    /// Records a claim whose saved answer contradicts this workflow.
-    pub fn set_contradiction(&mut self, claim: Option<String>) {
-        self.contradiction = claim;
-    }
-
-    /// Returns the claim whose saved answer contradicts this workflow, if any. A check of it must
-    /// not pass.
-    pub fn contradiction(&self) -> Option<&str> {
-        self.contradiction.as_deref()
     }
 
     /// Returns the definition.
