@@ -36,7 +36,7 @@ pub enum CautionKind {
     UnguardedAlert,
     /// The last step stays applied while the caller gets its error.
     LostReply,
-    /// An old JavaScript kit cannot tell whether the caller gets the error of a step.
+    /// An old kit has not recorded a fact on which the verdict depends.
     OutdatedKit,
 }
 

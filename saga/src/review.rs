@@ -147,6 +147,12 @@ pub struct MachineReview {
     /// Whether the findings rest on unconfirmed roles of pasted code, so that none fails the check.
     #[serde(skip)]
     pub(crate) has_guessed_roles: bool,
+    /// Whether this is a saga file without a `handover`.
+    #[serde(skip)]
+    pub(crate) omits_handover: bool,
+    /// The acceptances that cover a `must-alert` requirement.
+    #[serde(skip)]
+    pub(crate) accepted_outages: Vec<Acceptance>,
     #[serde(skip)]
     pub(crate) evidence: blame::Evidence,
 }
@@ -156,6 +162,11 @@ impl MachineReview {
     /// nobody, and not to a defect, a question or a limit.
     pub const fn has_caveats(&self) -> bool {
         self.rests_on_caveats
+    }
+
+    /// Returns the acceptances that cover a defect or an outage.
+    pub(crate) fn used_acceptances(&self) -> impl Iterator<Item = &Acceptance> {
+        self.accepted.iter().map(|it| &it.acceptance).chain(&self.accepted_outages)
     }
 
     /// Returns the acceptance of the defect with this index, for

@@ -43,7 +43,7 @@ pub struct Attachment {
     questions: Vec<Question>,
     /// Whether the rows, answers and questions were left out for lack of room.
     is_abridged: bool,
-    /// The acceptances that cover a defect, without their reasons.
+    /// The acceptances that cover a defect or an outage, without their reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     accepted: Vec<Acceptance>,
     /// Whether the model is that of pasted code.
@@ -108,9 +108,8 @@ impl Attachment {
             caveats: review.caveats.iter().map(|it| (it.kind, it.line)).collect(),
             omitted_caveats: None,
             accepted: review
-                .accepted
-                .iter()
-                .map(|it| Acceptance { reason: String::new(), ..it.acceptance.clone() })
+                .used_acceptances()
+                .map(|it| Acceptance { reason: String::new(), ..it.clone() })
                 .collect(),
         };
 

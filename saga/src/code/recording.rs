@@ -33,6 +33,9 @@ pub(super) struct Recording {
     /// Whether the user has declared that no failure can reach the code.
     #[serde(default)]
     pub(super) infallible: bool,
+    /// Whether the Temporal kit reports untried cancellations and permanent errors as problems.
+    #[serde(default)]
+    pub(super) reports_untried: bool,
     /// Whether everything that the source does not define was a stand-in.
     #[serde(default)]
     pub(super) pasted: bool,

@@ -140,13 +140,14 @@ impl Version {
 
         let findings =
             || self.review.evidence.findings().filter(|(blame, _)| blames.contains(blame));
-        let handovers = findings().filter(|(_, finding)| blame::needs_handover(finding)).count();
+        let handovers =
+            findings().filter(|(_, finding)| blame::needs_handover(finding.kind)).count();
 
         let mut new = old.clone();
         let mut changes = Vec::new();
         let mut untouched = blames.clone();
         for (blame, finding) in findings() {
-            let is_one_of_many = if blame::needs_handover(finding) {
+            let is_one_of_many = if blame::needs_handover(finding.kind) {
                 handovers > 1
             } else {
                 blames.iter().filter(|(_, kind)| *kind == blame.1).count() >= MIN_BATCH

@@ -76,9 +76,9 @@ fn blame(workflow: &Workflow, finding: &Finding) -> Blame {
 }
 
 /// Returns whether the remedy for a finding is a handover.
-pub(crate) const fn needs_handover(finding: &Finding) -> bool {
+pub(crate) const fn needs_handover(kind: FindingKind) -> bool {
     use FindingKind::{FailedCompensation, MustAlert, SilentOutage};
-    matches!(finding.kind, FailedCompensation | SilentOutage | MustAlert)
+    matches!(kind, FailedCompensation | SilentOutage | MustAlert)
 }
 
 /// Returns the sets of findings to try to remove with one edit, in order. Handovers are first tried
@@ -89,12 +89,12 @@ pub(crate) fn groups(review: &MachineReview) -> Vec<Blames> {
         return Vec::new();
     }
 
-    let handovers = evidence.findings().filter(|(_, finding)| needs_handover(finding));
+    let handovers = evidence.findings().filter(|(_, finding)| needs_handover(finding.kind));
     let handovers: Blames = handovers.map(|(blame, _)| blame.clone()).collect();
 
     let mut groups = Vec::new();
     for (blame, finding) in evidence.findings() {
-        let together = needs_handover(finding).then(|| handovers.clone());
+        let together = needs_handover(finding.kind).then(|| handovers.clone());
         for group in together.into_iter().chain([Blames::from([blame.clone()])]) {
             if !groups.contains(&group) {
                 groups.push(group);
@@ -107,7 +107,7 @@ pub(crate) fn groups(review: &MachineReview) -> Vec<Blames> {
 /// Returns a blame and the later ones whose findings need the same kind of remedy, in order.
 pub(crate) fn alike<'a>(review: &'a MachineReview, own: &Blame) -> Vec<&'a Blame> {
     let later = review.evidence.findings().skip_while(|(blame, _)| *blame != own);
-    let mut later = later.map(|(blame, finding)| (blame, needs_handover(finding))).peekable();
+    let mut later = later.map(|(blame, finding)| (blame, needs_handover(finding.kind))).peekable();
     let kind = later.peek().map(|(blame, is_handover)| (blame.1, *is_handover));
 
     let mut seen = BTreeSet::new();

@@ -99,9 +99,14 @@ fn assess(
     review.bounds.splice(..0, stated_bounds(importer, workflow, settings));
     review.stopped_early = !is_searched || results.iter().any(|it| !it.is_complete);
 
+    let outages = requirements.iter().filter(|it| it.kind == FindingKind::MustAlert);
+    review.accepted_outages =
+        outages.filter_map(|it| covering(&decisions.accepted, workflow, it)).cloned().collect();
+
     let pass = Pass::new(workflow, &requirements, decisions.waivers.as_deref());
+    review.omits_handover = format == Format::Saga && !pass.hands_over;
     decisions.add_caveats(&mut review);
-    decisions.warn_of_unused(&mut review, workflow, &requirements);
+    decisions.warn_of_unused(&mut review);
     judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
     review
 }
@@ -226,6 +231,8 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         contradicted: decisions.contradiction.is_some(),
         has_guessed_roles: false,
         rests_on_caveats: false,
+        omits_handover: false,
+        accepted_outages: Vec::new(),
         readings: 0,
         table: None,
         manual_checks: Vec::new(),

@@ -176,20 +176,12 @@ impl Decisions {
 
     /// Warns of the acceptances that a complete search has not needed, and that a strict one would
     /// not need either.
-    pub(super) fn warn_of_unused(
-        &self,
-        review: &mut MachineReview,
-        workflow: &Workflow,
-        requirements: &[Finding],
-    ) {
+    pub(super) fn warn_of_unused(&self, review: &mut MachineReview) {
         if review.stopped_early {
             return;
         }
 
-        let alerts = requirements.iter().filter(|finding| finding.kind == FindingKind::MustAlert);
-        let strict = alerts.filter_map(|finding| covering(&self.accepted, workflow, finding));
-        let used: Vec<_> =
-            review.accepted.iter().map(|accepted| &accepted.acceptance).chain(strict).collect();
+        let used: Vec<_> = review.used_acceptances().cloned().collect();
         let unused = self
             .accepted
             .iter()

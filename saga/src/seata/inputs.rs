@@ -9,8 +9,14 @@ use crate::{Acceptance, Caveat, CaveatKind, caveat::Reliance, error::quoted, yam
 type Users<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
 /// Returns the expressions at any depth of an `Input`, which are the strings that start with `$`.
+/// A constant such as `[id]` counts too, because it is probably a variable that lacks its prefix.
 pub(super) fn expressions(input: &Node) -> Vec<String> {
-    let own = input.as_str().filter(|text| text.starts_with('$')).map(String::from);
+    let lacks_prefix = |text: &str| {
+        let rest = text.trim_start_matches('.');
+        rest.strip_prefix('[').is_some_and(|name| name.starts_with(char::is_alphabetic))
+            && is_variable(&format!("$.{rest}"))
+    };
+    let own = input.as_str().filter(|it| it.starts_with('$') || lacks_prefix(it)).map(String::from);
     let fields = input.as_mapping().unwrap_or_default().iter().map(|entry| &entry.value);
     let parts = fields.chain(input.as_sequence().unwrap_or_default());
     own.into_iter().chain(parts.flat_map(expressions)).collect()

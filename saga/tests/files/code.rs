@@ -81,7 +81,7 @@ fn a_gap_prevents_a_pass_and_names_its_line() {
 }
 
 /// A signal makes the workflow return after `charge`, without calling `ship`.
-const EARLY: &str = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,"judged":false,
+const EARLY: &str = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,"judged":false,"reports_untried":true,
 "declared":[{"name":"charge","role":"step"},{"name":"ship","role":"step"}],"calls":[{"name":"charge"},{"name":"ship","line":5}],
 "nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1}]},
 {"edges":[{"on":"signal","name":"approve","line":3,"to":2},{"on":"signal","name":"reject","to":4}]},

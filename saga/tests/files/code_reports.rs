@@ -1,7 +1,8 @@
 //! The sentences, advice and bounds in the report on recorded code.
 
 use coordinator_saga::{
-    Assumptions, Attachment, CheckVerdict, Checker, Format, MachineReview, Settings, Verdict,
+    Assumptions, Attachment, CautionKind, CheckVerdict, Checker, Format, MachineReview, Settings,
+    Verdict,
 };
 use serde_json::json;
 
@@ -120,5 +121,61 @@ fn a_method_is_not_hidden_like_a_host() {
     for (name, shown) in [("Payment.do", "Payment.do"), ("shop.example.com", "hidden-1")] {
         let message = review(DUAL_WRITE, "commit", name).defects.remove(0).message;
         assert!(message.starts_with(&format!("If publish fails, {shown} stays")), "{message}");
+    }
+}
+
+#[test]
+fn an_old_temporal_kit_passes_only_if_it_has_tried_cancellation_and_permanent_errors() {
+    let stored =
+        include_str!("../../../tests/stored_data/4eb60bd6/recordings/temporal/main.py.json");
+    assert_eq!(review(stored, "", "").verdict, Verdict::Passed);
+
+    let uncancelled = RETRIED.replace("python", "temporal");
+    let mut retried: serde_json::Value = serde_json::from_str(stored).unwrap();
+    for call in retried["calls"].as_array_mut().unwrap() {
+        if call["name"] == "charge" {
+            call["attempts"] = json!(null);
+            call["failures"]
+                .as_array_mut()
+                .unwrap()
+                .iter_mut()
+                .for_each(|it| it["retried"] = true.into());
+        }
+    }
+    retried.as_object_mut().unwrap().remove("saga-code");
+    let retried = retried.to_string().replacen('{', r#"{"saga-code":2,"#, 1);
+
+    for (recording, failure) in [(uncancelled, "can be cancelled"), (retried, "can fail for good")]
+    {
+        let old = review(&recording, "", "");
+        assert_eq!(old.verdict, Verdict::Inconclusive, "{failure}");
+        assert_eq!(old.cautions[0].kind, Some(CautionKind::OutdatedKit));
+        assert!(old.cautions[0].message.contains(failure), "{:?}", old.cautions);
+        assert!(with(&recording, r#""reports_untried":true"#).cautions.is_empty());
+    }
+}
+
+#[test]
+fn a_link_has_the_acceptance_of_an_outage() {
+    let recording = r#"{"saga-code":2,"kit":"python","name":"pay","file":"main.py","line":1,"accepted":[ENTRY],
+"declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation"}],
+"calls":[{"name":"charge","line":2,"failures":[{"name":"E","kind":"error"}]},
+{"name":"refund","line":4,"attempts":3,"failures":[{"name":"E","kind":"error","retried":true}]}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"failure","call":0,"to":2}]},{"end":{"kind":"succeeded"}},
+{"starts":[1],"edges":[{"on":"result","call":1,"to":3},{"on":"failure","call":1,"to":4}]},
+{"end":{"kind":"failed","label":"clean"}},{"end":{"kind":"failed","label":"stuck"}}]}"#;
+    let accepted = r#"{"kind":"must-alert","tasks":["refund","charge"],"reason":"Watched"}"#;
+
+    for (entry, verdict) in [("", Verdict::Inconclusive), (accepted, Verdict::Passed)] {
+        let text = recording.replace('\n', "").replace("ENTRY", entry);
+        let (saved, settings) = (Assumptions::default(), Settings::default());
+        let checker = Checker::of_code(&text, &text, settings).unwrap();
+        let workflow = checker.document().machines[0].workflow().unwrap().clone();
+        let sent = checker.finish().machines.remove(0);
+
+        let link = Attachment::new(Format::Code, &workflow, &sent, &saved, settings);
+        let mut opened = link.checker(workflow, Vec::new(), settings).finish().machines.remove(0);
+        link.qualify(&mut opened, settings);
+        assert_eq!((sent.verdict, opened.verdict), (verdict, verdict), "{}", sent.summary);
     }
 }

@@ -247,3 +247,15 @@ fn seata_recovers_forward_while_the_execution_has_the_status_un() {
         assert!(defects(&sound.replace(old, new)).contains(&NoCompensation), "{new}");
     }
 }
+
+#[test]
+fn a_variable_without_its_prefix_in_a_compensation_prevents_a_pass() {
+    for (text, is_open) in
+        [("[orderId]", true), (".[order].id", true), ("[]", false), ("undo", false)]
+    {
+        let source = edited("seata-sound", "RefundCard", &json!({ "Input": [text] }));
+        let machine = reviewed(&source, &Assumptions::default());
+        assert_eq!(machine.verdict != Verdict::Passed, is_open, "{text}");
+        assert_eq!(machine.caveats.iter().any(|it| it.fix.contains("`$.[name]`")), is_open);
+    }
+}

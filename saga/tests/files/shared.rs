@@ -153,3 +153,32 @@ fn an_unfinished_search_is_still_reported_when_uncertain_defects_are_withdrawn()
     attachment.qualify(&mut received, attachment.settings());
     assert!(received.summary.contains("there may be more"), "{}", received.summary);
 }
+
+const UNWATCHED: &str = "version: 1
+defaults: { timeout: 5s, retries: 2 }
+steps:
+  Hold: { compensation: Release }
+  Charge: { compensation: Refund }
+";
+
+#[test]
+fn the_recipient_gets_the_acceptance_of_an_outage_without_its_reason() {
+    let saved = "version: 1
+accepted:
+  Saga:
+    - { kind: must-alert, tasks: [Release, Hold], reason: secret }
+    - { kind: must-alert, tasks: [Refund, Charge, Hold], reason: secret }
+";
+    let (own, model, attachment) = share(UNWATCHED, &Assumptions::parse(saved).unwrap());
+    let received = receive(&model, &attachment, attachment.settings());
+    assert_eq!((own.verdict, received.verdict), (Verdict::Passed, Verdict::Passed));
+    assert!(!serde_json::to_string(&attachment).unwrap().contains("secret"));
+}
+
+#[test]
+fn an_omitted_handover_is_one_way_to_end_half_done() {
+    let source = UNWATCHED.replace(", retries: 2", "");
+    let (own, model, attachment) = share(&source, &Assumptions::default());
+    assert_eq!((own.defects.len(), &*own.headline), (2, "This saga can end half done in 1 way"));
+    assert_eq!(receive(&model, &attachment, attachment.settings()).headline, own.headline);
+}

@@ -156,6 +156,8 @@ class BaseSaga(ABC):
             roles["accepted"] = accepted
         if self.infallible:
             roles["infallible"] = True
+        if self.kit == "temporal":
+            roles["reports_untried"] = True
         return {"kit": self.kit, **place, **roles, **explorer.to_json()}
 
     def record(self) -> None:

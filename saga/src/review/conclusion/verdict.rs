@@ -3,7 +3,10 @@
 use coordinator_workflow::{Finding, FindingKind, Role, Workflow};
 
 use super::open::Open;
-use crate::{Error, MAX_READINGS, MachineReview, Verdict, error::quoted, importer::Importer};
+use crate::{
+    Error, MAX_READINGS, MachineReview, Verdict, error::quoted, importer::Importer,
+    review::blame::needs_handover,
+};
 
 /// The result of checking a state machine.
 pub(crate) enum Conclusion<'a> {
@@ -61,10 +64,15 @@ pub(crate) enum Undecided {
 }
 
 impl Conclusion<'_> {
-    /// Returns the conclusion of a review that has defects. Its missing timeouts count as one way.
+    /// Returns the conclusion of a review that has defects. An omitted default counts as one way,
+    /// however many tasks it affects.
     pub(crate) fn of_defects(review: &MachineReview, coverage: Coverage) -> Self {
         let defects = review.defects.len();
-        let ways = defects - review.missing_timeouts().len().saturating_sub(1);
+        let outages = review.defects.iter().filter(|it| needs_handover(it.kind));
+        let unalerted = if review.omits_handover { outages.count() } else { 0 };
+        let ways = defects
+            - review.missing_timeouts().len().saturating_sub(1)
+            - unalerted.saturating_sub(1);
         Self::Defects { defects, ways, coverage }
     }
 
@@ -182,7 +190,7 @@ pub(crate) struct Pass<'a> {
     pub(super) unwatched: Vec<&'a str>,
     /// The number of requirements on the services.
     requirements: usize,
-    hands_over: bool,
+    pub(super) hands_over: bool,
     survives_crash: bool,
     waivers: Option<&'a str>,
 }

@@ -76,6 +76,7 @@ def printing(root: Node, step: Node, declared: Node, version: int = 2) -> str:
             edge["to"] = len(nodes) - 1
     recording = {
         "saga-code": version, "kit": "temporal", "name": "pay", "file": "main.py", "line": 1, "judged": True,
+        "reports_untried": True,
         "declared": [{"name": "query", "role": "no-effect"}, {"name": "charge", "role": "step", **declared}],
         "calls": [{"name": "query", "failures": [ERROR]}, {"name": "charge", **step}], "nodes": nodes,
     }
