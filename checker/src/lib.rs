@@ -100,6 +100,7 @@ extern crate std;
 #[doc = include_str!("../README.md")]
 struct ReadmeExample;
 
+mod headroom;
 mod limits;
 mod model;
 mod path;
@@ -107,6 +108,7 @@ mod search;
 mod state_store;
 mod verdict;
 
+pub use headroom::Headroom;
 pub use limits::{Limit, Limits};
 pub use model::{Invariant, Model, State};
 pub use path::{DescribedPath, Path};

@@ -2,7 +2,9 @@
 
 use alloc::{string::ToString, vec::Vec};
 
-use crate::{DescribedPath, Invariant, Limit, Limits, Model, Path, State, state_store::StateStore};
+use crate::{
+    DescribedPath, Headroom, Invariant, Limit, Limits, Model, Path, State, state_store::StateStore,
+};
 
 /// The number of states that are expanded together. The memory that their successors need is
 /// requested in one pass, so that cache misses overlap.
@@ -61,6 +63,7 @@ pub struct Search<M: Model> {
     model: M,
     invariants: Vec<Invariant<M>>,
     limits: Limits,
+    headroom: Headroom,
     store: StateStore<M::State>,
     /// The number of the first unexpanded state, where the frontier starts.
     next: u32,
@@ -96,6 +99,7 @@ impl<M: Model> Search<M> {
             invariants: model.invariants(),
             model,
             limits,
+            headroom: Headroom::default(),
             store: StateStore::new(limits),
             next: 0,
             level: 0,
@@ -274,7 +278,8 @@ impl<M: Model> Search<M> {
     /// remaining candidates individually.
     fn store_candidates(&mut self) {
         let others = self.other_bytes();
-        if self.store.bytes() + others > self.limits.bytes {
+        let bytes = self.store.bytes() + others;
+        if bytes > self.limits.bytes || !self.headroom.allows(bytes) {
             self.candidates.clear();
             self.outcome = SearchOutcome::Stopped(Limit::Memory);
             return;

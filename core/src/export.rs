@@ -122,6 +122,43 @@ mod tests {
     use super::*;
     use crate::{design, simulate::simulate};
 
+    fn design_run(name: &str) -> Trace {
+        let source = alloc::format!(
+            "design 1 \"A\"\n# private\nrole A {{ saved n = 0 once \"{name}\" {{ n = 1 }} }} always \"r\": A.n == 0"
+        );
+        let report = design::check(&source).unwrap();
+        simulate(&report.rules[0].counterexample.as_ref().unwrap().run.scenario().unwrap())
+    }
+
+    #[test]
+    fn no_picture_or_diagram_has_the_source_or_a_link_to_it() {
+        let trace = design_run("go");
+        for format in Format::ALL {
+            let text = format.write(&trace);
+            let has_source = text.contains("#/") || text.contains("private");
+            assert_eq!(has_source, matches!(format, Format::Json | Format::RustTest), "{format:?}");
+        }
+    }
+
+    #[test]
+    fn no_description_looks_like_a_shiviz_clock() {
+        let log = Format::ShiViz.write(&design_run("{eu} stock"));
+        assert!(log.contains("{eu}"), "{log}");
+        for (number, line) in log.lines().skip(2).enumerate() {
+            let is_clock = line.split_once(' ').is_some_and(|(_, rest)| rest.starts_with('{'));
+            assert_eq!(is_clock, number % 2 == 1, "{line}");
+            assert!(is_clock || line.starts_with("Step "), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_plantuml_title_has_a_letter_or_a_digit() {
+        let mut draft = design_run("go").scenario.draft();
+        draft.notes.title = "……".into();
+        let diagram = Format::PlantUml.write(&simulate(&draft.build().unwrap()));
+        assert!(diagram.contains("\ntitle <U+2026>…\n"), "{diagram}");
+    }
+
     #[test]
     fn only_a_scenario_file_keeps_a_direction_override() {
         let source = "design 1 \"A\u{2066}\"\nrole A {\n  saved n = 0\n  once \"go\u{202e}\" { n = 1 }\n}\n\

@@ -18,6 +18,7 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_checker::Headroom;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -155,6 +156,8 @@ pub struct Search {
     symmetries: Vec<Permutation>,
     frontier: BTreeMap<Cost, VecDeque<Edge>>,
     bytes: u64,
+    headroom: Headroom,
+    is_out_of_memory: bool,
     collector: Collector,
     has_outage: bool,
     /// Whether a run was left out because it was too long, or because a recording lacks it.
@@ -177,6 +180,8 @@ impl Search {
             symmetries: Vec::new(),
             frontier: BTreeMap::new(),
             bytes: 0,
+            headroom: Headroom::default(),
+            is_out_of_memory: false,
             collector: Collector::default(),
             has_outage: true,
         };
@@ -208,7 +213,8 @@ impl Search {
     pub fn advance(&mut self, moves: u32) -> bool {
         for _ in 0..moves {
             let Some(mut cheapest) = self.frontier.first_entry() else { return true };
-            if self.bytes > self.bounds.bytes {
+            if self.bytes > self.bounds.bytes || !self.headroom.allows(self.bytes) {
+                self.is_out_of_memory = true;
                 return true;
             }
 
@@ -289,6 +295,11 @@ impl Search {
     /// Returns the approximate memory in use, in bytes.
     pub const fn bytes(&self) -> u64 {
         self.bytes
+    }
+
+    /// Returns whether the search has stopped at its limit on memory, or at the system's.
+    pub const fn is_out_of_memory(&self) -> bool {
+        self.is_out_of_memory
     }
 
     /// Returns the findings so far.

@@ -4,9 +4,14 @@
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::{
-    Exploration, Method, Query, QueryResult, Target, smaller_case::FEWEST, strategy::Strategy,
+    Exploration, Method, Query, QueryLimit, QueryResult, Target, smaller_case::FEWEST,
+    strategy::Strategy,
 };
-use crate::{checker::Progress, num::bounded, scenario::Draft};
+use crate::{
+    checker::{Limits, Progress},
+    num::bounded,
+    scenario::Draft,
+};
 
 /// The searches of ever larger cases of a query. They end at the first case that has a witness or
 /// is inconclusive.
@@ -15,6 +20,8 @@ pub(super) struct SmallerSearches {
     waiting: Vec<Query>,
     current: Option<(Query, Box<Strategy>)>,
     target: Target,
+    /// Whether the next case did not fit beside the main search, and waits for its end.
+    is_postponed: bool,
     /// The cases that have a conclusive result, the smallest first.
     pub(super) answered: Vec<(Query, QueryResult, Progress)>,
 }
@@ -22,7 +29,13 @@ pub(super) struct SmallerSearches {
 impl SmallerSearches {
     /// Returns a list without any cases.
     pub(super) fn none(target: &Target) -> Self {
-        Self { waiting: vec![], current: None, target: target.clone(), answered: vec![] }
+        Self {
+            waiting: vec![],
+            current: None,
+            target: target.clone(),
+            is_postponed: false,
+            answered: vec![],
+        }
     }
 
     pub(super) fn new(query: &Query, target: &Target) -> Self {
@@ -39,11 +52,19 @@ impl SmallerSearches {
         self.waiting.is_empty() && self.current.is_none()
     }
 
-    /// Searches about `states` more states. Returns `None` if no case is left.
-    pub(super) fn advance(&mut self, states: u32) -> Option<Progress> {
+    /// Searches about `states` more states. The paused main search holds `held` bytes of the query's
+    /// memory. Returns `None` if no case can be searched now.
+    pub(super) fn advance(&mut self, states: u32, held: u64) -> Option<Progress> {
+        if self.is_postponed && held > 0 {
+            return None;
+        }
+
         let (query, mut search) = self.current.take().or_else(|| {
             let query = self.waiting.pop()?;
-            let search = Strategy::new(&query, self.target.clone()).ok()?;
+            let limits =
+                Limits { bytes: query.limits().bytes.saturating_sub(held), ..query.limits() };
+            let search =
+                Strategy::new(&query.clone().with_limits(limits), self.target.clone()).ok()?;
             Some((query, Box::new(search)))
         })?;
 
@@ -51,6 +72,10 @@ impl SmallerSearches {
         match search.answer() {
             QueryResult::Unfinished => self.current = Some((query, search)),
             QueryResult::None => self.answered.push((query, QueryResult::None, progress)),
+            QueryResult::Limit(QueryLimit::Memory) if held > 0 => {
+                self.waiting.push(query);
+                self.is_postponed = true;
+            }
             QueryResult::Limit(_) => self.waiting.clear(),
             found @ QueryResult::Found(_) => {
                 self.waiting.clear();

@@ -335,8 +335,9 @@ impl Strategy {
 
         let helper_bytes = self.help();
         let bytes = helper_bytes + if self.search.is_some() { self.progress.bytes } else { 0 };
-        // The search and the helper each limit only their own memory, not the sum.
-        if helper_bytes > 0 && bytes > self.query.limits().bytes {
+        // The search and the helper each limit only their own memory, not the sum. The margin is
+        // for a table that doubles in the next turn.
+        if helper_bytes > 0 && bytes > self.query.limits().bytes / 8 * 7 {
             self.helper = Helper::Done;
         }
 

@@ -14,9 +14,13 @@ pub(super) fn plantuml(trace: &Trace) -> String {
         writeln!(text, "{line}").expect("a string takes every text");
     };
 
-    let title = &trace.scenario.notes.title;
-    if !title.is_empty() {
-        put(format_args!("title {}", plain(title)));
+    let title = plain(&trace.scenario.notes.title);
+    let mut rest = title.chars();
+    if title.contains(|it: char| it.is_ascii_alphanumeric()) {
+        put(format_args!("title {title}"));
+    } else if let Some(first) = rest.next() {
+        // PlantUML rejects a title without a letter or a digit, and an escape has both.
+        put(format_args!("title {}{}", escape(first.into()), rest.as_str()));
     }
     for id in trace.setup.ids() {
         match (lane(trace, id), trace.setup.display_name(id)) {
@@ -49,5 +53,9 @@ pub(super) fn plantuml(trace: &Trace) -> String {
 }
 
 fn plain(text: &str) -> String {
-    escaped(text, |code| format!("<U+{code:04X}>"))
+    escaped(text, escape)
+}
+
+fn escape(code: u32) -> String {
+    format!("<U+{code:04X}>")
 }

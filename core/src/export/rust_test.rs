@@ -18,6 +18,7 @@ pub(super) fn rust_test(trace: &Trace) -> String {
     };
 
     let name = scenario.info().variant_of(&scenario.options).name;
+    let name: String = name.chars().flat_map(super::printable).collect();
     line(&if scenario.protocol.is_custom() {
         format!(
             "//! {name}. Text cannot name a custom protocol, so build `run` with `Draft` before you run this test."
@@ -49,7 +50,8 @@ pub(super) fn rust_test(trace: &Trace) -> String {
 
 /// Returns a string literal for a text, which is a raw one if rustc accepts that.
 fn literal(text: &str) -> String {
-    let needs_escape = |character| character == '\r' || super::changes_direction(character);
+    let needs_escape =
+        |it: char| (it.is_control() && !matches!(it, '\n' | '\t')) || super::changes_direction(it);
     let mut marks = (0..=u8::MAX).map(|count| "#".repeat(count.into()));
     match marks.find(|mark| !text.contains(&format!("\"{mark}"))) {
         Some(mark) if !text.contains(needs_escape) => format!("r{mark}\"{text}\"{mark}"),

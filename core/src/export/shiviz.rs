@@ -32,7 +32,8 @@ pub(super) fn shiviz(trace: &Trace) -> String {
         let known: Vec<String> = known.map(|(host, count)| format!("\"{host}\":{count}")).collect();
         let words: String = narrate::step(trace, step).chars().flat_map(super::printable).collect();
         let host = hosts[host];
-        writeln!(text, "{words}\n{host} {{{}}}", known.join(", "))
+        // Without the prefix, ShiViz would take a description such as `Stock {eu}` for a clock.
+        writeln!(text, "Step {}: {words}\n{host} {{{}}}", step + 1, known.join(", "))
             .expect("a string takes every text");
     }
     text

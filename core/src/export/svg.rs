@@ -221,7 +221,7 @@ impl<'a> Page<'a> {
     }
 
     /// Returns the image. Its description ends with a link to the run that can be appended to any
-    /// playground URL.
+    /// playground URL, unless that link would reveal a user's source.
     fn finish(self, cursor: Option<u32>) -> String {
         let Self { trace, width, body, .. } = self;
         let (scenario, height) = (&trace.scenario, self.y + MARGIN);
@@ -230,7 +230,7 @@ impl<'a> Page<'a> {
         let colon = if title.0.is_empty() { "" } else { ": " };
 
         let mut description = narrate::end(trace);
-        if !scenario.protocol.is_custom() {
+        if !scenario.protocol.is_custom() && !scenario.capabilities().reveals_source() {
             description.extend([" ", &Link { cursor, ..Link::new(scenario.clone()) }.address()]);
         }
 

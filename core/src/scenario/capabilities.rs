@@ -67,6 +67,12 @@ impl Capabilities<'_> {
         self.kind.has_source()
     }
 
+    /// Returns whether a link or a file of the run contains a user's source, or what a user's program
+    /// has replied. That of a saga contains only a model of it.
+    pub const fn reveals_source(self) -> bool {
+        matches!(self.kind, RunKind::Lab | RunKind::External(_) | RunKind::Design(_))
+    }
+
     /// Checks that a [goal](crate::goal) can describe the run.
     pub const fn can_have_goal(self) -> Result<(), &'static str> {
         if self.kind.has_decisions() {

@@ -3,6 +3,8 @@
 use alloc::{collections::BinaryHeap, format, string::String, vec, vec::Vec};
 use core::cmp::Reverse;
 
+use coordinator_checker::Headroom;
+
 use super::{
     Situation,
     endings::{DONE, Edge, endings},
@@ -77,6 +79,7 @@ pub(super) struct Graph<'a> {
     /// The values that each number of each role has taken.
     seen: Vec<Vec<Vec<Value>>>,
     visited: usize,
+    headroom: Headroom,
     states: Table<Vec<Id>>,
     world_ids: Table<Vec<Id>>,
     worlds: Vec<World>,
@@ -102,6 +105,7 @@ impl<'a> Graph<'a> {
             caps_numbers: scope.caps_numbers,
             seen: design.roles.iter().map(|role| vec![Vec::new(); role.variables.len()]).collect(),
             visited: 0,
+            headroom: Headroom::default(),
             states: Table::default(),
             world_ids: Table::default(),
             worlds: Vec::new(),
@@ -175,6 +179,10 @@ impl<'a> Graph<'a> {
             self.visited += 1;
             if self.visited.is_multiple_of(PROGRESS_INTERVAL) {
                 on_progress(SearchProgress { states: self.nodes.len(), bytes: self.parts.bytes });
+            }
+
+            if !self.headroom.allows(self.parts.bytes as u64) {
+                self.parts.stop_growing();
             }
 
             let state = self.state(node);

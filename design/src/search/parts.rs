@@ -91,16 +91,20 @@ impl<'a> Parts<'a> {
         self.work = self.work.saturating_add(work);
     }
 
-    /// Fails if no further state may be expanded.
+    /// Lowers the limit on memory so that only a part of the reserve is left.
+    pub(super) fn stop_growing(&mut self) {
+        self.limits.bytes = self.limits.bytes.min(self.bytes + self.bytes / 32);
+    }
+
+    /// Fails if no further state may be expanded. The last sixteenth of the memory is the reserve.
     pub(super) fn check_budget(&self) -> Result<(), Halt> {
-        self.check_within(self.limits.work(), self.limits.bytes)
+        self.check_within(self.limits.work(), self.limits.bytes / 16 * 15)
     }
 
     /// Fails if the reserve is spent too, which pays for the endings and witnesses of the states
     /// that were found.
     pub(super) fn check_reserve(&self) -> Result<(), Halt> {
-        let bytes = self.limits.bytes;
-        self.check_within(self.limits.work().saturating_mul(2), bytes.saturating_add(bytes / 4))
+        self.check_within(self.limits.work().saturating_mul(2), self.limits.bytes)
     }
 
     fn check_within(&self, work: usize, bytes: usize) -> Result<(), Halt> {

@@ -7,6 +7,8 @@
 
 use alloc::{collections::BTreeSet, vec::Vec};
 
+use coordinator_checker::Headroom;
+
 use super::{
     Situation,
     graph::{Graph, Scope},
@@ -50,10 +52,24 @@ pub(super) struct Proof<'a> {
     design: &'a Design,
     facts: Table<Fact>,
     relations: Vec<Relation<'a>>,
-    /// The memory that rows may still take. It is never given back, so it also bounds the time.
-    room: usize,
+    room: Room,
     pub(super) states: usize,
     pub(super) coverage: Coverage,
+}
+
+/// The memory that rows may take. It is never given back, so it also bounds the time.
+struct Room {
+    limit: usize,
+    taken: usize,
+    headroom: Headroom,
+}
+
+impl Room {
+    /// Returns `None` if there is no room for this many more bytes.
+    fn take(&mut self, bytes: usize) -> Option<()> {
+        self.taken = self.taken.saturating_add(bytes);
+        (self.taken <= self.limit && self.headroom.allows(self.taken as u64)).then_some(())
+    }
 }
 
 /// The result for a rule that holds.
@@ -67,7 +83,7 @@ impl<'a> Proof<'a> {
             design,
             facts: Table::default(),
             relations: Vec::new(),
-            room: limits.bytes / 2,
+            room: Room { limit: limits.bytes / 2, taken: 0, headroom: Headroom::default() },
             states: 0,
             coverage: Coverage::none(design),
         }
@@ -151,7 +167,7 @@ impl<'a> Proof<'a> {
         }
 
         row.sort_unstable();
-        self.room = self.room.checked_sub(size(&row))?;
+        self.room.take(size(&row))?;
         Some(row)
     }
 
@@ -174,7 +190,7 @@ impl<'a> Proof<'a> {
         for row in self.join(rule, rows_of).ok_or(Unfinished::Halted)? {
             let mut scope = rule.scope(&self.values(&row));
             is_false |= !scope.test(&rule.condition).map_err(|_| Unfinished::Halted)?;
-            self.room = self.room.checked_sub(scope.operations).ok_or(Unfinished::Halted)?;
+            self.room.take(scope.operations).ok_or(Unfinished::Halted)?;
         }
         Ok(is_false)
     }
@@ -197,7 +213,7 @@ impl<'a> Proof<'a> {
             });
 
             let rows: usize = rows_of(relation).iter().map(Vec::len).sum();
-            self.room = self.room.checked_sub(rows + shared.len() * self.relations.len())?;
+            self.room.take(rows + shared.len() * self.relations.len())?;
 
             let mut partners = Map::<Row, BTreeSet<Row>>::default();
             for row in rows_of(relation) {
@@ -210,7 +226,7 @@ impl<'a> Proof<'a> {
                     let mut both = [&only(row, &needed)[..], partner].concat();
                     both.sort_unstable();
                     both.dedup();
-                    self.room = self.room.checked_sub(size(&both))?;
+                    self.room.take(size(&both))?;
                     next.insert(both);
                 }
             }

@@ -161,7 +161,7 @@ impl Checker {
         };
 
         if self.search.get_or_insert_with(|| self.settings.search(workflow)).advance(moves) {
-            let is_full = self.bytes() > self.settings.bounds.bytes;
+            let is_full = self.search.as_ref().is_some_and(Search::is_out_of_memory);
             let decisions = &self.decisions[self.reviews.len()];
             let result = self.search.take().map(|search| {
                 let result = decisions.result(self.document.format, workflow, &search);

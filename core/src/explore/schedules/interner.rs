@@ -1,6 +1,6 @@
 //! Interning: assigns consecutive ids to values, so that a small id can replace a large value.
 
-use alloc::vec::Vec;
+use alloc::{boxed::Box, vec::Vec};
 use core::hash::{BuildHasher, Hash};
 
 use hashbrown::HashTable;
@@ -77,7 +77,40 @@ impl<T: Eq + Hash> Interner<T> {
     /// Returns the approximate memory use in bytes, excluding the values' own allocations.
     pub(in crate::explore) fn bytes(&self) -> u64 {
         let each = self.values.capacity() * size_of::<T>();
-        (each + self.hashes.capacity() * size_of::<u32>() + self.table.allocation_size()) as u64
+        (each + self.hashes.capacity() * size_of::<u32>()) as u64 + peak_bytes(&self.table)
+    }
+}
+
+/// Numbers for lists of ids, with a count of the lists' own memory.
+pub(super) struct ListInterner {
+    lists: Interner<Box<[u32]>>,
+    list_bytes: u64,
+}
+
+impl ListInterner {
+    /// The average cost of an allocation beyond its contents, for a header and alignment.
+    const OVERHEAD: usize = 20;
+
+    pub(super) fn new() -> Self {
+        Self { lists: Interner::new(), list_bytes: 0 }
+    }
+
+    /// See [`Interner::number`].
+    pub(super) fn number(&mut self, list: Box<[u32]>) -> u32 {
+        let (known, bytes) = (self.lists.len(), size_of_val(&*list) + Self::OVERHEAD);
+        let number = self.lists.number(list);
+        if self.lists.len() > known {
+            self.list_bytes += bytes as u64;
+        }
+        number
+    }
+
+    pub(super) fn value(&self, number: u32) -> &[u32] {
+        self.lists.value(number)
+    }
+
+    pub(super) fn bytes(&self) -> u64 {
+        self.lists.bytes() + self.list_bytes
     }
 }
 
@@ -101,8 +134,15 @@ impl Memo {
     }
 
     pub(in crate::explore) fn bytes(&self) -> u64 {
-        self.0.allocation_size() as u64
+        peak_bytes(&self.0)
     }
+}
+
+/// Returns the size of a table. If it is nearly full, this includes the table of twice the size into
+/// which it is about to be copied.
+fn peak_bytes<T>(table: &HashTable<T>) -> u64 {
+    let is_nearly_full = table.len() > table.capacity() - table.capacity() / 32;
+    table.allocation_size() as u64 * if is_nearly_full { 3 } else { 1 }
 }
 
 fn hash<T: Hash>(value: &T) -> u32 {
@@ -129,6 +169,17 @@ mod tests {
             }
         }
         assert_eq!(names.value(7), "7");
+    }
+
+    #[test]
+    fn the_growth_of_a_table_is_counted_before_it_happens() {
+        let mut memo = Memo::new();
+        for number in 0..10_000 {
+            let (counted, old) = (memo.bytes(), memo.0.allocation_size());
+            memo.insert([number, 0, 0], 0);
+            let new = memo.0.allocation_size();
+            assert!(number < 100 || new == old || counted >= (old + new) as u64, "{number}");
+        }
     }
 
     #[test]

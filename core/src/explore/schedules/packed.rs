@@ -186,8 +186,7 @@ impl<const W: usize> Model for Packed<W> {
 
     fn bytes(&self) -> u64 {
         let Schedules { networks, transitions, deliveries, environments, symmetry, .. } = &self.0;
-        // Each network also owns a few message ids, which are estimated to double its size.
-        2 * networks.bytes()
+        networks.bytes()
             + transitions.bytes()
             + deliveries.bytes()
             + environments.bytes()
