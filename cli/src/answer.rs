@@ -10,6 +10,8 @@ pub(crate) use coordinator_core::checker::CheckStatus as Status;
 use coordinator_core::report::{Unplayable, legible};
 use serde::Serialize;
 
+use crate::progress;
+
 /// The output and exit status of a command.
 #[derive(Debug)]
 pub(crate) struct Answer {
@@ -94,22 +96,25 @@ pub(crate) fn wrapped(paragraph: &str, width: usize) -> String {
 /// Formats a value as JSON with a trailing newline.
 pub(crate) fn json(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value);
-    printable(&text.expect("every key is a string")) + "\n"
+    text.expect("every key is a string") + "\n"
 }
 
-/// Escapes every control character except the line feed, so that a terminal shows it as text. JSON
-/// keeps its value.
+/// Escapes the characters with which a name could control a terminal, or reorder the text around it.
+/// JSON keeps its value. This module applies it to everything that it prints, except a file.
 pub(crate) fn printable(text: &str) -> String {
-    escape(text, |character| character.is_control() && character != '\n')
+    escape(text, |character| {
+        is_control(character)
+            || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    })
 }
 
-/// Escapes the marks, overrides and isolates with which a name could reorder the text around it.
-/// JSON keeps its value.
-pub(crate) fn escape_directions(text: &str) -> String {
-    escape(
-        text,
-        |character| matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'),
-    )
+/// Like [`printable`], but keeps the marks of direction, which a file may need.
+pub(crate) fn escape_controls(text: &str) -> String {
+    escape(text, is_control)
+}
+
+fn is_control(character: char) -> bool {
+    character.is_control() && !matches!(character, '\n' | '\t')
 }
 
 fn escape(text: &str, is_unsafe: impl Fn(char) -> bool) -> String {
@@ -124,8 +129,13 @@ fn escape(text: &str, is_unsafe: impl Fn(char) -> bool) -> String {
     escaped
 }
 
-/// Prints a result exactly as it is, and returns its exit status.
-pub(crate) fn finish(answer: &Answer) -> ExitCode {
+/// Prints a result and returns its exit status.
+pub(crate) fn finish(answer: Answer) -> ExitCode {
+    finish_exactly(&Answer { text: printable(&answer.text), ..answer })
+}
+
+/// Like [`finish`], for a file whose bytes matter.
+pub(crate) fn finish_exactly(answer: &Answer) -> ExitCode {
     if let Err(problem) = print_exactly(&answer.text) {
         return fail(&problem.to_string());
     }
@@ -150,11 +160,11 @@ fn complaint(sentence: &str) -> String {
 
 /// Prints a part of the output before the command ends.
 pub(crate) fn print(text: &str) -> Result<(), Problem> {
-    print_exactly(&escape_directions(text))
+    print_exactly(&printable(text))
 }
 
 fn print_exactly(text: &str) -> Result<(), Problem> {
-    write(io::stdout().lock(), text)
+    write(io::stdout(), text)
         .map_err(|why| Problem::new(format_args!("cannot write the output: {why}")))
 }
 
@@ -170,12 +180,12 @@ pub(crate) fn warn(sentence: impl Display) {
 
 /// Writes to standard error. Failures are ignored because they cannot be reported.
 pub(crate) fn tell(text: &str) {
-    let _ = write(io::stderr().lock(), &escape_directions(text));
+    let _ = write(io::stderr(), &printable(text));
 }
 
 /// Writes all of `text`. A closed pipe, as with `head`, is not an error.
 fn write(mut out: impl Write, text: &str) -> io::Result<()> {
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
+    match progress::hidden(|| out.write_all(text.as_bytes()).and_then(|()| out.flush())) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         written => written,
     }

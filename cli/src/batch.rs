@@ -21,7 +21,7 @@ use crate::{
     args,
     base_url::BaseUrl,
     compare::run_or_variant,
-    search,
+    progress, search,
 };
 
 /// The memory limit of a search, in MiB.
@@ -170,6 +170,7 @@ impl Summary {
         let batch = Batch::new(scenario, rates, args.convention)
             .and_then(|batch| batch.with_machine_faults(machine_faults))
             .map_err(Problem::new)?;
+        let _stage = progress::Stage::named("Simulating");
         let statistics = on_every_core(&batch, args.seeds.clone());
         let Statistics { tally, waits, fates, .. } = &statistics;
 

@@ -15,7 +15,7 @@ use coordinator_core::{
 use coordinator_design::{PATTERNS, pattern_source};
 
 use crate::{
-    answer::{Answer, Problem, printable},
+    answer::{Answer, Problem},
     args::{check::Checker, design as args},
     base_url::BaseUrl,
     input, lab, output, progress,
@@ -96,14 +96,14 @@ pub(crate) fn check(
     base.apply(runs.chain([&mut report.run]).flat_map(|run| &mut run.link));
 
     let verdict = report.verdict(args.strict);
-    let text = printable(&text(&report, verdict));
+    let text = text(&report, verdict);
     let answer = Answer { text, note: None, status: verdict.status() };
     Ok(Outcome { verdict: Some(verdict), report, answer })
 }
 
 /// Checks a design, and shows the progress.
 fn search(source: &str, limits: SearchLimits) -> Result<DesignReport, Vec<Diagnostic>> {
-    let mut line = progress::on_terminal();
+    let mut line = progress::Stage::default();
     let mut label = "Searching";
     design::check_with(source, limits, &mut |progress| match progress {
         DesignProgress::Search(size) => {

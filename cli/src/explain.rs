@@ -13,7 +13,7 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json, printable, warn},
+    answer::{Answer, Problem, Status, json, warn},
     args::explain as args,
     base_url::BaseUrl,
     input::{self, Origin},
@@ -91,5 +91,5 @@ fn play(args: &args::Run) -> Result<Played, Problem> {
 }
 
 pub(crate) fn text(result: &(impl Serialize + Display), as_json: bool) -> String {
-    if as_json { json(result) } else { printable(&result.to_string()) }
+    if as_json { json(result) } else { result.to_string() }
 }

@@ -188,7 +188,7 @@ impl Checked {
         Details {
             steps: self.story.text(),
             remarks: vec![self.early_timeout.clone(), self.coverage(file)],
-            links: self.search.announced(Vec::from_iter(link)),
+            links: link.unwrap_or_default(),
         }
     }
 

@@ -24,6 +24,7 @@ mod output;
 mod presentation;
 mod program;
 mod progress;
+mod revealed;
 mod rules;
 mod run;
 mod saga;
@@ -65,7 +66,8 @@ fn main() -> ExitCode {
     let presentation = Presentation::new(&args, &given);
     let status = BaseUrl::new(args.base_url.as_deref()).and_then(|base| {
         let base = base.with_links(presentation.links);
-        Ok(presentation.print(execute(&args, &given, &base)?, &base))
+        let answer = progress::during(|| execute(&args, &given, &base))?;
+        Ok(presentation.print(answer, &base))
     });
     status.unwrap_or_else(|problem| {
         // Every error passes here, including those that come before the grader starts.

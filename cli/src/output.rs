@@ -2,13 +2,9 @@
 
 mod replace;
 
-use std::{
-    fmt::Display,
-    fs::{self, File},
-    io::{self, Write},
-    path::Path,
-};
+use std::{fmt::Display, fs, io, path::Path};
 
+use self::replace::Existing;
 use crate::{
     answer::{Answer, Problem, note},
     input::Decoded,
@@ -16,14 +12,18 @@ use crate::{
 
 /// Writes a file, replacing it if it exists.
 pub(crate) fn write(path: &Path, text: &str) -> Result<(), Problem> {
-    fs::write(path, text).map_err(|why| cannot_write(path, &why))
+    replace::write(path, text.as_bytes(), Existing::Replace).map_err(|why| cannot_write(path, &why))
 }
 
 /// Replaces a file that was read as `before` with an edited text, and keeps its UTF-8 byte order
 /// mark. After an error, the file is unchanged.
 pub(crate) fn edit(path: &str, before: &Decoded, text: &str) -> Result<(), Problem> {
-    replace::replace(Path::new(path), &before.bytes, before.with_mark(text).as_bytes())
-        .map_err(|why| unchanged(path, why))?;
+    replace::write(
+        Path::new(path),
+        before.with_mark(text).as_bytes(),
+        Existing::Edit(&before.bytes),
+    )
+    .map_err(|why| unchanged(path, why))?;
     if before.is_utf16 {
         note(format_args!("`{path}` was UTF-16, and is now UTF-8"));
     }
@@ -37,23 +37,32 @@ pub(crate) fn unchanged(path: &str, why: impl Display) -> Problem {
 
 /// Writes a file that must not exist yet.
 pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
-    let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
-    written.map_err(|why| cannot_write(path, &why))
+    replace::write(path, text.as_bytes(), Existing::Refuse).map_err(|why| cannot_write(path, &why))
 }
 
-/// Writes files, given as relative paths and texts, below a folder. It writes nothing if one of
-/// them exists.
+/// Writes files, given as relative paths and texts, below a folder. It writes none of them if one
+/// exists or cannot be written.
 pub(crate) fn create_all<T: AsRef<str>>(folder: &Path, files: &[(T, T)]) -> Result<(), Problem> {
     files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name.as_ref())))?;
-    for (name, text) in files {
-        let path = folder.join(name.as_ref());
-        let parent = path.parent().unwrap_or(folder);
+    for (index, (name, text)) in files.iter().enumerate() {
+        if let Err(problem) = create_with_folder(&folder.join(name.as_ref()), text.as_ref()) {
+            // The files so far would block the next attempt.
+            for (written, _) in &files[..index] {
+                let _ = fs::remove_file(folder.join(written.as_ref()));
+            }
+            return Err(problem);
+        }
+    }
+    Ok(())
+}
+
+fn create_with_folder(path: &Path, text: &str) -> Result<(), Problem> {
+    if let Some(parent) = path.parent() {
         fs::create_dir_all(parent).map_err(|why| {
             Problem::new(format_args!("cannot create `{}`: {why}", parent.display()))
         })?;
-        create(&path, text.as_ref())?;
     }
-    Ok(())
+    create(path, text)
 }
 
 /// Writes `text` to a new file or, without a path, returns it for standard output.

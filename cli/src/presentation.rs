@@ -10,9 +10,10 @@ use std::{
 use serde_json::json;
 
 use crate::{
-    answer::{self, Answer, Problem, Status, escape_directions},
+    answer::{self, Answer, Problem, Status},
     args::{Args, Command, Given, Links, design::Design, lab::Lab, program::Program, saga::Saga},
     base_url::BaseUrl,
+    revealed,
     verdict::{self, CheckVerdict},
 };
 
@@ -34,6 +35,9 @@ pub(crate) struct Presentation {
     /// Whether a text ends with advice on opening its links. Scripts take a link from the last line
     /// of other commands.
     has_advice: bool,
+    /// Whether a text needs a notice if its links contain source. No link to a saga does, and
+    /// `program check` describes its own links.
+    announces_source: bool,
     pub(crate) links: Links,
 }
 
@@ -54,6 +58,10 @@ impl Presentation {
             content,
             has_verdict: is_check && !given.has("sarif"),
             has_advice: is_check || io::stdout().is_terminal(),
+            announces_source: !matches!(
+                args.command,
+                Command::Saga(_) | Command::Program(Program::Check(_))
+            ),
             links: if wants_link && args.links == Links::Auto { Links::Always } else { args.links },
         }
     }
@@ -66,6 +74,7 @@ impl Presentation {
             content,
             has_verdict: has("check") && !has("--sarif"),
             has_advice: false,
+            announces_source: false,
             links: Links::Auto,
         }
     }
@@ -74,18 +83,27 @@ impl Presentation {
     pub(crate) fn print(&self, answer: Answer, base: &BaseUrl) -> ExitCode {
         let has_only_reason = answer.text.is_empty() && answer.status == Status::Inconclusive;
         let text = match self.content {
-            Content::File if !io::stdout().is_terminal() => return answer::finish(&answer),
+            Content::File if !io::stdout().is_terminal() => return answer::finish_exactly(&answer),
             Content::Json if self.has_verdict && has_only_reason => {
                 verdict::json(CheckVerdict::Inconclusive, json!({ "reason": answer.note }))
             }
             Content::Text if self.has_verdict && has_only_reason => {
                 CheckVerdict::Inconclusive.headline("The search did not finish.\n")
             }
-            Content::Text if self.has_advice => base.present(&answer.text) + &base.advice(),
-            Content::Text => base.present(&answer.text),
-            Content::Json | Content::File => answer.text,
+            Content::Text => {
+                let text = base.present(&answer.text);
+                let text = if self.announces_source { revealed::announced(&text) } else { text };
+                if self.has_advice { text + &base.advice() } else { text }
+            }
+            Content::Json => {
+                if io::stderr().is_terminal() {
+                    revealed::note_json(&answer.text);
+                }
+                answer.text
+            }
+            Content::File => answer.text.replace("\r\n", "\n"),
         };
-        answer::finish(&Answer { text: escape_directions(&text), ..answer })
+        answer::finish(Answer { text, ..answer })
     }
 
     /// Prints an error and returns the exit status for invalid input.

@@ -7,7 +7,7 @@ mod pipe;
 mod rust;
 mod task;
 
-use std::ffi::OsString;
+use std::{ffi::OsString, path::Path};
 
 use coordinator_core::{
     job::Job,
@@ -19,7 +19,7 @@ use coordinator_program::{Error, Session, Source};
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, tell},
+    answer::{Answer, Problem, note, tell},
     args::{
         Given,
         program::{self as args, Launch},
@@ -27,7 +27,9 @@ use crate::{
     base_url::BaseUrl,
     input::{self, Origin},
     lab::story::Story,
-    output, run,
+    output,
+    revealed::revealed,
+    run,
     search::{self, Details},
     verdict::{self, CheckVerdict},
 };
@@ -160,7 +162,7 @@ fn check(
 
     // The result is still printed if the run cannot be saved.
     let unsaved = (args.output.as_ref().zip(witness))
-        .and_then(|(path, run)| output::create(path, &run.scenario.to_json()).err())
+        .and_then(|(path, run)| save(path, &run.scenario).err())
         .inspect(|problem| tell(&problem.to_string()))
         .map(|_| CheckVerdict::Error);
     let verdict = unsaved.or_else(|| checked.search.verdict(args.settings.strict));
@@ -176,6 +178,15 @@ fn check(
     }
     answer.status = unsaved.map_or(answer.status, CheckVerdict::status);
     Ok(answer)
+}
+
+/// Writes a run to a new file, and says what the file reveals.
+fn save(path: &Path, scenario: &Scenario) -> Result<(), Problem> {
+    output::create(path, &scenario.to_json())?;
+    if let Some(content) = revealed(scenario) {
+        note(format_args!("`{}` contains {content}", path.display()));
+    }
+    Ok(())
 }
 
 impl Checked {

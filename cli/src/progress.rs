@@ -1,12 +1,20 @@
-//! Shows the progress of a long search on standard error, if that is a terminal.
+//! Shows the progress of a long command on standard error, if that is a terminal.
+//!
+//! A thread shows the time that any command has taken. A command that can measure its work adds that
+//! through a [`Stage`].
 #![expect(clippy::disallowed_types, reason = "the clock affects only the display")]
 
 use std::{
+    fmt::Display,
     io::{self, IsTerminal, Stderr, Write},
+    sync::{Mutex, MutexGuard, PoisonError},
+    thread,
     time::{Duration, Instant},
 };
 
-use coordinator_core::{checker::Progress, report::grouped};
+use coordinator_core::report::grouped;
+
+use crate::answer::printable;
 
 /// The number of states to search between updates.
 pub(crate) const SLICE: u32 = 10_000;
@@ -14,87 +22,121 @@ pub(crate) const SLICE: u32 = 10_000;
 const DELAY: Duration = Duration::from_secs(1);
 /// The minimum time between updates.
 const INTERVAL: Duration = Duration::from_millis(200);
+/// The start of the line outside a [`Stage`].
+const WORKING: &str = "Working:";
 
-/// A line that is updated in place, and erased when it is dropped.
-pub(crate) struct ProgressLine<W: Write, C> {
-    /// The terminal, or `None` to print nothing.
-    out: Option<W>,
-    /// Returns the time since the search began.
-    clock: C,
-    next_update: Duration,
-    /// The number of characters on the line.
-    width: usize,
+/// The line and the start of the command, while progress is being shown.
+static LINE: Mutex<Option<(ProgressLine<Stderr>, Instant)>> = Mutex::new(None);
+
+fn line() -> MutexGuard<'static, Option<(ProgressLine<Stderr>, Instant)>> {
+    LINE.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Runs a command, and shows its progress until it ends.
+pub(crate) fn during<T>(command: impl FnOnce() -> T) -> T {
+    if io::stderr().is_terminal() {
+        *line() = Some((ProgressLine::new(io::stderr()), Instant::now()));
+        // The command also works without this thread.
+        let _ = thread::Builder::new().spawn(|| {
+            while line().as_mut().map(|(line, start)| line.update(start.elapsed())).is_some() {
+                thread::park_timeout(INTERVAL);
+            }
+        });
+    }
+
+    let result = command();
+    *line() = None;
+    result
+}
+
+/// Erases the line while `action` uses the terminal. The time of the action, which may wait for the
+/// user, does not count. The action must not call this module.
+pub(crate) fn hidden<T>(action: impl FnOnce() -> T) -> T {
+    let mut shown = line();
+    let Some((line, start)) = shown.as_mut() else {
+        drop(shown);
+        return action();
+    };
+
+    line.erase();
+    let (before, result) = (Instant::now(), action());
+    *start += before.elapsed();
+    result
+}
+
+/// A part of a command that describes its own progress, until this is dropped.
+#[derive(Default)]
+pub(crate) struct Stage {
     /// The number of permanent lines printed so far.
     printed: usize,
 }
 
-/// The progress line on standard error.
-pub(crate) type Terminal = ProgressLine<Stderr, Box<dyn Fn() -> Duration>>;
-
-/// Starts the clock for a search.
-pub(crate) fn on_terminal() -> Terminal {
-    let start = Instant::now();
-    let out = Some(io::stderr()).filter(IsTerminal::is_terminal);
-    ProgressLine::new(out, Box::new(move || start.elapsed()))
-}
-
-impl<W: Write, C: Fn() -> Duration> ProgressLine<W, C> {
-    const fn new(out: Option<W>, clock: C) -> Self {
-        Self { out, clock, next_update: DELAY, width: 0, printed: 0 }
+impl Stage {
+    /// Starts a stage whose only measure is its duration.
+    pub(crate) fn named(label: &str) -> Self {
+        describe(format_args!("{label}:"));
+        Self::default()
     }
 
-    /// Updates the line if an update is due. `results` returns all permanent lines so far, and the
-    /// new ones are printed above the progress.
-    pub(crate) fn update(
-        &mut self,
-        label: &str,
-        progress: &Progress,
-        results: impl FnOnce() -> Vec<String>,
-    ) {
-        self.show(label, (progress.states, progress.bytes), results);
-    }
-
-    /// Like [`Self::update`], for a search that counts only its states and bytes.
+    /// Shows the size of a search. `results` returns all permanent lines so far, and the new ones are
+    /// printed above the progress.
     pub(crate) fn show(
         &mut self,
         label: &str,
         (states, bytes): (u64, u64),
         results: impl FnOnce() -> Vec<String>,
     ) {
-        let Some(now) = self.start_update() else { return };
-        for result in results().iter().skip(self.printed) {
-            self.erase();
-            self.write(&format!("{result}\n"));
-            self.printed += 1;
+        describe(format_args!("{label}: {} states, {} MiB,", grouped(states), bytes >> 20));
+        if let Some((line, start)) = line().as_mut()
+            && start.elapsed() >= DELAY
+        {
+            for result in results().iter().skip(self.printed) {
+                line.print_above(result);
+                self.printed += 1;
+            }
         }
-        let (states, memory) = (grouped(states), bytes >> 20);
-        self.replace(&format!("{label}: {states} states, {memory} MiB, {} s", now.as_secs()));
-    }
-
-    /// Like [`Self::update`], for work whose only measure is its duration.
-    pub(crate) fn show_time(&mut self, label: &str) {
-        if let Some(now) = self.start_update() {
-            self.replace(&format!("{label}: {} s", now.as_secs()));
-        }
-    }
-
-    /// Returns the time if an update is due, and schedules the next one.
-    fn start_update(&mut self) -> Option<Duration> {
-        let now = (self.clock)();
-        if self.out.is_none() || now < self.next_update {
-            return None;
-        }
-        self.next_update = now + INTERVAL;
-        Some(now)
-    }
-
-    fn replace(&mut self, line: &str) {
-        self.width = self.width.max(line.chars().count());
-        self.write(&format!("\r{line:width$}", width = self.width));
     }
 }
 
-impl<W: Write, C> ProgressLine<W, C> {
+impl Drop for Stage {
+    fn drop(&mut self) {
+        describe(WORKING);
+    }
+}
+
+fn describe(status: impl Display) {
+    if let Some((line, _)) = line().as_mut() {
+        line.status = status.to_string();
+    }
+}
+
+/// A line that is updated in place, and erased when it is dropped.
+struct ProgressLine<W: Write> {
+    out: W,
+    /// The text before the time.
+    status: String,
+    /// The number of characters on the line.
+    width: usize,
+}
+
+impl<W: Write> ProgressLine<W> {
+    fn new(out: W) -> Self {
+        Self { out, status: WORKING.into(), width: 0 }
+    }
+
+    fn update(&mut self, elapsed: Duration) {
+        if elapsed >= DELAY {
+            let line = format!("{} {} s", self.status, elapsed.as_secs());
+            self.width = self.width.max(line.chars().count());
+            self.write(&format!("\r{line:width$}", width = self.width));
+        }
+    }
+
+    fn print_above(&mut self, result: &str) {
+        self.erase();
+        self.write(&format!("{}\n", printable(result)));
+    }
+
     /// Overwrites the line with spaces, which also works on terminals without escape sequences.
     fn erase(&mut self) {
         let width = std::mem::take(&mut self.width);
@@ -104,14 +146,12 @@ impl<W: Write, C> ProgressLine<W, C> {
     }
 
     fn write(&mut self, text: &str) {
-        if let Some(out) = &mut self.out {
-            // The search continues even if its progress cannot be shown.
-            let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-        }
+        // The command continues even if its progress cannot be shown.
+        let _ = self.out.write_all(text.as_bytes()).and_then(|()| self.out.flush());
     }
 }
 
-impl<W: Write, C> Drop for ProgressLine<W, C> {
+impl<W: Write> Drop for ProgressLine<W> {
     fn drop(&mut self) {
         self.erase();
     }
@@ -119,31 +159,12 @@ impl<W: Write, C> Drop for ProgressLine<W, C> {
 
 #[cfg(test)]
 mod tests {
-    use std::cell::Cell;
-
-    use coordinator_core::checker::SearchOutcome;
-
     use super::*;
 
-    /// Returns the output for updates of the form (milliseconds, states, results), with `_` for
-    /// each space.
-    fn output(updates: &[(u64, u64, &[&str])]) -> String {
-        let (mut out, now) = (Vec::new(), Cell::new(Duration::ZERO));
-        let mut line = ProgressLine::new(Some(&mut out), || now.get());
-        for &(ms, states, results) in updates {
-            now.set(Duration::from_millis(ms));
-            let progress = Progress {
-                outcome: SearchOutcome::Unfinished,
-                states,
-                transitions: 0,
-                depth: 0,
-                complete_depth: 0,
-                frontier: 0,
-                bytes: 3 << 20,
-            };
-            line.update("S", &progress, || results.iter().map(ToString::to_string).collect());
-        }
-        drop(line);
+    /// Returns the output of a line, with `_` for each space.
+    fn output(use_line: impl FnOnce(&mut ProgressLine<&mut Vec<u8>>)) -> String {
+        let mut out = Vec::new();
+        use_line(&mut ProgressLine::new(&mut out));
         String::from_utf8(out).unwrap().replace(' ', "_")
     }
 
@@ -152,21 +173,26 @@ mod tests {
     }
 
     #[test]
-    fn a_quick_search_prints_nothing() {
-        assert_eq!(output(&[(0, 1, &[]), (999, 2, &["first"])]), "");
+    fn a_quick_command_prints_nothing() {
+        assert_eq!(output(|line| line.update(Duration::from_millis(999))), "");
     }
 
     #[test]
-    fn the_line_is_overwritten_at_intervals_and_erased_at_the_end() {
-        let updates = output(&[(1_000, 1_234, &[]), (1_100, 2_000, &[]), (2_000, 5, &[])]);
-        let lines = "\rS:_1,234_states,_3_MiB,_1_s\rS:_5_states,_3_MiB,_2_s____";
-        assert_eq!(updates, lines.to_owned() + &erased(27));
+    fn the_line_is_overwritten_and_erased_at_the_end() {
+        let updates = output(|line| {
+            line.update(DELAY);
+            line.status = "S:".into();
+            line.update(2 * DELAY);
+        });
+        assert_eq!(updates, format!("\rWorking:_1_s\rS:_2_s______{}", erased(12)));
     }
 
     #[test]
-    fn each_result_is_printed_once_on_its_own_line() {
-        let updates = output(&[(500, 1, &["a"]), (1_000, 2, &["a"]), (2_000, 3, &["a", "b"])]);
-        let (first, second) = ("\rS:_2_states,_3_MiB,_1_s", "\rS:_3_states,_3_MiB,_2_s");
-        assert_eq!(updates, format!("a\n{first}{0}b\n{second}{0}", erased(23)));
+    fn a_result_is_escaped_and_printed_on_its_own_line() {
+        let updates = output(|line| {
+            line.update(DELAY);
+            line.print_above("a\u{1b}");
+        });
+        assert_eq!(updates, format!("\rWorking:_1_s{}a\\u001b\n", erased(12)));
     }
 }

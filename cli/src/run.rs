@@ -18,7 +18,7 @@ use coordinator_core::{
 use serde::Serialize;
 
 use crate::{
-    answer::{Answer, Problem, Status, json, printable},
+    answer::{Answer, Problem, Status, json},
     args,
     assertions::{self, Assertion},
     base_url::BaseUrl,
@@ -182,7 +182,7 @@ impl Words<'_> {
             Some(address) => format!("\nLink: {}\n", base.join(&address)),
             None => "\nThe program is too long for a link: share the file instead.\n".into(),
         });
-        printable(&lines.join("\n"))
+        lines.join("\n")
     }
 
     /// Returns the run's library name, protocol and non-default settings.

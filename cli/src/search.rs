@@ -162,7 +162,7 @@ impl Report {
     ) -> Result<(Self, Job), Problem> {
         let start = Instant::now();
         let mut job = settings.start().map_err(|error| refusal(settings, &error))?;
-        let mut line = progress::on_terminal();
+        let mut line = progress::Stage::default();
         let mut show = |job: &Job, more_states: u64| {
             let Progress { states, bytes, .. } = job.progress();
             let cases = || job.smaller_cases().iter().map(text::smaller_case).collect();

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::{
-    answer::{Answer, Problem, Status, note, printable, tell},
+    answer::{Answer, Problem, Status, note, tell},
     args::check::Checker,
     verdict::{self, CheckVerdict, Outcome},
 };
@@ -102,7 +102,7 @@ pub(crate) fn answer(entries: &[Entry], skipped: &SkippedFiles, as_json: bool) -
     let text = if as_json {
         verdict::json(verdict, Files { files: entries, skipped })
     } else {
-        printable(&reports(entries, skipped, verdict))
+        reports(entries, skipped, verdict)
     };
     Answer { text, note: None, status }
 }

@@ -6,7 +6,7 @@ use coordinator_core::{
 };
 
 use crate::{
-    answer::{Answer, Problem, interventions, json, printable},
+    answer::{Answer, Problem, interventions, json},
     args::search as args,
     base_url::BaseUrl,
     input,
@@ -29,5 +29,5 @@ pub(crate) fn shrink(args: &args::Shrink, base: &BaseUrl) -> Result<Answer, Prob
     lines.extend(crate::run::prescribed(before));
     lines.extend(interventions(&report.interventions, &report.ordering));
     lines.push(format!("Run: {}", report.link));
-    Ok(Answer::fine(printable(&lines.join("\n")) + "\n"))
+    Ok(Answer::fine(lines.join("\n") + "\n"))
 }

@@ -17,7 +17,7 @@ use crate::{
     answer::{Answer, Problem, Status, json},
     args::search::{self as args, limits},
     base_url::BaseUrl,
-    progress::{self, SLICE, Terminal},
+    progress::{SLICE, Stage},
 };
 
 /// The result for one cell, and the assumptions under which it holds.
@@ -45,7 +45,7 @@ pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Proble
     }
 
     let limits = limits(args.memory);
-    let (mut entries, mut line) = (Vec::new(), progress::on_terminal());
+    let (mut entries, mut line) = (Vec::new(), Stage::default());
     for row in &rows {
         entries.extend(search_row(row, limits, &mut line).map_err(Problem::new)?);
     }
@@ -61,7 +61,7 @@ pub(crate) fn table(args: &args::Table, base: &BaseUrl) -> Result<Answer, Proble
 }
 
 /// Searches the cells of one row, which share a proof of safety if there is one.
-fn search_row(row: &Row, limits: Limits, line: &mut Terminal) -> Result<Vec<Entry>, QueryError> {
+fn search_row(row: &Row, limits: Limits, line: &mut Stage) -> Result<Vec<Entry>, QueryError> {
     let (mut entries, mut previous) = (Vec::new(), None::<CellSearch>);
     for class in FaultClass::ALL {
         let mut search = match &previous {
@@ -71,7 +71,7 @@ fn search_row(row: &Row, limits: Limits, line: &mut Terminal) -> Result<Vec<Entr
 
         let label = format!("{} {}", row.variant, class.id());
         while let Some(progress) = search.advance(SLICE)? {
-            line.update(&label, &progress, Vec::new);
+            line.show(&label, (progress.states, progress.bytes), Vec::new);
         }
 
         let cell = CellReport::new(row, class, search.cell());

@@ -43,8 +43,7 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
         return;
     }
 
-    let mut ignore_progress = || ();
-    let mut trials = Trials::new(saved, settings, SUGGESTING, &mut ignore_progress);
+    let mut trials = Trials::new(saved, settings, SUGGESTING);
     let mut document = None;
     for own in &mut review.machines {
         own.fixes.clear();
@@ -88,11 +87,11 @@ pub fn fix_all(
     if let Some(name) = machine {
         checker.select(name);
     }
-    fix_checked(source, saved, settings, checker, &mut || ())
+    fix_checked(source, saved, settings, checker)
 }
 
 /// Like [`fix_all`], but continues from a check of the same source, assumptions and settings, which
-/// may have ended. Calls `on_progress` regularly while it checks edited files.
+/// may have ended.
 ///
 /// # Errors
 /// In the cases in which [`read`](crate::read) fails.
@@ -101,13 +100,12 @@ pub fn fix_checked(
     saved: &Assumptions,
     settings: Settings,
     checker: Checker,
-    on_progress: &mut dyn FnMut(),
 ) -> Result<Fixed, Error> {
     let document = checker.document().clone();
     let review = checker.finish();
     let mut fixed = Fixed { source: source.into(), applied: Vec::new(), review, checks: 0 };
 
-    let mut trials = Trials::new(saved, settings, FIXING, on_progress);
+    let mut trials = Trials::new(saved, settings, FIXING);
     let mut obstacles = Vec::new();
     for (machine, own) in document.machines.iter().zip(&mut fixed.review.machines) {
         let first = if fixed.applied.is_empty() {

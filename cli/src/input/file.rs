@@ -14,7 +14,10 @@ use coordinator_design::Design;
 use coordinator_input::{IgnoredLines, Kind, unix_line_ends};
 
 use super::{Decoded, link, preview};
-use crate::answer::{Problem, warn};
+use crate::{
+    answer::{Problem, warn},
+    progress,
+};
 
 /// The maximum file size, which is far above that of any valid scenario.
 const MAX_BYTES: u64 = 1024 * 1024;
@@ -50,7 +53,9 @@ pub(crate) fn bytes(path: &str, limit: u64) -> Result<Vec<u8>, Problem> {
     }
 
     let mut bytes = Vec::new();
-    let read = open(path)?.take(limit + 1).read_to_end(&mut bytes);
+    let mut input = open(path)?.take(limit + 1);
+    // The user may be typing, or the command before a pipe may be showing its own progress.
+    let read = progress::hidden(|| input.read_to_end(&mut bytes));
     read.map_err(|why| unreadable(name(path), &why))?;
     Ok(bytes)
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::{Connection, rust};
 use crate::{
-    answer::{Answer, Problem, printable, warn},
+    answer::{Answer, Problem, warn},
     args::program as args,
     base_url::BaseUrl,
     input, output,
@@ -109,7 +109,7 @@ fn grade(
         }
         printed += &ending(&text, &printed, caller);
 
-        let text = if args.json { verdict::json(verdict, &graded) } else { printable(&printed) };
+        let text = if args.json { verdict::json(verdict, &graded) } else { printed };
         Ok(Answer { text, note: None, status: verdict.status() })
     })
 }

@@ -40,9 +40,8 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let before = search(&mut checker);
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
     let fixed = {
-        let mut line = progress::on_terminal();
-        let mut show = || line.show_time("Checking fixes");
-        fix_checked(&source.text, &source.saved, settings, checker, &mut show)
+        let _stage = progress::Stage::named("Checking fixes");
+        fix_checked(&source.text, &source.saved, settings, checker)
     };
     let fixed = fixed.map_err(|error| located(file, &error))?;
 

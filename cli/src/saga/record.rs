@@ -36,9 +36,9 @@ struct Failure {
 pub(super) fn twice(args: &args::Check) -> Result<[String; 2], Problem> {
     let [first_seed, second_seed] = HASH_SEEDS;
     let results = thread::scope(|scope| {
-        let second = scope.spawn(|| record(args, second_seed, || ()));
-        let mut line = progress::on_terminal();
-        let first = record(args, first_seed, || line.show_time("Recording"));
+        let second = scope.spawn(|| record(args, second_seed));
+        let _stage = progress::Stage::named("Recording");
+        let first = record(args, first_seed);
         (first, second.join().unwrap_or_else(|panic| resume_unwind(panic)))
     });
 
@@ -55,8 +55,8 @@ pub(super) fn twice(args: &args::Check) -> Result<[String; 2], Problem> {
     Err(problem(format_args!("{message}{note}{above}")))
 }
 
-/// Runs the command once, and calls `on_wait` regularly until it ends.
-fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<String, Failure> {
+/// Runs the command once.
+fn record(args: &args::Check, seed: &str) -> Result<String, Failure> {
     let failure = |message| Failure { message, errors: String::new() };
     let Some((program, arguments)) = args.command.split_first() else {
         return Err(failure(format!(
@@ -80,7 +80,7 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
     let output = Capture::head(output, MAX_RECORDING + 1);
     let errors = child.take_errors().map(Capture::tail);
 
-    let has_ended = wait(&mut child, &output, args.exec_timeout, on_wait);
+    let has_ended = wait(&mut child, &output, args.exec_timeout);
     let status = child.stop();
     let output = output.finish();
     let reason = if output.len() > MAX_RECORDING {
@@ -108,13 +108,12 @@ fn record(args: &args::Check, seed: &str, on_wait: impl FnMut()) -> Result<Strin
 ///
 /// The end of its output would not show that, because a process that it started may keep the pipe
 /// open.
-fn wait(child: &mut Child, output: &Capture, seconds: u16, mut on_wait: impl FnMut()) -> bool {
+fn wait(child: &mut Child, output: &Capture, seconds: u16) -> bool {
     let deadline = Instant::now() + Duration::from_secs(seconds.into());
     while child.is_running() {
         if Instant::now() >= deadline || output.size() > MAX_RECORDING {
             return false;
         }
-        on_wait();
         #[expect(clippy::disallowed_methods, reason = "`Child::wait` has no time limit")]
         thread::sleep(POLL_INTERVAL);
     }

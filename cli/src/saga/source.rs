@@ -222,7 +222,7 @@ impl<'a> Source<'a> {
 
 /// Runs a check to its end, and shows its progress on a terminal.
 pub(super) fn search(checker: &mut Checker) -> Review {
-    let mut line = progress::on_terminal();
+    let mut line = progress::Stage::default();
     while !checker.advance(SLICE) {
         line.show("Searching", (checker.states().into(), checker.bytes()), Vec::new);
     }

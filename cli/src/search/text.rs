@@ -36,16 +36,8 @@ impl Report {
     /// Formats the report with all of its links. Each is on a line of its own that starts with `Run: `, and only that
     /// of the run found is not indented.
     pub(crate) fn text(&self, verdict: Option<CheckVerdict>) -> String {
-        let links = self.announced(self.links());
+        let links = self.links().join("\n");
         self.text_with(verdict, Details { links, ..Details::default() })
-    }
-
-    /// Joins the lines that have links, after a notice if the links reveal a user's program.
-    pub(crate) fn announced(&self, mut lines: Vec<String>) -> String {
-        if !lines.is_empty() && self.query.scenario.capabilities().has_source() {
-            lines.insert(0, "Each link below contains the protocol's source.".into());
-        }
-        lines.join("\n")
     }
 
     /// Formats the report with the paragraphs and the links of another command.

@@ -26,6 +26,7 @@ mod lab;
 mod list;
 mod manual;
 mod numbers;
+mod output;
 mod package;
 mod participants;
 mod pasted;

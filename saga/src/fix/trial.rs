@@ -267,19 +267,12 @@ pub(super) struct Trials<'a> {
     pub(super) obstacles: BTreeMap<Blame, Caveat>,
     /// The maximum size of the next batch, for each kind of finding of which a batch has failed.
     batch_limits: BTreeMap<FindingKind, usize>,
-    /// Called between the slices of each check.
-    on_progress: &'a mut dyn FnMut(),
 }
 
 impl<'a> Trials<'a> {
-    pub(super) fn new(
-        saved: &'a Assumptions,
-        settings: Settings,
-        budget: Budget,
-        on_progress: &'a mut dyn FnMut(),
-    ) -> Self {
+    pub(super) fn new(saved: &'a Assumptions, settings: Settings, budget: Budget) -> Self {
         let (obstacles, batch_limits) = (BTreeMap::new(), BTreeMap::new());
-        Self { saved, settings, budget, obstacles, batch_limits, on_progress }
+        Self { saved, settings, budget, obstacles, batch_limits }
     }
 
     /// Checks one state machine of a source. Returns `None` unless it is a saga whose search ends
@@ -290,7 +283,6 @@ impl<'a> Trials<'a> {
         checker.select(name);
 
         while !checker.advance(MOVES) {
-            (self.on_progress)();
             if checker.states() > self.budget.states {
                 self.budget.states = 0;
                 return None;

@@ -15,10 +15,7 @@ use super::{
     runs::{self, Run},
     text::{Text, excerpt, place, went_wrong},
 };
-use crate::{
-    answer::{escape_directions, printable},
-    verdict::CheckVerdict,
-};
+use crate::{answer::printable, verdict::CheckVerdict};
 
 const STYLE: &str = include_str!("page.css");
 /// The width of a diagram, in pixels, except on a phone.
@@ -225,6 +222,6 @@ fn prose(text: &str) -> String {
 
 /// Escapes text for an element, or for an attribute in double quotes.
 fn escaped(text: &str) -> String {
-    let text = escape_directions(&printable(text));
+    let text = printable(text);
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

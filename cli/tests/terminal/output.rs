@@ -1,0 +1,125 @@
+//! What commands write: complete files, escaped reports, and notices about source.
+
+use std::fs;
+
+use crate::heard::{say, say_with};
+
+const DESIGN: &str =
+    "design 1 \"A\"\nrole A { saved n = 0 once \"go\" { n = 1 } } always \"r\": A.n == 0\n";
+
+fn template() -> String {
+    say(&["lab", "new", "2pc"]).exits(0).out
+}
+
+#[test]
+fn an_export_keeps_its_input_and_an_edited_configuration() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name).to_str().unwrap().to_owned();
+    fs::write(path("a.lab"), template()).unwrap();
+    say(&["export", &path("a.lab"), "--format=svg", "--output", &path("./a.lab")])
+        .is_refused_with(&["is the input"]);
+    assert_eq!(fs::read_to_string(path("a.lab")).unwrap(), template());
+
+    let export = |run| say(&["export", run, "--format=tla", "--output", &path("M.tla")]);
+    export("2pc-abort").exits(0);
+    export("2pc-abort").exits(0);
+    fs::write(path("M.cfg"), "edited").unwrap();
+    let module = fs::read(path("M.tla")).unwrap();
+    export("paxos-commit-happy").is_refused_with(&["M.cfg` already exists"]);
+    assert_eq!(fs::read(path("M.cfg")).unwrap(), b"edited");
+    assert_eq!(fs::read(path("M.tla")).unwrap(), module);
+}
+
+#[test]
+fn a_report_escapes_the_name_of_a_protocol_and_a_redirected_source_keeps_it() {
+    let template = template();
+    let (head, rest) = template.split_once("\nprotocol \"").expect(&template);
+    let source = format!("{head}\nprotocol \"\u{1b}[31m\u{9b}{rest}");
+    for words in [
+        &["check", "-", "--participants=1", "--crashes=0"][..],
+        &["run", "-"],
+        &["export", "-", "--format=rust-test"],
+        &["export", "-", "--format=json"],
+    ] {
+        let out = say_with(words, &source).exits(0).out;
+        assert!(out.contains("[31m") && !out.contains(['\u{1b}', '\u{9b}']), "{words:?}: {out}");
+    }
+    assert!(say_with(&["lab", "fmt", "-"], &source).exits(0).out.contains("\u{1b}[31m\u{9b}"));
+}
+
+#[test]
+fn a_link_or_a_file_with_source_is_announced_and_a_picture_has_neither() {
+    let checked = say_with(&["design", "check", "-"], DESIGN).exits(1).out;
+    let design = checked.split_whitespace().find(|it| it.starts_with("#/play/")).unwrap();
+    assert!(
+        checked.contains("Each link below contains the design's source.\nLink to"),
+        "{checked}"
+    );
+
+    let played = say_with(&["run", "-"], &template()).exits(0).out;
+    for (link, kind) in
+        [(design, "design"), (played.split_whitespace().last().unwrap(), "protocol")]
+    {
+        let notice = format!("contains the {kind}'s source.");
+        for command in ["run", "shrink"] {
+            assert_eq!(say(&[command, link]).out.matches(&notice).count(), 1, "{command}");
+        }
+        for format in ["json", "rust-test"] {
+            assert!(say(&["export", link, "--format", format]).exits(0).err.contains(&notice));
+        }
+        for format in ["svg", "animation"] {
+            assert!(!say(&["export", link, "--format", format]).exits(0).out.contains("#/play/"));
+        }
+    }
+    assert!(!say(&["run", "2pc-commit"]).out.contains("source"));
+}
+
+#[cfg(target_os = "linux")]
+mod linux {
+    use std::{
+        fs,
+        os::unix::fs::{PermissionsExt, symlink},
+        path::Path,
+        process::Command,
+    };
+
+    use crate::heard::Heard;
+
+    /// Runs a shell script in which `$0` is the program.
+    fn shell(folder: &Path, script: &str) -> Heard {
+        let arguments = ["-c", script, env!("CARGO_BIN_EXE_coordinator")];
+        Command::new("sh").args(arguments).current_dir(folder).output().unwrap().into()
+    }
+
+    #[test]
+    fn a_failed_write_leaves_no_new_file_and_keeps_an_old_one() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("old.svg"), "old").unwrap();
+        for command in [
+            "export x1 --format svg --output old.svg",
+            "lab new 2pc --output new.lab",
+            "program new 2pc --output .",
+        ] {
+            shell(folder.path(), &format!("trap '' XFSZ; ulimit -f 1; exec \"$0\" {command}"))
+                .is_refused_with(&["cannot write"]);
+            assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "{command}");
+        }
+        assert_eq!(fs::read(folder.path().join("old.svg")).unwrap(), b"old");
+    }
+
+    #[test]
+    fn an_export_writes_through_a_link_and_to_an_open_descriptor() {
+        let folder = tempfile::tempdir().unwrap();
+        let (link, file) = (folder.path().join("link"), folder.path().join("file"));
+        symlink("file", &link).unwrap();
+        let export = "\"$0\" export x1 --format mermaid --output";
+        shell(folder.path(), &format!("umask 022; {export} link")).exits(0);
+        assert!(link.is_symlink());
+        assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o644);
+
+        let once = fs::read_to_string(&file).unwrap();
+        assert_eq!(shell(folder.path(), &format!("{export} /dev/stdout")).exits(0).out, once);
+        shell(folder.path(), &format!("{export} /dev/stdout >> file")).exits(0);
+        assert_eq!(fs::read_to_string(&file).unwrap(), once.repeat(2));
+    }
+}
