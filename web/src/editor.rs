@@ -17,6 +17,7 @@ pub(crate) mod python;
 pub(crate) mod run_view;
 pub(crate) mod saved;
 pub(crate) mod shown_at;
+pub(crate) mod stored_setup;
 pub(crate) mod task;
 pub(crate) mod verdict;
 pub(crate) mod versions;

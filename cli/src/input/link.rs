@@ -64,8 +64,12 @@ pub(super) fn read(given: &str) -> Result<Link, Problem> {
     let route = fragment(text).split('?').next().unwrap_or_default().trim_end();
     let (page, rest) = route.split_once('/').unwrap_or((route, ""));
     let is_template = TEMPLATES.iter().any(|template| template.id.eq_ignore_ascii_case(rest));
+    let language = rest.split_once('/').map(|(language, _)| language);
 
     let advice = match (page, rest) {
+        ("lab", _) if matches!(language, Some("protocol" | "design" | "python" | "javascript")) => {
+            "holds a source without a run: open it in the Lab, and save the source as a file".into()
+        }
         ("lab", _) if is_template => template("lab", rest),
         ("saga" | "design", id) if !id.is_empty() => template(page, id),
         ("lab", "" | "new" | "own") | ("saga" | "design" | "program" | "stage", _) => {

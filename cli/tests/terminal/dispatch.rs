@@ -206,6 +206,7 @@ fn embed_and_presentation_links_run_and_links_that_cannot_be_checked_are_refused
         ("lab.html#/lab/2pc-pa", "`coordinator lab new 2pc-pa "),
         ("lab.html#/design/outbox", "`coordinator design new outbox "),
         ("https://example.org/lab.html#/saga", "stays in the browser"),
+        ("https://example.org/lab.html#/lab/python/1AAAA?n=2", "a source without a run"),
     ] {
         for words in ["check", "lab check", "saga check", "design check"] {
             command(&format!("{words} {link}")).is_refused_with(&[advice]);

@@ -1,8 +1,5 @@
 //! Selects the Lab, or the page for sagas, programs or designs, from the URL. They share one chunk.
 
-use std::rc::Rc;
-
-use coordinator_core::scenario::Link;
 use coordinator_learn::solution::Slot;
 use yew::prelude::*;
 
@@ -40,10 +37,10 @@ pub fn Lab() -> Html {
     let url = use_hash_change(move |fragment| setter.set(view_of(&fragment)));
 
     let setter = view.setter();
-    let on_copy = Callback::from(move |(language, link): (_, Rc<Link>)| {
-        // A reload must open the saved copy, and not replace it with the recording again.
+    let on_copy = Callback::from(move |(language, shared, setup)| {
+        // A reload must open the saved copy, and not replace it with the link's program again.
         url.push(&routes::program::url(Slot { task: None, language }));
-        setter.set(View::Programs(Content::Copy(language, link)));
+        setter.set(View::Programs(Content::Copy(language, shared, setup)));
     });
 
     let views = use_mut_ref(|| 0_u32);
@@ -81,7 +78,7 @@ fn view_of(fragment: &str) -> View {
     match routes::lab::parse(fragment) {
         Opened::Choice => View::Choice,
         Opened::Program(slot) => View::Programs(Content::Saved(slot)),
-        Opened::Recording(link) => View::Programs(Content::Recording(link.into())),
+        Opened::Shared(shared, setup) => View::Programs(Content::Shared(shared, setup)),
         Opened::Saga(_) => View::Sagas,
         Opened::Design(content) => View::Designs(content),
         _ => View::LabLanguage,

@@ -11,6 +11,7 @@ use coordinator_core::{
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
+use super::defaults::first_search;
 use crate::{
     hooks::use_job::JobHandle,
     run::model::{labels, search_state::supported},
@@ -49,8 +50,7 @@ pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: H
         <form {onsubmit}>
             { button }
             { size(fields) }
-            <details class="more">
-                <summary>{ "Choose the faults" }</summary>
+            <Fold has_choices={*fields.settings != first_search()}>
                 <div>
                     { goal(fields) }
                     { switch(fields, UNBOUNDED_SWITCH) }
@@ -67,8 +67,30 @@ pub(crate) fn form(fields: &Form<'_>, onsubmit: Callback<SubmitEvent>, button: H
                         { "Search with these faults" }
                     </button>
                 </div>
-            </details>
+            </Fold>
         </form>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct FoldProps {
+    /// Whether the settings differ from the defaults.
+    has_choices: bool,
+    children: Html,
+}
+
+/// Folds the single search. It opens to show the settings of a link or an earlier visit, and only
+/// the user closes it.
+#[component]
+fn Fold(props: &FoldProps) -> Html {
+    let had_choices = use_mut_ref(|| false);
+    *had_choices.borrow_mut() |= props.has_choices;
+    let open = *had_choices.borrow();
+    html! {
+        <details class="more" {open}>
+            <summary>{ "Choose the faults" }</summary>
+            { props.children.clone() }
+        </details>
     }
 }
 
@@ -120,7 +142,11 @@ fn goal(fields: &Form<'_>) -> Html {
                 || matches!(goal, Goal::Safety | Goal::Expression(_)))
     };
 
-    let goals: Vec<Goal> = Goal::offered(fields.info).into_iter().filter(is_offered).collect();
+    let mut goals: Vec<Goal> = Goal::offered(fields.info).into_iter().filter(is_offered).collect();
+    // A restored goal may belong to a program that has not run yet, and whose kind is unknown.
+    if !goals.contains(&fields.settings.goal) {
+        goals.push(fields.settings.goal.clone());
+    }
     let chosen = goals.iter().position(|goal| *goal == fields.settings.goal).unwrap_or(0);
     let choices: Vec<AttrValue> = goals.iter().map(|goal| goal.name().into()).collect();
     let onchange = ask(fields, move |settings, place: usize| {
@@ -191,12 +217,13 @@ fn switch(fields: &Form<'_>, (id, label, title, field): Switch) -> Html {
 /// Renders the budget field for one kind of fault.
 fn faults(fields: &Form<'_>, info: &BudgetInfo) -> Html {
     let id = AttrValue::from(format!("lab-{}", info.id));
+    let count = fields.settings.budget.count(info.kind);
     let choices: Vec<AttrValue> = if fields.settings.budget.unbounded {
         vec!["0".into(), "any".into()]
     } else {
-        (0..=MAX_FAULTS).map(|count| count.to_string().into()).collect()
+        (0..=MAX_FAULTS.max(count)).map(|count| count.to_string().into()).collect()
     };
-    let chosen = usize::from(fields.settings.budget.count(info.kind)).min(choices.len() - 1);
+    let chosen = usize::from(count).min(choices.len() - 1);
 
     let kind = info.kind;
     let onchange = ask(fields, move |settings, count: usize| {

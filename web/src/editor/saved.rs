@@ -25,7 +25,7 @@ pub(crate) use draft::{Draft, MAX_FAILURES};
 pub(crate) use examples::{EXERCISES, examples};
 pub(crate) use location::Location;
 use location::{Backups, Metadata, Record};
-#[cfg(all(test, not(playground)))]
+#[cfg(test)]
 pub(crate) use storage::Memory;
 pub(crate) use storage::{Browser, Storage};
 

@@ -36,7 +36,10 @@ use crate::{
     },
     hooks::use_job::use_job,
     platform::page,
-    routes,
+    routes::{
+        self,
+        lab::{CheckSetup, Opened},
+    },
     widgets::parting,
 };
 use check::check;
@@ -94,11 +97,11 @@ pub(crate) fn LabLanguage() -> Html {
         if state.is_followed() { run_view::source_marks(&state.run) } else { Default::default() };
     let acting = if run_view::follows_lines(&state.run) { state.acting_line() } else { None };
     let shared = state.clone();
-    let link = move |()| Ok((shared.address()?, "The link opens this program and its run."));
+    let link = move |()| shared.share();
 
     html! {
         <Frame style={parting::STYLE} title={state.run.run.name().to_owned()} layout="lab-parts"
-            front={state.front.name()} player={player.clone()} {link} send={send.clone()}>
+            front={state.front.name()} player={player.clone()} {link} send={send.clone()} is_stale={!state.is_followed()}>
             { frame::notice(state.notice.as_deref(), None, &send) }
             { parts(state.front, &dispatching(&state, Action::Front)) }
             <section class="lab-editor" aria-label="Editor">
@@ -135,7 +138,8 @@ pub(crate) fn LabLanguage() -> Html {
 fn intake(state: &Store, send: &Callback<frame::Command>) -> Html {
     let document = &state.document;
     let is_invalid = document.program.is_none() && !document.is_read_only();
-    let on_open = dispatching(state, |(_, text)| Action::Open(routes::lab::Opened::Text(text)));
+    let on_open =
+        dispatching(state, |(_, text)| Action::Open(Opened::Text(text, CheckSetup::default())));
     html! {
         <Intake home={Some(Destination::Lab)} invalid={is_invalid.then(|| document.text.clone())} {on_open} {send} />
     }

@@ -21,7 +21,7 @@ mod toolbar;
 
 use std::rc::Rc;
 
-use coordinator_core::{scenario::Link, simulate::Variables};
+use coordinator_core::simulate::Variables;
 use coordinator_learn::solution::{Language, Slot};
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
@@ -42,6 +42,7 @@ use crate::{
         use_worker::use_worker,
     },
     platform::runner::Error,
+    routes::{lab::CheckSetup, program::Shared},
 };
 use jobs::use_jobs;
 use run_pane::RunPane;
@@ -57,10 +58,10 @@ const STYLE: &str =
 pub(crate) enum Content {
     /// A saved program.
     Saved(Slot),
-    /// A recorded run, whose code never runs.
-    Recording(Rc<Link>),
-    /// A recorded run whose source replaces the user's program in this language.
-    Copy(Language, Rc<Link>),
+    /// A program from a link, whose code never runs.
+    Shared(Shared, CheckSetup),
+    /// A program from a link, which replaces the user's program in this language.
+    Copy(Language, Shared, CheckSetup),
 }
 
 /// The properties of [`Programs`].
@@ -68,8 +69,8 @@ pub(crate) enum Content {
 pub(crate) struct ProgramsProps {
     /// Read only when the view is mounted.
     pub(crate) content: Content,
-    /// Opens an editable copy of a recording.
-    pub(crate) on_copy: Callback<(Language, Rc<Link>)>,
+    /// Opens an editable copy of a program from a link.
+    pub(crate) on_copy: Callback<(Language, Shared, CheckSetup)>,
 }
 
 /// The handle of the view's state.
@@ -123,7 +124,8 @@ pub(crate) fn Programs(props: &ProgramsProps) -> Html {
 
     html! {
         <Frame view="programs" style={STYLE} title={state.title()} front={state.front.name()} player={player.clone()}
-            has_own_playback={state.is_task()} layout={classes!(layout)} link={move |()| shared.share()} send={send.clone()}>
+            has_own_playback={state.is_task()} layout={classes!(layout)} link={move |()| shared.share()} send={send.clone()}
+            is_stale={state.current_run().is_none()}>
             if state.is_task() {
                 { task_page::header(&state, &jobs, menu) }
                 { notices }

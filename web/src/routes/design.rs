@@ -16,6 +16,8 @@ pub enum Content {
     Pattern(String),
     /// A run, which includes the source.
     Run(Rc<Link>),
+    /// A source without a run.
+    Source(Rc<str>),
 }
 
 /// Returns the root-relative URL that opens the user's own design.

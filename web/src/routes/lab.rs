@@ -1,4 +1,8 @@
-//! Lab URLs: `lab.html#/lab/<template or encoded run>` and `lab.html#/stage/<name>`.
+//! Lab URLs: `lab.html#/lab/<template or encoded run>`, `lab.html#/lab/<language>/<encoded source>`
+//! and `lab.html#/stage/<name>`. The query of a [`CheckSetup`] may follow a run or a source.
+
+mod setup;
+mod source;
 
 use std::rc::Rc;
 
@@ -12,8 +16,10 @@ use coordinator_learn::solution::Slot;
 
 use crate::routes::{
     COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, design, link,
-    other_page, saga,
+    other_page, program::Shared, saga,
 };
+pub use setup::CheckSetup;
+pub use source::SourceKind;
 
 /// The reserved names that may follow the Lab's route in place of a template or a run.
 const CHOICE: &str = "new";
@@ -29,15 +35,15 @@ pub enum Opened {
     /// The user's program that belongs to no stage.
     Own,
     /// The source of a program.
-    Text(String),
+    Text(String, CheckSetup),
     /// A run, including its program.
-    Run(Box<Link>),
+    Run(Box<Link>, CheckSetup),
     /// A stage of Learn, by the file name of its page.
     Stage(Rc<str>),
     /// A saved Python or JavaScript program.
     Program(Slot),
-    /// A recorded run of a program in another language.
-    Recording(Box<Link>),
+    /// A program in another language, or a recorded run of one.
+    Shared(Shared, CheckSetup),
     /// A saga.
     Saga(saga::Content),
     /// A service design.
@@ -68,11 +74,13 @@ pub fn parse(fragment: &str) -> Opened {
 
     let (fragment, attachment) = saga::split_attachment(fragment);
     let text = fragment.trim_start_matches('#');
-    let run = match fragment.strip_prefix(LAB_ROUTE) {
-        Some(code) => code.into(),
-        None if text.trim_matches('/').is_empty() => String::new(),
-        None if text.starts_with('/') => Route::parse(fragment).run,
-        None => text.into(),
+    let (run, query) = match fragment.strip_prefix(LAB_ROUTE) {
+        Some(rest) => {
+            rest.split_once('?').map_or((rest.into(), ""), |(run, query)| (run.into(), query))
+        }
+        None if text.trim_matches('/').is_empty() => (String::new(), ""),
+        None if text.starts_with('/') => (Route::parse(fragment).run, ""),
+        None => (text.into(), ""),
     };
 
     match run.as_str() {
@@ -84,23 +92,46 @@ pub fn parse(fragment: &str) -> Opened {
 
     if let Some(template) = TEMPLATES.iter().find(|template| template.id.eq_ignore_ascii_case(&run))
     {
-        return Opened::Text(template.source.into());
+        return Opened::Text(template.source.into(), CheckSetup::default().with_query(query));
+    }
+    if let Some((kind, code)) = run.split_once('/')
+        && let Some(kind) = SourceKind::of(kind)
+    {
+        return shared_source(kind, code, CheckSetup::default().with_query(query));
     }
 
     match playable(&run) {
-        Ok(link) if is_workflow(&link.scenario) => {
-            Opened::Saga(saga::Content::Run(link.into(), attachment))
-        }
-        Ok(link) if link.scenario.design().is_some() => {
-            Opened::Design(design::Content::Run(link.into()))
-        }
-        Ok(link) if is_recording(&link.scenario) => Opened::Recording(Box::new(link)),
-        Ok(link) if link.scenario.user_program().is_some() => Opened::Run(Box::new(link)),
-        Ok(link) => Opened::Unreadable(format!(
-            "This link uses the built-in protocol {}. To view the run, open it in Play.",
-            link.scenario.info().name
-        )),
+        Ok(link) => shared_run(link, query, attachment),
         Err(why) => Opened::Unreadable(format!("The link cannot be opened: {why}.")),
+    }
+}
+
+fn shared_run(link: Link, query: &str, attachment: Option<Rc<str>>) -> Opened {
+    let setup = CheckSetup::of_run(&link.scenario).with_query(query);
+    match &link.scenario {
+        run if is_workflow(run) => Opened::Saga(saga::Content::Run(link.into(), attachment)),
+        run if run.design().is_some() => Opened::Design(design::Content::Run(link.into())),
+        run if is_recording(run) => Opened::Shared(Shared::Recording(link.into()), setup),
+        run if run.user_program().is_some() => Opened::Run(link.into(), setup),
+        run => Opened::Unreadable(format!(
+            "This link uses the built-in protocol {}. To view the run, open it in Play.",
+            run.info().name
+        )),
+    }
+}
+
+fn shared_source(kind: SourceKind, code: &str, setup: CheckSetup) -> Opened {
+    let Some(text) = source::decode(code) else {
+        let why =
+            "The link cannot be opened: it is incomplete or was changed. Ask for the link again.";
+        return Opened::Unreadable(why.into());
+    };
+    match kind {
+        SourceKind::Protocol => Opened::Text(text, setup),
+        SourceKind::Design => Opened::Design(design::Content::Source(text.into())),
+        SourceKind::Program(language) => {
+            Opened::Shared(Shared::Source(language, text.into()), setup)
+        }
     }
 }
 
@@ -176,6 +207,17 @@ pub fn of(link: &Link) -> Option<String> {
     link.shareable().as_deref().map(of_play_link)
 }
 
+/// Like [`of`], with the setup of the program's check.
+pub fn of_checked_run(link: &Link, setup: &CheckSetup) -> Option<String> {
+    Some(setup.append_to(of(link)?, &CheckSetup::of_run(&link.scenario)))
+}
+
+/// Returns the root-relative URL of a source without a run, or `None` if the source is too long.
+pub fn of_source(kind: SourceKind, text: &str, setup: &CheckSetup) -> Option<String> {
+    let url = format!("{}{}/{}", home(), kind.id(), source::encode(text)?);
+    Some(setup.append_to(url, &CheckSetup::default()))
+}
+
 /// Returns the Lab's URL for a `#/play/` link, the form that reports use.
 pub fn of_play_link(link: &str) -> String {
     format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
@@ -219,8 +261,10 @@ pub(crate) fn of_stage(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use coordinator_core::{protocol::Program, scenario::Draft};
+    use coordinator_learn::solution::MAX_SOURCE;
 
     use super::*;
+    use crate::routes::pasted_fragment;
 
     fn link() -> Link {
         let program = Program::parse(TEMPLATES[1].source).expect("a template has no errors");
@@ -238,13 +282,42 @@ mod tests {
             format!("#/play/{code}"),
             format!("#/check/{code}?crashes=2"),
         ] {
-            assert_eq!(parse(&written), Opened::Run(Box::new(link.clone())), "{written}");
+            let setup = CheckSetup { size: 2, ..CheckSetup::default() };
+            assert_eq!(parse(&written), Opened::Run(Box::new(link.clone()), setup), "{written}");
+        }
+    }
+
+    #[test]
+    fn a_source_and_its_setup_survive_mail() {
+        let setup = CheckSetup::default().with_query("n=5&crashes=2&goal=blocked&async");
+        for text in ["", "not valid: “é” ?&#/\n", TEMPLATES[0].source] {
+            let url = of_source(SourceKind::Protocol, text, &setup).unwrap();
+            let (start, end) = url.split_at(27);
+            let fragment =
+                pasted_fragment(&format!("<https://example.org/{start}\n{end}>.")).unwrap();
+            assert_eq!(url_of(&fragment), Some(url));
+            assert_eq!(parse(&fragment), Opened::Text(text.into(), setup.clone()));
+        }
+    }
+
+    #[test]
+    fn a_source_is_whole_or_refused() {
+        let url = |text: &str| of_source(SourceKind::Design, text, &CheckSetup::default());
+        let largest = "x".repeat(MAX_SOURCE);
+        let whole = url(&largest).unwrap().replace(LAB_PAGE, "");
+        assert_eq!(parse(&whole), Opened::Design(design::Content::Source(largest.as_str().into())));
+        assert_eq!(url(&format!("{largest}x")), None);
+        for end in "#/lab/design/".len()..whole.len() {
+            assert!(matches!(parse(&whole[..end]), Opened::Unreadable(_)), "{end}");
         }
     }
 
     #[test]
     fn templates_go_by_their_ids_and_nothing_is_nothing() {
-        assert_eq!(parse("#/lab/3pc"), Opened::Text(TEMPLATES[3].source.into()));
+        assert_eq!(
+            parse("#/lab/3pc"),
+            Opened::Text(TEMPLATES[3].source.into(), CheckSetup::default())
+        );
         assert_eq!(parse("#/stage/collect-votes"), Opened::Stage("collect-votes".into()));
         let parsed = [choice(), own_program()].map(|url| parse(url.trim_start_matches(LAB_PAGE)));
         assert_eq!(parsed, [Opened::Choice, Opened::Own]);

@@ -1,7 +1,10 @@
 //! URLs of Python and JavaScript programs: `lab.html#/program/<language>` and
 //! `lab.html#/program/task/<number>/<language>`.
 
-use coordinator_learn::solution::Slot;
+use std::rc::Rc;
+
+use coordinator_core::scenario::Link;
+use coordinator_learn::solution::{Language, Slot};
 
 use super::{LAB_PAGE, PROGRAM_ROUTE};
 
@@ -10,6 +13,15 @@ pub(crate) const EXAMPLE_DATA: &str = "learn/programs/examples.json";
 
 /// The URL of the module that runs programs.
 pub(crate) const RUNNER: &str = "runner/client.js";
+
+/// A program from a link. Its code does not run until the user makes a copy of it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Shared {
+    /// A recorded run, which may include the source.
+    Recording(Rc<Link>),
+    /// A source without a run.
+    Source(Language, Rc<str>),
+}
 
 /// Returns the root-relative URL that opens a saved program.
 pub fn url(slot: Slot) -> String {

@@ -74,10 +74,9 @@ impl Storage for Browser {
     }
 }
 
-#[cfg(all(test, not(playground)))]
+#[cfg(test)]
 pub(crate) use memory::Memory;
 
-#[cfg(not(playground))]
 #[cfg(test)]
 mod memory {
     use std::{cell::Cell, collections::BTreeMap};

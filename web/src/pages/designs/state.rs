@@ -22,17 +22,21 @@ use crate::{
         versions::name_of,
     },
     platform::worker::Answer,
-    routes::{self, design::Content},
+    routes::{
+        design::Content,
+        lab::{self, CheckSetup, SourceKind},
+    },
     run::store::{Action as RunAction, State as RunState},
 };
 
 /// The reason that a text was not replaced.
 pub(super) const TOO_LARGE: &str =
     "Your design is too large to back up, so it was not replaced. Shorten it first.";
-const SHARED_RUN: &str =
-    "The link opens this design and its run. To embed the run, share it from Play.";
-const SHARED_AS_WRITTEN: &str = "The link opens this design as written, and checks it. A download contains the run \
-                                 of the weakened design. To link to that run, share it from Play.";
+const SHARED_RUN: &str = "The link opens this design and its run, and contains the source. To embed the \
+                          run, share it from Play.";
+const SHARED_SOURCE: &str = "The link opens this design and checks it. It contains the source.";
+const SHARED_AS_WRITTEN: &str = "The link opens this design as written, and checks it. It contains the source. A \
+                                 download contains the run of the weakened design. To link to that run, share it from Play.";
 
 /// The part of a report that has a story, by its index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,10 +109,14 @@ impl From<Command> for Action {
 impl State {
     /// Opens the content of a URL. This writes nothing, and each pattern is a document of its own.
     pub(super) fn open(storage: &'static dyn Storage, content: &Content, may_play: bool) -> Self {
-        let (mut pattern, mut notice, mut run) = (None, None, None);
+        let (mut pattern, mut notice, mut run, mut linked) = (None, None, None, None);
         match content {
             Content::Saved => {}
-            Content::Run(link) => run = Some(Rc::new(RunState::new(link))),
+            Content::Run(link) => {
+                linked = source_of(&link.scenario).map(Rc::from);
+                run = Some(Rc::new(RunState::new(link)));
+            }
+            Content::Source(source) => linked = Some(source.clone()),
             Content::Pattern(id) => {
                 pattern =
                     find_pattern(id).map(|(pattern, bug)| bug.map_or(pattern.id, |bug| bug.id));
@@ -119,10 +127,12 @@ impl State {
         }
 
         let saved = SavedDocument::open(storage, Location::Design(pattern));
-        let linked = run.as_ref().and_then(|it| it.run.scenario().design());
-        let linked = linked.map(|it| Rc::from(it.source()));
         let text = unix(linked.as_ref().unwrap_or_else(|| saved.text()));
-        let front = if *content == Content::Saved { Part::Editor } else { Part::Run };
+        let front = if matches!(content, Content::Saved | Content::Source(_)) {
+            Part::Editor
+        } else {
+            Part::Run
+        };
 
         Self {
             check: Check::of(&text),
@@ -228,7 +238,8 @@ impl State {
         }
     }
 
-    /// Returns a link to the editor's text, even while a weakened design plays.
+    /// Returns a link to the editor's text, even while a weakened design plays. The text holds the
+    /// size and the faults of its check.
     pub(super) fn share(&self) -> Result<(String, &'static str), &'static str> {
         let shared = if self.weakened().is_some() {
             let scenario = self.report().and_then(|report| report.run.scenario());
@@ -236,21 +247,11 @@ impl State {
         } else {
             self.current_run().map(|run| (run.link(), SHARED_RUN))
         };
-        let (link, about) = shared.ok_or(match self.check {
-            Check::Pending(_) => {
-                "The design is still being checked. Share it when the verdict appears."
-            }
-            Check::Invalid(_) | Check::Halted(..) => {
-                "A design with an error has no link. Fix it, or save a file under Files."
-            }
-            Check::Stopped(_) | Check::Failed(_) | Check::Done(_) => {
-                "There is no run to link to. Save a file under Files."
-            }
-        })?;
-
-        let url = routes::lab::of(&link)
-            .ok_or("The design is too long for a link. Save a file under Files.")?;
-        Ok((url, about))
+        let of_run = shared.and_then(|(link, about)| Some((lab::of(&link)?, about)));
+        let of_source = || lab::of_source(SourceKind::Design, &self.text, &CheckSetup::default());
+        of_run
+            .or_else(|| Some((of_source()?, SHARED_SOURCE)))
+            .ok_or("The design is too long for a link. Save a file under Files.")
     }
 
     fn hear(&mut self, answer: Answer) {
@@ -372,5 +373,7 @@ fn unix(text: &str) -> Rc<str> {
     unix_line_ends(text.trim_start_matches('\u{feff}')).into()
 }
 
+#[cfg(test)]
+mod sharing_tests;
 #[cfg(test)]
 mod tests;

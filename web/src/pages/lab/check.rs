@@ -1,6 +1,5 @@
 //! The model check of a program in the Lab's language.
 
-use coordinator_core::num::bounded;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
@@ -32,7 +31,7 @@ pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html
             let job = job.clone();
             Callback::from(move |_| job.start(&request))
         }),
-        size: bounded(state.checked_run().votes.len()),
+        size: state.setup().size,
         on_resize: dispatching(state, Action::Resize),
         on_error: dispatching(state, Action::Say),
     };

@@ -39,7 +39,7 @@ pub(super) fn use_address(state: &Store) {
         | Some(
             Opened::Choice
             | Opened::Program(_)
-            | Opened::Recording(_)
+            | Opened::Shared(..)
             | Opened::Saga(_)
             | Opened::Design(_),
         ) => {
@@ -51,7 +51,7 @@ pub(super) fn use_address(state: &Store) {
     let begins = state.stage.as_ref().is_some_and(|open| open.begins);
     use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
         let opened = lab::parse(&page::fragment());
-        if !is_needed && matches!(opened, Opened::Text(_) | Opened::Run(_) | Opened::Stage(_)) {
+        if !is_needed && matches!(opened, Opened::Text(..) | Opened::Run(..) | Opened::Stage(_)) {
             url.replace(LAB_PAGE);
         }
     });

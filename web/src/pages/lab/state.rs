@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     analysis::narrate,
-    explore::{Goal, SearchSettings},
+    explore::SearchSettings,
     lab::TEMPLATES,
     protocol::Program,
     scenario::{Draft, Invalid, Link, Scenario},
@@ -16,13 +16,13 @@ use yew::Reducible;
 use super::{document::Document, model_run::ModelRun};
 use crate::{
     editor::{
-        defaults::{PARTICIPANTS, first_search},
+        defaults::first_search,
         frame::Command,
         names,
-        saved::SavedDocument,
+        saved::{SavedDocument, Storage},
         shown_at::shown_at,
     },
-    routes::lab::{self, Opened},
+    routes::lab::{self, CheckSetup, Opened, SourceKind},
     run::{
         model::system::Change,
         store::{Action as RunAction, Acts, State as RunState},
@@ -30,6 +30,11 @@ use crate::{
 };
 
 pub use crate::editor::part::Part;
+
+const WITH_RUN: &str = "The link opens this program and its run. It contains the source, and the size and \
+                        settings of the check.";
+const WITHOUT_RUN: &str = "The link opens this program without a run. It contains the source, and the size \
+                           and settings of the check.";
 
 /// The state of the Lab.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,6 +56,8 @@ pub struct State {
     pub drawing: Drawing,
     /// A sentence about the last action.
     pub notice: Option<Rc<str>>,
+    /// The storage of the size and the settings, or `None` if they are not stored.
+    storage: Option<&'static dyn Storage>,
 }
 
 /// A stage of Learn that is open.
@@ -157,6 +164,7 @@ impl State {
             front: Part::default(),
             drawing: Drawing::default(),
             notice: None,
+            storage: None,
         }
     }
 
@@ -188,21 +196,26 @@ impl State {
         steps.rev().find_map(|step| step.line)
     }
 
-    /// Returns the URL of the program and its run, relative to the site root.
+    /// Returns the root-relative URL of the source in the editor, and a sentence about its content.
+    /// The URL includes the run if the source is valid, and both fit.
     ///
     /// # Errors
-    /// If the source has errors or is too long.
-    pub fn address(&self) -> Result<String, &'static str> {
-        if self.document.program.is_none() {
-            return Err(
-                "A program with errors cannot be shared as a link. Fix the errors, or save it as a file.",
-            );
-        }
-
+    /// If the source is too long.
+    pub fn share(&self) -> Result<(String, &'static str), &'static str> {
         let mut now = self.clone();
         now.replay();
-        lab::of(&now.run.link())
-            .ok_or("This program is too long for a link. Save it as a file instead.")
+        let setup = now.setup();
+        if now.is_followed()
+            && let Some(url) = lab::of_checked_run(&now.run.link(), &setup)
+        {
+            return Ok((url, WITH_RUN));
+        }
+
+        let url = lab::of_source(SourceKind::Protocol, &now.document.text, &setup);
+        Ok((
+            url.ok_or("This program is too long for a link. Save it as a file instead.")?,
+            WITHOUT_RUN,
+        ))
     }
 
     /// Simulates the current source if it is valid, preserving votes, faults and the cursor where
@@ -252,12 +265,16 @@ impl State {
                 self.document.put_away();
                 self.leave_stage();
             }
-            Opened::Text(text) => self.document.read(&text),
-            Opened::Run(link) => {
+            Opened::Text(text, setup) => {
+                self.document.read(&text);
+                self.set_up(setup);
+            }
+            Opened::Run(link, setup) => {
                 if let Some(program) = &link.scenario.program {
                     self.document.read(program.text());
                     self.run = Rc::new(RunState::new(&link));
                     self.origin = None;
+                    self.set_up_beside_run(setup);
                 }
             }
             Opened::Stage(name) => {
@@ -270,7 +287,7 @@ impl State {
             // Another view opens these.
             Opened::Choice
             | Opened::Program(_)
-            | Opened::Recording(_)
+            | Opened::Shared(..)
             | Opened::Saga(_)
             | Opened::Design(_) => {}
             Opened::Unreadable(why) => self.notice = Some(why.into()),
@@ -306,7 +323,7 @@ fn first_program() -> Program {
 
 /// Returns the failure-free run of a program.
 fn first_run(program: &Program) -> Scenario {
-    let run = Draft::of_program(program, PARTICIPANTS).build();
+    let run = Draft::of_program(program, CheckSetup::default().size).build();
     run.expect("every program takes three participants that vote YES")
 }
 
@@ -334,6 +351,7 @@ impl Reducible for State {
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut next = (*self).clone();
+        let is_adopted = matches!(action, Action::Adopt(_));
         match action {
             Action::Type(text, now) if !next.document.is_read_only() => {
                 next.document.type_in(&text, now);
@@ -375,9 +393,10 @@ impl Reducible for State {
             Action::Hush => next.notice = None,
         }
 
-        let family = next.run.run.scenario().info().family;
-        if family != self.run.run.scenario().info().family {
-            next.settings.goal = Goal::Violated;
+        if is_adopted {
+            next.store_setup();
+        } else {
+            next.follow_setup(&self);
         }
         next.keep_beside();
         next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
@@ -386,6 +405,7 @@ impl Reducible for State {
 }
 
 mod beside;
+mod setup;
 mod stages;
 #[cfg(test)]
 mod tests;

@@ -148,11 +148,13 @@ pub(super) fn pending(state: &State) -> Option<Html> {
     Some(html! { <p>{ words }</p> })
 }
 
-/// Explains why a recording cannot be checked.
+/// Explains why a program from a link cannot be checked.
 pub(super) fn refusal(state: &State) -> Html {
     html! {
         <p class="about">
-            { "A recording holds only the program’s replies in the recorded run, so it cannot be checked under other schedules. " }
+            if state.played.is_some() {
+                { "A recording holds only the program’s replies in the recorded run, so it cannot be checked under other schedules. " }
+            }
             if state.language().is_some() {
                 { "To check the program, choose “Edit a copy” above its source." }
             } else {

@@ -77,6 +77,8 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
 
     let placeholder = if state.progress(Work::Run).is_some() {
         "Running the program…"
+    } else if state.slot().is_none() {
+        "This link has no run. To run the program, choose “Edit a copy” above its source."
     } else if state.is_task() {
         "Watch your program run. You can then crash a process or drop a message."
     } else {

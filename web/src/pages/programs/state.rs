@@ -1,6 +1,6 @@
 //! The state, actions and reducer of the view for programs.
 
-use std::{mem, rc::Rc};
+use std::rc::Rc;
 
 use coordinator_core::{
     explore::{Goal, SearchSettings},
@@ -21,14 +21,14 @@ use yew::Reducible;
 use super::{Content, grading::TaskReport, material::Material};
 use crate::{
     editor::{
-        defaults::{PARTICIPANTS, first_search},
         frame::Command,
         part::Part,
         python::Python,
         saved::{Location, SavedDocument, Status, Storage},
+        stored_setup,
     },
     platform::runner::{Error, Progress},
-    routes::Screen,
+    routes::{Screen, program::Shared},
     run::store::State as RunState,
 };
 use failure::Failure;
@@ -40,6 +40,7 @@ mod failure;
 mod grade;
 mod owners;
 mod played;
+mod sharing;
 mod tab;
 #[cfg(test)]
 mod tests;
@@ -50,8 +51,11 @@ pub(super) const MAX_OUTPUT: usize = 500;
 /// The state of the view.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct State {
-    /// The user's program, or `None` if a recording is open.
+    storage: &'static dyn Storage,
+    /// The user's program, or `None` if one from a link is open.
     pub(super) document: Option<SavedDocument>,
+    /// The source of a link that has no run.
+    linked: Option<(Language, Rc<str>)>,
     owners: Owners,
     /// The task or example, or `None` while it loads.
     pub(super) material: Option<Result<Material, String>>,
@@ -66,8 +70,9 @@ pub(super) struct State {
     pub(super) settings: SearchSettings,
     /// The number of participants of a new run or check.
     pub(super) size: u8,
-    /// The kind of protocol that their goal was chosen for.
-    pub(super) family: ProtocolFamily,
+    /// The kind of protocol that the goal was chosen for. It is unknown for a restored goal, until
+    /// the program has run.
+    family: Option<ProtocolFamily>,
     pub(super) python: Python,
     /// The request that the runner is working on.
     pub(super) running: Option<(Work, Progress)>,
@@ -168,34 +173,45 @@ impl From<Command> for Action {
 impl State {
     /// Loads the saved program, and replaces it if the content is a copy.
     pub(super) fn new(storage: &'static dyn Storage, content: &Content) -> Self {
-        let (slot, link) = match content {
-            Content::Saved(slot) => (Some(*slot), None),
-            Content::Recording(link) => (None, Some(link)),
-            Content::Copy(language, link) => {
-                (Some(Slot { task: None, language: *language }), Some(link))
+        let (slot, shared, setup) = match content {
+            Content::Saved(slot) => {
+                (Some(*slot), None, stored_setup::read(storage, &Location::Program(*slot)))
+            }
+            Content::Shared(shared, setup) => (None, Some(shared), setup.clone()),
+            Content::Copy(language, shared, setup) => {
+                (Some(Slot { task: None, language: *language }), Some(shared), setup.clone())
             }
         };
 
-        let played = link.map(|link| Played::recorded(link));
+        let (played, linked) = match shared {
+            Some(Shared::Recording(link)) => (Some(Played::recorded(link)), None),
+            Some(Shared::Source(language, text)) => {
+                (None, Some((*language, unix_line_ends(text).into())))
+            }
+            None => (None, None),
+        };
         let document = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
         let front = match &document {
-            None => Part::Run,
+            None if played.is_some() => Part::Run,
             // A new task begins with its specification.
             Some(it) if slot.is_some_and(|slot| slot.task.is_some()) && !it.has_text() => {
                 Part::Check
             }
-            Some(_) => Part::Editor,
+            _ => Part::Editor,
         };
-        let family = played.as_ref().map_or(ProtocolFamily::AtomicCommit, Played::family);
+        let usual = (setup.settings.goal == Goal::Violated).then_some(ProtocolFamily::AtomicCommit);
+        let family = played.as_ref().map(Played::family).or(usual);
 
         let mut state = Self {
+            storage,
             document,
+            linked,
             owners: Owners::new(),
             material: None,
             shows_answer: false,
             uses_own_baseline: true,
-            settings: first_search(),
-            size: played.as_ref().map_or(PARTICIPANTS, Played::size),
+            settings: setup.settings,
+            size: setup.size,
             family,
             front,
             played,
@@ -214,10 +230,23 @@ impl State {
             notice: None,
         };
 
-        if let Some(played) = state.played.clone() {
-            state.replace(&played.source);
+        if let Some(source) = state.linked_source() {
+            state.replace(&source);
+            state.store_setup();
         }
         state
+    }
+
+    /// Returns the source of the link that was opened, until the program runs.
+    fn linked_source(&self) -> Option<Rc<str>> {
+        let recorded = self.recorded_source().and(self.played.as_ref()).map(|it| &it.source);
+        recorded.or_else(|| Some(&self.linked.as_ref()?.1)).cloned()
+    }
+
+    fn store_setup(&self) {
+        if let Some(document) = &self.document {
+            stored_setup::write(self.storage, &document.location, &self.setup());
+        }
     }
 
     pub(super) fn slot(&self) -> Option<Slot> {
@@ -258,7 +287,8 @@ impl State {
     /// Returns the language, unless it is one that cannot run in the browser.
     pub(super) fn language(&self) -> Option<Language> {
         let recorded = || Language::of(&self.recorded_source()?.language);
-        self.slot().map(|slot| slot.language).or_else(recorded)
+        let linked = self.linked.as_ref().map(|(language, _)| *language);
+        self.slot().map(|slot| slot.language).or(linked).or_else(recorded)
     }
 
     /// Returns the source in the editor.
@@ -270,9 +300,7 @@ impl State {
             (Some(document), _) => {
                 Some(document.text().clone()).filter(|it| document.has_text() || !it.is_empty())
             }
-            (None, _) => {
-                self.recorded_source().and(self.played.as_ref()).map(|it| it.source.clone())
-            }
+            (None, _) => self.linked_source(),
         }
     }
 
@@ -285,7 +313,7 @@ impl State {
         self.document.is_none() || self.shows_answer
     }
 
-    /// Returns whether the source may be sent to the runner. That of a recording may not.
+    /// Returns whether the source may be sent to the runner. That of a link may not.
     pub(super) fn can_run(&self) -> bool {
         let has_engine =
             |slot: Slot| slot.language != Language::Python || self.python == Python::Ready;
@@ -302,15 +330,16 @@ impl State {
             (Some(task), ..) => format!("Task {}: {}", task.number, task.title),
             (None, Some(Slot { task: Some(number), .. }), _) => format!("Task {number}"),
             (None, Some(slot), _) => slot.language.name().into(),
-            (None, None, played) => {
-                format!("{} (recorded)", played.as_ref().map_or("", |it| it.state.run.name()))
+            (None, None, Some(played)) => format!("{} (recorded)", played.state.run.name()),
+            (None, None, None) => {
+                format!("{} (shared)", self.language().map_or("", Language::name))
             }
         }
     }
 
     /// Resets a goal that was chosen for another kind of protocol.
     fn set_family(&mut self, family: ProtocolFamily) {
-        if mem::replace(&mut self.family, family) != family {
+        if self.family.replace(family).is_some_and(|before| before != family) {
             self.settings.goal = Goal::Violated;
         }
     }
@@ -376,6 +405,17 @@ impl State {
         }
     }
 
+    fn obey(&mut self, command: Command) {
+        match command {
+            Command::Run(action) => self.act(action),
+            Command::Show(Screen::Play) => self.show_tab(Tab::Run),
+            Command::Show(_) => self.show_tab(Tab::Rules),
+            Command::Say(words) => self.notice = Some(words),
+            Command::Hush => self.notice = None,
+            Command::Refresh => self.document.iter_mut().for_each(SavedDocument::refresh),
+        }
+    }
+
     fn start(&mut self, work: Work) {
         self.remember_owner(work);
         self.running = Some((work, Progress::default()));
@@ -438,17 +478,13 @@ impl Reducible for State {
                 next.notice = next.play(source, &value).err().map(|error| error.message.into());
             }
             Action::Front(part) => next.front = part,
-            Action::Frame(Command::Run(action)) => next.act(action),
-            Action::Frame(Command::Show(Screen::Play)) => next.show_tab(Tab::Run),
-            Action::Frame(Command::Show(_)) => next.show_tab(Tab::Rules),
-            Action::Frame(Command::Say(words)) => next.notice = Some(words),
-            Action::Frame(Command::Hush) => next.notice = None,
-            Action::Frame(Command::Refresh) => {
-                next.document.iter_mut().for_each(SavedDocument::refresh);
-            }
+            Action::Frame(command) => next.obey(command),
         }
 
         next.update_owners(&self, is_typed);
+        if next.setup() != self.setup() {
+            next.store_setup();
+        }
         let notice = next.document.as_mut().and_then(|it| it.notice.take());
         next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }

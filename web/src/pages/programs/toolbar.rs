@@ -1,8 +1,5 @@
 //! The toolbar above the editor, its Files menu and its banners.
 
-use std::rc::Rc;
-
-use coordinator_core::scenario::Link;
 use coordinator_input::Kind;
 use coordinator_learn::solution::{Language, MAX_SOURCE, Slot};
 use yew::prelude::*;
@@ -22,7 +19,7 @@ use crate::{
         saved::SavedDocument,
     },
     platform::{files, worker::WorkerHandle},
-    routes,
+    routes::{self, lab::CheckSetup, program::Shared},
     run::model::labels,
     widgets::controls::footer::manual_link,
 };
@@ -62,7 +59,8 @@ pub(super) fn run_button(state: &Store, jobs: &Jobs, label: &'static str, class:
 fn file_name(state: &Store) -> String {
     match (state.slot(), state.recorded_source()) {
         (Some(slot), _) => slot.language.file_name().into(),
-        (None, source) => source.map(|source| source.name.clone()).unwrap_or_default(),
+        (None, Some(source)) => source.name.clone(),
+        (None, None) => state.language().map_or("", Language::file_name).into(),
     }
 }
 
@@ -163,14 +161,14 @@ pub(super) fn opened(slot: Option<Slot>, name: &str, text: &str) -> Action {
     Command::Say(why.into()).into()
 }
 
-/// Renders the banner of a recording, the model answer or unreadable saved data.
+/// Renders the banner of a link, the model answer or unreadable saved data.
 pub(super) fn banner(
     state: &Store,
-    on_copy: &Callback<(Language, Rc<Link>)>,
+    on_copy: &Callback<(Language, Shared, CheckSetup)>,
     send: &Callback<Command>,
 ) -> Html {
     match &state.document {
-        None => recording(state, on_copy),
+        None => from_link(state, on_copy),
         Some(_) if state.shows_answer => frame::banner(
             "This is the model answer. You can run and check it. Your own code is unchanged.",
             html! {
@@ -181,21 +179,33 @@ pub(super) fn banner(
     }
 }
 
-fn recording(state: &Store, on_copy: &Callback<(Language, Rc<Link>)>) -> Html {
-    const ABOUT: &str = "This is a recorded run. It plays without running any code.";
-    let Some((language, played)) = state.language().zip(state.played.clone()) else {
+fn from_link(state: &Store, on_copy: &Callback<(Language, Shared, CheckSetup)>) -> Html {
+    let about = if state.played.is_some() {
+        "This is a recorded run. It plays without running any code."
+    } else {
+        "This program comes from a link, and has not been run."
+    };
+    let Some((language, source)) = state.language().zip(state.source()) else {
         return frame::banner(
-            ABOUT,
+            about,
             html! { <a href={routes::lab::home()}>{ "Back to my program" }</a> },
         );
     };
 
     let words = format!(
-        "{ABOUT} To run its code in a sandbox, edit a copy. The copy replaces your {} program, \
+        "{about} To run its code in a sandbox, edit a copy. The copy replaces your {} program, \
          which is backed up in the Files menu.",
         language.name()
     );
-    let onclick = on_copy.reform(move |_: MouseEvent| (language, Rc::new(played.state.link())));
+    let (played, setup) = (state.played.clone(), state.setup());
+    let onclick = on_copy.reform(move |_: MouseEvent| {
+        let recording = played.as_ref().map(|it| Shared::Recording(it.state.link().into()));
+        (
+            language,
+            recording.unwrap_or_else(|| Shared::Source(language, source.clone())),
+            setup.clone(),
+        )
+    });
     let actions = html! {
         <>
             <button type="button" class="primary" {onclick}>{ "Edit a copy" }</button>

@@ -74,7 +74,7 @@ fn a_verdict_belongs_to_one_text() {
     let edit = Action::Type(format!("{}// Mine\n", checked.text));
     let edited = checked.reduce(edit).reduce(heard).reduce(lasts);
     assert_eq!(edited.check, Check::Pending(Progress::default()));
-    assert!(edited.share().is_err());
+    assert_eq!(edited.share().unwrap().1, SHARED_SOURCE);
 }
 
 #[test]

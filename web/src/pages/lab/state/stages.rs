@@ -17,7 +17,9 @@ impl State {
             }
             _ => None,
         };
-        Self { stage, ..Self::new(Document::of(saved)) }
+        let mut state = Self { stage, storage: Some(storage), ..Self::new(Document::of(saved)) };
+        state.restore_setup();
+        state
     }
 
     /// Applies a loaded stage. It opens the stage's saved solution, or else the source carried over

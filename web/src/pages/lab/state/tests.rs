@@ -46,7 +46,6 @@ fn a_text_with_errors_leaves_the_last_run() {
     let state = typed(&state, "lab 1");
     assert!(!state.is_followed() && state.acting_line().is_none());
     assert_eq!(name(&state), "Two-phase commit");
-    assert!(state.address().is_err());
     assert!(page("lab 1").document.program.is_none(), "nor is there any at first");
 }
 
@@ -114,7 +113,7 @@ fn the_line_that_acted_last_is_one_of_the_text() {
 #[test]
 fn a_link_carries_the_text_and_the_run() {
     let state = typed(&page(template("2pc")), template("3pc")).reduce(Action::Run(RunAction::End));
-    let address = state.address().expect("it is short");
+    let address = state.share().expect("it is short").0;
     let opened = lab::parse(address.split_once(".html").expect("it is a page").1);
     let other = page("lab 1 // Mine.").reduce(Action::Open(opened));
     assert_eq!(&*other.document.text, template("3pc"));
@@ -133,9 +132,10 @@ fn what_a_search_finds_is_shown_where_it_shows_it() {
         template("2pc").replacen("      force commit\n", "", 1).replacen(", presumes abort", "", 1);
     let state = page(&text);
     assert!(state.is_followed());
-    let found = Draft::of_program(state.document.program.as_ref().unwrap(), PARTICIPANTS)
-        .with(Trigger::AfterSend { process: ProcessId(0), nth: 4 }, CRASH)
-        .with(Trigger::Tick(60), Fault::Recover(ProcessId(0)));
+    let found =
+        Draft::of_program(state.document.program.as_ref().unwrap(), CheckSetup::default().size)
+            .with(Trigger::AfterSend { process: ProcessId(0), nth: 4 }, CRASH)
+            .with(Trigger::Tick(60), Fault::Recover(ProcessId(0)));
     let found = Link::new(found.build().unwrap()).code();
     let shown = state.clone().reduce(Action::ShowFound(found.clone()));
     let (run, cursor) = (&shown.run.run, shown.run.cursor);

@@ -256,30 +256,6 @@ impl State {
         let error = self.error.as_ref().filter(|error| self.is_current(&error.source));
         error.map(|error| error.value.clone()).or_else(|| self.current_run()?.exception())
     }
-
-    /// Returns the URL of the run and the sentence that confirms that it was copied.
-    ///
-    /// # Errors
-    /// If there is no run, or it is too long for a link.
-    pub(in super::super) fn share(&self) -> Result<(String, &'static str), &'static str> {
-        let played = self.played.as_ref().ok_or("Run the program first. A link contains a run.")?;
-        let url = routes::lab::of(&played.state.link())
-            .ok_or("This run is too long for a link. Download it as a JSON file instead.")?;
-
-        let confirmation = match (self.recorded_source(), self.is_current(&played.source)) {
-            (None, _) => {
-                "The link opens a recording of this run. It contains the program’s states, but not its source."
-            }
-            (Some(_), true) => {
-                "The link opens a recording of this run. It contains the program’s source."
-            }
-            (Some(_), false) => {
-                "The link opens a recording of this run. It contains the source that was run, \
-                 which differs from the source in the editor."
-            }
-        };
-        Ok((url, confirmation))
-    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,78 @@
+//! The size and the search settings of a check in the Lab, as links and browser storage hold them.
+
+use coordinator_core::{
+    explore::{Goal, SearchSettings},
+    fault::Budget,
+    num::bounded,
+    scenario::Scenario,
+};
+
+/// The start of the setting that holds the size.
+const SIZE: &str = "n=";
+
+/// The content of the Lab's check form.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CheckSetup {
+    /// The number of participants.
+    pub size: u8,
+    /// The settings of the single search.
+    pub settings: SearchSettings,
+}
+
+impl Default for CheckSetup {
+    /// Returns a search without faults, with enough participants for two to disagree about a third.
+    fn default() -> Self {
+        let budget = Budget { all_votes: true, ..Budget::NONE };
+        let settings = SearchSettings { budget, goal: Goal::Violated, ..SearchSettings::default() };
+        Self { size: 3, settings }
+    }
+}
+
+impl CheckSetup {
+    /// Returns the setup of a link that has this run and no query.
+    pub fn of_run(run: &Scenario) -> Self {
+        Self { size: bounded(run.votes.len()), ..Self::default() }
+    }
+
+    /// Formats the size, followed by the [settings](SearchSettings::query).
+    pub fn query(&self) -> String {
+        format!("{SIZE}{}&{}", self.size, self.settings.query())
+    }
+
+    /// Applies a [query](Self::query), which may be empty. Invalid settings are ignored, and so are
+    /// those that the form has no field for, because the user could neither see nor undo them.
+    #[must_use]
+    pub fn with_query(self, query: &str) -> Self {
+        if query.is_empty() {
+            return self;
+        }
+
+        let size = query.split('&').find_map(|word| word.strip_prefix(SIZE)?.parse().ok());
+        let SearchSettings { budget, timing, goal, .. } = SearchSettings::of_query(query);
+        let budget = Budget { all_votes: true, timeouts: None, ..budget };
+        Self {
+            size: size.filter(|size| *size > 0).unwrap_or(self.size),
+            settings: SearchSettings { budget, timing, goal, ..self.settings },
+        }
+    }
+
+    /// Appends the query to a URL, unless the URL implies this setup without one.
+    pub(super) fn append_to(&self, url: String, implied: &Self) -> String {
+        if self == implied { url } else { format!("{url}?{}", self.query()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_query_changes_only_what_the_form_shows() {
+        let read = |query: &str| CheckSetup::default().with_query(query);
+        let shown = read("n=2&duplicates=1&async");
+        assert_eq!((shown.size, shown.settings.budget.duplicates), (2, 1));
+        assert_eq!(read("n=2&duplicates=1&async&states=1&full&timeouts=0&skip=3&what"), shown);
+        assert_eq!(read(&shown.query()), shown);
+        assert_eq!(["", "n=0", "n=256", "n=x"].map(|query| read(query).size), [3; 4]);
+    }
+}
