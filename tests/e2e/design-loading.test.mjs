@@ -77,7 +77,8 @@ suite('the code for designs', (test) => {
   }) => {
     expectProblem(/request to another origin: file:/);
     await open(`#/play/${DESIGN}`);
-    await openShare(page, 'Embed');
+    const dialog = await openShare(page, 'Embed');
+    await dialog.getByText('The link contains the full source').waitFor();
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as HTML').click()]);
     const path = `${await download.path()}.html`;
     await download.saveAs(path);

@@ -380,6 +380,8 @@ suite('recordings', (test) => {
       const [recorded, builtIn] = [page.locator('.pane').first(), page.locator('.pane').last()];
       assert.equal(await recorded.getAttribute('aria-label'), 'Two-phase commit (recorded)');
       await page.getByText(/cannot be searched or simulated with random faults/).waitFor();
+      const picture = await downloadAs(page, 'SVG image (for browsers)');
+      assert.doesNotMatch(picture.text, /#\/compare\//, 'the picture has no link to the program');
       for (const pane of [recorded, builtIn]) {
         await page.getByRole('slider', { name: 'Position in' }).fill('3');
         await choose(page, pane.getByRole('button', { name: /^Process C, / }), 'Crash here');

@@ -1,5 +1,6 @@
 // A run that is shown to others: with notes, before an audience, in a frame of another page.
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { assertAccessible } from './harness/axe.mjs';
 import { stopClock } from './harness/clock.mjs';
@@ -158,7 +159,7 @@ suite('a run that is shown to others', (test) => {
   test('is put into a page by the text of the dialog, and plays there', async ({ page, open, url, expectProblem }) => {
     // Only here the page around the frame is of the same origin.
     expectProblem(/can escape its sandboxing/);
-    await open('#/play/2pc-coordinator-crash');
+    await open('#/play/2pc-coordinator-crash@0');
     const dialog = await openShare(page, 'Embed');
     await dialog.getByRole('spinbutton', { name: 'To step' }).fill('12');
     await dialog.getByRole('spinbutton', { name: 'To step' }).blur();
@@ -218,8 +219,9 @@ suite('a run that is shown to others', (test) => {
 
   test('is one HTML file, which plays from disk', async ({ page, open, browserContext, expectProblem }) => {
     expectProblem(/request to another origin: file:/);
-    await open('#/play/2pc-coordinator-crash');
+    await open('#/play/2pc-coordinator-crash@7');
     await openShare(page, 'Embed');
+    const stated = await page.getByText(/^The file has [\d.]+ MB/).innerText();
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as HTML').click()]);
     assert.equal(download.suggestedFilename(), '2pc-coordinator-crash.html');
     const context = await browserContext({ offline: true });
@@ -227,14 +229,15 @@ suite('a run that is shown to others', (test) => {
     // A browser takes a file for a page by its name.
     const path = `${await download.path()}.html`;
     await download.saveAs(path);
+    assert.ok(Math.abs(statSync(path).size / 1e6 - Number(stated.split(' ')[3])) <= 0.1, stated);
     await file.goto(pathToFileURL(path).href);
     await file.getByRole('slider', { name: 'Position in' }).waitFor();
     await showSteps(file);
-    await file.getByRole('button', { name: 'Next step' }).click();
-    await eventually(async () => assert.equal(await file.getByRole('slider', { name: 'Position in' }).inputValue(), '1'));
+    await file.getByRole('button', { name: 'Previous step' }).click();
+    await eventually(async () => assert.equal(await file.getByRole('slider', { name: 'Position in' }).inputValue(), '6'));
     assert.ok(await file.title());
     const back = file.getByRole('link', { name: 'Open in Coordinator' });
-    assert.match(await back.evaluate((link) => link.href), /^http.*#\/play\/2pc-coordinator-crash@1$/);
+    assert.match(await back.evaluate((link) => link.href), /^http.*#\/play\/2pc-coordinator-crash@6$/);
   });
 
   test('in a frame nothing can be done to it, and nothing is kept', async ({ page, open }) => {

@@ -4,6 +4,7 @@
 //! Hooks observe the state and dispatch actions. They contain no simulation logic.
 
 mod small_runs;
+pub(crate) mod tab_memory;
 pub mod target;
 pub mod use_address;
 pub mod use_auto_dismiss;

@@ -1,6 +1,7 @@
 //! Makes a generated Learn page interactive by replacing its static blocks with components. Only
 //! Learn loads this chunk.
 
+mod attempts;
 pub(crate) mod block_view;
 mod break_it;
 mod choices;

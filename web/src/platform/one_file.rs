@@ -9,16 +9,40 @@ use web_sys::{CssStyleSheet, Response};
 /// extension.
 const DESIGNS: &str = "split_designs-";
 
-/// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at
-/// `folder`. Returns `None` if an asset cannot be fetched.
-pub async fn one_file(address: &str, title: &str, folder: &str) -> Option<String> {
-    let script = data_url("embed.js", "text/javascript").await?;
-    let program = data_url("embed_bg.wasm", "application/wasm").await?;
-    let designs = designs_url().await?;
+/// The parts of a standalone page that are the same for every run. Code is held as `data:` URLs.
+pub struct Player {
+    script: String,
+    program: String,
+    designs: String,
+    style: String,
+}
 
-    let style = style()?;
+impl Player {
+    /// Downloads the player. Returns `None` if an asset cannot be fetched.
+    pub async fn load() -> Option<Self> {
+        Some(Self {
+            script: data_url("embed.js", "text/javascript").await?,
+            program: data_url("embed_bg.wasm", "application/wasm").await?,
+            designs: designs_url().await?,
+            style: style()?,
+        })
+    }
+
+    /// Returns the size of the page for `address`, rounded up to a tenth of a megabyte.
+    pub fn size(&self, address: &str) -> String {
+        let parts = [&self.script, &self.program, &self.designs, &self.style];
+        let bytes = parts.map(String::len).iter().sum::<usize>() + address.len();
+        let tenths = bytes.div_ceil(100_000);
+        format!("{}.{} MB", tenths / 10, tenths % 10)
+    }
+}
+
+/// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at
+/// `folder`.
+pub fn one_file(player: &Player, address: &str, title: &str, folder: &str) -> String {
+    let Player { script, program, designs, style } = player;
     let [address, title, folder] = [address, title, folder].map(escaped);
-    Some(format!(
+    format!(
         r#"<!doctype html>
 <html lang="en">
 <head>
@@ -42,7 +66,7 @@ await start({{ module_or_path: "{program}" }});
 </body>
 </html>
 "#
-    ))
+    )
 }
 
 /// Returns the chunk that the player's script names as a `data:` URL, or an empty string if this

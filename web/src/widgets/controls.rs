@@ -28,6 +28,7 @@ pub(crate) mod share;
 pub mod step_links;
 pub(crate) mod tab_keys;
 pub mod term;
+pub(crate) mod text_field;
 pub mod top_bar;
 pub mod transport;
 

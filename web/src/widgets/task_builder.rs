@@ -15,14 +15,14 @@ use coordinator_learn::{
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::controls::share::CopyButton;
+use super::controls::share::{CopyButton, has_source};
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
     platform::page,
     routes,
     run::model::{labels, run::Run},
 };
-use draft::{Draft, without_faults};
+use draft::Draft;
 use preview::Preview;
 
 /// The styles, bundled with this code to keep them out of the first load.
@@ -80,23 +80,26 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     });
     let is_saved = use_state_eq(|| true);
     let result = use_node_ref();
-    use_focus_rescued(&result, draft.task.run.clone());
+    let for_students = draft.for_students();
+    use_focus_rescued(&result, for_students.run.clone());
     let start =
-        use_memo(draft.task.run.clone(), |link| Some(Rc::new(Run::of(&run::read(link).ok()?))));
+        use_memo(for_students.run.clone(), |link| Some(Rc::new(Run::of(&run::read(link).ok()?))));
 
     let set = {
         let (draft, is_saved) = (draft.setter(), is_saved.setter());
-        Callback::from(move |mut next: Draft| {
-            next.task.run = next.task.run.trim().into();
+        Callback::from(move |next: Draft| {
             let saved = next.save();
             draft.set(next);
             is_saved.set(saved);
         })
     };
     let form = Form { draft: (*draft).clone(), set };
-    let Draft { title, task } = &form.draft;
+    let Draft { title, task, .. } = &form.draft;
     let start = (*start).clone();
-    let code = task.code_with_title(title);
+    let code = for_students.code_with_title(title);
+    let on_run = form.on(|draft, event: InputEvent| {
+        draft.set_run(event.target_unchecked_into::<HtmlInputElement>().value().trim().into());
+    });
 
     let on_link = props.on_link.clone();
     use_effect_with(code.as_deref().ok().map(task_url), move |url| on_link.emit(url.clone()));
@@ -116,7 +119,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                 <textarea id="task-text" rows="2" value={task.text.clone()} oninput={form.typed(|draft| &mut draft.task.text)} />
                 if props.run.is_none() {
                     <label for="task-run">{ "Starting run" }</label>
-                    <input id="task-run" type="text" value={task.run.clone()} oninput={form.typed(|draft| &mut draft.task.run)} aria-describedby="task-run-help" />
+                    <input id="task-run" type="text" value={task.run.clone()} oninput={on_run} aria-describedby="task-run-help" />
                     <p id="task-run-help" class="about">
                         <strong>{ run_title }</strong>{ " To use another run, paste a link from Play or enter a built-in run’s name, such as 2pc-commit." }
                     </p>
@@ -130,6 +133,10 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                 </p>
                 { start.as_ref().and_then(|start| parts(&form, start)) }
                 { allowed_actions(&form) }
+                { run_choices(&form) }
+                if start.as_ref().is_some_and(|start| has_source(start.scenario())) {
+                    <p>{ "The task’s link contains the full source of the starting run." }</p>
+                }
             </div>
             <div>
                 <div ref={result} tabindex="-1">{ match code {
@@ -148,7 +155,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     <p role="alert" class="against">{ "This draft could not be saved: it is too long, or browser storage is unavailable." }</p>
                 }
                 if let Some(start) = start {
-                    <Preview draft={form.draft.clone()} {start} />
+                    <Preview title={title.clone()} task={for_students} {start} />
                 }
             </div>
         </div>
@@ -157,11 +164,33 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
 
 /// Returns a button that removes the run's faults, if it has any.
 fn remove_faults(form: &Form) -> Option<Html> {
-    let run = without_faults(&run::read(&form.draft.task.run).ok()?)?;
-    let onclick = form.on(move |draft, _: MouseEvent| draft.task.run.clone_from(&run));
-    Some(
-        html! { <button type="button" class="primary" {onclick}>{ "Remove the faults from the starting run" }</button> },
-    )
+    let has_faults = !run::read(&form.draft.for_students().run).ok()?.interventions.is_empty();
+    let onclick = form.on(|draft, _: MouseEvent| draft.omits_faults = true);
+    has_faults.then(|| {
+        html! { <button type="button" class="primary" {onclick}>{ "Remove the faults from the starting run" }</button> }
+    })
+}
+
+/// Renders the choices about the parts of the starting run that students do not get.
+fn run_choices(form: &Form) -> Html {
+    let on_notes = form.on(|draft, _: Event| draft.includes_notes = !draft.includes_notes);
+    let on_faults = form.on(|draft, _: MouseEvent| draft.omits_faults = false);
+    html! {
+        <>
+            if form.draft.has_notes() {
+                <label class="kind">
+                    <input type="checkbox" checked={form.draft.includes_notes} onchange={on_notes} />
+                    { "Include my notes in the students’ link" }
+                </label>
+            }
+            if form.draft.omits_faults {
+                <p class="about">
+                    { "Students start without this run’s faults. " }
+                    <button type="button" class="plain" onclick={on_faults}>{ "Restore the faults" }</button>
+                </p>
+            }
+        </>
+    }
 }
 
 fn allowed_actions(form: &Form) -> Html {

@@ -25,8 +25,9 @@ use crate::{
     widgets::{
         controls::{
             choices::{Choices, Wrong, use_wrong},
-            field::{SelectField, field, number_field, text_field},
+            field::{SelectField, field, number_field},
             term::term,
+            text_field::{Submitted, TextField, TextKind},
         },
         panels::setup::{options, participants, variant, votes},
     },
@@ -137,11 +138,9 @@ impl Asking {
         let (edit, say) = (self.edit(change), self.say.clone());
         let onchange = Callback::from(move |number: Result<u32, String>| match number {
             Ok(number) => edit.emit(number),
-            Err(why) => say.emit(Some(Wrong {
-                control: id.into(),
-                why: labels::sentence(&why).into(),
-                typed: None,
-            })),
+            Err(why) => {
+                say.emit(Some(Wrong { control: id.into(), why: labels::sentence(&why).into() }))
+            }
         });
 
         let error = self.error_at(id);
@@ -232,13 +231,14 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
         _ => return html! {},
     };
 
-    let onchange = ask.edit(|settings, text: String| settings.goal = Goal::of_text(&text));
+    let edit = ask.edit(|settings, text: String| settings.goal = Goal::of_text(&text));
+    let onsubmit = edit.reform(Submitted::accept);
     let (description, error) = match words {
         None => (None, None),
         Some(Ok(description)) => (Some(description), None),
         Some(Err(why)) => (None, Some(labels::sentence(&why).into())),
     };
-    let control = text_field("expression", text.to_string().into(), &onchange);
+    let control = html! { <TextField id="expression" kind={TextKind::Code} value={text.to_string()} {onsubmit} /> };
 
     html! {
         <>
@@ -290,7 +290,7 @@ fn optional_number(
         if why.is_none() {
             dispatch.dispatch(Action::Ask(settings));
         }
-        say.emit(why.map(|why| Wrong { control: id.into(), why: why.into(), typed: None }));
+        say.emit(why.map(|why| Wrong { control: id.into(), why: why.into() }));
     });
 
     let value = value.map(|value| value.to_string()).unwrap_or_default();

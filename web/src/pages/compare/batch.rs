@@ -55,6 +55,14 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
     let note = (!is_current && counts.settings.is_some())
         .then_some("The comparison has changed. Simulate the runs again to update these results.");
 
+    let restore = (asked && counts.settings.is_none()).then(|| {
+        let (batch, like, caveats) = (batch.clone(), like.clone(), caveats.clone());
+        let counted_caveats = counted_caveats.setter();
+        move || {
+            counted_caveats.set(caveats);
+            batch.restore(settings, &like);
+        }
+    });
     let start = {
         let (batch, like) = (batch.clone(), like.clone());
         let counted_caveats = counted_caveats.setter();
@@ -68,6 +76,8 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
     use_effect_with((asked, settings), move |_| {
         if let Some(start) = at_once {
             start();
+        } else if let Some(restore) = restore {
+            restore();
         }
     });
 

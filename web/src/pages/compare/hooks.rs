@@ -3,7 +3,10 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use super::state::{Action, State};
+use super::{
+    state::{Action, State},
+    views::View,
+};
 use crate::{
     hooks::{
         use_address::of_link,
@@ -61,6 +64,12 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
     use_pasted_link(follow);
     use_way_back(state, url.clone());
     use_edit_entry(state, url.clone());
+
+    // The user may leave through any link, or while playback holds back the URL.
+    let shown = state.clone();
+    use_effect_with((state.lineup.clone(), state.batch), move |_| {
+        View::SideBySide.remember(Address { presented: false, ..shown.address() }.to_string());
+    });
 
     // Leave a URL that could not be parsed in the address bar until its notice is gone.
     let settled = !state.is_playing() && state.notice.is_none();

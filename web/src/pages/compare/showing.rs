@@ -2,8 +2,7 @@
 
 use coordinator_core::scenario::MAX_TITLE;
 use gloo_timers::callback::Timeout;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlInputElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::{
@@ -20,8 +19,9 @@ use crate::{
             share::{
                 ShareDialog, SharedLink, downloads,
                 embed::{Embedded, colours_field},
-                share_button,
+                has_source, share_button,
             },
+            text_field::{Submitted, TextField, TextKind},
         },
         picture, presentation,
     },
@@ -71,10 +71,8 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
     };
 
     let dispatcher = state.dispatcher();
-    let onchange = Callback::from(move |event: Event| {
-        let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
-        dispatcher.dispatch(Action::Title(input.map(|it| it.value()).unwrap_or_default()));
-    });
+    let onsubmit =
+        Callback::from(move |typed: Submitted| dispatcher.dispatch(Action::Title(typed.accept())));
 
     let png = saving::pixels(format!("{FILE}.png"), dispatch);
     let svg = saving::text(format!("{FILE}.svg"), "image/svg+xml", dispatch);
@@ -82,11 +80,11 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
         let about = "The link opens this comparison at this step.";
         let link = Ok(SharedLink { url: whole_address(state), short_url: None, about });
         let fields = html! {
-            <label class="share-field">
-                <span>{ "Title of this comparison" }</span>
-                <input type="text" maxlength={MAX_TITLE.to_string()} placeholder={state.title()}
-                    value={state.lineup.title().to_owned()} {onchange} />
-            </label>
+            <div class="share-field">
+                <label for="comparison-title">{ "Title of this comparison" }</label>
+                <TextField id="comparison-title" kind={TextKind::Line} maxlength={MAX_TITLE} owner={state.names()}
+                    placeholder={AttrValue::from(state.title())} value={state.lineup.title().to_owned()} {onsubmit} />
+            </div>
         };
         let downloads = html! {
             <>
@@ -95,9 +93,10 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
             </>
         };
         let embed = html! { <Embedding state={state.clone()} dispatch={dispatch.clone()} /> };
+        let has_source = state.lineup.runs().iter().any(has_source);
         let is_open = is_open.setter();
         let onclose = Callback::from(move |_: Event| is_open.set(false));
-        html! { <ShareDialog title="Share this comparison" {link} {fields} {downloads} {embed} {onclose} /> }
+        html! { <ShareDialog title="Share this comparison" {link} {has_source} {fields} {downloads} {embed} {onclose} /> }
     });
 
     html! {
@@ -140,7 +139,10 @@ struct SheetProps {
 fn Sheet(props: &SheetProps) -> Html {
     let SheetProps { state, drawn, done } = props;
     let sheet = use_node_ref();
-    let (title, address) = (state.title(), whole_address(state));
+    let title = state.title();
+    // Nobody expects a picture to contain the code that its runs execute.
+    let is_built_in = state.lineup.runs().iter().all(|run| run.user_program().is_none());
+    let address = if is_built_in { whole_address(state) } else { String::new() };
     {
         let (sheet, drawn, done) = (sheet.clone(), drawn.clone(), done.clone());
         let (title, address) = (title.clone(), address.clone());
@@ -162,7 +164,7 @@ fn Sheet(props: &SheetProps) -> Html {
             <div ref={sheet} class="sheet">
                 <h1>{ title }</h1>
                 { shown::runs(state, None) }
-                if address.len() <= LONGEST {
+                if is_built_in && address.len() <= LONGEST {
                     <p><a href={address.clone()}>{ address }</a></p>
                 }
             </div>

@@ -3,7 +3,14 @@
 use yew::prelude::*;
 
 use super::examples;
-use crate::routes::compare::{self, cost::is_cost, is_isolation_table, is_overview};
+use crate::{
+    hooks::tab_memory,
+    platform::page,
+    routes::{
+        compare::{self, cost::is_cost, is_isolation_table, is_overview},
+        is_blank,
+    },
+};
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("views.css");
@@ -41,7 +48,19 @@ impl View {
         }
     }
 
+    /// Makes the switch return to `fragment`, if that is an address of this view.
+    pub(super) fn remember(self, fragment: String) {
+        if !is_blank(&fragment) && Self::of(&fragment) == self {
+            tab_memory::set(self.name(), Some(fragment));
+        }
+    }
+
+    /// Returns the URL of the view as the user left it.
     fn url(self) -> String {
+        tab_memory::get(self.name()).unwrap_or_else(|| self.first_url())
+    }
+
+    fn first_url(self) -> String {
         match self {
             Self::Failures => compare::overview(),
             Self::Cost => compare::cost_url(3),
@@ -50,8 +69,7 @@ impl View {
         }
     }
 
-    /// Renders the switch. This view is not a link, because following it would discard its
-    /// settings.
+    /// Renders the switch. This view is not a link.
     pub(super) fn switch(self) -> Html {
         html! {
             <nav class="view-switch" aria-label="Comparisons">
@@ -60,7 +78,7 @@ impl View {
                     if view == self {
                         <span aria-current="page">{ view.name() }</span>
                     } else {
-                        <a href={view.url()}>{ view.name() }</a>
+                        <a href={view.url()} onclick={move |_| self.remember(page::fragment())}>{ view.name() }</a>
                     }
                 }
             </nav>

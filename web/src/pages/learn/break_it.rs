@@ -15,22 +15,20 @@ use coordinator_learn::{
 use yew::prelude::*;
 
 use crate::{
-    platform::{page, progress, storage},
+    platform::{page, progress},
     routes,
     run::exercise,
-    widgets::rich_text::rich,
+    widgets::{controls::share::CopyButton, rich_text::rich},
 };
 
 use super::{
+    attempts,
     block_view::broken,
     goal_card::{goal_card, result},
     hints::Hints,
     player::{END, Extra, Place, Player},
     task_page::ScrollToSolution,
 };
-
-/// The tab's latest attempt at a custom task, which is not part of the course's progress.
-const ATTEMPT_KEY: &str = "coordinator-task-attempt";
 
 /// The number of changes to the run, and hints read, after which the solution is offered.
 const TRIES: usize = 2;
@@ -126,7 +124,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
 /// Saves the run when it is edited or reaches the goal. Later experiments do not replace a
 /// solution.
 fn save(
-    BreakItProps { task, id, address, .. }: &BreakItProps,
+    BreakItProps { task, id, answer, address }: &BreakItProps,
     before: &Place,
     Place { run, cursor }: &Place,
 ) {
@@ -139,16 +137,24 @@ fn save(
     };
 
     let link = Link { cursor: Some(*cursor), ..Link::new(run.scenario().clone()) };
-    match address {
-        Some(task) => storage::keep_in_tab(ATTEMPT_KEY, &format!("{task} {}", link.code())),
-        None => progress::submit(id, Answer { value: link.code(), grade }),
+    let Some(address) = address else {
+        return progress::submit(id, Answer { value: link.code(), grade });
+    };
+
+    // Watching a submitted answer must not replace the reader's own attempt.
+    if answer.as_ref() != Some(run.scenario()) {
+        attempts::save(address, &link.code());
+    }
+    if run::read(&task.start).is_ok_and(|start| start == *run.scenario()) {
+        page::write_address(address);
+    } else {
+        page::write_address(&routes::learn::with_answer(address, run.scenario()));
     }
 }
 
 /// Returns the link code of the saved run.
 fn saved(id: &str, custom_task: Option<&str>) -> Option<String> {
-    let Some(task) = custom_task else { return progress::submitted(id) };
-    Some(storage::read_in_tab(ATTEMPT_KEY)?.strip_prefix(task)?.strip_prefix(' ')?.to_owned())
+    custom_task.map_or_else(|| progress::submitted(id), attempts::saved)
 }
 
 /// Renders the rules. They start open in a custom task, which has no lesson to explain them.
@@ -205,8 +211,12 @@ fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
     let Some(Place { run: solved, .. }) = place else { return html! {} };
     if let Some(task) = task {
         let href = routes::learn::with_answer(task, solved.scenario());
+        let text = page::absolute(&routes::learn::task(href.trim_start_matches('#')));
         return html! {
-            <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Link to your answer (send it to the task’s author)" }</a></p>
+            <>
+                <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Link to your answer (send it to the task’s author)" }</a></p>
+                <div class="player-row"><CopyButton label="Copy the link" {text} /></div>
+            </>
         };
     }
 

@@ -3,7 +3,7 @@
 use coordinator_learn::{run, task_link::TaskLink};
 use yew::prelude::*;
 
-use super::break_it::BreakIt;
+use super::{attempts, break_it::BreakIt};
 use crate::{
     platform::{focus, page},
     routes,
@@ -28,7 +28,10 @@ pub(super) fn TaskPage() -> Html {
     });
 
     let read = parsed.and_then(|(task, _)| Ok((task.block()?, task)));
+    // After a reload, the answer in the address is the student's own attempt.
+    let own = attempts::in_tab(&format!("#{code}")).and_then(|code| run::read(&code).ok());
     let (answer, damaged) = match answer.map(run::read) {
+        Some(Ok(answer)) if own.as_ref() == Some(&answer) => (None, None),
         Some(Ok(answer)) => (Some(answer), None),
         Some(Err(error)) => (
             None,

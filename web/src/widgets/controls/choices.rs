@@ -21,8 +21,6 @@ pub struct Wrong {
     pub control: AttrValue,
     /// The error message.
     pub why: AttrValue,
-    /// The rejected text, preserved if retyping it would be tedious.
-    pub typed: Option<AttrValue>,
 }
 
 /// The content of a form: a run and optional search settings.
@@ -45,8 +43,8 @@ pub struct Change {
     pub control: AttrValue,
     /// The edited run, or an error message.
     pub edited: Result<Edited, String>,
-    /// The text that the user entered.
-    pub typed: Option<AttrValue>,
+    /// Called if the edit is valid.
+    pub on_applied: Callback<()>,
 }
 
 /// The run that controls edit, and their errors.
@@ -75,12 +73,12 @@ impl Choices {
             match built {
                 Ok(action) => {
                     say.emit(None);
+                    change.on_applied.emit(());
                     dispatch.dispatch(action);
                 }
                 Err(error) => say.emit(Some(Wrong {
                     control: change.control,
                     why: labels::sentence(&error).into(),
-                    typed: change.typed,
                 })),
             }
         });
@@ -88,14 +86,9 @@ impl Choices {
         Self { run: run.clone(), wrong, onchange }
     }
 
-    /// Returns a control's error, if any.
-    pub fn wrong_at(&self, control: &str) -> Option<&Wrong> {
-        self.wrong.as_ref().filter(|wrong| wrong.control == control)
-    }
-
     /// Returns a control's error message, if any.
     pub fn error_at(&self, control: &str) -> Option<AttrValue> {
-        self.wrong_at(control).map(|wrong| wrong.why.clone())
+        self.wrong.as_ref().filter(|wrong| wrong.control == control).map(|wrong| wrong.why.clone())
     }
 
     /// Returns a callback that applies a control's value to a draft.
@@ -116,7 +109,11 @@ impl Choices {
         let (run, onchange, control) = (self.run.clone(), self.onchange.clone(), control.into());
         Callback::from(move |value: Result<T, String>| {
             let edited = value.map(|value| edited(run.scenario(), |draft| change(draft, value)));
-            onchange.emit(Change { control: control.clone(), edited, typed: None });
+            onchange.emit(Change {
+                control: control.clone(),
+                edited,
+                on_applied: Callback::noop(),
+            });
         })
     }
 }

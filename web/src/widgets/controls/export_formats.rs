@@ -10,7 +10,10 @@ use coordinator_core::{
 use coordinator_worker::messages::{Reply, Request, Unread};
 use yew::prelude::*;
 
-use super::{saving, share::downloads};
+use super::{
+    saving,
+    share::{downloads, has_source},
+};
 use crate::{
     platform::worker::{Answer, WorkerHandle},
     run::{model::run::Run, store::Dispatch},
@@ -43,6 +46,9 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
     html! {
         <>
             { downloads(images.into_iter().chain(COMMON.map(button)).chain(sql)) }
+            if has_source(props.run.scenario()) {
+                <p class="about">{ "Files that can replay the run, such as JSON, contain the full source. Pictures and diagrams do not." }</p>
+            }
             <details>
                 <summary>{ "More formats" }</summary>
                 { downloads(others.map(button)) }

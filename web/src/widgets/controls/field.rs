@@ -2,7 +2,7 @@
 
 use coordinator_core::num::bounded;
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
+use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::term::{of_field, term};
@@ -97,27 +97,35 @@ pub fn number_field(
             format!("enter a whole number from {least} to {greatest}{not}")
         }));
     });
-    html! {
-        <input
-            type="number"
-            {id}
-            inputmode="numeric"
-            value={value.to_string()}
-            min={least.to_string()}
-            max={greatest.to_string()}
-            {onchange}
-        />
-    }
+    html! { <NumberInput {id} {value} bounds={(least, greatest)} {onchange} /> }
 }
 
-/// Renders a multi-line text field.
-pub fn text_field(id: &'static str, value: AttrValue, onchange: &Callback<String>) -> Html {
-    let onchange = onchange.reform(|event: Event| {
-        let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
-        area.map_or_else(String::new, |area| area.value())
-    });
-    let rows = (value.lines().count() + 1).clamp(3, 12).to_string();
-    html! { <textarea {id} {rows} autocapitalize="off" spellcheck="false" {value} {onchange} /> }
+#[derive(PartialEq, Properties)]
+struct NumberInputProps {
+    id: &'static str,
+    value: u32,
+    bounds: (u32, u32),
+    onchange: Callback<Event>,
+}
+
+/// Renders the input of a number. It holds the digits while they are typed, because playback or a
+/// search may render the form again.
+#[component]
+fn NumberInput(props: &NumberInputProps) -> Html {
+    let digits = use_state(|| None::<String>);
+    let value = (*digits).clone().unwrap_or_else(|| props.value.to_string());
+    let setter = digits.setter();
+    let oninput = move |event: InputEvent| {
+        setter.set(Some(event.target_unchecked_into::<HtmlInputElement>().value()));
+    };
+    let onchange = props.onchange.clone();
+    let onchange = move |event: Event| {
+        onchange.emit(event);
+        digits.set(None);
+    };
+
+    let (min, max) = (props.bounds.0.to_string(), props.bounds.1.to_string());
+    html! { <input type="number" id={props.id} inputmode="numeric" {value} {min} {max} {oninput} {onchange} /> }
 }
 
 /// Renders a segmented control with a label and description for each option.

@@ -5,6 +5,7 @@ pub mod homework;
 pub(crate) mod qr;
 pub(crate) mod run;
 
+use coordinator_core::scenario::Scenario;
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
@@ -24,6 +25,12 @@ pub(crate) fn share_button(onclick: Callback<MouseEvent>) -> Html {
     }
 }
 
+/// Returns whether the link of a run contains the source of a user's program or design.
+pub(crate) fn has_source(run: &Scenario) -> bool {
+    run.user_program().is_some_and(|it| it.is_lab() || it.source().is_some())
+        || run.design().is_some()
+}
+
 /// A link to share.
 #[derive(Clone, PartialEq)]
 pub(crate) struct SharedLink {
@@ -41,6 +48,9 @@ pub(crate) struct ShareDialogProps {
     pub(crate) title: AttrValue,
     /// The link, or the reason that there is none.
     pub(crate) link: Result<SharedLink, &'static str>,
+    /// Whether the link contains a user's source, which the dialog then says on every tab.
+    #[prop_or_default]
+    pub(crate) has_source: bool,
     /// Fields that change what is shared, shown above the link.
     #[prop_or_default]
     pub(crate) fields: Html,
@@ -100,6 +110,9 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 },
                 Err(why) => html! { <p role="alert">{ *why }</p> },
             } }
+            if props.has_source {
+                <p>{ "The link contains the full source, with its comments. So do the QR code, the embed code and the HTML file." }</p>
+            }
             if let Some((name, tab)) = shown {
                 <div class="share-tabs" role="group" aria-label="Other ways to share">
                     { for tabs.iter().map(|(name, _)| button(name)) }
@@ -195,5 +208,25 @@ pub(crate) fn CopyButton(CopyButtonProps { label, text, about }: &CopyButtonProp
             <button type="button" class="primary" {onclick}>{ *label }</button>
             <p class="about" role="status"><strong>{ result }</strong>{ *about }</p>
         </>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{
+        protocol::Program,
+        scenario::{Draft, entry},
+    };
+
+    use coordinator_core::lab::TEMPLATES;
+
+    use super::*;
+
+    #[test]
+    fn only_a_run_with_a_users_code_has_source() {
+        let run = |id| entry(id).expect("it is in the library").scenario();
+        assert!(!has_source(&run("2pc-commit")) && !has_source(&run("kv-lost-update")));
+        let program = Program::parse(TEMPLATES[0].source).expect("a template has no errors");
+        assert!(has_source(&Draft::of_program(&program, 2).build().expect("it is valid")));
     }
 }

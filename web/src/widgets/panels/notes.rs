@@ -6,8 +6,6 @@ use coordinator_core::{
     scenario::{Draft, MAX_NOTE, MAX_TITLE, Notes},
     simulate::Edited,
 };
-use wasm_bindgen::JsCast;
-use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use crate::{
@@ -19,6 +17,7 @@ use crate::{
     widgets::controls::{
         choices::{Change, Choices, use_wrong},
         icon::{Icon, IconButton},
+        text_field::{Submitted, TextField, TextKind},
     },
 };
 
@@ -47,7 +46,7 @@ pub fn NotesPanel(props: &NotesPanelProps) -> Html {
         <div class="panel notes">
             <style>{ STYLE }</style>
             { title(&choices) }
-            { note(&choices, at) }
+            { note(&choices, at, dispatch) }
             <section>
                 <h2 id="notes" tabindex="-1">{ "Notes in this run" }</h2>
                 if run.scenario().notes.list.is_empty() {
@@ -66,59 +65,56 @@ pub fn NotesPanel(props: &NotesPanelProps) -> Html {
 }
 
 /// Returns the change that replaces the run's notes.
-fn change(run: &Run, control: AttrValue, notes: Notes, typed: &str) -> Change {
+fn change(run: &Run, control: AttrValue, notes: Notes, on_applied: Callback<()>) -> Change {
     let draft = Draft { notes, ..run.scenario().draft() };
     let edited = Ok(Edited { draft, left_out: vec![] });
-    Change { control, edited, typed: Some(typed.to_owned().into()) }
+    Change { control, edited, on_applied }
 }
 
 fn title(choices: &Choices) -> Html {
     const ID: &str = "run-title";
     let run = choices.run.clone();
-    let typed = choices.wrong_at(ID).and_then(|wrong| wrong.typed.clone());
-    let value = typed.unwrap_or_else(|| run.scenario().notes.title.clone().into());
+    let (owner, value) = (run.digest.to_string(), run.scenario().notes.title.clone());
     // The default title, which applies if the run has no title of its own.
     let usual = if value.is_empty() { run.title() } else { String::new() };
 
-    let onchange = choices.onchange.reform(move |event: Event| {
-        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-        let title = input.map(|input| input.value()).unwrap_or_default();
-        let notes = Notes { title: title.clone(), ..run.scenario().notes.clone() };
-        change(&run, ID.into(), notes, &title)
+    let onsubmit = choices.onchange.reform(move |Submitted { text, on_applied }| {
+        let notes = Notes { title: text, ..run.scenario().notes.clone() };
+        change(&run, ID.into(), notes, on_applied)
     });
 
     html! {
         <section>
             <label for={ID}><h2>{ "Title" }</h2></label>
-            <input id={ID} type="text" maxlength={MAX_TITLE.to_string()} {value} placeholder={usual} {onchange} />
+            <TextField id={ID} kind={TextKind::Line} maxlength={MAX_TITLE} {owner} {value} placeholder={AttrValue::from(usual)} {onsubmit} />
             { error(choices, ID) }
         </section>
     }
 }
 
 /// Renders the note at the cursor. Invalid text stays in the field so that it can be fixed.
-fn note(choices: &Choices, at: &AtCursor) -> Html {
+fn note(choices: &Choices, at: &AtCursor, dispatch: &Dispatch) -> Html {
     const ID: &str = "note-here";
     let run = choices.run.clone();
     let cursor = at.cursor;
     let control = format!("{ID}-{cursor}");
-    let typed = choices.wrong_at(&control).and_then(|wrong| wrong.typed.clone());
-    let value = typed.unwrap_or_else(|| run.note_at(cursor).into());
+    let (owner, value) = (format!("{} {cursor}", run.digest), run.note_at(cursor));
     let why = error(choices, &control);
 
-    let onchange = choices.onchange.reform(move |event: Event| {
-        let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
-        let text = area.map(|area| area.value()).unwrap_or_default();
+    let onsubmit = choices.onchange.reform(move |Submitted { text, on_applied }| {
         let notes = notes::with_text_at(&run, cursor, &text);
-        change(&run, control.clone().into(), notes, &text)
+        change(&run, control.clone().into(), notes, on_applied)
     });
+    // The next beat would replace the field with that of another step.
+    let dispatch = dispatch.clone();
+    let onfocusin = move |_: FocusEvent| dispatch.dispatch(Action::Pause);
 
     html! {
         // Keyed by step, so that text typed at one step does not carry over to the next.
-        <section key={cursor}>
+        <section key={cursor} {onfocusin}>
             <label for={ID}><h2>{ format!("Note at step {cursor}") }</h2></label>
             <p class="about">{ at.sentence() }</p>
-            <textarea id={ID} rows="3" maxlength={MAX_NOTE.to_string()} {value} {onchange} />
+            <TextField id={ID} kind={TextKind::Prose} maxlength={MAX_NOTE} {owner} {value} {onsubmit} />
             { why }
         </section>
     }
@@ -144,7 +140,7 @@ fn row(
         focus::give_first("#notes");
         let mut notes = run.scenario().notes.clone();
         notes.list.remove(place);
-        change(&run, "notes".into(), notes, "")
+        change(&run, "notes".into(), notes, Callback::noop())
     });
 
     html! {

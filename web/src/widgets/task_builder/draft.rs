@@ -1,6 +1,8 @@
 //! The task builder's draft. Each tab keeps its own, and a new tab starts with the one edited last.
 
-use coordinator_core::scenario::{Link, Scenario, entry_of};
+use std::ops::Not;
+
+use coordinator_core::scenario::{Link, Notes, Scenario, entry_of};
 use coordinator_learn::{
     run,
     task_link::{MAX_TITLE, TaskLink},
@@ -17,7 +19,14 @@ const MAX_BYTES: usize = 64_000;
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Draft {
     pub(super) title: String,
+    /// The task with its run as the lecturer made it. Students get [`Self::for_students`].
     pub(super) task: TaskLink,
+    /// Whether students start without the run's faults.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(super) omits_faults: bool,
+    /// Whether students get the run's title and notes.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(super) includes_notes: bool,
 }
 
 impl Draft {
@@ -34,14 +43,49 @@ impl Draft {
     /// by the title that they gave to a different run.
     pub(super) fn with_run(mut self, start: &Scenario) -> Self {
         let name = reference(start);
-        let is_same =
-            self.task.run == name || without_faults(start).as_ref() == Some(&self.task.run);
+        let is_same = self.task.run == name;
         if !self.has_typed_title() || !(is_same || start.notes.title.is_empty()) {
             self.title = title_of(start);
         }
 
-        self.task.run = name;
+        self.set_run(name);
         self
+    }
+
+    /// Replaces the starting run. The choices about its faults and notes do not apply to another.
+    pub(super) fn set_run(&mut self, name: String) {
+        let runs = run::read(&self.task.run).ok().zip(run::read(&name).ok());
+        if !runs.is_some_and(|(before, after)| before.plays_as(&after)) {
+            (self.omits_faults, self.includes_notes) = (false, false);
+        }
+        self.task.run = name;
+    }
+
+    /// Returns the task that the link contains.
+    pub(super) fn for_students(&self) -> TaskLink {
+        let mut task = self.task.clone();
+        let Ok(given) = run::read(&task.run) else { return task };
+
+        let mut start = given.draft();
+        if self.omits_faults {
+            start.interventions.clear();
+        }
+        if !self.includes_notes && entry_of(&given).is_none() {
+            start.notes = Notes::default();
+        }
+        // A valid run stays valid without its faults and notes.
+        if let Ok(start) = start.build()
+            && start != given
+        {
+            task.run = reference(&start);
+        }
+        task
+    }
+
+    /// Returns whether the starting run has notes that are not the library's.
+    pub(super) fn has_notes(&self) -> bool {
+        run::read(&self.task.run)
+            .is_ok_and(|run| !run.notes.list.is_empty() && entry_of(&run).is_none())
     }
 
     fn has_typed_title(&self) -> bool {
@@ -83,17 +127,6 @@ fn reference(run: &Scenario) -> String {
     entry_of(run).map_or_else(|| Link::new(run.clone()).code(), |entry| entry.id.to_owned())
 }
 
-/// Returns the name or code of a run without its faults, or `None` if it has none.
-pub(super) fn without_faults(run: &Scenario) -> Option<String> {
-    if run.interventions.is_empty() {
-        return None;
-    }
-
-    let mut draft = run.draft();
-    draft.interventions.clear();
-    Some(reference(&draft.build().ok()?))
-}
-
 /// Returns the title that a run's author or the library gave it, which may be empty.
 fn title_of(run: &Scenario) -> String {
     let title = match &*run.notes.title {
@@ -105,6 +138,8 @@ fn title_of(run: &Scenario) -> String {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_core::scenario::{Note, Trigger};
+
     use super::*;
 
     fn named(id: &str, title: &str) -> Scenario {
@@ -127,9 +162,42 @@ mod tests {
         let mut draft = Draft { title: "Week 3".into(), ..Draft::default().with_run(&start) };
         let title_with = |draft: &Draft, run: &Scenario| draft.clone().with_run(run).title;
         assert_eq!(title_with(&draft, &start), "Week 3");
-        draft.task.run = without_faults(&start).expect("it has a crash");
+        draft.omits_faults = true;
         assert_eq!(title_with(&draft, &start), "Week 3");
         assert_eq!(title_with(&draft, &named("2pc-abort", "")), "Week 3");
         assert_eq!(title_with(&draft, &named("2pc-abort", "Week 4")), "Week 4");
+    }
+
+    fn start_of(draft: &Draft) -> Scenario {
+        run::read(&draft.for_students().run).expect("it is a run")
+    }
+
+    #[test]
+    fn removed_faults_stay_removed_for_the_same_run_only() {
+        let crash = named("2pc-coordinator-crash", "");
+        let calm = Draft::default().with_run(&named("2pc-commit", ""));
+        let draft = Draft { omits_faults: true, ..calm.clone().with_run(&crash) };
+        assert_eq!(start_of(&calm.with_run(&crash)), crash);
+
+        let saved = serde_json::to_string(&draft).expect("it serialises");
+        let reopened =
+            serde_json::from_str::<Draft>(&saved).expect("it was saved").with_run(&crash);
+        assert!(start_of(&reopened).interventions.is_empty());
+        let other = named("3pc-split-brain", "");
+        assert_eq!(start_of(&reopened.with_run(&other)), other);
+    }
+
+    #[test]
+    fn students_get_the_notes_only_if_they_are_chosen() {
+        let mut noted = named("2pc-commit", "The solution").draft();
+        noted.notes.list.push(Note { trigger: Trigger::Step(7), text: "Crash C here.".into() });
+        let noted = noted.build().expect("it is valid");
+
+        let mut draft = Draft::default().with_run(&noted);
+        assert!(draft.has_notes());
+        assert_eq!(draft.for_students().run, "2pc-commit");
+        draft.includes_notes = true;
+        assert_eq!(start_of(&draft.clone().with_run(&noted)), noted);
+        assert!(!draft.with_run(&named("2pc-abort", "")).includes_notes);
     }
 }

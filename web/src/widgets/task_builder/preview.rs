@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use coordinator_core::scenario::Link;
-use coordinator_learn::judge::expression;
+use coordinator_learn::{judge::expression, task_link::TaskLink};
 use yew::prelude::*;
 
-use super::draft::Draft;
 use crate::{
     platform::page,
     routes::{self, embed::Embedding},
@@ -16,15 +15,15 @@ use crate::{
 
 #[derive(PartialEq, Properties)]
 pub(super) struct PreviewProps {
-    pub(super) draft: Draft,
+    pub(super) title: String,
+    pub(super) task: TaskLink,
     pub(super) start: Rc<Run>,
 }
 
 /// Renders the title, instructions, goal and starting run. The run is an embedded player, which
 /// saves nothing and does not reload while the user types.
 #[component]
-pub(super) fn Preview(PreviewProps { draft, start }: &PreviewProps) -> Html {
-    let Draft { title, task } = draft;
+pub(super) fn Preview(PreviewProps { title, task, start }: &PreviewProps) -> Html {
     let height = use_frame_height().to_string();
     let embedding = Embedding::new(Link::new(start.scenario().clone()));
     let src = page::absolute(&routes::embed::url(&embedding.to_string()));

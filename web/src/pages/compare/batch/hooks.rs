@@ -2,18 +2,27 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
-use coordinator_core::compare::Under;
+use coordinator_core::{
+    compare::Under,
+    scenario::{Link, Scenario},
+};
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
 use super::state::{Counted, Counts, News};
 use crate::{
-    platform::worker::pool::{PoolHandle, PoolNews},
+    hooks::tab_memory,
+    platform::{
+        page,
+        worker::pool::{PoolHandle, PoolNews},
+    },
     routes::compare::settings::Settings,
 };
 
 /// The number of runs per worker request.
 const PART: u32 = 500;
+/// The number of runs after which the results of an unfinished batch are saved again.
+const SAVED_EVERY: u32 = 5_000;
 
 /// A handle for starting, stopping and observing a batch.
 #[derive(Clone)]
@@ -27,7 +36,21 @@ pub(super) struct BatchHandle {
 pub(super) fn use_batch() -> BatchHandle {
     let counts = use_reducer(Counts::default);
     let pool = (*use_memo((), |()| PoolHandle::default())).clone();
+
+    let now = counts.clone();
+    use_effect_with((counts.running, counts.done() / SAVED_EVERY), move |_| {
+        if let (Some(settings), Some(text)) = (now.settings, now.packed()) {
+            let name = name_of(settings, now.protocols.iter().map(|it| &it.like));
+            tab_memory::set(&name, Some(text));
+        }
+    });
     BatchHandle { counts, pool }
+}
+
+/// Returns the name of a batch's saved results, which has everything that they depend on.
+fn name_of<'a>(settings: Settings, like: impl Iterator<Item = &'a Scenario>) -> String {
+    let runs: Vec<_> = like.map(|run| Link::new(run.clone()).code()).collect();
+    format!("batch {} {} {settings:?} {runs:?}", env!("CARGO_PKG_VERSION"), page::worker_build())
 }
 
 impl BatchHandle {
@@ -56,6 +79,15 @@ impl BatchHandle {
             PoolNews::Ended => dispatcher.dispatch(News::Ended),
         });
         self.pool.start(parts, heard);
+    }
+
+    /// Shows the results that this tab has saved for the same batch, if there are any.
+    pub(super) fn restore(&self, settings: Settings, like: &[Rc<Under>]) {
+        let like: Vec<_> = like.iter().map(|it| it.scenario.clone()).collect();
+        let saved = tab_memory::get(&name_of(settings, like.iter()));
+        if let Some(counts) = saved.and_then(|text| Counts::unpacked(&text, settings, like)) {
+            self.counts.dispatch(News::Restored(counts));
+        }
     }
 
     /// Stops the batch, keeping the results so far.

@@ -17,7 +17,11 @@ use yew::{AttrValue, Reducible};
 use crate::{
     platform::worker::Answer,
     routes::compare::settings::Settings,
-    run::model::{initiator, run::Run},
+    run::model::{
+        initiator,
+        packed::{pack, unpack},
+        run::Run,
+    },
 };
 
 /// The results of the latest batch.
@@ -72,6 +76,8 @@ pub enum News {
     Asked(Settings, Vec<Counted>, f64),
     /// A worker replied about the protocol at an index.
     Heard(usize, Answer, f64),
+    /// The results of an earlier batch were found.
+    Restored(Counts),
     /// All workers have ended.
     Ended,
 }
@@ -123,6 +129,21 @@ impl Runs {
 }
 
 impl Counts {
+    /// Encodes the results so far, unless there are none or some runs could not be simulated.
+    pub(super) fn packed(&self) -> Option<String> {
+        let statistics: Vec<_> = self.protocols.iter().map(|it| &it.statistics).collect();
+        let is_sound = self.done() > 0 && self.protocols.iter().all(|it| it.failed.is_none());
+        is_sound.then(|| pack(&(statistics, self.begun, self.heard)))
+    }
+
+    /// Decodes the results of a batch that had these settings and runs.
+    pub(super) fn unpacked(text: &str, settings: Settings, like: Vec<Scenario>) -> Option<Self> {
+        let (statistics, begun, heard): (Vec<Statistics>, _, _) = unpack(text)?;
+        let counted = |(like, statistics)| Counted { statistics, ..Counted::new(&settings, like) };
+        let protocols = like.into_iter().zip(statistics).map(counted).collect();
+        Some(Self { settings: Some(settings), protocols, running: false, begun, heard })
+    }
+
     /// Returns the number of finished runs across all protocols.
     pub fn done(&self) -> u32 {
         self.protocols.iter().map(|protocol| protocol.statistics.tally.runs).sum()
@@ -165,6 +186,7 @@ impl Reducible for Counts {
                     Ok(_) => protocol.failed = Some(Unread::Garbled.to_string()),
                 }
             }
+            News::Restored(counts) => next = counts,
             News::Ended => next.running = false,
         }
         next.into()
@@ -270,5 +292,22 @@ mod tests {
         let trace = coordinator_core::simulate::simulate(&link.scenario);
         assert_eq!(link.check, Some(trace.digest()));
         assert!(!trace.blocked_at(trace.len()).is_empty());
+    }
+
+    #[test]
+    fn results_come_back_after_the_page_was_left() {
+        let (mut counts, settings) = asked();
+        assert_eq!(counts.packed(), None);
+        for reply in replies(&counts, &settings, (0, 30)) {
+            counts = counts.reduce(News::Heard(1, Ok(reply), 15.0));
+        }
+
+        let like: Vec<_> = counts.protocols.iter().map(|it| it.like.clone()).collect();
+        let text = counts.packed().expect("it has results");
+        let back = Counts::unpacked(&text, settings, like.clone()).expect("it was packed");
+        assert_eq!(back.protocols[1].statistics, counts.protocols[1].statistics);
+        assert_eq!((back.done(), back.per_second(), back.running), (30, 2_000, false));
+        assert!(Counts::unpacked("damaged", settings, like).is_none());
+        assert_eq!(counts.reduce(News::Heard(0, Err("lost".into()), 20.0)).packed(), None);
     }
 }

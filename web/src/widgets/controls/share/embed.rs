@@ -12,20 +12,17 @@ use yew::prelude::*;
 use super::CopyButton;
 use crate::{
     hooks::{use_address, use_listener::use_listener},
-    platform::{
-        files,
-        one_file::{escaped, one_file},
-    },
+    platform::one_file::{Player, escaped, one_file},
     routes::{
         self,
         embed::{Embedding, HEIGHT_MESSAGE, Show},
         theme::Theme,
     },
-    run::{
-        model::run::Run,
-        store::{Action, Dispatch},
+    run::{model::run::Run, store::Dispatch},
+    widgets::controls::{
+        field::{SelectField, field, number_field},
+        saving,
     },
-    widgets::controls::field::{SelectField, field, number_field},
 };
 
 /// The frame's height until it reports its own, in CSS pixels.
@@ -38,14 +35,16 @@ const OUTCOME_HEIGHT: u32 = 80;
 pub(super) struct EmbedRunProps {
     pub(super) run: Rc<Run>,
     pub(super) view: View,
+    /// The step on screen, at which the embedded run starts by default.
+    pub(super) cursor: u32,
     pub(super) dispatch: Dispatch,
 }
 
 /// Renders the Embed tab of a run.
 #[component]
-pub(super) fn EmbedRun(EmbedRunProps { run, view, dispatch }: &EmbedRunProps) -> Html {
+pub(super) fn EmbedRun(EmbedRunProps { run, view, cursor, dispatch }: &EmbedRunProps) -> Html {
     let link = || Link { view: *view, ..Link::new(run.scenario().clone()) };
-    let chosen = use_reducer(|| Chosen(Embedding::new(link())));
+    let chosen = use_reducer(|| Chosen::new(link(), *cursor));
     html! {
         <>
             { choices(&chosen, run.end()) }
@@ -88,10 +87,25 @@ pub(crate) fn Embedded(props: &EmbeddedProps) -> Html {
     let address = routes::embed::url(fragment);
     let reserved = if routes::compare::matches(fragment) { 0 } else { OUTCOME_HEIGHT };
     let snippet = snippet(&use_address::beside(&address), title, height + reserved);
-    let save = {
-        let props = props.clone();
-        Callback::from(move |_: MouseEvent| save_file(props.clone()))
+
+    // The outer `None` lasts while the player downloads, and the inner one means that this failed.
+    let loaded = use_state(|| None);
+    let setter = loaded.setter();
+    use_effect_with((), move |()| {
+        spawn_local(async move { setter.set(Some(Player::load().await.map(Rc::new))) });
+    });
+    let about_file = match &*loaded {
+        None => "Preparing the file…".into(),
+        Some(None) => {
+            "The player failed to download. Check your connection, and open this dialog again."
+                .into()
+        }
+        Some(Some(player)) => format!("The file has {} and works offline.", player.size(fragment)),
     };
+    let save = (*loaded).clone().flatten().map(|player| {
+        let props = props.clone();
+        Callback::from(move |_: MouseEvent| save_file(&player, &props))
+    });
 
     html! {
         <>
@@ -101,8 +115,8 @@ pub(crate) fn Embedded(props: &EmbeddedProps) -> Html {
                 <CopyButton label="Copy HTML" text={snippet} about="Readers can play it, but not change it." />
             </div>
             <div class="actions">
-                <button type="button" onclick={save}>{ "Save as HTML" }</button>
-                <p class="about">{ "The file works offline, so you can attach it to an email or a ticket." }</p>
+                <button type="button" disabled={save.is_none()} onclick={save}>{ "Save as HTML" }</button>
+                <p class="about">{ about_file }</p>
             </div>
             <h3>{ "Preview" }</h3>
             // The key recreates the frame for each URL. Changing only its fragment would add a
@@ -113,26 +127,23 @@ pub(crate) fn Embedded(props: &EmbeddedProps) -> Html {
 }
 
 /// Downloads a standalone page and reports the result.
-fn save_file(EmbeddedProps { title, file, address, dispatch }: EmbeddedProps) {
-    spawn_local(async move {
-        let file = format!("{file}.html");
-        let page = one_file(&address, &title, &use_address::beside("")).await;
-        let saved = page.is_some_and(|page| files::download(&file, "text/html", &page));
-        dispatch.dispatch(if saved {
-            Action::Say(format!("Saved {file}.").into())
-        } else {
-            Action::Complain(
-                format!("Could not save {file} because the player failed to download. Check your connection.").into(),
-            )
-        });
-    });
+fn save_file(player: &Player, EmbeddedProps { title, file, address, dispatch }: &EmbeddedProps) {
+    let page = one_file(player, address, title, &use_address::beside(""));
+    saving::text(format!("{file}.html"), "text/html", dispatch).emit(Ok(page));
 }
 
 /// The selected options. This is a reducer because two controls can change between renders.
 #[derive(Clone, PartialEq)]
 struct Chosen(Embedding);
 
+impl Chosen {
+    fn new(link: Link, cursor: u32) -> Self {
+        Self(Embedding::new(Link { cursor: (cursor > 0).then_some(cursor), ..link }))
+    }
+}
+
 enum Choice {
+    Start(u32),
     From(u32),
     To(Option<u32>),
     Show(usize),
@@ -145,6 +156,7 @@ impl Reducible for Chosen {
     fn reduce(self: Rc<Self>, choice: Choice) -> Rc<Self> {
         let mut embedding = self.0.clone();
         match choice {
+            Choice::Start(step) => embedding.link.cursor = (step > 0).then_some(step),
             Choice::From(step) => embedding.from = step,
             Choice::To(step) => embedding.to = step,
             Choice::Show(place) => embedding.show = Show::ALL[place],
@@ -167,6 +179,8 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
             }
         })
     };
+    let start = embedding.link.cursor.unwrap_or(0).max(from).min(to);
+    let set_start = step(|step, _| Choice::Start(step));
     let set_from = step(|step, _| Choice::From(step));
     let set_to = step(|step, end| Choice::To((step < end).then_some(step)));
 
@@ -181,6 +195,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
 
     html! {
         <div class="embed-choices">
+            { field(("embed-start", "Opens at step"), "", None, number_field("embed-start", start, (from, to), set_start)) }
             { field(("embed-from", "From step"), "", None, number_field("embed-from", from, (0, to), set_from)) }
             { field(("embed-to", "To step"), "", None, number_field("embed-to", to, (from, end), set_to)) }
             { field(("embed-show", "Shows"), "", None, html! {
@@ -236,5 +251,12 @@ mod tests {
             snippet("https://example.org/embed.html#/embed/x5?from=1&to=2", r#"a"><b"#, 9);
         assert!(snippet.contains(r#"title="a&quot;>&lt;b""#), "{snippet}");
         assert!(snippet.contains("from=1&amp;to=2"), "{snippet}");
+    }
+
+    #[test]
+    fn an_embed_opens_at_the_step_on_screen_and_keeps_the_earlier_steps() {
+        let chosen = Rc::new(Chosen::new(Link::parse("2pc-commit").expect("it is a name"), 7));
+        assert_eq!(chosen.0.to_string(), "#/embed/2pc-commit@7");
+        assert_eq!(chosen.reduce(Choice::Start(0)).0.to_string(), "#/embed/2pc-commit");
     }
 }

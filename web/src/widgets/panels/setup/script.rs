@@ -6,7 +6,6 @@ use coordinator_core::{
     analysis::script_warning::ScriptWarning, program::Workload, simulate::edited,
 };
 use coordinator_worker::messages::{Reply, Request};
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use crate::{
@@ -18,8 +17,9 @@ use crate::{
     widgets::{
         controls::{
             choices::{Change, Choices, use_wrong},
-            field::{field, text_field},
+            field::field,
             footer::manual_section_link,
+            text_field::{Submitted, TextField, TextKind, rows, use_typed},
         },
         window::show_picture,
     },
@@ -46,22 +46,23 @@ const SYNTAX: [(&str, &str); 6] = [
 
 /// Returns the callback that applies a script. An invalid one is cleaned in a worker, which keeps
 /// that code out of Play.
-fn on_script(props: &Choices) -> Callback<String> {
+fn on_script(props: &Choices) -> Callback<Submitted> {
     let run = props.run.clone();
-    let apply = props.onchange.reform(move |text: String| Change {
+    let apply = props.onchange.reform(move |Submitted { text, on_applied }| Change {
         control: "script".into(),
         edited: match run.scenario().draft().with_script(&text) {
             Ok(scripted) => Ok(edited(run.scenario(), |draft| *draft = scripted)),
             Err(error) => Err(error.to_string()),
         },
-        typed: Some(text.into()),
+        on_applied,
     });
 
     let run = props.run.clone();
-    Callback::from(move |text: String| {
+    Callback::from(move |typed: Submitted| {
+        let text = &typed.text;
         let is_plain = text.is_ascii() && !text.contains(['`', '~']);
-        if is_plain || run.scenario().draft().with_script(&text).is_ok() {
-            return apply.emit(text);
+        if is_plain || run.scenario().draft().with_script(text).is_ok() {
+            return apply.emit(typed);
         }
 
         let worker = WorkerHandle::default();
@@ -70,7 +71,10 @@ fn on_script(props: &Choices) -> Callback<String> {
         let answered = apply.reform(move |answer| {
             // The worker ends with its last handle.
             let _ = &kept;
-            if let Ok(Reply::Written(clean)) = answer { clean } else { text.clone() }
+            match answer {
+                Ok(Reply::Written(text)) => Submitted { text, ..typed.clone() },
+                _ => typed.clone(),
+            }
         });
         worker.ask(&request, answered);
     })
@@ -101,10 +105,9 @@ fn running(dispatch: &Dispatch) -> Dispatch {
 /// the focus leaves.
 pub(super) fn script(props: &Choices) -> Html {
     let Some(workload) = Workload::of(&props.run.trace.setup) else { return html! {} };
-    // Keep invalid input in the field, so that the user can fix it.
-    let typed = props.wrong_at("script").and_then(|wrong| wrong.typed.clone());
-    let text = typed.unwrap_or_else(|| format!("{workload:#}").into());
-    with_help(props, text_field("script", text, &on_script(props)), html! {})
+    let (value, onsubmit) = (format!("{workload:#}"), on_script(props));
+    let control = html! { <TextField id="script" kind={TextKind::Code} {value} {onsubmit} /> };
+    with_help(props, control, html! {})
 }
 
 /// Renders the script with a button that runs it, if the protocol runs one.
@@ -128,16 +131,22 @@ fn Editor(EditorProps { run, script, dispatch }: &EditorProps) -> Html {
 
     // Text that has not been run outlives a change of the level or another setting, which may
     // rewrite the script.
-    let typed = use_state(|| None::<AttrValue>);
-    let value = (*typed).clone().unwrap_or_else(|| script.clone());
-    let rows = (value.lines().count() + 1).clamp(3, 12).to_string();
-    let is_changed = value != *script;
-    let oninput = move |event: InputEvent| {
-        typed.set(Some(event.target_unchecked_into::<HtmlTextAreaElement>().value().into()));
-    };
+    let typed = use_typed("script-editor", script);
+    let before = use_mut_ref(|| typed.clone()).replace(typed.clone());
+    let now = typed.clone();
+    use_effect_with(script.clone(), move |_| {
+        if let (Some(text), None) = (before.text(), now.text()) {
+            before.set(None);
+            now.set(Some(text));
+        }
+    });
 
-    let text = value.clone();
-    let start = on_script(&choices).reform(move |()| text.to_string());
+    let value = typed.text().map_or_else(|| script.clone(), AttrValue::from);
+    let (rows, oninput) = (rows(&value), typed.on_input());
+    let is_changed = value != *script;
+
+    let submitted = Submitted { text: value.to_string(), on_applied: typed.forget() };
+    let start = on_script(&choices).reform(move |()| submitted.clone());
     let onclick = start.reform(|_: MouseEvent| ());
     let onkeydown = move |event: KeyboardEvent| {
         if event.key() == "Enter" && (event.ctrl_key() || event.meta_key()) {
@@ -152,7 +161,10 @@ fn Editor(EditorProps { run, script, dispatch }: &EditorProps) -> Html {
     let button = html! {
         <p class="script-run">
             <button type="button" class="primary" title="Ctrl+Enter" {onclick}>{ "Run" }</button>
-            if is_changed { <span class="about">{ "Your changes have not been run yet." }</span> }
+            if is_changed {
+                <span class="about">{ "Your changes have not been run yet." }</span>
+                <button type="button" class="plain" onclick={typed.forget::<MouseEvent>()}>{ "Discard" }</button>
+            }
         </p>
     };
     with_help(&choices, control, button)

@@ -1,0 +1,114 @@
+// Typed text and other work survive playback, a closed panel and a change of tab.
+import assert from 'node:assert/strict';
+import { stopClock } from './harness/clock.mjs';
+import { closeShare, openShare } from './harness/header.mjs';
+import { eventually } from './harness/patience.mjs';
+import { button, link, showPanel, step } from './harness/play.mjs';
+import { suite } from './harness/suite.mjs';
+
+const STILL = { reducedMotion: 'reduce' };
+
+const holds = (field, text) => eventually(async () => assert.equal(await field.inputValue(), text));
+
+suite('typed text', (test) => {
+  test('a title and a note survive playback', async ({ page, open }) => {
+    await stopClock(page.context());
+    await open('#/play/2pc-commit@0');
+    await showPanel(page, 'Notes');
+    await button(page, 'Play').click();
+    await page.locator('#run-title').fill('Why');
+    await page.clock.runFor(2000);
+    await eventually(async () => assert.ok((await step(page)) > 0));
+    await holds(page.locator('#run-title'), 'Why');
+
+    await page.locator('#note-here').fill('Look');
+    await page.clock.runFor(10_000);
+    await page.keyboard.type(' here.');
+    await holds(page.locator('#note-here'), 'Look here.');
+  });
+
+  test(
+    'a script that was not run survives another panel and a reload, until it is discarded',
+    async ({ page, open }) => {
+      await open('#/play/kv-lost-update@0');
+      await showPanel(page, 'Setup');
+      const field = page.locator('#script');
+      const applied = await field.inputValue();
+      await field.fill('T1: r(x)');
+      await showPanel(page, 'Notes');
+      await showPanel(page, 'Setup');
+      await holds(field, 'T1: r(x)');
+
+      await page.reload();
+      await showPanel(page, 'Setup');
+      await holds(field, 'T1: r(x)');
+      await button(page, 'Discard').click();
+      await holds(field, applied);
+    },
+    STILL,
+  );
+});
+
+suite('work in Compare', (test) => {
+  test(
+    'Side by side returns to the comparison that was left',
+    async ({ page, open }) => {
+      await open('compare.html#/compare/2pc-abort,3pc?at=3');
+      const views = page.getByRole('navigation', { name: 'Comparisons' });
+      await link(views, 'Cost').click();
+      await link(views, 'Side by side').click();
+      await page.waitForURL(/#\/compare\/2pc-abort,3pc/);
+    },
+    STILL,
+  );
+
+  test(
+    'the results of a large batch are still there after one of its runs',
+    async ({ page, open }) => {
+      await open('compare.html#/compare/2pc-commit,3pc?runs=100000&crash=100');
+      const batch = page.getByRole('region', { name: 'Many runs' });
+      const ending = batch.getByRole('link', { name: /% committed$/ }).first();
+      await button(batch, 'Simulate 100,000 runs of each').click();
+      await ending.waitFor();
+      await button(batch, 'Stop').click();
+      await button(batch, 'Simulate 100,000 runs of each').waitFor();
+
+      await ending.click();
+      await page.waitForURL(/#\/play\//);
+      await page.goBack();
+      await page.reload();
+      await ending.waitFor();
+    },
+    STILL,
+  );
+});
+
+suite('homework', (test) => {
+  test(
+    'removed faults stay removed, and an answer is in the address and outlives its tab',
+    async ({ page, open, context }) => {
+      await open('#/play/2pc-coordinator-crash@0');
+      await openShare(page, 'Homework');
+      await page.getByLabel('Goal', { exact: true }).fill('down(C)');
+      await button(page, 'Remove the faults from the starting run').click();
+      const task = await link(page, 'Open the task').getAttribute('href');
+      await closeShare(page);
+      await openShare(page, 'Homework');
+      assert.equal(await link(page, 'Open the task').getAttribute('href'), task);
+
+      const student = await context.newPage();
+      await student.goto(task);
+      await student.getByRole('button', { name: /^Process C, / }).press('Enter');
+      await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
+      await student.keyboard.press('End');
+      await button(student, 'Copy the link').waitFor();
+      const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
+      await student.waitForURL(answer);
+      await student.close();
+
+      await page.goto(task);
+      await page.getByText('You reached the goal.').waitFor();
+    },
+    STILL,
+  );
+});

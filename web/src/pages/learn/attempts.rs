@@ -1,0 +1,53 @@
+//! A student's attempts at custom tasks, which are not part of the course's progress.
+//!
+//! Each is a line with the task's fragment, a space and the link code of the run. A tab keeps its
+//! own latest attempt, and a new tab starts with the one that was saved last for its task.
+
+use crate::platform::storage;
+
+const KEY: &str = "coordinator-task-attempt";
+/// The maximum number of tasks. The attempt that was saved longest ago makes room.
+const MAX_TASKS: usize = 100;
+
+/// Returns the link code of this tab's attempt at a task.
+pub(super) fn in_tab(task: &str) -> Option<String> {
+    find(&storage::read_in_tab(KEY)?, task)
+}
+
+/// Returns the link code of the attempt with which a task opens.
+pub(super) fn saved(task: &str) -> Option<String> {
+    in_tab(task).or_else(|| find(&storage::read(KEY)?, task))
+}
+
+pub(super) fn save(task: &str, code: &str) {
+    storage::keep_in_tab(KEY, &with("", task, code));
+    // If this fails, the page's address still has the answer.
+    storage::keep(KEY, &with(&storage::read(KEY).unwrap_or_default(), task, code));
+}
+
+fn find(lines: &str, task: &str) -> Option<String> {
+    lines.lines().find_map(|line| Some(line.strip_prefix(task)?.strip_prefix(' ')?.to_owned()))
+}
+
+/// Returns the lines with a new attempt at the top.
+fn with(lines: &str, task: &str, code: &str) -> String {
+    let new = format!("{task} {code}");
+    let others = lines.lines().filter(|line| find(line, task).is_none());
+    [new.as_str()].into_iter().chain(others).take(MAX_TASKS).collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_attempt_replaces_only_the_one_at_its_task() {
+        let lines = with(&with("#1a first", "#1ab", "other"), "#1a", "second");
+        assert_eq!(lines, "#1a second\n#1ab other");
+        assert_eq!(find(&lines, "#1ab").as_deref(), Some("other"));
+        assert_eq!(find(&lines, "#1"), None);
+
+        let full = (0..MAX_TASKS - 1).fold(lines, |all, n| with(&all, &format!("#2{n}"), "x"));
+        assert_eq!((find(&full, "#1a").is_some(), find(&full, "#1ab")), (true, None));
+    }
+}
