@@ -32,7 +32,7 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
     let (text, warning) = match args.format {
         // Write JSON even if the run has an error, so that the user can fix it in the file.
         FileFormat::Run(Format::Json) => {
-            (escape_controls(&scenario.to_json()), effective.err().map(|why| why.to_string()))
+            (scenario.to_json(), effective.err().map(|why| why.to_string()))
         }
         // Such a picture has no link to complete.
         FileFormat::Run(format @ (Format::Svg | Format::Animation)) if has_source => {
@@ -46,6 +46,8 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
         },
     };
 
+    // Names may contain any character, and an export is often viewed in a terminal.
+    let text = text.split("\r\n").map(escape_controls).collect::<Vec<_>>().join("\r\n");
     let text = match &args.output {
         Some(path) => write(path, &text).map(|()| String::new())?,
         None => text,

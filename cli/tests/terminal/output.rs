@@ -108,6 +108,22 @@ mod linux {
     }
 
     #[test]
+    fn a_search_to_which_the_system_refuses_memory_is_inconclusive() {
+        let names = ["a", "b", "c", "d", "e", "f", "g", "h"];
+        let jobs = names
+            .map(|it| format!("saved {it} = 0 every \"{it}\" when {it} < 7 {{ {it} += 1 }}\n"));
+        let sum = names.map(|it| format!("A.{it}")).join(" + ");
+        let source =
+            format!("design 1 \"A\"\nrole A {{\n{}}}\nalways \"r\": {sum} < 99\n", jobs.concat());
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("a.design"), source).unwrap();
+
+        let script = "ulimit -v 150000; exec \"$0\" design check a.design --states 100000000";
+        let out = shell(folder.path(), script).exits(3).out;
+        assert!(out.contains("The states take over"), "{out}");
+    }
+
+    #[test]
     fn an_export_writes_through_a_link_and_to_an_open_descriptor() {
         let folder = tempfile::tempdir().unwrap();
         let (link, file) = (folder.path().join("link"), folder.path().join("file"));
