@@ -8,7 +8,7 @@ use thiserror::Error;
 
 use crate::{
     drill::{self, Card},
-    solution::{Slot, Solution},
+    solution::Solution,
 };
 
 /// The format version. Fields may be added, but never changed.
@@ -25,6 +25,9 @@ const MAX_FILE: usize = 4_000_000;
 const MAX_SOLUTIONS: usize = 40;
 /// The maximum size of a saved answer, in bytes.
 const MAX_ANSWER: usize = 4_000;
+
+/// The beginning of the entries that stand for passed programs.
+pub(crate) const PASSED_PROGRAMS: &str = "programs/";
 
 /// A learner's answer to an exercise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -282,9 +285,9 @@ impl Record {
         self.solved.contains(name)
     }
 
-    /// Returns the number of solved exercises.
+    /// Returns the number of solved exercises, without the marks of passed programs.
     pub fn solved(&self) -> usize {
-        self.solved.len()
+        self.solved.iter().filter(|name| !name.starts_with(PASSED_PROGRAMS)).count()
     }
 
     /// Returns the cards of the answered questions.
@@ -308,7 +311,8 @@ impl Record {
 
         for (question, card) in &other.cards {
             let own = both.cards.entry(question.clone()).or_insert(*card);
-            if card.seen > own.seen {
+            // Of two answers on one day, a miss counts, so that the question is asked again.
+            if card.seen > own.seen || card.seen == own.seen && card.place < own.place {
                 *own = *card;
             }
         }
@@ -332,23 +336,6 @@ impl Record {
 
         both.check()?;
         Ok(both)
-    }
-
-    /// Merges an imported record, without its backups and the programs that the Lab cannot open.
-    ///
-    /// # Errors
-    /// If an export of the result would be too large to import.
-    pub fn with_import(&self, mut other: Self) -> Result<Self, RecordError> {
-        other.solutions.retain(|name, _| Slot::exists(name));
-        other.solutions.values_mut().for_each(|solution| solution.backups.clear());
-        let both = self.with(&other)?;
-        if both.text().len() > MAX_FILE { Err(RecordError::TooLarge) } else { Ok(both) }
-    }
-
-    /// Parses the record in a link, and ignores its programs. Opening a link must not change the
-    /// learner's code.
-    pub fn parse_link(text: &str) -> Result<Self, RecordError> {
-        Ok(Self::parse(text)?.with_solutions(BTreeMap::new()))
     }
 }
 

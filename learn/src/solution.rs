@@ -98,7 +98,7 @@ pub struct Solution {
     pub passed: bool,
     /// The time of the last edit, in milliseconds since the Unix epoch.
     pub edited: u64,
-    /// Replaced sources, newest first. They are not exported.
+    /// Replaced sources, newest first. The Lab moves them to the program's history when it saves.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backups: Vec<Backup>,
 }

@@ -216,9 +216,6 @@ suite('the benchmarks', (test) => {
 
   test('the benchmark helpers time the check of a file in Check my saga', async ({ page, url }) => {
     const open = await measure.sagaFileTimer(page, url);
-    assertAnswer(
-      await open('Small', source('Small', { steps: 3, parallel: [2, 3] })),
-      /^The verdict depends on /,
-    );
+    assertAnswer(await open('Small', source('Small', { steps: 3, parallel: [2, 3] })), /^The verdict depends on /);
   });
 });

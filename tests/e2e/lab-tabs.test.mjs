@@ -31,6 +31,12 @@ suite('the Lab in two tabs', (test) => {
     await write(other, 'second answer', 'collect-votes');
 
     await page.reload();
+    await eventually(async () => assert.equal(await source(page), 'my own protocol'));
+    assert.deepEqual([page.url(), other.url()], [`${url}lab.html#/lab/own`, `${url}lab.html#/stage/collect-votes`]);
+
+    // Without a fragment, the Lab opens the document that was saved last.
+    await page.goto('about:blank');
+    await open('lab.html');
     await button(page, 'Leave this stage').waitFor();
     assert.equal(await source(page), 'second answer');
 
@@ -65,7 +71,7 @@ suite('the Lab in two tabs', (test) => {
         editorView.dispatch({ changes: { from: 0, to: editorView.state.doc.length, insert: 'this tab' } });
       }, key);
       await page.getByText(/^This document was also changed in another tab/).waitFor();
-      assert.match(await stored(page, `${key}-versions`), /missed/);
+      assert.match(await stored(page, key.replace('coordinator-', 'coordinator-history-')), /missed/);
     });
   }
 });

@@ -34,9 +34,10 @@ suite('work in the Lab', (test) => {
       await button(page, 'Check').click();
       await page.getByRole('button', { name: /^Continue with this code/ }).click();
       await hasSource(page, /solution 2$/);
-      assert.doesNotMatch(
-        await page.evaluate(() => localStorage.getItem('coordinator-lab-versions') ?? ''),
-        /solution \d/,
+      const versions = await page.evaluate(() => JSON.parse(localStorage.getItem('coordinator-history-lab') ?? '[]'));
+      assert.deepEqual(
+        versions.filter(({ text }) => /solution \d/.test(text)).map(({ passes }) => passes),
+        [['coordinator-lab-solution-collect-votes']],
       );
 
       await button(page, 'Files').click();
@@ -60,7 +61,7 @@ suite('work in the Lab', (test) => {
       await button(page, 'Files').click();
       await button(page, 'Three-phase commit').click();
       await eventually(async () => assert.equal(await source(page), await readFile(THREE_PHASE, 'utf8')));
-      assert.match(await page.evaluate(() => localStorage.getItem('coordinator-lab-versions')), /"my work"/);
+      assert.match(await page.evaluate(() => localStorage.getItem('coordinator-history-lab')), /"my work"/);
     },
     STILL,
   );

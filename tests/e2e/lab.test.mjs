@@ -172,11 +172,11 @@ suite('the Lab', (test) => {
     assert.match(await source(page), /"Three-phase commit"/);
     await button(page, 'Back to my program').click();
     await eventually(async () => assert.match(await source(page), /commit, mine"/));
-    await eventually(async () => assert.equal(await fragment(page), ''));
+    await eventually(async () => assert.equal(await fragment(page), '#/lab/own'));
     await open('lab.html#/lab/3pc');
     await button(page, 'Edit a copy').click();
     await eventually(async () => assert.equal(await editor(page).getAttribute('aria-readonly'), null));
-    await eventually(async () => assert.equal(await fragment(page), ''));
+    await eventually(async () => assert.equal(await fragment(page), '#/lab/own'));
     await page.reload();
     await eventually(async () => assert.match(await source(page), /"Three-phase commit"/));
     await button(page, 'Files').click();

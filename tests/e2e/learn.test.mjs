@@ -253,6 +253,10 @@ suite('progress in Learn', (test) => {
     await told(other).getByText('Imported 2 solved exercises').waitFor();
     assert.deepEqual(await record(other), SOME);
     assert.equal(other.url(), `${url}learn/index.html`);
+
+    // In a tab that already shows the page, only the fragment changes.
+    await other.goto(link);
+    await told(other).getByText('the link has nothing new').waitFor();
   });
 
   test('stays as it was after a broken file or link, which is said', async ({ page, open }) => {
@@ -260,7 +264,7 @@ suite('progress in Learn', (test) => {
     await open('learn/index.html');
     await carry(page);
     for (const [text, why] of [
-      ['{"version":1,"solv', /^Nothing was imported from mine\.json: the data is not a progress record \(EOF/],
+      ['{"version":1,"solv', /^Nothing was imported from mine\.json: it is cut short/],
       ['{"version":7}', /^Nothing was imported from mine\.json: the record has version 7, but this page only supports version 1\.$/],
     ]) {
       await page.getByLabel('Import a file').setInputFiles({ name: 'mine.json', mimeType: 'application/json', buffer: Buffer.from(text) });
@@ -269,7 +273,7 @@ suite('progress in Learn', (test) => {
     }
     await open('learn/tasks/index.html');
     await open('learn/index.html#progress=%7B%22version%22%3A1%2C%22sol');
-    await told(page).getByText(/^Nothing was imported from the link: the data is not a progress record/).waitFor();
+    await told(page).getByText(/^Nothing was imported from the link: it is cut short/).waitFor();
     assert.deepEqual(await record(page), SOME);
   });
 

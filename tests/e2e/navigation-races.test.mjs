@@ -72,7 +72,7 @@ suite('a navigation that the page has not handled yet', (test) => {
     assert.equal(await clickDuringNavigation(button(page, 'Edit a copy'), '#/lab/2pc'), '#/lab/2pc');
     await eventually(async () => assert.match(await source(page), /"Two-phase commit/));
     await button(page, 'Edit a copy').click();
-    await eventually(async () => assert.equal(await fragment(page), ''));
+    await eventually(async () => assert.equal(await fragment(page), '#/lab/own'));
   });
 });
 

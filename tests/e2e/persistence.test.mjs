@@ -1,6 +1,7 @@
 // The request that the browser keep the learner's saved work.
 import assert from 'node:assert/strict';
-import { live } from './harness/learn.mjs';
+import { editor, setSource } from './harness/editor.mjs';
+import { live, predict } from './harness/learn.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -8,22 +9,10 @@ import { suite } from './harness/suite.mjs';
 
 const TASK = 'learn/tasks/two-phase-commit.html';
 
-/** Passes the task's code as another tab would, and waits for the page to show it. */
-async function finish(/** @type {Page} */ page) {
-  await page.evaluate(() => {
-    localStorage.setItem(
-      'coordinator-learn',
-      JSON.stringify({ version: 1, solved: ['programs/two-phase-commit#passed'] }),
-    );
-    dispatchEvent(new Event('storage'));
-  });
-  await page.getByText('Task complete.').waitFor();
-}
-
 const requests = (/** @type {Page} */ page) => page.evaluate(() => Number(sessionStorage.requests ?? 0));
 
 suite('persistent storage', (test) => {
-  test('persistent storage is requested once, after the first completed task, even if the browser refuses', async ({
+  test('persistent storage is requested at the first saved work, and a week after a refusal', async ({
     page,
     open,
   }) => {
@@ -33,27 +22,34 @@ suite('persistent storage', (test) => {
         return Promise.reject(new TypeError('refused'));
       };
     });
-    await open(TASK);
-    await page.getByText('To complete the task').waitFor();
+    await open('lab.html#/design');
+    await editor(page).waitFor();
     assert.equal(await requests(page), 0);
 
-    await finish(page);
+    await setSource(page, '// first');
     await eventually(async () => assert.equal(await requests(page), 1));
 
     await page.reload();
-    await live(page);
-    await page.getByText('Task complete.').waitFor();
+    await setSource(page, '// second');
     await settled(page);
     assert.equal(await requests(page), 1);
+
+    await page.evaluate(() => {
+      const eightDaysAgo = new Date(Date.now() - 8 * 24 * 60 * 60 * 1000);
+      localStorage.setItem('coordinator-persistence-requested', eightDaysAgo.toISOString());
+    });
+    await setSource(page, '// third');
+    await eventually(async () => assert.equal(await requests(page), 2));
   });
 
-  test('a task can be completed in a browser without the Storage API', async ({ page, open }) => {
+  test('an answer is saved in a browser without the Storage API', async ({ page, open }) => {
     await page.addInitScript(() => {
       delete Navigator.prototype.storage;
     });
     await open(TASK);
-    await finish(page);
-    await settled(page);
+    await live(page);
+    await predict(page, 'predict-1');
+    await page.waitForFunction(() => localStorage.getItem('coordinator-learn'));
     assert.equal(await page.evaluate(() => localStorage.getItem('coordinator-persistence-requested')), null);
   });
 });

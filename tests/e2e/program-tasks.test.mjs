@@ -317,11 +317,11 @@ suite('programming tasks', (test) => {
       await setSource(page, '// newer');
       await openProgress(page, url);
       const { name, text } = await download(page, button(page, 'Save as a file'));
-      assert.equal(JSON.parse(text).solutions['task/1/javascript'].source, '// newer');
+      assert.equal(JSON.parse(JSON.parse(text).work[key(1)]).source, '// newer');
 
       await openProgress(other, url);
       await other.getByLabel('Import a file').setInputFiles(file(name, text));
-      await other.getByText(/Imported 1 program\./).waitFor();
+      await other.getByText(/Imported 1 document\./).waitFor();
       assert.deepEqual(await record(other), { version: 1, solved: ['tasks/saga#break-1'] });
       other.once('dialog', (dialog) => dialog.accept());
       await button(other, 'Reset').click();
@@ -345,7 +345,7 @@ suite('programming tasks', (test) => {
       await page
         .getByLabel('Import a file')
         .setInputFiles(file('a.json', JSON.stringify({ version: 1, solved: [], solutions })));
-      await page.getByText(/Could not save these programs.*task\/1\/javascript/).waitFor();
+      await page.getByText(/Skipped 1 item.*task\/1\/javascript/).waitFor();
       await open(task(1));
       await page.getByText(/^Some of your saved work cannot be read/).waitFor();
       await setSource(page, '// new');

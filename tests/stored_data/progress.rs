@@ -20,7 +20,10 @@ fn progress_keeps_every_exercise_card_answer_and_program() {
     let stored = releases_with("site.json").into_iter();
     for text in exported.chain(stored.map(|it| local_storage(&it, "coordinator-learn"))) {
         let record = Record::parse(&text).expect("the progress opens");
-        assert_eq!(missing(&parse(&text), &parse(&record.text())), None);
+        // The web crate imports the documents of an export, and tests that itself.
+        let mut progress: Value = parse(&text);
+        progress.as_object_mut().expect("it is a record").remove("work");
+        assert_eq!(missing(&progress, &parse(&record.text())), None);
     }
 }
 

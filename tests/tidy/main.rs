@@ -12,6 +12,7 @@ mod profiles;
 mod saga_stages;
 mod shape;
 mod sources;
+mod storage;
 mod styles;
 mod words;
 

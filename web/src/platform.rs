@@ -8,6 +8,7 @@ pub mod files;
 pub mod focus;
 pub mod fullscreen;
 pub(crate) mod handover;
+pub mod keys;
 pub mod media;
 pub mod one_file;
 pub mod outside_press;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::{
-    progress::Record,
+    progress::{PASSED_PROGRAMS, Record},
     solution::{Language, Slot, TASKS},
 };
 
@@ -115,7 +115,7 @@ impl Lesson {
 
     /// Returns the entry that stands for passed code in a record without solutions.
     fn pass_marker(self) -> String {
-        format!("programs/{}#passed", self.page)
+        format!("{PASSED_PROGRAMS}{}#passed", self.page)
     }
 }
 
@@ -159,7 +159,7 @@ mod tests {
         record.solve("stages/presume-abort#write-1");
         assert_eq!(implemented(&record), [1, 3, 14]);
 
-        let linked = Record::parse_link(&without_programs(&record).text()).unwrap();
+        let linked = Record::parse(&without_programs(&record).text()).unwrap();
         assert_eq!(implemented(&linked), [1, 3, 14]);
         assert_eq!(linked.solved_on("tasks/two-phase-commit"), 0);
     }

@@ -167,39 +167,17 @@ fn the_largest_solutions_of_every_task_can_be_imported() {
 }
 
 #[test]
-fn a_link_carries_no_programs() {
-    let mut sent = with_solution("code", 1);
-    sent.solve("a#1");
-    assert_eq!(Record::parse_link(&sent.text()).unwrap(), record(&["a#1"], &[]));
+fn a_miss_outranks_a_correct_answer_of_the_same_day() {
+    let (knew, missed) = (record(&[], &[("p", 1, 10)]), record(&[], &[("p", 0, 10)]));
+    assert_eq!(
+        [knew.with(&missed).unwrap(), missed.with(&knew).unwrap()],
+        [missed.clone(), missed]
+    );
 }
 
 #[test]
-fn an_import_keeps_only_programs_that_the_lab_can_open() {
-    let names = [
-        "python",
-        "task/15/python",
-        "x",
-        "Python",
-        "task/02/python",
-        "task/0/python",
-        "task/16/python",
-    ];
-    let solutions = names.map(|name| (name.to_owned(), Solution::default()));
-    let imported =
-        Record::default().with_import(Record::default().with_solutions(solutions.into()));
-    assert!(imported.unwrap().solutions().keys().eq(&names[..2]));
-    assert!(2 * (usize::from(crate::solution::TASKS) + 1) <= MAX_SOLUTIONS);
-}
-
-#[test]
-fn an_import_is_refused_if_its_export_could_not_be_imported() {
-    // JSON needs six bytes for each of these characters.
-    let large = Solution { source: "\u{1}".repeat(MAX_SOURCE), ..Solution::default() };
-    let of = |language: &str| {
-        let solutions = (1..=6).map(|task| (format!("task/{task}/{language}"), large.clone()));
-        Record::default().with_solutions(solutions.collect())
-    };
-    assert!(matches!(of("python").with_import(of("javascript")), Err(RecordError::TooLarge)));
+fn a_passed_program_is_no_exercise() {
+    assert_eq!(record(&["programs/saga#passed", "tasks/saga#fix-1"], &[]).solved(), 1);
 }
 
 #[test]

@@ -201,7 +201,7 @@ suite('data saved by 0.1.3', (test) => {
       await page.goto(`${url}learn/index.html`);
       await page.getByText('Export, import or reset your progress').click();
       await page.getByLabel('Import a file').setInputFiles(file('progress.json', text('coordinator-progress.json')));
-      await shows(page, /Imported 3 programs/);
+      await shows(page, /Imported 3 documents/);
       await page.goto(url + TASK);
       await showsSource(page, sources[TASK]);
     },

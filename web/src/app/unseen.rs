@@ -45,7 +45,7 @@ pub fn Unseen(props: &UnseenProps) -> Html {
     }
 
     use_address(state, &props.opened_by);
-    use_remembered_details("coordinator-details", state.view.panel, &dispatch);
+    use_remembered_details(crate::platform::keys::PLAY_DETAILS, state.view.panel, &dispatch);
     let is_taken_up = use_kept_history(state);
     let line = (state.opened, state.history.current());
     use_recent_runs(&state.run, is_taken_up.then_some(line));

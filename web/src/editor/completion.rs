@@ -3,10 +3,7 @@
 use coordinator_learn::course::Lesson;
 use yew::prelude::*;
 
-use crate::{
-    platform::{progress, storage},
-    routes,
-};
+use crate::{platform::progress, routes};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct CompletionProps {
@@ -19,7 +16,6 @@ pub(crate) fn Completion(props: &CompletionProps) -> Html {
     let lesson = props.lesson;
     use_effect_with(lesson, |lesson| {
         progress::set_last_task(*lesson);
-        storage::request_persistence();
     });
 
     html! {

@@ -7,28 +7,58 @@ use yew::prelude::*;
 
 use super::{
     frame::{Command, banner},
-    saved::{SavedDocument, Status},
-    versions::Versions,
+    saved::{BackupChange, Browser, SavedDocument, Status, backup},
+    versions::{Version, Versions},
 };
 use crate::{
-    platform::{dialog, files},
+    platform::{dialog, files, keys, page, progress},
+    routes,
+    run::model::labels,
     widgets::controls::icon::{Icon, icon},
 };
 
 /// The id of the menu.
 const ID: &str = "texts";
+/// The name of the file that holds all of the user's work.
+pub(crate) const BACKUP_FILE: &str = "coordinator-backup.json";
+const EXPORT: &str = "Export all my work";
 
 /// Renders the button that opens the menu.
 pub(crate) fn button() -> Html {
     html! { <button type="button" popovertarget={ID}>{ "Files" }{ icon(Icon::Down) }</button> }
 }
 
-pub(crate) fn menu(content: Html) -> Html {
-    html! { <div id={ID} class="popover" popover="auto">{ content }</div> }
+/// Renders the menu, which ends with the export.
+pub(crate) fn menu(send: &Callback<Command>, content: Html) -> Html {
+    html! {
+        <div id={ID} class="popover" popover="auto">
+            { content }
+            <h2>{ "Backup" }</h2>
+            <ul>{ item(EXPORT, "Your progress and every document, with its source", on_export(send)) }</ul>
+            <p class="about">{ "To import it, go to " }<a href={routes::LEARN_PAGE}>{ "the course’s home page" }</a>{ "." }</p>
+        </div>
+    }
+}
+
+/// Returns the file that holds all of the user's work, including what this tab has failed to save.
+pub(crate) fn export() -> String {
+    let mut values = backup::with_unsaved(&Browser);
+    if let Ok(record) = progress::load() {
+        values.insert(keys::PROGRESS.name().into(), record.text());
+    }
+    backup::export(values)
+}
+
+fn on_export(send: &Callback<Command>) -> Callback<MouseEvent> {
+    send.reform(|_| download(BACKUP_FILE, &export()))
 }
 
 /// Renders an entry that closes the menu.
 pub(crate) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
+    html! { <li>{ item_button(name, about, onclick) }</li> }
+}
+
+fn item_button(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
     // Closing restores the focus, so it must happen before the action can move the focus to the
     // editor.
     let onclick = Callback::from(move |event| {
@@ -36,7 +66,7 @@ pub(crate) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Ht
         onclick.emit(event);
     });
     html! {
-        <li><button type="button" {onclick}><span>{ name }</span><small>{ about }</small></button></li>
+        <button type="button" {onclick}><span>{ name }</span><small>{ about }</small></button>
     }
 }
 
@@ -45,12 +75,24 @@ pub(crate) fn versions(
     all: &Versions,
     name: fn(&str) -> String,
     on_open: &Callback<Rc<str>>,
+    send: &Callback<Command>,
 ) -> Html {
     let items = all.all().iter().map(|version| {
-        let (text, date) = (Rc::<str>::from(&*version.text), js_sys::Date::new(&version.at.into()));
-        let time =
-            String::from(date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED));
-        item(&name(&version.text), &time, on_open.reform(move |_| text.clone()))
+        let (text, name) = (Rc::<str>::from(&*version.text), name(&version.text));
+        let (deleted, send) = (text.clone(), send.clone());
+        let question = format!("Delete “{name}”? You cannot undo this.");
+        let on_delete = move |_| {
+            if page::confirm(&question) {
+                dialog::close_popover(ID);
+                send.emit(Command::Backups(BackupChange::Delete(deleted.clone())));
+            }
+        };
+        html! {
+            <li class="version">
+                { item_button(&name, &about(version), on_open.reform(move |_| text.clone())) }
+                <button type="button" title={format!("Delete {name}")} onclick={on_delete}>{ "Delete" }</button>
+            </li>
+        }
     });
 
     html! {
@@ -58,12 +100,24 @@ pub(crate) fn versions(
             <h2>{ "Earlier versions" }</h2>
             if all.all().is_empty() {
                 <p class="about">
-                    { "When you replace or delete your work, a backup appears here. The ten most recent are saved." }
+                    { "When you replace your work, it stays here until you delete it." }
                 </p>
             }
             <ul>{ for items }</ul>
         </>
     }
+}
+
+/// Returns the time, the size and the kind of a version.
+fn about(version: &Version) -> String {
+    let date = js_sys::Date::new(&version.at.into());
+    let time = String::from(date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED));
+    let kind = match (version.passes.is_empty(), version.automatic) {
+        (false, _) => " · last passing solution",
+        (true, true) => " · automatic snapshot",
+        (true, false) => "",
+    };
+    format!("{time} · {}{kind}", labels::count(version.text.len(), "byte", "bytes"))
 }
 
 /// Returns the handler of a file input, which closes the menu and calls `open` with the chosen
@@ -107,8 +161,15 @@ pub(crate) fn status(saved: Option<&SavedDocument>) -> Html {
     html! { <span class={classes!("kept", failure.map(|_| "error"))}>{ words }</span> }
 }
 
-/// Renders the banner for unreadable saved data, if there is any.
-pub(crate) fn unreadable(saved: &SavedDocument, send: &Callback<Command>) -> Html {
+/// Renders the banner for a refused replacement or for unreadable saved data, if there is either.
+pub(crate) fn trouble(saved: &SavedDocument, send: &Callback<Command>) -> Html {
+    if saved.has_refused {
+        return banner(
+            "Browser storage has no room to keep your current text, so it was not replaced. \
+             Export your work, then delete earlier versions under Files.",
+            html! { <button type="button" onclick={on_export(send)}>{ EXPORT }</button> },
+        );
+    }
     let Status::Unreadable(data) = saved.status.clone() else { return html! {} };
     let saved = saved.clone();
     let on_download = send.reform(move |_| download("unreadable-data.txt", &data));

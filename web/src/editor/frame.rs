@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::header::top_bar;
+use super::{header::top_bar, saved::BackupChange};
 use crate::{
     hooks::{
         use_auto_dismiss::use_auto_dismiss, use_keys::use_keys, use_listener::use_listener,
@@ -48,6 +48,8 @@ pub(crate) enum Command {
     Hush,
     /// Reads the saved document again, because another tab may have changed it.
     Refresh,
+    /// Changes the backups of the saved document.
+    Backups(BackupChange),
 }
 
 /// Returns the callback that sends commands to a view, and the player of its run.

@@ -18,6 +18,7 @@ use yew::prelude::*;
 use super::{
     code_editor,
     frame::{Command, banner},
+    saved::BackupChange,
 };
 use crate::{
     hooks::{use_pasted_link::follow, use_worker::use_worker},
@@ -220,6 +221,11 @@ impl Receiver {
     /// Like [`Self::admit`], for a text whose clean form replaces the document.
     fn admit_whole(&self, name: &str, text: &str) -> Option<String> {
         let clean = self.admit(name, text, Extent::Whole)?;
+        if clean.trim().is_empty() {
+            let subject = if name.is_empty() { "The text" } else { name };
+            self.say(&format!("{subject} is empty, so nothing was opened."));
+            return None;
+        }
         self.set_ignored.set(ignored_lines(name, text, &clean));
         Some(clean)
     }
@@ -290,6 +296,7 @@ impl Receiver {
         let extent = if is_whole { Extent::Whole } else { Extent::Fragment };
         let Some(clean) = self.admit("", text, extent) else { return true };
         if is_whole {
+            self.send.emit(Command::Backups(BackupChange::Keep));
             self.on_paste_over.emit(());
         }
         // A single line may be pasted into a string, where every character counts.

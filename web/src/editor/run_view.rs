@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::frame::{Player, tabs};
 use crate::{
     hooks::use_crash_map::MapSource,
-    platform::storage,
+    platform::{keys, storage},
     run::store::{Action, Dispatch, State},
     widgets::{
         causal_past::{self, PastOf},
@@ -18,8 +18,6 @@ use crate::{
     },
 };
 
-/// The storage key of the choice between the story and the sequence diagram.
-const CHOICE: &str = "coordinator-lab-details";
 const DIAGRAM: &str = "diagram";
 
 /// The way to compute a run's crash maps.
@@ -64,14 +62,15 @@ pub(crate) struct RunViewProps {
 #[component]
 pub(crate) fn RunView(props: &RunViewProps) -> Html {
     let Player { state, at, dispatch } = &props.player;
-    let is_chosen = use_state_eq(|| storage::read(CHOICE).is_some_and(|it| it == DIAGRAM));
+    let is_chosen =
+        use_state_eq(|| storage::read(keys::LAB_DETAILS).is_some_and(|it| it == DIAGRAM));
     let is_diagram = *is_chosen || state.past_of.is_some();
 
     let tab = |name, diagram: bool| {
         let (setter, on_return, dispatch) =
             (is_chosen.setter(), props.on_return.clone(), dispatch.clone());
         let onclick = Callback::from(move |_| {
-            storage::keep(CHOICE, if diagram { DIAGRAM } else { "story" });
+            storage::keep(keys::LAB_DETAILS, if diagram { DIAGRAM } else { "story" });
             setter.set(diagram);
             on_return.emit(());
             if !diagram {

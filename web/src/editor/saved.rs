@@ -1,13 +1,16 @@
 //! Saves the user's work in the browser, under the same rules in every view of the Lab.
 //!
-//! - **Backups.** A replacement or a large deletion backs up the previous text, and stored text is
-//!   overwritten only together with its backup. If storage is full, all but the newest backup can
-//!   be deleted to make room.
+//! - **Backups.** A replaced text and a task's last passing solution are kept until the user deletes
+//!   them. A large deletion makes a snapshot, and only snapshots rotate. Stored text is overwritten
+//!   only together with its backup.
+//! - **Full storage.** The snapshots of all documents are deleted to make room. If that is not
+//!   enough, a replacement is refused.
 //! - **Other tabs.** A tab adopts the text that another tab saves, unless it has an unsaved edit.
 //!   Only an edit overwrites another tab's text, which becomes a backup.
 //! - **Failures.** Unreadable data is never overwritten. Unsaved work stays in memory when another
 //!   document is opened, and the browser asks before it leaves the page.
 
+pub(crate) mod backup;
 mod deletions;
 mod draft;
 mod examples;
@@ -19,7 +22,7 @@ mod tests;
 
 use std::{cell::RefCell, rc::Rc};
 
-use super::versions::Versions;
+use super::versions::{Version, Versions};
 use deletions::Deletions;
 pub(crate) use draft::{Draft, MAX_FAILURES};
 pub(crate) use examples::{EXERCISES, examples};
@@ -31,8 +34,8 @@ pub(crate) use storage::{Browser, Storage};
 
 const CONFLICT: &str = "This document was also changed in another tab. \
                         That version is under Files, in “Earlier versions”.";
-const EVICTED: &str = "Browser storage is full, so the oldest backups were deleted to save your work. They stay under \
-                       Files, in “Earlier versions”, until you leave this page.";
+const EVICTED: &str =
+    "Browser storage is full, so the automatic snapshots were deleted to save your work.";
 
 thread_local! {
     /// The documents that storage does not hold in full, in order of use. There is at most one per
@@ -59,8 +62,8 @@ pub(crate) struct SavedDocument {
     cache: Backups,
     /// The backups that must be stored with the next write.
     pending: Versions,
-    /// Whether the last write left out backups for lack of room.
-    has_evicted: bool,
+    /// Whether the last change was a replacement that was refused for lack of room.
+    pub(crate) has_refused: bool,
     /// Whether this tab has moved to another document, which has taken over the unsaved work as
     /// backups.
     is_left: bool,
@@ -68,6 +71,15 @@ pub(crate) struct SavedDocument {
     pub(crate) status: Status,
     /// A side effect of saving, which the view takes and shows.
     pub(crate) notice: Option<&'static str>,
+}
+
+/// A change of the backups that every view supports.
+#[derive(Clone, Debug)]
+pub enum BackupChange {
+    /// Keeps the current text, which an edit is about to replace.
+    Keep,
+    /// Deletes the backup that has this text.
+    Delete(Rc<str>),
 }
 
 /// The result of the last attempt to save.
@@ -119,7 +131,7 @@ impl SavedDocument {
             versions: Rc::default(),
             cache: Backups::default(),
             pending: Versions::default(),
-            has_evicted: false,
+            has_refused: false,
             is_left: false,
             deletions: Deletions::new("".into()),
             status: Status::Saved,
@@ -159,8 +171,12 @@ impl SavedDocument {
     /// reload.
     pub(crate) fn edit(&mut self, source: &str, now: f64) {
         let (text, source) = (self.text().clone(), source.into());
-        if let Some(lost) = self.deletions.edit(&self.location.source(&text), &source) {
-            self.back_up(&self.location.with_source(&text, lost), now);
+        let before = self.location.source(&text);
+        if let Some(lost) = self.deletions.edit(&before, &source) {
+            self.add_version(Version::snapshot(&self.location.with_source(&text, lost), now));
+        }
+        if deletions::is_replacement(&before, &source) {
+            self.back_up(&text, now);
         }
         self.set(self.location.with_source(&text, source));
     }
@@ -171,13 +187,54 @@ impl SavedDocument {
         self.save();
     }
 
-    /// Backs up the text and replaces it. Returns whether there was anything to back up.
+    /// Backs up the text and replaces it, unless storage has no room for both. Returns whether it
+    /// made a backup.
     pub(crate) fn replace(&mut self, text: &str, now: f64) -> bool {
-        let previous = self.text().clone();
-        let has_backup = *previous != *text && self.back_up(&previous, now);
+        let before = self.clone();
+        let has_backup = **before.text() != *text && self.back_up(before.text(), now);
         self.show(Some(text.into()));
         self.save();
-        has_backup
+
+        // A storage without any key is blocked, and no deletion would make room in it.
+        let is_full = self.status == Status::Refused
+            && self.storage.is_some_and(|storage| !storage.keys().is_empty());
+        self.has_refused = has_backup && is_full;
+        if self.has_refused {
+            *self = Self { has_refused: true, ..before };
+            self.remember();
+        }
+        has_backup && !is_full
+    }
+
+    /// Records that `source` has passed the document's task or stage.
+    pub(crate) fn pass(&mut self, source: &str) {
+        let passes = [self.location.key()].into();
+        self.add_version(Version { passes, ..Version::snapshot(source, self.now()) });
+        self.metadata.passed = true;
+        self.save();
+    }
+
+    pub(crate) fn change_backups(&mut self, change: &BackupChange) {
+        match change {
+            BackupChange::Keep if self.back_up(&self.text().clone(), self.now()) => self.save(),
+            BackupChange::Keep => {}
+            BackupChange::Delete(text) => self.delete_backup(text),
+        }
+    }
+
+    /// Deletes a backup in a write of its own, because the text may fit only afterwards.
+    fn delete_backup(&mut self, text: &str) {
+        let Some(storage) = self.storage else { return };
+        let is_deleted = |version: &Version| version.text == text;
+        self.pending = self.pending.without(is_deleted);
+        let stored = self.read(storage);
+        if stored.unreadable.is_none() {
+            let rest = stored.backups.versions.without(is_deleted).into();
+            storage.write_all(&self.location.backup_entries(storage, &rest, &stored.backups));
+        }
+
+        self.has_refused = false;
+        if self.status == Status::Refused { self.save() } else { self.refresh() }
     }
 
     /// Opens `location`, which must share this document's backups. If it has no saved text other
@@ -196,7 +253,7 @@ impl SavedDocument {
             next.show(Some(self.text().clone()));
         }
 
-        // A saved text has its own key, so a backup of it would only evict another.
+        // A saved text has its own key, so it needs no backup.
         if self.status != Status::Saved {
             self.back_up(&self.text().clone(), now);
         }
@@ -211,20 +268,24 @@ impl SavedDocument {
         let is_superseded = next.location == Location::Lab
             && self.status == Status::Saved
             && self.storage.is_some_and(|it| Location::last_in_lab(it) != self.location);
-        next.has_evicted |= self.has_evicted;
         *self = next;
         if is_superseded { self.remember() } else { self.save() }
     }
 
-    /// Adds a backup to the next write. Returns `false` if the text holds no work of the user's.
-    pub(crate) fn back_up(&mut self, text: &str, now: f64) -> bool {
+    /// Keeps a text with the next write. Returns `false` if it holds no work of the user's.
+    fn back_up(&mut self, text: &str, now: f64) -> bool {
+        self.add_version(Version::kept(text, now))
+    }
+
+    fn add_version(&mut self, mut version: Version) -> bool {
         // An oversized text cannot be stored, so the last one that was stored takes its place.
-        let base = self.base.clone().unwrap_or_default();
-        let text = if self.location.fits(text) { text } else { &base };
-        let is_work = self.is_work(text);
+        if !self.location.fits(&version.text) {
+            version.text = self.base.as_deref().unwrap_or_default().into();
+        }
+        let is_work = self.is_work(&version.text);
         if is_work {
-            self.pending.keep(text, now);
-            Rc::make_mut(&mut self.versions).keep(text, now);
+            self.pending.add(version.clone());
+            Rc::make_mut(&mut self.versions).add(version);
         }
         is_work
     }
@@ -234,7 +295,7 @@ impl SavedDocument {
     pub(crate) fn refresh(&mut self) {
         let Some(storage) = self.storage else { return };
         match self.read(storage).unreadable {
-            Some(data) => self.status = Status::Unreadable(data),
+            Some((_, data)) => self.status = Status::Unreadable(data),
             None if matches!(self.status, Status::Unreadable(_)) => return self.save(),
             None => {}
         }
@@ -243,10 +304,10 @@ impl SavedDocument {
 
     /// Deletes the stored data if it is unreadable. The next [`Self::refresh`] saves the document.
     pub(crate) fn delete_unreadable(&self) {
-        if let Some(storage) =
-            self.storage.filter(|it| self.location.read(*it, &self.cache).unreadable.is_some())
+        if let Some(storage) = self.storage
+            && let Some((key, _)) = self.location.read(storage, &self.cache).unreadable
         {
-            storage.write(&self.location.backups_key(), None);
+            storage.write(&key, None);
         }
     }
 
@@ -286,17 +347,17 @@ impl SavedDocument {
         // While there is nothing to add, the list is shared with the cache, and a write leaves it
         // alone.
         let versions = &stored.backups.versions;
-        if !Rc::ptr_eq(versions, &self.versions) {
-            let joined = Versions::join(&[&self.pending, versions, &self.versions]);
-            self.versions = if joined == **versions { versions.clone() } else { joined.into() };
-        }
+        self.versions = match self.pending.all() {
+            [] => versions.clone(),
+            _ => Versions::join(&[&self.pending, versions]).into(),
+        };
 
         stored
     }
 
     fn write(&mut self, storage: &dyn Storage, stored: Record) -> Status {
         let (text, now) = (self.text().clone(), storage.now());
-        if let Some(data) = stored.unreadable {
+        if let Some((_, data)) = stored.unreadable {
             return Status::Unreadable(data);
         }
         if self.is_too_large() {
@@ -314,21 +375,19 @@ impl SavedDocument {
             }
         }
 
-        let mut versions = self.versions.clone();
-        while !self.location.write(storage, &text, &versions, self.metadata, &self.cache) {
-            // The newest backup may be the only copy of the work that was just replaced.
-            if versions.all().len() <= self.pending.all().len().max(1) {
+        let entries =
+            |versions| self.location.entries(storage, &text, versions, self.metadata, &self.cache);
+        if !storage.write_all(&entries(&self.versions)) {
+            let kept = stored.backups.versions.without(Version::is_snapshot);
+            let fewer = Rc::new(Versions::join(&[&self.pending, &kept]));
+            if !storage.write_all(&[location::without_snapshots(storage), entries(&fewer)].concat())
+            {
                 return Status::Refused;
             }
-            Rc::make_mut(&mut versions).pop();
+            (self.versions, self.notice) = (fewer, Some(EVICTED));
         }
 
-        let evicted = &self.versions.all()[versions.all().len()..];
-        self.has_evicted = !evicted.is_empty();
-        if evicted.iter().any(|it| stored.backups.versions.all().contains(it)) {
-            self.notice = Some(EVICTED);
-        }
-
+        self.has_refused = false;
         (self.text, self.base, self.pending) =
             (Some(text.clone()), Some(text), Versions::default());
         Status::Saved
@@ -340,12 +399,12 @@ impl SavedDocument {
         let is_at_risk = |it: &Self| {
             let is_unsaved = it.status != Status::Saved
                 && (!it.pending.all().is_empty() || (it.text != it.base && it.is_work(it.text())));
-            !it.is_left && (is_unsaved || it.has_evicted)
+            !it.is_left && is_unsaved
         };
 
         UNSAVED.with_borrow_mut(|all| {
             all.retain(|it| it.location != self.location);
-            if self.status != Status::Saved || self.has_evicted {
+            if self.status != Status::Saved {
                 all.push(Self { notice: None, ..self.clone() });
             }
             storage.set_unsaved(all.iter().any(is_at_risk));

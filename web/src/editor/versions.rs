@@ -1,20 +1,44 @@
-//! A bounded history of replaced programs, newest first.
+//! The earlier versions of a document, newest first. Only snapshots rotate.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of versions.
-const MAX_VERSIONS: usize = 10;
+/// The maximum number of snapshots. Only the browser's quota limits the other versions.
+const MAX_SNAPSHOTS: usize = 10;
 
 /// An earlier version of the source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Version {
     /// The text.
     pub text: String,
-    /// The time of replacement, in milliseconds since the Unix epoch.
+    /// The time at which it was added, in milliseconds since the Unix epoch.
     pub at: f64,
+    /// Whether the text was saved automatically, and not because it was replaced.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub automatic: bool,
+    /// The storage keys of the tasks and stages whose last passing solution this is.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub passes: BTreeSet<String>,
 }
 
-/// The most recent distinct versions of the source.
+impl Version {
+    /// Creates a version that stays until the user deletes it.
+    pub(crate) fn kept(text: &str, at: f64) -> Self {
+        Self { text: text.into(), at, automatic: false, passes: BTreeSet::new() }
+    }
+
+    pub(crate) fn snapshot(text: &str, at: f64) -> Self {
+        Self { automatic: true, ..Self::kept(text, at) }
+    }
+
+    /// Returns whether the version may be deleted to make room.
+    pub(crate) fn is_snapshot(&self) -> bool {
+        self.automatic && self.passes.is_empty()
+    }
+}
+
+/// The distinct earlier versions of a source.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Versions(Vec<Version>);
 
@@ -24,24 +48,33 @@ impl Versions {
         &self.0
     }
 
-    /// Adds the newest version, replaced at time `at`. Blank text is ignored, and an earlier
-    /// duplicate is removed.
-    pub(crate) fn keep(&mut self, text: &str, at: f64) {
-        // The time does not decide its place, because an imported time or the clock may be wrong.
-        if !text.trim().is_empty() {
-            *self =
-                Self::of([Version { text: text.into(), at }].into_iter().chain(self.0.drain(..)));
-        }
+    /// Adds the newest version. Its time does not decide its place, because an imported time or the
+    /// clock may be wrong.
+    pub(crate) fn add(&mut self, version: Version) {
+        *self = Self::of([version].into_iter().chain(self.0.drain(..)));
     }
 
-    /// Returns the first distinct versions, up to the limit.
+    /// Merges the versions that have the same text, and drops the oldest snapshots. Of the versions
+    /// that pass a task, the first keeps that mark.
     pub(crate) fn of(all: impl IntoIterator<Item = Version>) -> Self {
         let mut distinct: Vec<Version> = Vec::new();
-        for version in all {
-            if distinct.len() < MAX_VERSIONS && distinct.iter().all(|it| it.text != version.text) {
+        let (mut places, mut passed) = (BTreeMap::new(), BTreeSet::new());
+        for mut version in all {
+            version.passes.retain(|task| passed.insert(task.clone()));
+            let place = *places.entry(version.text.clone()).or_insert(distinct.len());
+            if let Some(first) = distinct.get_mut(place) {
+                first.automatic &= version.automatic;
+                first.passes.append(&mut version.passes);
+            } else {
                 distinct.push(version);
             }
         }
+
+        let mut snapshots = 0;
+        distinct.retain(|version| {
+            snapshots += usize::from(version.is_snapshot());
+            !version.is_snapshot() || snapshots <= MAX_SNAPSHOTS
+        });
         Self(distinct)
     }
 
@@ -50,9 +83,20 @@ impl Versions {
         Self::of(lists.iter().flat_map(|list| list.0.iter().cloned()))
     }
 
-    /// Removes the oldest version.
-    pub(crate) fn pop(&mut self) {
-        self.0.pop();
+    /// Adds the versions of another browser. Those that would compete with this list's for a place
+    /// among the snapshots are kept instead.
+    pub(crate) fn with_imported(&self, other: &Self) -> Self {
+        let own: BTreeSet<&str> = self.0.iter().map(|it| &*it.text).collect();
+        let imported = other.0.iter().cloned().map(|mut it| {
+            it.automatic &= own.is_empty() || own.contains(&*it.text);
+            it
+        });
+        Self::of(self.0.iter().cloned().chain(imported))
+    }
+
+    /// Returns the list without the versions that `is_dropped` selects.
+    pub(crate) fn without(&self, is_dropped: impl Fn(&Version) -> bool) -> Self {
+        Self(self.0.iter().filter(|it| !is_dropped(it)).cloned().collect())
     }
 
     /// Parses the output of [`Self::to_json`]. Returns `None` if it is invalid.
@@ -104,7 +148,6 @@ pub(crate) fn summary_of(text: &str, keyword: &str) -> String {
     }
 }
 
-#[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -114,23 +157,25 @@ mod tests {
     }
 
     #[test]
-    fn the_last_ten_are_kept_each_once() {
-        let mut versions = Versions::default();
-        for nth in 0..15_u8 {
-            versions.keep(&format!("text {nth}"), nth.into());
+    fn only_snapshots_rotate() {
+        let passing =
+            |text| Version { passes: ["task".into()].into(), ..Version::snapshot(text, 0.0) };
+        let mut versions = Versions::of([passing("first pass"), Version::kept("replaced", 1e12)]);
+        versions.add(passing("last pass"));
+        versions.add(Version::snapshot("replaced", 0.0));
+        for nth in (0..15).chain([7]) {
+            versions.add(Version::snapshot(&nth.to_string(), 0.0));
         }
-        assert_eq!(versions.all().len(), MAX_VERSIONS);
-        assert_eq!(texts(&versions)[0], "text 14");
-        versions.keep("text 7", 20.0);
-        versions.keep("  \n", 21.0);
-        assert_eq!(texts(&versions)[..2], ["text 7", "text 14"]);
-        assert_eq!(versions.all().len(), MAX_VERSIONS);
+        assert_eq!(
+            texts(&versions),
+            ["7", "14", "13", "12", "11", "10", "9", "8", "6", "5", "replaced", "last pass"]
+        );
     }
 
     #[test]
     fn they_survive_storage_and_rubbish_is_no_list() {
-        let mut versions = Versions::default();
-        versions.keep("protocol \"ü\"\n", 1.5);
+        let versions =
+            Versions::of([Version::kept("protocol \"ü\"\n", 1.5), Version::snapshot("a", 2.0)]);
         assert_eq!(Versions::from_json(&versions.to_json()), Some(versions));
         assert_eq!(Versions::from_json("{}"), None);
     }

@@ -6,7 +6,7 @@ use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
 use crate::{
-    platform::storage,
+    platform::{keys, storage},
     run::model::{
         headline,
         recent_runs::{RecentRun, RecentRuns},
@@ -14,16 +14,14 @@ use crate::{
     },
 };
 
-const KEY: &str = "coordinator-runs";
-
 /// Loads the recent runs, or returns an empty list if storage is unavailable.
 pub fn stored() -> RecentRuns {
-    storage::read(KEY).map(|text| RecentRuns::from_text(&text)).unwrap_or_default()
+    storage::read(keys::RECENT_RUNS).map(|text| RecentRuns::from_text(&text)).unwrap_or_default()
 }
 
 /// Saves the recent runs, if storage is available.
 pub fn keep(runs: &RecentRuns) {
-    storage::keep(KEY, &runs.to_text());
+    storage::keep(keys::RECENT_RUNS, &runs.to_text());
 }
 
 /// Saves the open run, unless it is a library run. `line` identifies a series of edits, of which

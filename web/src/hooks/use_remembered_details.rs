@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::{
-    platform::storage,
+    platform::{keys::Key, storage},
     run::{
         model::panel::{Details, Panel},
         store::{Action, Dispatch},
@@ -16,7 +16,7 @@ use crate::{
 /// Details that start a search stay closed, because an idle visit must load no worker. So do the
 /// settings, which would hide the story and its tab.
 #[hook]
-pub(crate) fn use_remembered_details(key: &'static str, panel: u8, dispatch: &Dispatch) {
+pub(crate) fn use_remembered_details(key: Key<'static>, panel: u8, dispatch: &Dispatch) {
     let is_first = use_mut_ref(|| true);
     let dispatch = dispatch.clone();
     use_effect_with(panel, move |panel| {

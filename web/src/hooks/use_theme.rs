@@ -2,10 +2,8 @@
 
 use yew::prelude::*;
 
-use crate::platform::storage;
+use crate::platform::{keys, storage};
 pub use crate::routes::theme::Theme;
-
-const KEY: &str = "coordinator-theme";
 
 /// Returns the theme and a callback that selects the next one. The choice is saved if storage is
 /// available.
@@ -14,7 +12,7 @@ pub fn use_theme() -> (Theme, Callback<()>) {
     let theme = use_state_eq(stored);
     use_effect_with(*theme, |theme| {
         apply(*theme);
-        storage::keep(KEY, theme.name());
+        storage::keep(keys::THEME, theme.name());
     });
     let toggle = {
         let theme = theme.clone();
@@ -38,7 +36,7 @@ pub fn apply(theme: Theme) {
 }
 
 fn stored() -> Theme {
-    let name = storage::read(KEY);
+    let name = storage::read(keys::THEME);
     let named = |theme: &Theme| name.as_deref() == Some(theme.name());
     Theme::ALL.into_iter().find(named).unwrap_or(Theme::System)
 }

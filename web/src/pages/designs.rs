@@ -77,7 +77,7 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
             <div class="design-head">
                 { toolbar::view(&state, &send) }
                 { intake(&state, &send) }
-                { files_menu::unreadable(&state.saved, &send) }
+                { files_menu::trouble(&state.saved, &send) }
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
             { editor(&state) }

@@ -107,7 +107,7 @@ pub(crate) fn LabLanguage() -> Html {
             <section class="lab-editor" aria-label="Editor">
                 { text_bar(&state, &send) }
                 { intake(&state, &send) }
-                { files_menu::unreadable(&document.saved, &send) }
+                { files_menu::trouble(&document.saved, &send) }
                 if document.is_read_only() {
                     { from_link(&state) }
                 } else if state.stage.is_none() && *document.text == *TEMPLATES[0].source {
@@ -115,7 +115,7 @@ pub(crate) fn LabLanguage() -> Html {
                 }
                 <CodeEditor language={Language::Lab} label="Protocol" read_only={document.is_read_only()}
                     text={document.text.clone()} problems={document.problems.clone()} {to_edit} {on_change}
-                    {acting} {marks} {cause} run={state.run.run.digest}
+                    keeps_history={state.is_replaced} {acting} {marks} {cause} run={state.run.run.digest}
                     remarks={remarks.iter().map(|remark| remark.line).collect::<Vec<_>>()} />
                 { problems(&document, hidden, &remarks) }
                 { about() }

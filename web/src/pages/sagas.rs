@@ -102,7 +102,7 @@ pub(crate) fn Sagas() -> Html {
             <div class="saga-bar">
                 { toolbar::view(&state, &dispatch) }
                 { intake(&state, &send) }
-                { files_menu::unreadable(&state.saved, &send) }
+                { files_menu::trouble(&state.saved, &send) }
                 { frame::notice(state.notice.as_deref(), toolbar::remedy(&state), &send) }
                 if !is_starting && state.front != Pane::Run {
                     { frame::pane_tabs(&tabs(&state)) }

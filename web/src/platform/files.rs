@@ -7,8 +7,8 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Response, Url};
 use yew::Callback;
 
-/// The maximum size of a file to read, in bytes.
-const MOST_BYTES: f64 = 4_000_000.0;
+/// The maximum size of a file to read.
+const MOST_MEGABYTES: u16 = 4;
 
 /// Downloads text as a file. Returns whether the browser accepted it.
 pub fn download(name: &str, mime: &str, text: &str) -> bool {
@@ -46,16 +46,22 @@ pub async fn fetch(address: &str) -> Option<String> {
 
 /// Reads a file, then calls `done` with its text, whose lines end in LF, or an error message.
 pub fn read(file: File, done: Callback<Result<String, String>>) {
-    if file.size() > MOST_BYTES {
-        return done
-            .emit(Err("The file is larger than 4 MB, the maximum size for an import.".into()));
+    let done = done.reform(|text: Result<String, String>| checked(&text?));
+    read_exactly(file, MOST_MEGABYTES, done);
+}
+
+/// Like [`read`], for a file of up to `megabytes` whose text must arrive unchanged.
+pub fn read_exactly(file: File, megabytes: u16, done: Callback<Result<String, String>>) {
+    if file.size() > f64::from(megabytes) * 1e6 {
+        let why =
+            format!("The file is larger than {megabytes} MB, the maximum size for an import.");
+        return done.emit(Err(why));
     }
 
     spawn_local(async move {
         // Unlike `File.text()`, a `FileReader` honours the byte order mark of UTF-16.
         let text = gloo_file::futures::read_as_text(&gloo_file::File::from(file)).await.ok();
-        let text = text.ok_or_else(|| "The browser could not read the file.".into());
-        done.emit(text.and_then(|text| checked(&text)));
+        done.emit(text.ok_or_else(|| "The browser could not read the file.".into()));
     });
 }
 

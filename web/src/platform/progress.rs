@@ -9,19 +9,11 @@ use coordinator_learn::{
 use web_sys::{Document, Element, Event, HtmlAnchorElement};
 
 use crate::{
-    platform::{focus, solutions, storage},
+    platform::{focus, keys, solutions, storage},
     routes,
 };
 use wasm_bindgen::JsCast as _;
 
-/// The storage key of the progress record.
-const KEY: &str = "coordinator-learn";
-/// The storage key of the last import or reset.
-const CHANGE_KEY: &str = "coordinator-learn-change";
-/// The task that the learner last worked on, such as `tasks/saga`.
-const LAST_TASK_KEY: &str = "coordinator-learn-task";
-/// The folder of the path that the learner last chose: [`FAST_TRACK`] or [`ALL_TASKS`].
-const PATH_KEY: &str = "coordinator-learn-path";
 /// The folder in which each task leads to the next by number.
 const ALL_TASKS: &str = "tasks";
 /// Selects the links that choose a path: those that start one, leave one, or lead to its next page.
@@ -41,14 +33,10 @@ thread_local! {
     static NOT_KEPT: RefCell<Option<Record>> = const { RefCell::new(None) };
 }
 
-/// Returns the stored record as raw text, which may be invalid.
-pub(crate) fn stored() -> Option<String> {
-    storage::read(KEY)
-}
-
 /// Loads the record without its [solutions](super::solutions).
 pub(crate) fn load() -> Result<Record, RecordError> {
-    let saved = stored().map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))?;
+    let saved = storage::read(keys::PROGRESS)
+        .map_or_else(|| Ok(Record::default()), |text| Record::parse(&text))?;
     match NOT_KEPT.with_borrow(Clone::clone) {
         // Another tab may have saved more since this one failed to.
         Some(unsaved) => unsaved.with(&saved),
@@ -59,13 +47,14 @@ pub(crate) fn load() -> Result<Record, RecordError> {
 /// Saves the record immediately, since the page may close at any time. Returns whether it was
 /// persisted.
 pub(crate) fn keep(record: &Record) -> bool {
-    let kept = storage::keep(KEY, &record.text());
+    let kept = storage::keep_work(keys::PROGRESS, &record.text());
     NOT_KEPT.set((!kept).then(|| record.clone()));
     announce_change();
     kept
 }
 
-fn announce_change() {
+/// Tells the components of this tab that the stored record has changed.
+pub(crate) fn announce_change() {
     if let (Some(window), Ok(event)) = (web_sys::window(), Event::new(CHANGED)) {
         let _ = window.dispatch_event(&event);
     }
@@ -73,24 +62,27 @@ fn announce_change() {
 
 /// Deletes the record and its undo data.
 pub(crate) fn forget() {
-    storage::forget(KEY);
-    storage::forget(CHANGE_KEY);
-    storage::forget(LAST_TASK_KEY);
-    storage::forget(PATH_KEY);
+    storage::forget(keys::PROGRESS);
+    storage::forget(keys::LAST_CHANGE);
+    storage::forget(keys::LAST_TASK);
+    storage::forget(keys::PATH);
     NOT_KEPT.set(None);
     announce_change();
 }
 
 /// Returns the last import or reset, if it can be undone.
 pub(crate) fn last_change() -> Option<Change> {
-    serde_json::from_str(&storage::read(CHANGE_KEY)?).ok()
+    serde_json::from_str(&storage::read(keys::LAST_CHANGE)?).ok()
 }
 
 /// Saves an import or reset for undo, and returns whether it succeeded. `None` clears it.
 pub(crate) fn remember_change(change: Option<&Change>) -> bool {
-    storage::forget(CHANGE_KEY);
+    storage::forget(keys::LAST_CHANGE);
     change.is_none_or(|change| {
-        storage::keep(CHANGE_KEY, &serde_json::to_string(change).expect("a change serialises"))
+        storage::keep(
+            keys::LAST_CHANGE,
+            &serde_json::to_string(change).expect("a change serialises"),
+        )
     })
 }
 
@@ -126,7 +118,7 @@ pub(crate) fn submit(id: &str, answer: Answer) {
     if name.starts_with("tasks/")
         && let Some((task, _)) = name.split_once('#')
     {
-        storage::keep(LAST_TASK_KEY, task);
+        storage::keep(keys::LAST_TASK, task);
     }
 
     record.submit(&name, answer);
@@ -147,12 +139,12 @@ pub(crate) fn name_of(id: &str) -> String {
 
 /// Returns whether a link leads to the task that the learner last worked on.
 pub(crate) fn is_last_task(link: &HtmlAnchorElement) -> bool {
-    storage::read(LAST_TASK_KEY) == Some(page_of(&link.pathname()))
+    storage::read(keys::LAST_TASK) == Some(page_of(&link.pathname()))
 }
 
 /// Makes a task the one that the learner last worked on.
 pub(crate) fn set_last_task(lesson: Lesson) {
-    storage::keep(LAST_TASK_KEY, &format!("tasks/{}", lesson.page));
+    storage::keep(keys::LAST_TASK, &format!("tasks/{}", lesson.page));
 }
 
 /// Remembers the path that a click chooses. Merely opening a lesson, as from a search, chooses
@@ -165,22 +157,22 @@ pub(crate) fn remember_path(click: &Event) {
     };
 
     if let Some(folder @ (FAST_TRACK | ALL_TASKS)) = link.pathname().rsplit('/').nth(1) {
-        storage::keep(PATH_KEY, folder);
+        storage::keep(keys::PATH, folder);
     }
 }
 
 /// Returns whether the learner takes the fast track rather than the whole course, which is the
 /// default.
 pub(crate) fn takes_fast_track() -> bool {
-    match storage::read(PATH_KEY) {
+    match storage::read(keys::PATH) {
         Some(folder) => folder == FAST_TRACK,
         None => solutions::load_record().is_ok_and(|record| has_followed_fast_track(&record)),
     }
 }
 
 /// Returns whether the started tasks are the beginning of the fast track, and skip a task of the
-/// course. Earlier releases led a learner along it without saving a choice, and an exported record
-/// has none.
+/// course. Earlier releases led a learner along it without saving a choice, and a progress link has
+/// none.
 fn has_followed_fast_track(record: &Record) -> bool {
     let is_started = |lesson: &&Lesson| {
         let page = format!("tasks/{}", lesson.page);

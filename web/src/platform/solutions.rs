@@ -1,4 +1,4 @@
-//! Reads, exports and imports the learner's Python and JavaScript programs in local storage.
+//! Reads and resets the learner's Python and JavaScript programs in local storage.
 //!
 //! Each program has its own key, outside the progress record, in which two tabs on different tasks
 //! would overwrite each other.
@@ -10,10 +10,13 @@ use coordinator_learn::{
     solution::{Slot, Solution},
 };
 
-use super::{progress, storage};
+use super::{
+    keys::{self, Key},
+    progress, storage,
+};
 
 /// The prefix of every storage key. The slot's name follows it.
-const PREFIX: &str = "coordinator-program-";
+const PREFIX: &str = keys::PROGRAMS.name();
 
 /// Saved data that is not a valid solution.
 pub(crate) struct Unreadable;
@@ -34,13 +37,18 @@ pub(crate) fn parse(text: &str) -> Option<Solution> {
 }
 
 fn read(name: &str) -> Result<Option<Solution>, Unreadable> {
-    storage::read(&key(name)).map(|text| parse(&text).ok_or(Unreadable)).transpose()
+    Key::parse(&key(name))
+        .and_then(storage::read)
+        .map(|text| parse(&text).ok_or(Unreadable))
+        .transpose()
 }
 
 /// Saves a program, and returns whether it succeeded. Unreadable data is never overwritten.
 fn write(name: &str, solution: &Solution) -> bool {
     let text = serde_json::to_string(solution).expect("a solution serialises");
-    solution.fits() && read(name).is_ok() && storage::keep(&key(name), &text)
+    solution.fits()
+        && read(name).is_ok()
+        && Key::parse(&key(name)).is_some_and(|key| storage::keep(key, &text))
 }
 
 /// Returns every readable program.
@@ -63,7 +71,7 @@ pub(crate) fn load_record() -> Result<Record, RecordError> {
 /// Returns a sentence about what was not saved.
 pub(crate) fn save_record(record: &Record) -> Result<(), String> {
     for name in all().keys().filter(|name| !record.solutions().contains_key(*name)) {
-        storage::forget(&key(name));
+        Key::parse(&key(name)).into_iter().for_each(storage::forget);
     }
     let unsaved = record.solutions().iter().filter(|(name, solution)| !write(name, solution));
     let unsaved: Vec<&str> = unsaved.map(|(name, _)| name.as_str()).collect();

@@ -3,16 +3,18 @@
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::Storage;
 
-/// The key that is present once persistent storage has been requested.
-const PERSISTENCE_KEY: &str = "coordinator-persistence-requested";
+use super::keys::{self, Key};
+
+/// The time between two requests for persistent storage, in milliseconds: one week.
+const PERSISTENCE_INTERVAL: f64 = 7.0 * 24.0 * 60.0 * 60.0 * 1000.0;
 
 fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
 /// Reads a value from local storage.
-pub fn read(key: &str) -> Option<String> {
-    read_in(storage(), key)
+pub fn read(key: Key<'_>) -> Option<String> {
+    read_in(storage(), key.name())
 }
 
 fn read_in(storage: Option<Storage>, key: &str) -> Option<String> {
@@ -20,8 +22,17 @@ fn read_in(storage: Option<Storage>, key: &str) -> Option<String> {
 }
 
 /// Writes a value immediately, since the page may close at any time. Returns whether it succeeded.
-pub fn keep(key: &str, text: &str) -> bool {
-    keep_in(storage(), key, text)
+pub fn keep(key: Key<'_>, text: &str) -> bool {
+    keep_in(storage(), key.name(), text)
+}
+
+/// Like [`keep`], for something that the user has made.
+pub(crate) fn keep_work(key: Key<'_>, text: &str) -> bool {
+    let is_kept = keep(key, text);
+    if is_kept {
+        request_persistence();
+    }
+    is_kept
 }
 
 fn keep_in(storage: Option<Storage>, key: &str, text: &str) -> bool {
@@ -29,10 +40,10 @@ fn keep_in(storage: Option<Storage>, key: &str, text: &str) -> bool {
 }
 
 /// Removes a value from local storage.
-pub fn forget(key: &str) {
+pub fn forget(key: Key<'_>) {
     if let Some(storage) = storage() {
         // Removal fails only if storage is unavailable, and then it holds nothing.
-        let _ = storage.remove_item(key);
+        let _ = storage.remove_item(key.name());
     }
 }
 
@@ -43,17 +54,21 @@ pub(crate) fn keys(prefix: &str) -> Vec<String> {
     keys.filter(|key| key.starts_with(prefix)).collect()
 }
 
-/// Asks the browser not to evict the site's storage. It asks only once, because a browser may
-/// prompt the user.
-pub(crate) fn request_persistence() {
-    if read(PERSISTENCE_KEY).is_some() {
+/// Asks the browser not to evict the site's storage. A browser may grant what it has refused before,
+/// but it may also prompt the user, so the request is repeated only after an interval. Once it is
+/// granted, repeating it has no effect.
+fn request_persistence() {
+    let now = js_sys::Date::now();
+    let last = read(keys::PERSISTENCE_REQUESTED).map(|text| js_sys::Date::parse(&text));
+    if last.is_some_and(|last| (now - last).abs() < PERSISTENCE_INTERVAL) {
         return;
     }
 
     // The API is missing in older browsers, and on pages that are not served securely.
     let request = web_sys::window().and_then(|window| window.navigator().storage().persist().ok());
     if let Some(request) = request {
-        keep(PERSISTENCE_KEY, "yes");
+        let time = String::from(js_sys::Date::new_0().to_iso_string());
+        keep(keys::PERSISTENCE_REQUESTED, &time);
         // After a refusal, storage works as before.
         spawn_local(async { drop(JsFuture::from(request).await) });
     }

@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
-    platform::{focus, media::reduced_motion, storage},
+    platform::{focus, keys, media::reduced_motion, storage},
     routes,
     run::{
         challenge::{Attempt, COUNT, Challenge, Track},
@@ -29,8 +29,6 @@ use marks::{Marks, use_marks};
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("challenges.css");
-/// The storage key that is set while the challenges are hidden.
-const HIDDEN_KEY: &str = "coordinator-challenges-hidden";
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct ChallengesProps {
@@ -44,14 +42,14 @@ pub(crate) struct ChallengesProps {
 #[component]
 pub(crate) fn Challenges(props: &ChallengesProps) -> Html {
     let root = use_node_ref();
-    let hidden = use_state_eq(|| storage::read(HIDDEN_KEY).is_some());
+    let hidden = use_state_eq(|| storage::read(keys::CHALLENGES_HIDDEN).is_some());
     use_focus_rescued(&root, *hidden);
 
     let toggle = use_callback(hidden.clone(), |_: MouseEvent, hidden| {
         if **hidden {
-            storage::forget(HIDDEN_KEY);
+            storage::forget(keys::CHALLENGES_HIDDEN);
         } else {
-            storage::keep(HIDDEN_KEY, "true");
+            storage::keep(keys::CHALLENGES_HIDDEN, "true");
         }
         hidden.set(!**hidden);
     });

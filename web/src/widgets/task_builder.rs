@@ -113,6 +113,9 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
         <div class="builder">
             <style>{ STYLE }</style>
             <div>
+                if Draft::has_other() {
+                    <button type="button" onclick={form.on(|draft, _| *draft = draft.exchange().unwrap_or_else(|| draft.clone()))}>{ "Switch to another draft" }</button>
+                }
                 <label for="task-title">{ "Title" }</label>
                 <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()} oninput={form.typed(|draft| &mut draft.title)} />
                 <label for="task-text">{ "Instructions" }</label>

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, rc::Rc};
 /// The amount of text, in bytes, that can be deleted before a version is saved.
 const MAX_LOST: usize = 200;
 /// The amount that can be deleted even if it is most of the source, so that a few words do not
-/// evict a version.
+/// make a version.
 const MIN_LOST: usize = 30;
 
 /// The state of a source since its last saved version.
@@ -40,6 +40,11 @@ impl Deletions {
         }
         None
     }
+}
+
+/// Returns whether an edit removes most of a source, and so amounts to replacing it.
+pub(super) fn is_replacement(before: &str, after: &str) -> bool {
+    is_large(before, after) && lost_lines(before, after) > before.len() / 2
 }
 
 fn is_large(before: &str, after: &str) -> bool {

@@ -4,24 +4,29 @@
 use std::rc::Rc;
 
 use coordinator_core::lab;
-use coordinator_design::{PATTERNS, pattern_source};
+use coordinator_design::{PATTERNS, find_pattern, pattern_source};
 use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
 use coordinator_saga::Settings;
 
-use super::{Draft, storage::Storage};
+use super::{
+    Draft,
+    storage::{Entry, Storage},
+};
 use crate::{
     editor::versions::{Version, Versions},
-    platform::solutions,
+    platform::{keys, solutions},
 };
 
 /// The source in the Lab's language that was saved last. Earlier releases may have no other copy of
 /// it.
-const LAB_SOURCE: &str = "coordinator-lab";
+const LAB_SOURCE: &str = keys::LAB_SOURCE.name();
 /// The stage that this source belongs to. The value is empty if there is none.
-const LAB_STAGE: &str = "coordinator-lab-stage";
-const LAB_PROGRAM: &str = "coordinator-lab-program";
-const SAGA: &str = "coordinator-saga";
-const DESIGN: &str = "coordinator-design";
+const LAB_STAGE: &str = keys::LAB_STAGE.name();
+const LAB_PROGRAM: &str = keys::LAB_PROGRAM.name();
+const SAGA: &str = keys::SAGA.name();
+const DESIGN: &str = keys::DESIGN.name();
+/// The beginning of every key, which the key of a history does not repeat.
+const SITE: &str = "coordinator-";
 
 /// Identifies a saved document.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,8 +67,10 @@ impl Metadata {
 /// The stored backups of a location.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Backups {
-    /// The value that `versions` was parsed from, if they have a key to themselves.
+    /// The value that `versions` was parsed from, unless some are in the format of earlier releases.
     data: Option<Rc<str>>,
+    /// Whether some are under [`Location::backups_key`], from where the next write moves them.
+    is_outdated: bool,
     pub(super) versions: Rc<Versions>,
 }
 
@@ -76,8 +83,8 @@ pub(super) struct Record {
     /// A text that a write would overwrite, because [`LAB_SOURCE`] disagrees with its document's
     /// own key.
     pub(super) displaced: Option<Rc<str>>,
-    /// The value of [`Location::backups_key`], if it is invalid.
-    pub(super) unreadable: Option<Rc<str>>,
+    /// A key whose value is invalid, and that value.
+    pub(super) unreadable: Option<(String, Rc<str>)>,
 }
 
 impl Location {
@@ -85,6 +92,35 @@ impl Location {
     pub(crate) fn last_in_lab(storage: &dyn Storage) -> Self {
         let stage = storage.read(LAB_STAGE).filter(|name| !name.is_empty());
         stage.map_or(Self::Lab, |name| Self::Stage(name.into()))
+    }
+
+    /// Returns a location whose text, backups or setup are stored under `key`.
+    pub(super) fn of_key(key: &str) -> Option<Self> {
+        if let Some(name) = key.strip_prefix(keys::SETUPS.name()) {
+            let location = Slot::parse(name).map_or(Self::Lab, Self::Program);
+            return (location.setup_key().as_deref() == Some(key)).then_some(location);
+        }
+
+        let key = match key.strip_prefix(keys::HISTORIES.name()) {
+            Some(name) => &format!("{SITE}{name}"),
+            None => key.strip_suffix("-versions").unwrap_or(key),
+        };
+        if let Some(name) = key.strip_prefix(keys::STAGES.name()) {
+            return (!name.is_empty()).then(|| Self::Stage(name.into()));
+        }
+        if let Some(name) = key.strip_prefix(keys::PROGRAMS.name()) {
+            return Slot::parse(name).filter(|_| Slot::exists(name)).map(Self::Program);
+        }
+        if let Some(id) = key.strip_prefix(keys::PATTERNS.name()) {
+            let (pattern, bug) = find_pattern(id)?;
+            return Some(Self::Design(Some(bug.map_or(pattern.id, |bug| bug.id))));
+        }
+        match key {
+            LAB_SOURCE | LAB_STAGE | LAB_PROGRAM => Some(Self::Lab),
+            SAGA => Some(Self::Saga),
+            DESIGN => Some(Self::Design(None)),
+            _ => None,
+        }
     }
 
     /// Returns whether storage holds a text for this location.
@@ -135,7 +171,14 @@ impl Location {
         !matches!(self, Self::Program(_) | Self::Design(_)) || text.len() <= MAX_SOURCE
     }
 
-    /// Returns the key of the backups. A program has its source under the same key.
+    /// Returns the key of the backups.
+    pub(super) fn history_key(&self) -> String {
+        let key = if self.is_lab() { LAB_SOURCE.into() } else { self.key() };
+        key.replacen(SITE, keys::HISTORIES.name(), 1)
+    }
+
+    /// Returns the key of the backups of earlier releases. A program has its source under the same
+    /// key.
     pub(super) fn backups_key(&self) -> String {
         match self {
             Self::Lab | Self::Stage(_) => format!("{LAB_SOURCE}-versions"),
@@ -145,32 +188,32 @@ impl Location {
         }
     }
 
+    /// Returns the key of the size and the settings of the check. A stage or a task prescribes its
+    /// checks, and has none.
+    pub(crate) fn setup_key(&self) -> Option<String> {
+        let name = match self {
+            Self::Lab => "lab",
+            Self::Program(Slot { task: None, language }) => language.id(),
+            _ => return None,
+        };
+        Some(format!("{}{name}", keys::SETUPS.name()))
+    }
+
     /// Returns the key of the text.
-    fn key(&self) -> String {
+    pub(super) fn key(&self) -> String {
         match self {
             Self::Lab => LAB_PROGRAM.into(),
-            Self::Stage(name) => format!("{LAB_SOURCE}-solution-{name}"),
+            Self::Stage(name) => format!("{}{name}", keys::STAGES.name()),
             Self::Program(_) => self.backups_key(),
             Self::Saga => SAGA.into(),
             Self::Design(None) => DESIGN.into(),
-            Self::Design(Some(id)) => format!("{DESIGN}-pattern-{id}"),
+            Self::Design(Some(id)) => format!("{}{id}", keys::PATTERNS.name()),
         }
     }
 
     /// Reads the stored record. It reuses the backups in `cache` if they are still current.
     pub(super) fn read(&self, storage: &dyn Storage, cache: &Backups) -> Record {
-        let parse = |data: String| {
-            let with = |backups| Record { backups, ..Record::default() };
-            let record = match self {
-                Self::Program(_) => solutions::parse(&data).map(Record::from),
-                _ if cache.data.as_deref() == Some(&data) => Some(with(cache.clone())),
-                _ => Versions::from_json(&data).map(|it| {
-                    with(Backups { data: Some(data.as_str().into()), versions: it.into() })
-                }),
-            };
-            record.unwrap_or_else(|| Record { unreadable: Some(data.into()), ..Record::default() })
-        };
-        let mut record = storage.read(&self.backups_key()).map(parse).unwrap_or_default();
+        let mut record = self.read_backups(storage, cache);
 
         if self.is_lab() {
             let last = Self::last_in_lab(storage);
@@ -191,35 +234,78 @@ impl Location {
         record
     }
 
-    /// Saves a document, or changes nothing and returns `false`. `stored` must be the result of the
-    /// latest read.
-    pub(super) fn write(
+    /// Reads the backups, and whatever shares a key with them.
+    fn read_backups(&self, storage: &dyn Storage, cache: &Backups) -> Record {
+        let parse = |data: String| {
+            let record = match self {
+                Self::Program(_) => solutions::parse(&data).map(Record::from),
+                _ => Versions::from_json(&data)
+                    .map(|it| Record { backups: Backups::outdated(it), ..Record::default() }),
+            };
+            let unreadable = || Some((self.backups_key(), data.as_str().into()));
+            record.unwrap_or_else(|| Record { unreadable: unreadable(), ..Record::default() })
+        };
+        let mut record = storage.read(&self.backups_key()).map(parse).unwrap_or_default();
+
+        let Some(data) = storage.read(&self.history_key()) else { return record };
+        let backups = &mut record.backups;
+        if !backups.is_outdated && cache.data.as_deref() == Some(&data) {
+            *backups = cache.clone();
+        } else if let Some(history) = Versions::from_json(&data) {
+            backups.versions = Versions::join(&[&history, &backups.versions]).into();
+            backups.data = (!backups.is_outdated).then(|| data.into());
+        } else {
+            record.unreadable = Some((self.history_key(), data.into()));
+        }
+        record
+    }
+
+    /// Returns the writes that save the backups. `stored` must be the result of the latest read.
+    pub(super) fn backup_entries(
+        &self,
+        storage: &dyn Storage,
+        versions: &Rc<Versions>,
+        stored: &Backups,
+    ) -> Vec<Entry> {
+        let mut entries = vec![];
+        // This comes first, because storage may have no room for both formats.
+        if stored.is_outdated {
+            let program =
+                storage.read(&self.backups_key()).filter(|_| matches!(self, Self::Program(_)));
+            let rest = program.and_then(|data| solutions::parse(&data));
+            entries.push((
+                self.backups_key(),
+                rest.map(|it| json(&Solution { backups: vec![], ..it })),
+            ));
+        }
+        if stored.is_outdated || !Rc::ptr_eq(versions, &stored.versions) {
+            entries.push(history_entry(self.history_key(), versions));
+        }
+        entries
+    }
+
+    /// Returns the writes that save a document. `stored` must be the result of the latest read.
+    pub(super) fn entries(
         &self,
         storage: &dyn Storage,
         text: &str,
         versions: &Rc<Versions>,
         metadata: Metadata,
         stored: &Backups,
-    ) -> bool {
+    ) -> Vec<Entry> {
         let entry = |key: &str, value: &str| (key.to_owned(), Some(value.to_owned()));
+        let mut entries = self.backup_entries(storage, versions, stored);
         if let Self::Program(_) = self {
-            let solution = serde_json::to_string(&solution(text, versions, metadata));
-            return storage
-                .write_all(&[entry(&self.key(), &solution.expect("a solution serialises"))]);
+            entries.push(entry(&self.key(), &json(&solution(text, metadata))));
+            return entries;
         }
-
-        let mut entries = vec![];
-        if !Rc::ptr_eq(versions, &stored.versions) {
-            entries.push((self.backups_key(), versions.all().first().map(|_| versions.to_json())));
-        }
-
         if let Self::Design(_) = self {
             entries.push(entry(&self.key(), text));
-            return storage.write_all(&entries);
+            return entries;
         }
         if *self == Self::Saga {
             entries.push(entry(SAGA, &Draft::from_text(text).encode(metadata.settings)));
-            return storage.write_all(&entries);
+            return entries;
         }
 
         let last = Self::last_in_lab(storage);
@@ -239,18 +325,43 @@ impl Location {
             entry(LAB_STAGE, stage),
             entry(LAB_SOURCE, text),
         ]);
-        storage.write_all(&entries)
+        entries
     }
+}
+
+impl Backups {
+    fn outdated(versions: Versions) -> Self {
+        Self { data: None, is_outdated: !versions.all().is_empty(), versions: versions.into() }
+    }
+}
+
+fn history_entry(key: String, versions: &Versions) -> Entry {
+    (key, versions.all().first().map(|_| versions.to_json()))
+}
+
+/// Returns the writes that delete the snapshots of every document.
+pub(super) fn without_snapshots(storage: &dyn Storage) -> Vec<Entry> {
+    let histories =
+        storage.keys().into_iter().filter(|key| key.starts_with(keys::HISTORIES.name()));
+    let entry = |key: String| {
+        let versions = Versions::from_json(&storage.read(&key)?)?;
+        Some(history_entry(key, &versions.without(Version::is_snapshot)))
+    };
+    histories.filter_map(entry).collect()
+}
+
+fn json(solution: &Solution) -> String {
+    serde_json::to_string(solution).expect("a solution serialises")
 }
 
 #[expect(clippy::cast_precision_loss, reason = "times in milliseconds fit in 53 bits")]
 impl From<Solution> for Record {
     fn from(Solution { source, passed, edited, backups }: Solution) -> Self {
-        let version = |it: Backup| Version { text: it.source, at: it.edited as f64 };
-        let versions = Versions::of(backups.into_iter().map(version)).into();
+        let version = |it: Backup| Version::kept(&it.source, it.edited as f64);
+        let versions = Versions::of(backups.into_iter().map(version));
         Self {
             text: Some(source.into()),
-            backups: Backups { data: None, versions },
+            backups: Backups::outdated(versions),
             metadata: Metadata { passed, settings: None, edited: edited as f64 },
             ..Self::default()
         }
@@ -258,12 +369,11 @@ impl From<Solution> for Record {
 }
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "times are positive")]
-fn solution(source: &str, versions: &Versions, metadata: Metadata) -> Solution {
-    let backup = |it: &Version| Backup { source: it.text.clone(), edited: it.at as u64 };
+fn solution(source: &str, metadata: Metadata) -> Solution {
     Solution {
         source: source.into(),
         passed: metadata.passed,
         edited: metadata.edited as u64,
-        backups: versions.all().iter().map(backup).collect(),
+        backups: vec![],
     }
 }

@@ -1,10 +1,13 @@
 //! The services of the browser that saving needs.
 
-use std::{cell::RefCell, fmt::Debug, ptr};
+use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, ptr};
 
 use gloo_events::EventListener;
 
-use crate::platform::{page, storage};
+use crate::platform::{keys::Key, page, storage};
+
+/// The content of a storage.
+pub(crate) type Values = BTreeMap<String, String>;
 
 /// A key and its value, or `None` to delete it.
 pub(super) type Entry = (String, Option<String>);
@@ -12,6 +15,9 @@ pub(super) type Entry = (String, Option<String>);
 /// A key-value store that all tabs share.
 pub(crate) trait Storage: Debug {
     fn read(&self, key: &str) -> Option<String>;
+
+    /// Returns the keys that have a value.
+    fn keys(&self) -> Vec<String>;
 
     /// Sets or deletes a value. Returns whether it succeeded.
     fn write(&self, key: &str, value: Option<&str>) -> bool;
@@ -21,6 +27,10 @@ pub(crate) trait Storage: Debug {
 
     /// Sets whether this tab has unsaved work, so that the browser asks before it leaves the page.
     fn set_unsaved(&self, has_unsaved: bool);
+
+    fn values(&self) -> Values {
+        self.keys().into_iter().filter_map(|key| self.read(&key).map(|it| (key, it))).collect()
+    }
 
     /// Writes the entries in order. If one is refused, it restores the earlier ones and returns
     /// `false`.
@@ -53,15 +63,20 @@ pub(crate) struct Browser;
 
 impl Storage for Browser {
     fn read(&self, key: &str) -> Option<String> {
-        storage::read(key)
+        storage::read(Key::parse(key)?)
+    }
+
+    fn keys(&self) -> Vec<String> {
+        storage::keys("")
     }
 
     fn write(&self, key: &str, value: Option<&str>) -> bool {
+        let Some(key) = Key::parse(key) else { return false };
         let Some(value) = value else {
             storage::forget(key);
             return true;
         };
-        storage::keep(key, value)
+        storage::keep_work(key, value)
     }
 
     fn now(&self) -> f64 {
@@ -74,19 +89,44 @@ impl Storage for Browser {
     }
 }
 
+/// A copy of a storage, on which an export or an import works.
+impl Storage for RefCell<Values> {
+    fn read(&self, key: &str) -> Option<String> {
+        self.borrow().get(key).cloned()
+    }
+
+    fn keys(&self) -> Vec<String> {
+        self.borrow().keys().cloned().collect()
+    }
+
+    fn write(&self, key: &str, value: Option<&str>) -> bool {
+        match value {
+            Some(value) => self.borrow_mut().insert(key.into(), value.into()),
+            None => self.borrow_mut().remove(key),
+        };
+        true
+    }
+
+    fn now(&self) -> f64 {
+        0.0
+    }
+
+    fn set_unsaved(&self, _: bool) {}
+}
+
 #[cfg(test)]
 pub(crate) use memory::Memory;
 
 #[cfg(test)]
 mod memory {
-    use std::{cell::Cell, collections::BTreeMap};
+    use std::cell::Cell;
 
-    use super::{RefCell, Storage};
+    use super::{Key, RefCell, Storage, Values};
 
     /// A storage for native tests, with a quota and a clock that advances whenever it is read.
     #[derive(Debug, Default)]
     pub(crate) struct Memory {
-        pub(crate) values: RefCell<BTreeMap<String, String>>,
+        pub(crate) values: RefCell<Values>,
         /// The maximum total length of the values.
         pub(crate) quota: Cell<Option<usize>>,
         pub(crate) has_unsaved: Cell<bool>,
@@ -108,7 +148,12 @@ mod memory {
             self.values.borrow().get(key).cloned()
         }
 
+        fn keys(&self) -> Vec<String> {
+            self.values.keys()
+        }
+
         fn write(&self, key: &str, value: Option<&str>) -> bool {
+            assert!(Key::parse(key).is_some(), "add `{key}` to web/src/platform/keys.rs");
             let Some(value) = value else {
                 self.values.borrow_mut().remove(key);
                 return true;

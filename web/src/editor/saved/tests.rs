@@ -1,5 +1,4 @@
 //! Tests each rule in every format.
-#![cfg(not(playground))]
 
 use std::collections::BTreeMap;
 
@@ -80,7 +79,7 @@ fn a_new_backup_is_kept_even_if_ten_others_have_later_times() {
         tab.save();
         replace(&mut tab, "next");
         assert_eq!(site.stored()[..3], ["next", "mine", "9"]);
-        assert_eq!(site.stored().len(), 11);
+        assert_eq!(site.stored().len(), 12);
     });
 }
 
@@ -109,54 +108,121 @@ fn a_conflict_keeps_the_work_and_backups_of_both_tabs() {
     });
 }
 
+/// Cuts some lines of a long source and pastes others, which makes a snapshot.
+fn cut_and_paste(tab: &mut SavedDocument, round: usize) {
+    let lines = format!("line {round:02} of the part that moves\n").repeat(8);
+    tab.edit(&(long("a") + &lines), 0.0);
+    tab.edit(&long("a"), 0.0);
+}
+
 #[test]
-fn refused_work_is_reopened_and_saved_once_there_is_room() {
+fn only_the_user_deletes_a_replaced_text() {
     in_every_format(|site| {
-        let mut tab = site.tab_with(&long("a"));
-        // There is room for the new text, but not for the backup as well.
-        site.0.quota.set(Some(site.0.used()));
-        replace(&mut tab, &long("b"));
-        assert_eq!((&tab.status, site.0.has_unsaved.get()), (&Status::Refused, true));
-        assert_eq!(site.stored(), [long("a")]);
-        site.0.quota.set(None);
-        assert_eq!(SavedDocument::open(site.0, site.1.clone()).status, Status::Saved);
-        assert_eq!((site.stored(), site.0.has_unsaved.get()), (vec![long("b"), long("a")], false));
+        let mut tab = site.tab_with("mine");
+        replace(&mut tab, &long("a"));
+        let mut other = site.tab();
+        (0..15).for_each(|round| cut_and_paste(&mut tab, round));
+        assert_eq!((site.stored().len(), site.stored().pop()), (12, Some("mine".into())));
+
+        let mine = tab.versions.all()[10].text.as_str().into();
+        tab.change_backups(&BackupChange::Delete(mine));
+        replace(&mut other, "next");
+        assert!(!site.stored().contains(&"mine".into()), "another tab does not bring it back");
     });
 }
 
 #[test]
-fn old_backups_make_room_only_for_a_write_that_succeeds() {
+fn a_text_that_is_pasted_over_is_kept_however_similar_the_next_one_is() {
     in_every_format(|site| {
-        let mut tab = site.tab_with(&long("a"));
-        replace(&mut tab, "b");
+        let mut tab = site.tab_with(&(long("a") + "mine"));
+        tab.change_backups(&BackupChange::Keep);
+        (0..15).for_each(|round| cut_and_paste(&mut tab, round));
+        assert_eq!(site.stored().pop(), Some(long("a") + "mine"));
+    });
+}
+
+#[test]
+fn the_last_passing_solution_of_each_stage_is_kept() {
+    let [_, one, two] = lab();
+    one.tab_with("early").pass("early");
+    one.tab_with("late").pass("late");
+    let mut tab = two.tab_with("second");
+    tab.pass("second");
+    (0..15).for_each(|round| cut_and_paste(&mut tab, round));
+    assert_eq!(one.stored()[11..], ["second", "late"]);
+}
+
+#[test]
+fn a_replacement_is_refused_until_there_is_room_for_the_backup() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with(&long("old"));
+        replace(&mut tab, &long("a"));
+        // There is room for the new text, but not for the backup as well.
         site.0.quota.set(Some(site.0.used()));
-        tab.edit(&"x".repeat(9_000), 0.0);
-        assert_eq!((&tab.status, site.stored()), (&Status::Refused, vec!["b".into(), long("a")]));
-        let mut tab = site.tab();
+        assert!(!replace(&mut tab, &long("b")) && tab.has_refused && !site.0.has_unsaved.get());
+        assert_eq!(
+            [sources(&tab), site.stored()],
+            [[long("a"), long("old")], [long("a"), long("old")]]
+        );
+
+        tab.change_backups(&BackupChange::Delete(tab.versions.all()[0].text.as_str().into()));
+        assert!(replace(&mut tab, &long("b")) && !tab.has_refused);
+        assert_eq!(site.stored(), [long("b"), long("a")]);
+    });
+}
+
+#[test]
+fn a_refused_edit_is_exported_and_is_saved_once_there_is_room() {
+    in_every_format(|site| {
+        let mut tab = site.tab_with("a");
+        site.0.quota.set(Some(site.0.used()));
+        tab.edit("a and more", 0.0);
+        assert_eq!((&tab.status, site.0.has_unsaved.get()), (&Status::Refused, true));
+        assert!(backup::export(backup::with_unsaved(site.0)).contains("a and more"));
+        site.0.quota.set(None);
+        assert_eq!(SavedDocument::open(site.0, site.1.clone()).status, Status::Saved);
+        assert_eq!((site.stored(), site.0.has_unsaved.get()), (vec!["a and more".into()], false));
+    });
+}
+
+#[test]
+fn the_snapshots_of_any_document_make_room_only_for_a_write_that_succeeds() {
+    in_every_format(|site| {
+        let design = Site(site.0, Location::Design(None));
+        let mut other = design.tab_with("kept");
+        replace(&mut other, &long("a"));
+        cut_and_paste(&mut other, 0);
+        let mut tab = site.tab_with("b");
+        site.0.quota.set(Some(site.0.used()));
+
+        replace(&mut tab, &"x".repeat(9_000));
+        assert_eq!((tab.has_refused, design.stored().len()), (true, 3));
         replace(&mut tab, "c");
-        assert!(site.0.has_unsaved.get(), "the evicted backup is only in memory");
         assert_eq!((tab.notice, site.stored()), (Some(EVICTED), vec!["c".into(), "b".into()]));
-        assert_eq!(sources(&SavedDocument::open(site.0, site.1.clone())), ["c", "b", &long("a")]);
+        assert_eq!(design.stored(), [long("a"), "kept".into()]);
     });
 }
 
 #[test]
 fn unreadable_data_stays_until_the_user_deletes_it() {
-    in_every_format(|site| {
-        let key = site.1.backups_key();
-        site.0.write(&key, Some("{"));
-        let mut tab = site.tab_with("mine");
-        assert_eq!(tab.status, Status::Unreadable("{".into()));
-        assert_eq!((site.0.read(&key).as_deref(), site.0.has_unsaved.get()), (Some("{"), true));
-        tab.delete_unreadable();
-        tab.refresh();
-        assert_eq!((tab.status, site.stored()), (Status::Saved, vec!["mine".into()]));
-    });
+    for key in [Location::backups_key, Location::history_key] {
+        in_every_format(|site| {
+            let key = key(&site.1);
+            site.0.write(&key, Some("{"));
+            let mut tab = site.tab_with("mine");
+            assert_eq!(tab.status, Status::Unreadable("{".into()));
+            assert_eq!((site.0.read(&key).as_deref(), site.0.has_unsaved.get()), (Some("{"), true));
+            tab.delete_unreadable();
+            tab.refresh();
+            assert_eq!((tab.status, site.stored()), (Status::Saved, vec!["mine".into()]));
+        });
+    }
 }
 
 /// Tries every sequence of four steps by two tabs, in which each change overwrites the whole
 /// source.
 #[test]
+#[cfg_attr(playground, ignore)]
 fn work_is_always_in_storage_or_in_a_tab_that_reports_a_failure() {
     const STEPS: u32 = 7;
     let text = |step: u32| step.to_string().repeat(40);
@@ -173,8 +239,8 @@ fn work_is_always_in_storage_or_in_a_tab_that_reports_a_failure() {
                     2 => tab.refresh(),
                     _ => site.0.quota.set(site.0.quota.get().xor(Some(site.0.used()))),
                 }
-                written.extend((choice < 4).then(|| text(step)));
-                let warned = tabs.iter().filter(|it| it.status != Status::Saved || it.has_evicted);
+                written.extend((choice < 2 || choice < 4 && !tab.has_refused).then(|| text(step)));
+                let warned = tabs.iter().filter(|it| it.status != Status::Saved);
                 let kept: Vec<_> = warned.flat_map(sources).chain(site.stored()).collect();
                 assert!(written.iter().all(|it| kept.contains(it)), "{sequence}, step {step}");
             }
@@ -194,7 +260,7 @@ fn an_oversized_program_does_not_cost_the_saved_one() {
 }
 
 #[test]
-fn the_newest_backup_is_never_evicted() {
+fn a_kept_backup_is_never_evicted() {
     in_every_format(|site| {
         let mut tab = site.tab_with(&long("a"));
         replace(&mut tab, "b");
@@ -223,12 +289,12 @@ fn a_deletion_whose_backup_does_not_fit_is_reported_and_loses_nothing() {
 #[test]
 fn typing_neither_copies_nor_rewrites_the_backups() {
     let (site, data) = (Site(Memory::new(), Location::Saga), r#"[ {"text": "old", "at": 1} ]"#);
-    site.0.write(&site.1.backups_key(), Some(data));
+    site.0.write(&site.1.history_key(), Some(data));
     let mut tab = site.tab_with("a");
     let versions = tab.versions.clone();
     tab.edit("ab", 0.0);
     assert!(Rc::ptr_eq(&versions, &tab.versions));
-    assert_eq!(site.0.read(&site.1.backups_key()).unwrap(), data);
+    assert_eq!(site.0.read(&site.1.history_key()).unwrap(), data);
 }
 
 /// Returns the program outside the stages and two stages, in one storage.
@@ -311,6 +377,9 @@ fn a_tab_that_reads_during_a_write_never_sees_another_document() {
         fn read(&self, key: &str) -> Option<String> {
             self.0.read(key)
         }
+        fn keys(&self) -> Vec<String> {
+            self.0.keys()
+        }
         fn write(&self, key: &str, value: Option<&str>) -> bool {
             let is_written = self.0.write(key, value);
             for Site(_, location) in lab() {
@@ -332,7 +401,7 @@ fn a_tab_that_reads_during_a_write_never_sees_another_document() {
 }
 
 #[test]
-fn released_data_is_read_whole_and_written_in_the_same_format() {
+fn released_data_is_read_whole_and_its_backups_count_as_kept() {
     let saga = r#"{"name":"a.yaml","source":"a","assumptions":"b","bounds":[2,3]}"#;
     let program =
         r#"{"source":"a","passed":true,"edited":5,"backups":[{"source":"b","edited":9}]}"#;
@@ -351,11 +420,16 @@ fn released_data_is_read_whole_and_written_in_the_same_format() {
     storage.values.borrow_mut().clone_from(&values);
     assert_eq!(sources(&SavedDocument::open_last(storage)), ["a", "b"]);
     for location in [PROGRAM, Location::Saga] {
-        let mut document = SavedDocument::open(storage, location);
-        assert_eq!(sources(&document), ["a", "b"]);
-        document.save();
+        assert_eq!(Site(storage, location).stored(), ["a", "b"]);
     }
     assert_eq!(*storage.values.borrow(), values);
+    for site in [PROGRAM, Location::Saga].map(|it| Site(storage, it)) {
+        let mut tab = site.tab();
+        (0..15).for_each(|round| cut_and_paste(&mut tab, round));
+        assert_eq!(site.stored()[11..], ["b"]);
+        tab.change_backups(&BackupChange::Delete(tab.versions.all()[10].text.as_str().into()));
+        assert_eq!(site.stored().len(), 11);
+    }
     Site(storage, Location::Lab).tab_with("mine");
     assert_eq!(Site(storage, Location::Stage("one".into())).stored(), ["a", "b"]);
 

@@ -320,6 +320,7 @@ impl Reducible for State {
             Action::Frame(Command::Run(action)) => next.act(action),
             Action::Frame(Command::Show(_)) => next.front = Part::Run,
             Action::Frame(Command::Say(words)) => next.notice = Some(words),
+            Action::Frame(Command::Backups(change)) => next.saved.change_backups(&change),
             Action::Frame(Command::Hush) => next.notice = None,
             Action::Frame(Command::Refresh) => next.saved.refresh(),
             Action::Front(part) => next.front = part,

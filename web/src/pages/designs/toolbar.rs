@@ -158,6 +158,11 @@ fn adopt(state: &Store) -> Callback<MouseEvent> {
             return state.dispatch(Command::Say(TOO_LARGE.into()).into());
         }
         own.replace(&text, own.now());
+        if own.has_refused {
+            let words = "Browser storage has no room to keep your design, so it was not replaced. \
+                         Under Files, choose “Export all my work”, then delete earlier versions.";
+            return state.dispatch(Command::Say(words.into()).into());
+        }
         page::navigate(&home());
     })
 }
@@ -187,21 +192,24 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
         files_menu::download(&format!("{}.design", file_stem(&text, "design")), &text)
     });
     let onchange = files_menu::on_files(|all| all.into_iter().for_each(intake::open_file));
-    files_menu::menu(html! {
-        <>
-            <ul>
-                { item("Save as a file", "For “coordinator design check”, in a terminal or in CI", save) }
-                { state.pattern().map(|_| item("Copy to my design", "Your previous design is backed up", adopt(state))) }
-            </ul>
-            if state.linked.is_none() {
-                <label class="file">
-                    <span>{ "Open a file" }</span>
-                    <input type="file" accept=".design,text/plain" {onchange} />
-                </label>
-                { files_menu::versions(&state.saved.versions, |it| summary_of(it, "design"), &dispatching(state, Action::Replace)) }
-            }
-        </>
-    })
+    files_menu::menu(
+        send,
+        html! {
+            <>
+                <ul>
+                    { item("Save as a file", "For “coordinator design check”, in a terminal or in CI", save) }
+                    { state.pattern().map(|_| item("Copy to my design", "Your previous design is backed up", adopt(state))) }
+                </ul>
+                if state.linked.is_none() {
+                    <label class="file">
+                        <span>{ "Open a file" }</span>
+                        <input type="file" accept=".design,text/plain" {onchange} />
+                    </label>
+                    { files_menu::versions(&state.saved.versions, |it| summary_of(it, "design"), &dispatching(state, Action::Replace), send) }
+                }
+            </>
+        },
+    )
 }
 
 /// Renders the line below the editor. It repeats the result for narrow screens, which hide the

@@ -80,37 +80,40 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         }
     });
 
-    files_menu::menu(html! {
-        <>
-            if !document.is_read_only() {
-                <h2>{ "New from a template" }</h2>
-                <ul>{ for templates }</ul>
-                { files_menu::versions(&document.versions, summary, &replace) }
-                if state.stage.is_some() {
-                    <p class="about">
-                        { "Opening an earlier version or a file replaces your solution to this stage. " }
-                        { "To keep your solution, leave the stage first." }
-                    </p>
+    files_menu::menu(
+        send,
+        html! {
+            <>
+                if !document.is_read_only() {
+                    <h2>{ "New from a template" }</h2>
+                    <ul>{ for templates }</ul>
+                    { files_menu::versions(&document.versions, summary, &replace, send) }
+                    if state.stage.is_some() {
+                        <p class="about">
+                            { "Opening an earlier version or a file replaces your solution to this stage. " }
+                            { "To keep your solution, leave the stage first." }
+                        </p>
+                    }
                 }
-            }
-            <h2>{ "Your computer" }</h2>
-            <ul>{ item("Save as a file", "", save) }</ul>
-            if !document.is_read_only() {
-                <label class="file">
-                    <span>{ "Open a file" }</span>
-                    <input type="file" accept=".lab,text/plain" onchange={on_file} />
-                </label>
-            }
-        </>
-    })
+                <h2>{ "Your computer" }</h2>
+                <ul>{ item("Save as a file", "", save) }</ul>
+                if !document.is_read_only() {
+                    <label class="file">
+                        <span>{ "Open a file" }</span>
+                        <input type="file" accept=".lab,text/plain" onchange={on_file} />
+                    </label>
+                }
+            </>
+        },
+    )
 }
 
 /// Returns a callback that backs up the source and replaces it, as a step that the editor can undo.
 pub(super) fn replace(state: &Store) -> Callback<Rc<str>> {
-    let (text, dispatch) = (state.document.text.clone(), state.dispatcher());
+    let dispatch = state.dispatcher();
     Callback::from(move |source: Rc<str>| {
-        dispatch.dispatch(Action::Keep(text.clone(), js_sys::Date::now()));
-        write_whole(&text, &source);
+        code_editor::select(&source, 0..0);
+        dispatch.dispatch(Action::Replace(source, js_sys::Date::now()));
     })
 }
 

@@ -73,13 +73,14 @@ impl Document {
         self.show(unix(text));
     }
 
-    /// Makes the linked program editable, saving the user's previous source as a version.
+    /// Makes the linked program editable, unless the user's previous source cannot be kept.
     pub fn adopt(&mut self, now: f64) {
-        if self.own.take().is_some() {
+        if self.is_read_only() {
             let text = self.text.clone();
-            self.update(|saved| {
-                saved.replace(&text, now);
-            });
+            self.update(|saved| _ = saved.replace(&text, now));
+            if !self.saved.has_refused {
+                self.put_away();
+            }
         }
     }
 
@@ -88,14 +89,6 @@ impl Document {
         if let Some(own) = self.own.take() {
             self.show(own);
         }
-    }
-
-    /// Saves `text` as a version, unless it is a template.
-    pub fn keep(&mut self, text: &str, now: f64) {
-        self.update(|saved| {
-            saved.back_up(text, now);
-            saved.save();
-        });
     }
 
     /// Returns the user's own source, which is restored on the next visit.

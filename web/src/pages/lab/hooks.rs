@@ -18,7 +18,7 @@ use crate::{
     },
     platform::page,
     routes::{
-        self, LAB_PAGE,
+        self,
         lab::{self, Opened},
     },
 };
@@ -26,7 +26,8 @@ use crate::{
 /// The idle time after typing before the run is updated.
 const REST_MS: u32 = 250;
 
-/// Opens URLs entered in the address bar, and clears the fragment once the user owns the source.
+/// Opens URLs entered in the address bar, and makes the URL name the user's document, so that a
+/// reload opens it whatever other tabs have saved.
 #[hook]
 pub(super) fn use_address(state: &Store) {
     let dispatcher = state.dispatcher();
@@ -48,11 +49,13 @@ pub(super) fn use_address(state: &Store) {
         Some(opened) => dispatcher.dispatch(Action::Open(opened)),
     });
 
-    let begins = state.stage.as_ref().is_some_and(|open| open.begins);
-    use_effect_with(state.document.is_read_only() || begins, move |is_needed| {
-        let opened = lab::parse(&page::fragment());
-        if !is_needed && matches!(opened, Opened::Text(..) | Opened::Run(..) | Opened::Stage(_)) {
-            url.replace(LAB_PAGE);
+    use_effect_with((state.own_address(), page::fragment()), move |(address, _)| {
+        let is_own_view = matches!(
+            lab::parse(&page::fragment()),
+            Opened::Nothing | Opened::Own | Opened::Text(..) | Opened::Run(..) | Opened::Stage(_)
+        );
+        if is_own_view && let Some(address) = address {
+            url.replace(address);
         }
     });
 }

@@ -56,8 +56,10 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     };
 
     let passes = judged.is_some_and(|judged| judged.failure.is_none());
-    use_effect_with((open.name.clone(), passes), |(name, passes)| {
+    let dispatcher = state.dispatcher();
+    use_effect_with((open.name.clone(), passes), move |(name, passes)| {
         if *passes {
+            dispatcher.dispatch(Action::Pass);
             progress::note(&stage_exercise(name));
             // The panel scrolls, and the links onward may be below its visible part.
             focus::show_first(".lab-check .verdict");

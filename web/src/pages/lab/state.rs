@@ -29,7 +29,7 @@ use crate::{
     },
 };
 
-pub use crate::editor::part::Part;
+pub use crate::editor::{part::Part, saved::BackupChange};
 
 const WITH_RUN: &str = "The link opens this program and its run. It contains the source, and the size and \
                         settings of the check.";
@@ -41,6 +41,8 @@ const WITHOUT_RUN: &str = "The link opens this program without a run. It contain
 pub struct State {
     /// The source and its earlier versions.
     pub document: Document,
+    /// Whether the last change of the source was a replacement, which the editor can undo.
+    pub is_replaced: bool,
     /// The run of the last valid source, with its cursor.
     pub run: Rc<RunState>,
     /// The run that a counterexample has replaced, without its faults. Checks continue from it,
@@ -90,8 +92,12 @@ pub enum Drawing {
 pub enum Action {
     /// Updates the source after an edit.
     Type(String, f64),
-    /// Saves a version of a source that is about to be replaced.
-    Keep(Rc<str>, f64),
+    /// Keeps the source as a version, and replaces it.
+    Replace(Rc<str>, f64),
+    /// Changes the earlier versions.
+    Backups(BackupChange),
+    /// Keeps the source as the last passing solution of the open stage.
+    Pass,
     /// Opens the content of a URL.
     Open(Opened),
     /// Makes the linked program the user's own.
@@ -140,6 +146,7 @@ impl From<Command> for Action {
             Command::Say(words) => Self::Say(words),
             Command::Hush => Self::Hush,
             Command::Refresh => Self::Replay,
+            Command::Backups(change) => Self::Backups(change),
         }
     }
 }
@@ -157,6 +164,7 @@ impl State {
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
         Self {
             document,
+            is_replaced: false,
             run,
             origin: None,
             settings: first_search(),
@@ -263,7 +271,7 @@ impl State {
             Opened::Nothing => self.document.put_away(),
             Opened::Own => {
                 self.document.put_away();
-                self.leave_stage();
+                self.open_own_program(false);
             }
             Opened::Text(text, setup) => {
                 self.document.read(&text);
@@ -350,6 +358,7 @@ impl Reducible for State {
     type Action = Action;
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let is_replacement = matches!(action, Action::Replace(..));
         let mut next = (*self).clone();
         let is_adopted = matches!(action, Action::Adopt(_));
         match action {
@@ -357,11 +366,9 @@ impl Reducible for State {
                 next.document.type_in(&text, now);
             }
             Action::Type(..) => {}
-            Action::Keep(text, now) => {
-                // Leaving a stage may have opened another source since the caller read `text`.
-                next.document.keep(&next.document.to_save().clone(), now);
-                next.document.keep(&text, now);
-            }
+            Action::Replace(text, now) => next.document.update(|it| _ = it.replace(&text, now)),
+            Action::Backups(change) => next.document.update(|it| it.change_backups(&change)),
+            Action::Pass => next.document.update(|it| it.pass(&it.text().clone())),
             Action::Open(opened) => next.open(opened),
             Action::Adopt(now) => {
                 // A shared program must not replace the solution of the stage that was open.
@@ -399,6 +406,9 @@ impl Reducible for State {
             next.follow_setup(&self);
         }
         next.keep_beside();
+        if next.document.text != self.document.text {
+            next.is_replaced = is_replacement;
+        }
         next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
     }

@@ -3,26 +3,28 @@
 //! Each is a line with the task's fragment, a space and the link code of the run. A tab keeps its
 //! own latest attempt, and a new tab starts with the one that was saved last for its task.
 
-use crate::platform::storage;
+use crate::platform::{keys::TASK_ATTEMPTS, storage};
 
-const KEY: &str = "coordinator-task-attempt";
 /// The maximum number of tasks. The attempt that was saved longest ago makes room.
 const MAX_TASKS: usize = 100;
 
 /// Returns the link code of this tab's attempt at a task.
 pub(super) fn in_tab(task: &str) -> Option<String> {
-    find(&storage::read_in_tab(KEY)?, task)
+    find(&storage::read_in_tab(TASK_ATTEMPTS.name())?, task)
 }
 
 /// Returns the link code of the attempt with which a task opens.
 pub(super) fn saved(task: &str) -> Option<String> {
-    in_tab(task).or_else(|| find(&storage::read(KEY)?, task))
+    in_tab(task).or_else(|| find(&storage::read(TASK_ATTEMPTS)?, task))
 }
 
 pub(super) fn save(task: &str, code: &str) {
-    storage::keep_in_tab(KEY, &with("", task, code));
+    storage::keep_in_tab(TASK_ATTEMPTS.name(), &with("", task, code));
     // If this fails, the page's address still has the answer.
-    storage::keep(KEY, &with(&storage::read(KEY).unwrap_or_default(), task, code));
+    storage::keep_work(
+        TASK_ATTEMPTS,
+        &with(&storage::read(TASK_ATTEMPTS).unwrap_or_default(), task, code),
+    );
 }
 
 fn find(lines: &str, task: &str) -> Option<String> {

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_progress::use_progress,
-    platform::{focus, page, progress, solutions, storage},
+    platform::{focus, page, progress, solutions},
 };
 
 /// Returns the saved progress, including its programs, and re-renders the component when it
@@ -218,12 +218,6 @@ pub(super) fn Finish() -> Html {
     let ((exercises, tally), has_code) = (exercises(&record), is_implemented(&record));
     let (is_solved, total) = (tally.done == tally.total, tally.total);
     let is_task = task().is_some();
-
-    use_effect_with(is_task && (has_code || is_solved), |is_complete| {
-        if *is_complete {
-            storage::request_persistence();
-        }
-    });
 
     let lacks_code = is_task && !has_code;
     let title = if is_task { "✓ Task complete. " } else { "✓ Lesson complete. " };

@@ -167,7 +167,7 @@ pub(super) fn Player(props: &PlayerProps) -> Html {
         })
     };
 
-    use_remembered_details("coordinator-learn-details", state.view.panel, &dispatch);
+    use_remembered_details(crate::platform::keys::LEARN_DETAILS, state.view.panel, &dispatch);
     let first = use_memo((), |()| first_run(props));
     let root = use_node_ref();
     use_exclusive_playback(&root, state.is_playing(), &dispatch);

@@ -1,4 +1,4 @@
-//! The controls that export, import and reset the saved progress, with undo.
+//! The controls that export and import all saved work, and reset the progress, with undo.
 
 use coordinator_input::{Kind, clean};
 use coordinator_learn::{
@@ -12,15 +12,28 @@ use web_sys::{Event, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::{
-    hooks::{use_focus_rescued::use_focus_rescued, use_progress::use_progress},
-    platform::{clipboard, files, page, progress, solutions},
+    editor::{
+        files_menu::{self, BACKUP_FILE},
+        saved::{
+            Browser, Storage as _,
+            backup::{Backup, Merged},
+        },
+    },
+    hooks::{
+        use_focus_rescued::use_focus_rescued, use_hash_change::use_hash_change,
+        use_progress::use_progress,
+    },
+    platform::{clipboard, files, keys::Content, page, progress, solutions},
     routes::learn::PROGRESS,
     run::model::labels::count,
     widgets::elsewhere,
 };
 
-/// The name of the exported file.
-const FILE: &str = "coordinator-progress.json";
+/// The maximum size of a file. Browsers store about 5 MB, which JSON makes at most seven times as
+/// long, so every export is smaller.
+const MAX_MEGABYTES: u16 = 200;
+
+const CAN_UNDO: &str = "You can undo this.";
 
 /// The latest status message.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -54,14 +67,15 @@ pub(super) fn SavedProgress() -> Html {
 
     // The button that was pressed may have disappeared.
     use_focus_rescued(&line, (*said).clone());
-    {
-        let act = act.clone();
-        use_effect_with((), move |()| {
-            if let Some(text) = of_address() {
-                act.emit(add("the link", Record::parse_link(&text)));
-            }
-        });
-    }
+    let set_said = said.setter();
+    let import_link = move || {
+        if let Some(text) = of_address() {
+            set_said.set(add("the link", Backup::parse_link(&text)));
+        }
+    };
+    let on_hash_change = import_link.clone();
+    use_hash_change(move |_| on_hash_change());
+    use_effect_with((), move |()| import_link());
 
     let buttons = buttons(record.as_ref(), &act);
     html! {
@@ -74,14 +88,14 @@ pub(super) fn SavedProgress() -> Html {
                 if let Ok(record) = &record {
                     <p class="about">{ format!("You have solved {}.", count(record.solved(), "exercise", "exercises")) }</p>
                 }
-                <p class="about">{ "Your progress, answers and programs are saved only in this browser. The file includes your Python and JavaScript programs, whereas the link only records which of them passed." }</p>
-                <p class="about">{ "A browser may delete this data by itself: Safari can do so after seven days without a visit. Save a file to keep a copy. The file omits your Lab stages and your own protocols, designs and sagas: save those from the Lab’s Files menu." }</p>
+                <p class="about">{ "Your work is saved only in this browser. The file has all of it: your progress, your homework drafts, and the source and earlier versions of every program, design and saga. The link has only your progress and answers." }</p>
+                <p class="about">{ "A browser may delete this data by itself: Safari can do so after seven days without a visit. Save a file to keep a copy." }</p>
                 { buttons }
             </details>
             <p ref={line} role="status" tabindex="-1" class={classes!("said", said.is_bad.then_some("said-badly"))}>
                 { &said.words }
             </p>
-            { said.elsewhere.clone() }
+            { said.elsewhere.clone().unwrap_or_default() }
             if let Some(link) = &said.link {
                 <input type="text" class="link-field" readonly=true value={link.clone()} aria-label="Progress link" />
             }
@@ -127,10 +141,8 @@ fn buttons(record: Result<&Record, &RecordError>, act: &Callback<Said>) -> Html 
 }
 
 fn save() -> Said {
-    let text = solutions::load_record().ok().map(|it| it.text()).or_else(progress::stored);
-    let saved = text.is_some_and(|text| files::download(FILE, "application/json", &text));
-    if saved {
-        Said::well(format!("Saved as {FILE}."))
+    if files::download(BACKUP_FILE, "application/json", &files_menu::export()) {
+        Said::well(format!("Saved as {BACKUP_FILE}."))
     } else {
         Said::badly("The browser could not save the file. Check that downloads are allowed.")
     }
@@ -189,7 +201,7 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
             Err(why) => Said::badly(format!("Nothing was imported. {why}")),
         });
     };
-    files::read(file, Callback::from(done));
+    files::read_exactly(file, MAX_MEGABYTES, Callback::from(done));
 
     // Clear the input, so that the same file can be selected again.
     input.set_value("");
@@ -198,54 +210,70 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
 /// Imports a file, unless it belongs on another page.
 fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
     let kind = Kind::of(name, text);
-    let record = Record::parse(&clean(text, Kind::Progress, |text| Record::parse(text).is_ok()));
-    // A record with only answers has the keys of a saga's assumptions.
-    let is_progress = kind == Kind::Progress || kind == Kind::Assumptions && record.is_ok();
+    let backup = Backup::parse(text)
+        .or_else(|_| Backup::parse(&clean(text, Kind::Progress, |it| Backup::parse(it).is_ok())));
+    let is_progress = kind == Kind::Progress || backup.is_ok();
     match Destination::of(kind) {
         Some(destination) if !is_progress => Said {
             elsewhere: Some(elsewhere::button(destination, name, text, act.reform(Said::badly))),
             ..Said::badly(format!("Nothing was imported, because {name} is {kind}."))
         },
-        _ => add(name, record),
+        _ => add(name, backup),
     }
 }
 
-/// Merges an imported record into the saved one. `from` names its origin.
-fn add(from: &str, other: Result<Record, RecordError>) -> Said {
-    let names = other.iter().flat_map(|other| other.solutions().keys());
-    let skipped = match names.filter(|name| !Slot::exists(name)).count() {
-        0 => String::new(),
-        unknown => format!(
-            " Skipped {} for an unknown task or language.",
-            count(unknown, "program", "programs")
-        ),
+/// Merges a backup into the saved work, or changes nothing. `from` names its origin.
+fn add(from: &str, backup: Result<Backup, RecordError>) -> Said {
+    let refused = |why: &str| Said::badly(format!("Nothing was imported from {from}: {why}."));
+    let merged = backup.and_then(|backup| {
+        Ok((backup.merge(&Browser.values(), Browser.now())?, solutions::load_record()?))
+    });
+    let (merged, before) = match merged {
+        Ok(both) => both,
+        Err(RecordError::Malformed(_)) => {
+            return refused("it is cut short, or was not saved by this site");
+        }
+        Err(error) => return refused(&error.to_string()),
     };
 
-    let added = other.and_then(|other| {
-        let before = solutions::load_record()?;
-        Ok((before.with_import(other)?, before))
-    });
-    match added {
-        Err(error) => Said::badly(format!("Nothing was imported from {from}: {error}.")),
-        Ok((after, before)) if after == before => Said::well(format!(
-            "Nothing was imported, because {from} contains no new progress.{skipped}"
-        )),
-        Ok((after, before)) => {
-            let solved =
-                count(after.solved() - before.solved(), "solved exercise", "solved exercises");
-            let questions = count(
-                after.cards().len() - before.cards().len(),
-                "interview question",
-                "interview questions",
-            );
-            let words = format!("Imported {solved} and {questions} from {from}.");
-            let words = words
-                + &imported_marks(&before, &after)
-                + &imported_programs(&before, &after)
-                + &skipped;
-            change(before, after, &words)
-        }
+    let skipped = skipped(&merged);
+    if merged.entries.is_empty() {
+        return Said::well(format!(
+            "Nothing was imported, because {from} has nothing new.{skipped}"
+        ));
     }
+    if !Browser.write_all(&merged.entries) {
+        return refused(
+            "browser storage is full or unavailable. To make room, delete earlier versions under Files in the Lab",
+        );
+    }
+    progress::announce_change();
+
+    let after = solutions::load_record().unwrap_or_else(|_| before.clone());
+    let (solved, questions) =
+        (after.solved() - before.solved(), after.cards().len() - before.cards().len());
+    let words = format!(
+        "Imported {} and {} from {from}.{}{}{skipped}",
+        count(solved, "solved exercise", "solved exercises"),
+        count(questions, "interview question", "interview questions"),
+        imported_marks(&before, &after),
+        imported_work(&merged),
+    );
+    let undo = if merged.documents == 0 && merged.others.is_empty() {
+        CAN_UNDO
+    } else {
+        "Undo reverts only your progress and your Python and JavaScript programs."
+    };
+    offer_undo(before, after, &words, undo)
+}
+
+/// Names what an import has left out. The text is empty if there is nothing.
+fn skipped(merged: &Merged) -> String {
+    let Some(first) = merged.skipped.first() else { return String::new() };
+    let all = count(merged.skipped.len(), "item", "items");
+    format!(
+        " Skipped {all}, such as {first}: the data is unknown or unreadable, in the file or in this browser."
+    )
 }
 
 /// Counts the challenges whose mark an import added or changed. The text is empty if there are
@@ -257,36 +285,59 @@ fn imported_marks(before: &Record, after: &Record) -> String {
     }
 }
 
-/// Describes the programs that an import added or changed. The text is empty if there are none.
-fn imported_programs(before: &Record, after: &Record) -> String {
-    let (before, after) = (before.solutions(), after.solutions());
-    let changed: Vec<_> = after.iter().filter(|(name, it)| before.get(*name) != Some(it)).collect();
-    if changed.is_empty() {
-        return String::new();
+/// Describes the work besides the progress that an import added or changed.
+fn imported_work(merged: &Merged) -> String {
+    let mut words = Vec::new();
+    if merged.documents > 0 {
+        words.push(format!(" Imported {}.", count(merged.documents, "document", "documents")));
     }
-
-    let merged = if changed.iter().any(|(name, _)| before.contains_key(*name)) {
-        " Where you already had one, the newer version is in the editor and the other is under Files."
-    } else {
-        ""
-    };
-    format!(" Imported {}.{merged}", count(changed.len(), "program", "programs"))
+    if merged.conflicts > 0 {
+        words.push(
+            " Where you had a different text, one is in the editor and the other is under Files."
+                .into(),
+        );
+    }
+    words.extend(merged.others.iter().map(|content| {
+        match content {
+            Content::Place => " Imported your place in the course.",
+            Content::Draft => " Imported a homework draft.",
+            Content::Drafts => {
+                " Imported homework, which is under “Switch to another draft” in the task builder."
+            }
+            Content::Attempts => " Imported your answers to homework.",
+            Content::Runs => " Imported recent runs.",
+            Content::Progress | Content::Document | Content::Preference => "",
+        }
+        .into()
+    }));
+    words.concat()
 }
 
+/// Resets the progress and the programs of tasks. The user's own protocols are no part of the course.
 fn reset() -> Said {
-    match solutions::load_record() {
-        Ok(before) if before.is_empty() => Said::well("There is nothing to reset."),
-        Ok(before) if !may_delete(before.solutions().len()) => Said::well("Nothing was reset."),
-        Ok(before) => {
-            let words = if before.solutions().is_empty() {
-                "Your progress and answers have been reset."
-            } else {
-                "Your progress, answers and programs have been reset."
-            };
-            change(before, Record::default(), words)
-        }
-        Err(error) => Said::badly(progress::unreadable(&error)),
+    let before = match solutions::load_record() {
+        Ok(before) => before,
+        Err(error) => return Said::badly(progress::unreadable(&error)),
+    };
+    let mut own = before.solutions().clone();
+    own.retain(|name, _| Slot::parse(name).is_none_or(|slot| slot.task.is_none()));
+    let programs = before.solutions().len() - own.len();
+    let after = Record::default().with_solutions(own);
+
+    if after == before {
+        return Said::well("There is nothing to reset.");
     }
+    if !may_delete(programs) {
+        return Said::well("Nothing was reset.");
+    }
+    if let Err(why) = solutions::save_record(&after) {
+        return Said::badly(why);
+    }
+    let words = match programs {
+        0 => "Your progress and answers have been reset.",
+        _ => "Your progress, answers and the programs of tasks have been reset.",
+    };
+    offer_undo(before, after, words, CAN_UNDO)
 }
 
 /// Asks before programs are deleted, because storage may have no room for the data that undo needs.
@@ -298,15 +349,12 @@ fn may_delete(programs: usize) -> bool {
         ))
 }
 
-fn change(before: Record, after: Record, words: &str) -> Said {
-    if let Err(why) = solutions::save_record(&after) {
-        return Said::badly(format!("{words} {why}"));
-    }
-
+/// Saves a change for undo, and reports it. `undo` says what undo does.
+fn offer_undo(before: Record, after: Record, words: &str, undo: &str) -> Said {
     if !progress::remember_change(Some(&Change::new(before, after).compacted())) {
         return Said::badly(format!("{words} Browser storage is full, so you cannot undo this."));
     }
-    Said::well(format!("{words} You can undo this."))
+    Said::well(format!("{words} {undo}"))
 }
 
 fn undo() -> Said {

@@ -6,10 +6,7 @@ use coordinator_program::RuleLine;
 use yew::prelude::*;
 
 use super::state::State;
-use crate::platform::storage;
-
-/// The storage key that is present while the user wants to see every reaction.
-const SHOWS_ALL: &str = "coordinator-reactions-shown";
+use crate::platform::{keys, storage};
 
 /// The lines that may hide their reactions, and those of them that do not.
 pub(super) struct Folds {
@@ -22,7 +19,7 @@ pub(super) struct Folds {
 #[hook]
 pub(super) fn use_folds(state: &State) -> Folds {
     let opened = use_state_eq(BTreeSet::new);
-    let shows_all = use_state_eq(|| storage::read(SHOWS_ALL).is_some());
+    let shows_all = use_state_eq(|| storage::read(keys::REACTIONS_SHOWN).is_some());
 
     // The reaction of a broken line stays in view once the line holds.
     let broken = state.open_line().map(|open| open.line.id.clone());
@@ -53,10 +50,10 @@ impl Folds {
         let (shows_all, opened) = (self.shows_all.clone(), self.opened.clone());
         let onclick = move |_| {
             if *shows_all {
-                storage::forget(SHOWS_ALL);
+                storage::forget(keys::REACTIONS_SHOWN);
                 opened.set(BTreeSet::new());
             } else {
-                storage::keep(SHOWS_ALL, "yes");
+                storage::keep(keys::REACTIONS_SHOWN, "yes");
             }
             shows_all.set(!*shows_all);
         };

@@ -24,7 +24,7 @@ use crate::{
         frame::Command,
         part::Part,
         python::Python,
-        saved::{Location, SavedDocument, Status, Storage},
+        saved::{Location, SavedDocument, Storage},
         stored_setup,
     },
     platform::runner::{Error, Progress},
@@ -40,6 +40,7 @@ mod failure;
 mod grade;
 mod owners;
 mod played;
+mod replacing;
 mod sharing;
 mod tab;
 #[cfg(test)]
@@ -202,7 +203,7 @@ impl State {
         let usual = (setup.settings.goal == Goal::Violated).then_some(ProtocolFamily::AtomicCommit);
         let family = played.as_ref().map(Played::family).or(usual);
 
-        let mut state = Self {
+        let state = Self {
             storage,
             document,
             linked,
@@ -229,12 +230,7 @@ impl State {
             output: Rc::default(),
             notice: None,
         };
-
-        if let Some(source) = state.linked_source() {
-            state.replace(&source);
-            state.store_setup();
-        }
-        state
+        state.with_linked_source()
     }
 
     /// Returns the source of the link that was opened, until the program runs.
@@ -357,27 +353,6 @@ impl State {
         self.material = Some(material);
     }
 
-    /// Replaces the source, and reports where the previous one is.
-    fn replace(&mut self, source: &str) {
-        let Some(document) = &mut self.document else { return };
-        if document.is_too_large() {
-            let words =
-                "Your code is too large to back up, so it was not replaced. Shorten it first.";
-            self.notice = Some(words.into());
-            return;
-        }
-
-        self.notice = document.replace(&unix_line_ends(source), document.now()).then(|| {
-            Rc::from(if document.status == Status::Saved {
-                "Your previous code is saved under Files, in “Earlier versions”."
-            } else {
-                "Your previous code could not be backed up in this browser. It is under Files, in \
-                 “Earlier versions”, until you leave this page."
-            })
-        });
-        self.show_answer(false);
-    }
-
     fn finish(&mut self, source: Rc<str>, result: Result<Finished, Error>) {
         let work = self.running.take().map(|(work, _)| work);
         let wanted = self.wanted.take();
@@ -411,6 +386,9 @@ impl State {
             Command::Show(Screen::Play) => self.show_tab(Tab::Run),
             Command::Show(_) => self.show_tab(Tab::Rules),
             Command::Say(words) => self.notice = Some(words),
+            Command::Backups(change) => {
+                self.document.iter_mut().for_each(|it| it.change_backups(&change));
+            }
             Command::Hush => self.notice = None,
             Command::Refresh => self.document.iter_mut().for_each(SavedDocument::refresh),
         }

@@ -82,28 +82,31 @@ pub(super) fn menu(
         "Open a recorded run"
     };
 
-    files_menu::menu(html! {
-        <>
-            { of_task }
-            { state.document.as_ref().map(|document| versions(state, document)) }
-            <h2>{ "Your computer" }</h2>
-            if let Some(save) = save {
-                <ul>{ save }</ul>
-            }
-            <label class="file">
-                <span>{ open }</span>
-                <input type="file" accept=".py,.mjs,.js,.json" onchange={on_file(state, worker)} />
-            </label>
-            <p class="about">
-                { "The same file runs in a terminal, in a folder created by " }
-                <code>{ "coordinator program new" }</code>{ ". See " }{ manual_link("programs", "Checking a program") }{ "." }
-            </p>
-        </>
-    })
+    files_menu::menu(
+        send,
+        html! {
+            <>
+                { of_task }
+                { state.document.as_ref().map(|document| versions(state, document, send)) }
+                <h2>{ "Your computer" }</h2>
+                if let Some(save) = save {
+                    <ul>{ save }</ul>
+                }
+                <label class="file">
+                    <span>{ open }</span>
+                    <input type="file" accept=".py,.mjs,.js,.json" onchange={on_file(state, worker)} />
+                </label>
+                <p class="about">
+                    { "The same file runs in a terminal, in a folder created by " }
+                    <code>{ "coordinator program new" }</code>{ ". See " }{ manual_link("programs", "Checking a program") }{ "." }
+                </p>
+            </>
+        },
+    )
 }
 
 /// Renders the entries that replace the source.
-fn versions(state: &Store, document: &SavedDocument) -> Html {
+fn versions(state: &Store, document: &SavedDocument, send: &Callback<Command>) -> Html {
     let name = |text: &str| {
         format!("Version with {}", labels::count(text.lines().count(), "line", "lines"))
     };
@@ -113,7 +116,7 @@ fn versions(state: &Store, document: &SavedDocument) -> Html {
                 <h2>{ "New from a template" }</h2>
                 <ul>{ item("Two-phase commit", "", on(state, Action::Replace(document.starter.clone()))) }</ul>
             }
-            { files_menu::versions(&document.versions, name, &dispatching(state, Action::Replace)) }
+            { files_menu::versions(&document.versions, name, &dispatching(state, Action::Replace), send) }
         </>
     }
 }
@@ -175,7 +178,7 @@ pub(super) fn banner(
                 <button type="button" onclick={on(state, Action::ShowAnswer(false))}>{ "Back to my solution" }</button>
             },
         ),
-        Some(document) => files_menu::unreadable(document, send),
+        Some(document) => files_menu::trouble(document, send),
     }
 }
 

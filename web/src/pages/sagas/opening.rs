@@ -77,7 +77,7 @@ pub(super) fn action(name: &str, text: &str) -> Action {
     if Kind::of(name, text) == Kind::Assumptions {
         Action::OpenFiles { definition: None, assumptions: Some(text.into()) }
     } else if name.is_empty() {
-        Action::Replace(Draft::unnamed(text))
+        Action::Paste(text.into())
     } else {
         opened(&[Draft::new(name, text)])
     }

@@ -269,6 +269,7 @@ impl State {
         match action {
             Action::Open(content) => self.open(content),
             Action::Replace(draft) => self.replace(&draft),
+            Action::Paste(text) => self.paste(&text),
             Action::OpenFiles { definition, assumptions } => {
                 self.open_files(definition, assumptions);
             }
@@ -321,6 +322,7 @@ impl State {
             Command::Show(_) => {}
             Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
             Command::Hush => (self.notice, self.offer) = (None, None),
+            Command::Backups(change) => self.saved.change_backups(&change),
             Command::Refresh => self.saved.refresh(),
         }
     }

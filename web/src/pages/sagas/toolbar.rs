@@ -151,8 +151,10 @@ fn Menu(props: &MenuProps) -> Html {
     };
 
     let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
-    // Decoding ten files after every keystroke would slow down typing.
-    let earlier = use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open));
+    let send = dispatch.reform(Action::Frame);
+    // Decoding every version after every keystroke would slow down typing.
+    let earlier =
+        use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open, &send));
     let examples = examples().map(|it| {
         item(it.name, it.file_name, emit(dispatch, Action::Replace(Draft::of_template(it))))
     });
@@ -171,14 +173,17 @@ fn Menu(props: &MenuProps) -> Html {
         None => "To check a file in a terminal or in CI, run `coordinator saga check` on it",
     };
 
-    files_menu::menu(html! {
-        <>
-            <h2>{ "Your definition" }</h2>
-            <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
-            <p class="about">{ prose(command_line) }{ " See " }{ manual_link("sagas", "Checking a saga") }{ "." }</p>
-            <h2>{ "Examples" }</h2>
-            <ul>{ for examples }</ul>
-            { (*earlier).clone() }
-        </>
-    })
+    files_menu::menu(
+        &send,
+        html! {
+            <>
+                <h2>{ "Your definition" }</h2>
+                <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
+                <p class="about">{ prose(command_line) }{ " See " }{ manual_link("sagas", "Checking a saga") }{ "." }</p>
+                <h2>{ "Examples" }</h2>
+                <ul>{ for examples }</ul>
+                { (*earlier).clone() }
+            </>
+        },
+    )
 }

@@ -9,9 +9,8 @@ use coordinator_learn::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::platform::{page, storage};
+use crate::platform::{keys, page, storage};
 
-const KEY: &str = "coordinator-task-draft";
 /// Far more than any task that fits in a link.
 const MAX_BYTES: usize = 64_000;
 
@@ -32,7 +31,8 @@ pub(super) struct Draft {
 impl Draft {
     /// Returns the saved draft, or an empty one.
     pub(super) fn saved() -> Self {
-        let saved = storage::read_in_tab(KEY).or_else(|| storage::read(KEY));
+        let saved = storage::read_in_tab(keys::TASK_DRAFT.name())
+            .or_else(|| storage::read(keys::TASK_DRAFT));
         saved.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_else(|| Self {
             task: TaskLink { run: "2pc-commit".into(), ..TaskLink::default() },
             ..Self::default()
@@ -117,8 +117,22 @@ impl Draft {
             return false;
         }
 
-        storage::keep_in_tab(KEY, &text);
-        storage::keep(KEY, &text)
+        storage::keep_in_tab(keys::TASK_DRAFT.name(), &text);
+        storage::keep_work(keys::TASK_DRAFT, &text)
+    }
+
+    /// Returns whether an import has set another draft aside.
+    pub(super) fn has_other() -> bool {
+        storage::read(keys::OTHER_TASK_DRAFTS).is_some()
+    }
+
+    /// Sets this draft aside, and returns the one that has waited longest.
+    pub(super) fn exchange(&self) -> Option<Self> {
+        let others = storage::read(keys::OTHER_TASK_DRAFTS)?;
+        let (first, rest) = others.split_once('\n')?;
+        let others = format!("{rest}{}\n", serde_json::to_string(self).ok()?);
+        let first = serde_json::from_str(first).unwrap_or_else(|_| self.clone());
+        storage::keep(keys::OTHER_TASK_DRAFTS, &others).then_some(first)
     }
 }
 

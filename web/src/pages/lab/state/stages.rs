@@ -5,7 +5,10 @@ use std::{mem, rc::Rc};
 use coordinator_learn::stage::Stage;
 
 use super::{Document, Drawing, OpenStage, Part, State};
-use crate::editor::saved::{Location, SavedDocument, Storage};
+use crate::{
+    editor::saved::{Location, SavedDocument, Storage},
+    routes::lab,
+};
 
 impl State {
     /// Restores the last visit, with its stage.
@@ -53,14 +56,31 @@ impl State {
     /// Closes the stage and opens the program outside the stages, or a copy of the solution if
     /// there is none.
     pub(super) fn leave_stage(&mut self) {
+        self.open_own_program(true);
+    }
+
+    /// Opens the program outside the stages. If there is none and `is_carried` is set, it starts
+    /// with the current text.
+    pub(super) fn open_own_program(&mut self, is_carried: bool) {
         self.stage = None;
         if matches!(self.drawing, Drawing::WithModel(_)) {
             self.drawing = Drawing::Messages;
         }
         if self.document.saved.location != Location::Lab {
             self.document.update(|saved| {
-                saved.move_to(Location::Lab, &Location::Lab.starter(), true, saved.now());
+                saved.move_to(Location::Lab, &Location::Lab.starter(), is_carried, saved.now());
             });
+        }
+    }
+
+    /// Returns the root-relative URL of the user's document, unless a link is open or a stage is
+    /// still loading.
+    pub fn own_address(&self) -> Option<String> {
+        match (&self.document.saved.location, &self.stage) {
+            _ if self.document.is_read_only() => None,
+            (Location::Stage(name), Some(open)) if open.name == *name => Some(lab::of_stage(name)),
+            (_, Some(_)) => None,
+            (_, None) => Some(lab::own_program()),
         }
     }
 
@@ -87,3 +107,6 @@ impl State {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -23,8 +23,7 @@ impl State {
             && !is_answer
             && let Some(document) = &mut self.document
         {
-            document.metadata.passed = true;
-            document.save();
+            document.pass(&judged.source);
         }
 
         // The marks follow the failure, whose run the user may already be watching.

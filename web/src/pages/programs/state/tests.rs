@@ -30,7 +30,14 @@ fn previous_code_is_called_saved_only_if_it_is() {
     after(storage, [Action::Type("a".into())]);
     assert!(notice("b").starts_with("Your previous code is saved"));
     storage.quota.set(Some(0));
-    assert!(notice("c").starts_with("Your previous code could not be backed up"));
+    let refused = after(storage, [Action::Replace("c".into())]);
+    assert!(refused.is_current("b") && refused.notice.is_none());
+
+    storage.values.borrow_mut().clear();
+    let blocked = after(storage, [Action::Type("d".into()), Action::Replace("e".into())]);
+    assert!(
+        blocked.notice.as_ref().unwrap().starts_with("Your previous code could not be backed up")
+    );
 }
 
 #[test]

@@ -18,8 +18,10 @@ use crate::{
 pub(in super::super) enum Action {
     /// Opens the content of a URL.
     Open(Content),
-    /// Opens a template, an earlier version or pasted text.
+    /// Opens a template or an earlier version.
     Replace(Draft),
+    /// Opens a text that has no file name.
+    Paste(Rc<str>),
     /// Opens a definition, the text of an assumptions file, or both.
     OpenFiles {
         definition: Option<Draft>,

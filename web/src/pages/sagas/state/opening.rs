@@ -1,6 +1,6 @@
 //! Opens URLs, drafts and files, and reports what they replace.
 
-use std::{mem, rc::Rc};
+use std::{iter, mem, rc::Rc};
 
 use coordinator_core::scenario::Link;
 use coordinator_saga::{Attachment, Settings};
@@ -72,6 +72,21 @@ impl State {
         }
     }
 
+    /// Opens a text. One that the user has checked before gets its name and assumptions back.
+    pub(super) fn paste(&mut self, text: &str) {
+        let pasted = Draft::unnamed(text);
+        let known = self.with_same_source(&pasted);
+        self.replace(&Draft { source: pasted.source.clone(), ..known.unwrap_or(pasted) });
+    }
+
+    /// Returns the open draft or else the latest backup, if it has the source of `draft`.
+    fn with_same_source(&self, draft: &Draft) -> Option<Draft> {
+        let earlier = self.saved.versions.all().iter().map(|it| Draft::from_text(&it.text));
+        iter::once(self.draft.clone())
+            .chain(earlier)
+            .find(|it| it.source.trim() == draft.source.trim())
+    }
+
     pub(super) fn open_files(&mut self, definition: Option<Draft>, assumptions: Option<Rc<str>>) {
         let open = &self.draft;
         let detail = definition.is_none().then_some(Detail::Scope);
@@ -80,12 +95,13 @@ impl State {
         // A new copy of the open file keeps its assumptions, and so does a file that follows them.
         let is_own = draft.name == open.name || open.is_blank();
         let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
-        let assumptions =
-            if keeps { open.assumptions.clone() } else { assumptions.unwrap_or_default() };
+        let assumptions = if keeps { Some(open.assumptions.clone()) } else { assumptions };
+        let earlier = || self.with_same_source(&draft).map(|it| it.assumptions);
+        let assumptions = assumptions.or_else(earlier).unwrap_or_default();
 
         self.replace(&Draft { assumptions, ..draft });
         self.detail = detail;
-        if keeps {
+        if keeps && !self.saved.has_refused {
             let replaced = self.notice.as_deref().unwrap_or_default();
             let words = format!("{replaced} Kept your assumptions for this file name.");
             (self.notice, self.offer) = (Some(words.trim_start().into()), Some(Offer::Reset));
@@ -100,5 +116,25 @@ impl State {
         (self.notice, self.offer, self.followed_row) = (None, None, None);
         (self.is_typing, self.detail) = (false, None);
         self.front = if self.draft.is_blank() { Pane::Start } else { Pane::Findings };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{editor::saved::Memory, pages::sagas::state::Action};
+
+    #[test]
+    fn a_saga_that_is_pasted_again_keeps_its_answers_and_another_gets_none() {
+        let mut state = State::load(Memory::new());
+        let mine = Draft { assumptions: "version: 1".into(), ..Draft::new("a.json", "{}") };
+        state.update(Action::Replace(mine.clone()));
+        state.update(Action::Paste("{}".into()));
+        assert_eq!(state.draft, mine);
+
+        state.update(Action::Paste("{ \"other\": 1 }".into()));
+        assert_eq!(&*state.draft.assumptions, "");
+        state.update(Action::Paste("{}\n".into()));
+        assert_eq!(state.draft.assumptions, mine.assumptions);
     }
 }
