@@ -14,6 +14,7 @@ pub(crate) mod backup;
 mod deletions;
 mod draft;
 mod examples;
+mod imported;
 mod location;
 mod roles;
 mod storage;
@@ -26,6 +27,7 @@ use super::versions::{Version, Versions};
 use deletions::Deletions;
 pub(crate) use draft::{Draft, MAX_FAILURES};
 pub(crate) use examples::{EXERCISES, examples};
+pub(crate) use imported::Imported;
 pub(crate) use location::Location;
 use location::{Backups, Metadata, Record};
 #[cfg(test)]

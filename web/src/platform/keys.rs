@@ -1,6 +1,10 @@
 //! Every key of local storage. [`super::storage`] accepts no other, and a backup has each one that
 //! is not a preference. `tests/stored_data/FORMATS.md` describes the values.
 
+/// The maximum number of tasks under [`TASK_ATTEMPTS`]. The attempt that was saved longest ago makes
+/// room.
+pub const MAX_ATTEMPTS: usize = 100;
+
 /// A key of local storage that is in the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Key<'a>(&'a str);
@@ -58,6 +62,7 @@ table! {
     RECENT_RUNS = "coordinator-runs": Runs,
 
     LAST_CHANGE = "coordinator-learn-change": Preference,
+    IMPORTED = "coordinator-imported": Preference,
     THEME = "coordinator-theme": Preference,
     PLAY_DETAILS = "coordinator-details": Preference,
     LEARN_DETAILS = "coordinator-learn-details": Preference,

@@ -52,9 +52,10 @@ impl From<JsValue> for Error {
 pub(crate) struct Owner(u32);
 
 impl Owner {
-    /// The solutions of tasks, which never come from a link, and serve as each other's baselines.
+    /// The solutions of tasks that no import has added to. They never come from a link, and serve as
+    /// each other's baselines.
     pub(crate) const TASKS: Self = Self(0);
-    /// The code of sagas, which never comes from a link.
+    /// The code of sagas, until an import adds to it. It never comes from a link.
     pub(crate) const SAGAS: Self = Self(1);
 
     /// Returns an owner that differs from every other.
@@ -148,12 +149,13 @@ pub(crate) async fn execute<T: DeserializeOwned>(
 /// Records a saga in two workers, with bounds on its failing steps and compensations. Returns both outputs.
 pub(crate) async fn record(
     language: Language,
+    owner: Owner,
     source: &str,
     [steps, compensations]: [u8; 2],
     monitor: &Monitor,
 ) -> Result<[String; 2], Error> {
     let bounds = format!(r#"{{"stepFailures":{steps},"compensationFailures":{compensations}}}"#);
-    let options = options(language, Owner::SAGAS, source, &bounds, monitor)?;
+    let options = options(language, owner, source, &bounds, monitor)?;
     decode(&call("record", &[options]).await?)
 }
 

@@ -7,12 +7,13 @@ use std::{cell::RefCell, collections::BTreeSet, rc::Rc};
 use coordinator_learn::{
     course::stage_exercise,
     progress::{Record, RecordError},
+    solution::Slot,
 };
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::{
-    Storage, UNSAVED,
+    Imported, Storage, UNSAVED,
     location::{Backups, Location, Record as Stored},
     storage::{Entry, Values},
 };
@@ -22,6 +23,7 @@ use crate::{
         keys::{self, Content},
         solutions,
     },
+    run::model::recent_runs::MAX_RUNS,
 };
 
 /// The maximum number of keys in a file, which is several times as many as the site can write.
@@ -72,6 +74,8 @@ pub(crate) struct Merged {
     pub(crate) conflicts: usize,
     /// The other kinds of work that have changed.
     pub(crate) others: BTreeSet<Content>,
+    /// The number of homework answers and recent runs for which their lists have no place.
+    pub(crate) left_out: usize,
     /// The keys that are unknown, or whose value is unreadable on either side.
     pub(crate) skipped: BTreeSet<String>,
 }
@@ -156,9 +160,11 @@ impl Merge {
                 (Content::Drafts, key, with_lines(self.both.read(key), value))
             }
             Some(content @ (Content::Draft | Content::Place)) => (content, key, value.into()),
-            Some(content @ (Content::Drafts | Content::Attempts | Content::Runs)) => {
-                (content, key, with_lines(own, value))
+            Some(content @ Content::Drafts) => (content, key, with_lines(own, value)),
+            Some(content @ Content::Attempts) => {
+                (content, key, self.merge_list(own, value, keys::MAX_ATTEMPTS))
             }
+            Some(content @ Content::Runs) => (content, key, self.merge_list(own, value, MAX_RUNS)),
             Some(Content::Progress | Content::Document | Content::Preference) | None => {
                 self.merged.skipped.insert(key.into());
                 return;
@@ -169,6 +175,21 @@ impl Merge {
             self.both.write(key, Some(&value));
             self.merged.others.insert(content);
         }
+    }
+
+    /// Merges lists that have at most `limit` lines, and one for each first word. Their readers
+    /// would ignore any other line.
+    fn merge_list(&mut self, own: Option<String>, other: &str, limit: usize) -> String {
+        let name = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
+        let lines: BTreeSet<&str> = own.iter().flat_map(|it| it.lines()).collect();
+        let mut names: BTreeSet<String> = lines.iter().copied().map(name).collect();
+        let (added, left_out): (Vec<&str>, Vec<&str>) = other
+            .lines()
+            .filter(|line| !lines.contains(line))
+            .partition(|line| names.len() < limit && names.insert(name(line)));
+
+        self.merged.left_out += left_out.len();
+        with_lines(own, &added.join("\n"))
     }
 
     /// Merges a document. Of two texts, one opens and the other becomes an earlier version.
@@ -215,6 +236,11 @@ impl Merge {
         });
         if let Some(key) = setup {
             storage.write(&key, self.imported.read(&key).as_deref());
+        }
+        if matches!(location, Location::Saga | Location::Program(Slot { task: Some(_), .. })) {
+            let before = Imported::of(storage, location).unwrap_or(Imported::Free);
+            let entry = if open.text == own.text { before } else { Imported::Held };
+            entry.store(storage, location);
         }
         // The stages share their backups with a document that may not exist.
         self.merged.documents += usize::from(imported.text.is_some() || !location.is_lab());

@@ -3,10 +3,10 @@
 //! Each is a line with the task's fragment, a space and the link code of the run. A tab keeps its
 //! own latest attempt, and a new tab starts with the one that was saved last for its task.
 
-use crate::platform::{keys::TASK_ATTEMPTS, storage};
-
-/// The maximum number of tasks. The attempt that was saved longest ago makes room.
-const MAX_TASKS: usize = 100;
+use crate::platform::{
+    keys::{MAX_ATTEMPTS, TASK_ATTEMPTS},
+    storage,
+};
 
 /// Returns the link code of this tab's attempt at a task.
 pub(super) fn in_tab(task: &str) -> Option<String> {
@@ -35,7 +35,7 @@ fn find(lines: &str, task: &str) -> Option<String> {
 fn with(lines: &str, task: &str, code: &str) -> String {
     let new = format!("{task} {code}");
     let others = lines.lines().filter(|line| find(line, task).is_none());
-    [new.as_str()].into_iter().chain(others).take(MAX_TASKS).collect::<Vec<_>>().join("\n")
+    [new.as_str()].into_iter().chain(others).take(MAX_ATTEMPTS).collect::<Vec<_>>().join("\n")
 }
 
 #[cfg(test)]
@@ -49,7 +49,7 @@ mod tests {
         assert_eq!(find(&lines, "#1ab").as_deref(), Some("other"));
         assert_eq!(find(&lines, "#1"), None);
 
-        let full = (0..MAX_TASKS - 1).fold(lines, |all, n| with(&all, &format!("#2{n}"), "x"));
+        let full = (0..MAX_ATTEMPTS - 1).fold(lines, |all, n| with(&all, &format!("#2{n}"), "x"));
         assert_eq!((find(&full, "#1a").is_some(), find(&full, "#1ab")), (true, None));
     }
 }

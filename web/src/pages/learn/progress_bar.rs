@@ -225,22 +225,24 @@ fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
 /// Merges a backup into the saved work, or changes nothing. `from` names its origin.
 fn add(from: &str, backup: Result<Backup, RecordError>) -> Said {
     let refused = |why: &str| Said::badly(format!("Nothing was imported from {from}: {why}."));
-    let merged = backup.and_then(|backup| {
-        Ok((backup.merge(&Browser.values(), Browser.now())?, solutions::load_record()?))
-    });
-    let (merged, before) = match merged {
-        Ok(both) => both,
+    let Ok(before) = solutions::load_record() else {
+        return refused("the progress that is saved in this browser cannot be read");
+    };
+    let merged = match backup.and_then(|it| it.merge(&Browser.values(), Browser.now())) {
+        Ok(merged) => merged,
         Err(RecordError::Malformed(_)) => {
             return refused("it is cut short, or was not saved by this site");
         }
         Err(error) => return refused(&error.to_string()),
     };
 
-    let skipped = skipped(&merged);
+    let skipped = skipped(&merged) + &left_out(&merged);
     if merged.entries.is_empty() {
-        return Said::well(format!(
-            "Nothing was imported, because {from} has nothing new.{skipped}"
-        ));
+        return Said::well(if skipped.is_empty() {
+            format!("Nothing was imported, because {from} has nothing new.")
+        } else {
+            format!("Nothing was imported from {from}.{skipped}")
+        });
     }
     if !Browser.write_all(&merged.entries) {
         return refused(
@@ -274,6 +276,16 @@ fn skipped(merged: &Merged) -> String {
     format!(
         " Skipped {all}, such as {first}: the data is unknown or unreadable, in the file or in this browser."
     )
+}
+
+/// Counts the lines for which a list had no place. The text is empty if there are none.
+fn left_out(merged: &Merged) -> String {
+    if merged.left_out == 0 {
+        return String::new();
+    }
+    let all =
+        count(merged.left_out, "homework answer or recent run", "homework answers or recent runs");
+    format!(" Left out {all}: this browser has its own, or its list is full.")
 }
 
 /// Counts the challenges whose mark an import added or changed. The text is empty if there are

@@ -17,7 +17,10 @@ use super::{
 };
 use crate::{
     editor::names,
-    platform::{runner::Error, solutions},
+    platform::{
+        runner::{Error, Owner},
+        solutions,
+    },
 };
 
 /// The result of checking a solution.
@@ -177,10 +180,13 @@ pub(super) fn saved_solution(task: u8, language: Language) -> Option<Rc<str>> {
 
 /// Returns the saved solution on which the task's baseline checks can run. Python is used only
 /// where it has loaded.
-pub(super) fn own_baseline(state: &State) -> Option<(Language, Rc<str>)> {
+pub(super) fn own_baseline(state: &State) -> Option<(Language, Owner, Rc<str>)> {
     let task = state.task()?.baseline?;
     let mut languages = [state.language()?, Language::JavaScript].into_iter();
-    languages.find_map(|language| Some((language, saved_solution(task, language)?)))
+    languages.find_map(|language| {
+        let owner = state.baseline_owner(Slot { task: Some(task), language })?;
+        Some((language, owner, saved_solution(task, language)?))
+    })
 }
 
 /// Checks a solution. The runner uses the built-in 2PC for the baseline checks, and `own` then
@@ -189,7 +195,7 @@ pub(super) async fn judge(
     program: &Program,
     task: &ProgramTask,
     selection: Checks,
-    own: Option<(Language, Rc<str>)>,
+    own: Option<(Language, Owner, Rc<str>)>,
 ) -> Result<TaskReport, Error> {
     let mut report = TaskReport::new(program.task(task.number, selection).await?, selection);
 
@@ -198,7 +204,8 @@ pub(super) async fn judge(
         return Ok(report.with_display_names());
     }
 
-    let own = own.map(|(language, source)| Program { language, source, ..program.clone() });
+    let own =
+        own.map(|(language, owner, source)| Program { language, owner, source, ..program.clone() });
     report.baseline = Some("The baseline checks ran on the built-in two-phase commit.".into());
     if let Some(own) = &own {
         let name = format!("your {} solution of task {number}", own.language.name());

@@ -24,7 +24,7 @@ use crate::{
         frame::Command,
         part::Part,
         python::Python,
-        saved::{Location, SavedDocument, Storage},
+        saved::{Imported, Location, SavedDocument, Storage},
         stored_setup,
     },
     platform::runner::{Error, Progress},
@@ -396,6 +396,11 @@ impl State {
 
     fn start(&mut self, work: Work) {
         self.remember_owner(work);
+        if !self.shows_answer
+            && let Some(document) = &self.document
+        {
+            document.set_imported(Imported::Free);
+        }
         self.running = Some((work, Progress::default()));
         (self.error, self.unfinished, self.notice) = (None, None, None);
         self.output = Rc::default();

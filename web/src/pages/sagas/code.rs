@@ -30,6 +30,8 @@ coordinator saga check --exec -- python3 mine/main.py";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Obstacle {
     MissingPython,
+    /// The code may come from an import, and the user has not chosen to run it.
+    Imported,
     Undeclared(Language),
     Temporal(Language),
 }
@@ -52,6 +54,7 @@ impl Obstacle {
     pub(super) const fn headline(self) -> &'static str {
         match self {
             Self::MissingPython => "Download Python to check this function",
+            Self::Imported => "This code has not been run",
             Self::Undeclared(_) => "Declare the steps to check this code",
             Self::Temporal(Language::Python) => "Check Temporal workflows from the command line",
             Self::Temporal(Language::JavaScript) => "Temporal’s TypeScript SDK is not supported",
@@ -68,9 +71,13 @@ pub(super) async fn record(
     if let Some(obstacle) = Obstacle::of(language, &state.draft) {
         return Err(Problem::Obstacle(obstacle));
     }
+    if state.is_held() {
+        return Err(Problem::Obstacle(Obstacle::Imported));
+    }
 
     let (source, bounds) = (&state.draft.source, state.settings.bounds);
-    let outputs = runner::record(language, source, [bounds.steps, bounds.compensations], monitor);
+    let bounds = [bounds.steps, bounds.compensations];
+    let outputs = runner::record(language, state.owner(), source, bounds, monitor);
     outputs.await.map(Input::Code).map_err(|error| problem(language, error))
 }
 
@@ -92,6 +99,14 @@ pub(super) fn instructions(props: &FindingsProps, obstacle: Obstacle) -> Html {
     let (text, code) = match obstacle {
         Obstacle::MissingPython => {
             return python::download(&props.python, props.dispatch.reform(Action::Python));
+        }
+        Obstacle::Imported => {
+            return html! {
+                <div class="saga-card">
+                    <p>{ "This code may come from a file that you imported. Read it first, because a check runs it." }</p>
+                    <div class="saga-actions">{ props.button("Run and check it", "primary", Action::RunImported) }</div>
+                </div>
+            };
         }
         Obstacle::Undeclared(language) => {
             return html! { <>{ declaration::view(props, language) }{ languages::offer(props) }</> };
@@ -122,7 +137,7 @@ pub(super) fn waiting(props: &FindingsProps) -> Html {
     let check = &props.check;
     let is_first = match check.problem {
         None => check.machines.is_empty(),
-        Some(Problem::Obstacle(Obstacle::Undeclared(_))) => true,
+        Some(Problem::Obstacle(Obstacle::Undeclared(_) | Obstacle::Imported)) => true,
         Some(_) => check.needs_python() && props.python == Python::Ready,
     };
     let runs_python = |draft: &Draft| {

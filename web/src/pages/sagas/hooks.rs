@@ -12,10 +12,7 @@ use super::{
 use crate::{
     editor::{code_editor, python},
     hooks::{use_hash_change::use_hash_change, use_job::LongJob, use_listener::use_listener},
-    platform::{
-        focus, page,
-        runner::{Monitor, Owner},
-    },
+    platform::{focus, page, runner::Monitor},
     routes::{self, lab::Opened, saga::Content},
 };
 
@@ -44,7 +41,7 @@ pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
 
     let language = if state.check.needs_python() { state.language() } else { None };
     let set_python = dispatching(state, Action::Python);
-    python::use_engine(language, Owner::SAGAS, &state.python, set_python, ".saga-findings");
+    python::use_engine(language, state.owner(), &state.python, set_python, ".saga-findings");
 
     use_callback((*job).clone(), |_, job| {
         job.stop();

@@ -28,9 +28,9 @@ use crate::{
     editor::{
         frame::Command,
         python::Python,
-        saved::{Draft, Location, SavedDocument, Storage},
+        saved::{BackupChange, Draft, Location, SavedDocument, Storage},
     },
-    platform::worker::Answer,
+    platform::{runner::Owner, worker::Answer},
     routes,
     run::store::Action as RunAction,
 };
@@ -99,6 +99,8 @@ pub(super) struct State {
     pub(super) settings: Settings,
     pub(super) check: Rc<Check>,
     pub(super) python: Python,
+    /// The owner of the open draft, once an import has added to the saga.
+    draft_owner: Owner,
     pub(super) played: Option<Played>,
     /// The reason why the selected run is not in the player.
     pub(super) unplayable: Option<Rc<str>>,
@@ -134,6 +136,7 @@ impl State {
             shared: None,
             check: Rc::default(),
             python: Python::Unknown,
+            draft_owner: Owner::unique(),
             played: None,
             unplayable: None,
             is_typing: false,
@@ -284,6 +287,7 @@ impl State {
             Action::UndoFix => self.undo_fix(),
             Action::ResetAssumptions => self.open_files(None, Some("".into())),
             Action::Configure(settings) => self.configure(settings),
+            Action::RunImported => self.run_imported(),
             Action::Retry => self.revise(false),
             Action::Heard(revision, answer) if revision == self.check.revision => {
                 self.hear(*answer);
@@ -322,7 +326,13 @@ impl State {
             Command::Show(_) => {}
             Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
             Command::Hush => (self.notice, self.offer) = (None, None),
-            Command::Backups(change) => self.saved.change_backups(&change),
+            Command::Backups(change) => {
+                // A paste is about to replace the whole source.
+                if matches!(change, BackupChange::Keep) {
+                    self.draft_owner = Owner::unique();
+                }
+                self.saved.change_backups(&change);
+            }
             Command::Refresh => self.saved.refresh(),
         }
     }
@@ -335,6 +345,7 @@ impl State {
         if *self.saved.text() != before {
             let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
             if old != self.draft && self.shared.is_none() {
+                self.draft_owner = Owner::unique();
                 // The results hold the parsed assumptions, which the next change would write over
                 // another tab's.
                 if old.name != self.draft.name

@@ -1,7 +1,7 @@
 //! The user's recent runs, newest first.
 
 /// The maximum number of recent runs.
-const MAX_RUNS: usize = 12;
+pub(crate) const MAX_RUNS: usize = 12;
 
 /// A saved run.
 #[derive(Clone, Debug, PartialEq, Eq)]

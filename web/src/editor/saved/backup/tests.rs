@@ -54,9 +54,11 @@ fn texts(storage: &'static Memory, location: &Location) -> Vec<String> {
 #[test]
 fn a_fresh_profile_gets_every_key_but_the_preferences() {
     let (from, to) = (profile("a"), Memory::new());
-    let work = from.values();
+    let mut work = from.values();
     from.write(keys::THEME.name(), Some("dark"));
     from.values.borrow_mut().insert("another-site".into(), "secret".into());
+    let held = r#"{"coordinator-program-task/1/python":"held","coordinator-saga":"held"}"#;
+    work.insert(keys::IMPORTED.name().into(), held.into());
     to.quota.set(Some(work.values().map(String::len).sum()));
 
     let merged = import(to, &export(from.values()));
@@ -87,6 +89,23 @@ fn a_merge_loses_neither_side_and_a_second_one_changes_nothing() {
 }
 
 #[test]
+fn an_answer_or_a_run_that_would_be_hidden_is_reported_as_left_out() {
+    let storage = Memory::new();
+    let runs: Vec<String> = (1..MAX_RUNS).map(|nth| format!("{nth} title")).collect();
+    storage.write(keys::RECENT_RUNS.name(), Some(&runs.join("\n")));
+    storage.write(keys::TASK_ATTEMPTS.name(), Some("#1 mine"));
+    let work = Values::from([
+        (keys::RECENT_RUNS.name().into(), "1 title\nlast title\nexcess title\n".into()),
+        (keys::TASK_ATTEMPTS.name().into(), "#1 theirs".into()),
+    ]);
+
+    let merged = import(storage, &export(work));
+    assert_eq!((merged.left_out, merged.others), (2, [Content::Runs].into()));
+    assert!(storage.read(keys::RECENT_RUNS.name()).unwrap().ends_with("\nlast title\n"));
+    assert_eq!(storage.read(keys::TASK_ATTEMPTS.name()).unwrap(), "#1 mine");
+}
+
+#[test]
 fn an_old_backup_does_not_reopen_a_text_that_was_replaced_since() {
     let storage = profile("a");
     let file = export(storage.values());
@@ -104,6 +123,7 @@ fn an_export_of_any_size_can_be_imported() {
     let file = export(from.values());
     assert!(file.len() > 5_000_000);
     import(to, &file);
+    assert!(to.write(keys::IMPORTED.name(), None));
     assert!(to.values() == from.values());
 }
 

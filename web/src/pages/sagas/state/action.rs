@@ -20,6 +20,8 @@ pub(in super::super) enum Action {
     Open(Content),
     /// Opens a template or an earlier version.
     Replace(Draft),
+    /// Checks code that may come from an import.
+    RunImported,
     /// Opens a text that has no file name.
     Paste(Rc<str>),
     /// Opens a definition, the text of an assumptions file, or both.

@@ -7,8 +7,9 @@ use coordinator_saga::{Attachment, Settings};
 
 use super::{Detail, Offer, Pane, Shared, State};
 use crate::{
-    editor::saved::{Draft, EXERCISES, examples},
+    editor::saved::{Draft, EXERCISES, Imported, examples},
     pages::sagas::played::{Played, covering},
+    platform::runner::Owner,
     routes::saga::Content,
     run::model::labels,
 };
@@ -52,13 +53,25 @@ impl State {
         self.shared = Some(Shared { link, attachment });
     }
 
-    /// Opens a draft. If it replaces a definition of the user's, a notice offers to undo that.
+    /// Opens an example or an earlier version, which may come from an import.
     pub(super) fn replace(&mut self, draft: &Draft) {
+        self.replace_with(draft, draft.is_example());
+    }
+
+    /// Opens a draft. If it replaces a definition of the user's, a notice offers to undo that.
+    /// `is_trusted` says that its source does not come from storage.
+    fn replace_with(&mut self, draft: &Draft, is_trusted: bool) {
         let has_backup = self.saved.replace(&draft.to_text(), self.saved.now());
         // Replacing a draft with itself is no edit, so another tab's text may have been adopted
         // instead.
         let previous = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
         let is_other = previous.name != draft.name || previous.source != draft.source;
+
+        if is_trusted && self.draft.source == draft.source {
+            self.saved.set_imported(Imported::Free);
+        } else if self.draft.source != previous.source {
+            self.saved.set_imported(Imported::Held);
+        }
 
         self.opened = self.opened.wrapping_add(1);
         self.restart();
@@ -76,7 +89,10 @@ impl State {
     pub(super) fn paste(&mut self, text: &str) {
         let pasted = Draft::unnamed(text);
         let known = self.with_same_source(&pasted);
-        self.replace(&Draft { source: pasted.source.clone(), ..known.unwrap_or(pasted) });
+        self.replace_with(
+            &Draft { source: pasted.source.clone(), ..known.unwrap_or(pasted) },
+            true,
+        );
     }
 
     /// Returns the open draft or else the latest backup, if it has the source of `draft`.
@@ -90,6 +106,7 @@ impl State {
     pub(super) fn open_files(&mut self, definition: Option<Draft>, assumptions: Option<Rc<str>>) {
         let open = &self.draft;
         let detail = definition.is_none().then_some(Detail::Scope);
+        let is_trusted = definition.is_some();
         let draft = definition.unwrap_or_else(|| open.clone());
 
         // A new copy of the open file keeps its assumptions, and so does a file that follows them.
@@ -99,7 +116,7 @@ impl State {
         let earlier = || self.with_same_source(&draft).map(|it| it.assumptions);
         let assumptions = assumptions.or_else(earlier).unwrap_or_default();
 
-        self.replace(&Draft { assumptions, ..draft });
+        self.replace_with(&Draft { assumptions, ..draft }, is_trusted);
         self.detail = detail;
         if keeps && !self.saved.has_refused {
             let replaced = self.notice.as_deref().unwrap_or_default();
@@ -114,7 +131,7 @@ impl State {
             (self.check.next().into(), self.saved.metadata.settings.unwrap_or_default());
         (self.shared, self.played, self.unplayable, self.followed) = (None, None, None, None);
         (self.notice, self.offer, self.followed_row) = (None, None, None);
-        (self.is_typing, self.detail) = (false, None);
+        (self.is_typing, self.detail, self.draft_owner) = (false, None, Owner::unique());
         self.front = if self.draft.is_blank() { Pane::Start } else { Pane::Findings };
     }
 }
@@ -122,7 +139,47 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{editor::saved::Memory, pages::sagas::state::Action};
+    use crate::{
+        editor::{
+            frame::Command,
+            saved::{
+                Memory, Storage as _,
+                backup::{Backup, export},
+            },
+        },
+        pages::sagas::state::Action,
+    };
+
+    #[test]
+    fn imported_code_runs_only_on_request_and_shares_no_worker() {
+        let (from, to) = (Memory::new(), Memory::new());
+        let theirs = Draft::new("main.py", "import coordinator_saga");
+        State::load(from).update(Action::Replace(theirs.clone()));
+        let mut state = State::load(to);
+        state.update(Action::Paste("mine".into()));
+        assert_eq!((state.is_held(), state.owner()), (false, Owner::SAGAS));
+
+        let backup = Backup::parse(&export(from.values())).unwrap();
+        assert!(to.write_all(&backup.merge(&to.values(), 0.0).unwrap().entries));
+        state.update(Command::Refresh.into());
+        assert_eq!(state.draft, theirs);
+        for action in [Action::Retry, Action::ResetAssumptions, Action::Type("import os".into())] {
+            state.update(action);
+            assert!(state.is_held() && State::load(to).is_held());
+        }
+
+        let mut owners = vec![Owner::SAGAS, state.owner()];
+        for (action, is_held) in
+            [(Action::Paste("new".into()), false), (Action::Replace(theirs), true)]
+        {
+            state.update(action);
+            assert_eq!(state.is_held(), is_held);
+            assert!(!owners.contains(&state.owner()));
+            owners.push(state.owner());
+        }
+        state.update(Action::RunImported);
+        assert!(!State::load(to).is_held());
+    }
 
     #[test]
     fn a_saga_that_is_pasted_again_keeps_its_answers_and_another_gets_none() {

@@ -1,11 +1,31 @@
-//! Handles code that could not be recorded, and the download of Python.
+//! Decides whether and where code is recorded, and handles failures and the download of Python.
 
 use std::rc::Rc;
 
 use super::State;
-use crate::{editor::python::Python, pages::sagas::check::Problem};
+use crate::{
+    editor::{python::Python, saved::Imported},
+    pages::sagas::check::Problem,
+    platform::runner::Owner,
+};
 
 impl State {
+    /// Returns whether the code must not run until the user chooses to.
+    pub(in super::super) fn is_held(&self) -> bool {
+        self.saved.imported() == Some(Imported::Held)
+    }
+
+    /// Returns the owner of the open draft's code.
+    pub(in super::super) fn owner(&self) -> Owner {
+        if self.saved.imported().is_some() { self.draft_owner } else { Owner::SAGAS }
+    }
+
+    pub(super) fn run_imported(&mut self) {
+        self.saved.set_imported(Imported::Free);
+        self.revise(false);
+        self.refocus();
+    }
+
     pub(super) fn fail(&mut self, problem: Problem) {
         Rc::make_mut(&mut self.check).fail(problem);
         // The browser may have cleared its cache.
