@@ -29,7 +29,7 @@ const GATE: [&str; 5] = [
     "runner-isolation.test.mjs",
 ];
 /// The files that the release check runs in addition to those of the gate.
-const RELEASE_CHECK: [&str; 19] = [
+const RELEASE_CHECK: [&str; 21] = [
     "touching.test.mjs",
     "input.test.mjs",
     "stage-layout.test.mjs",
@@ -44,6 +44,9 @@ const RELEASE_CHECK: [&str; 19] = [
     "compare-faults.test.mjs",
     "tutorial.test.mjs",
     "task-checklist.test.mjs",
+    // The user's work
+    "backup.test.mjs",
+    "lab-sharing.test.mjs",
     // Lazy loading and offline use
     "downloads.test.mjs",
     "design-loading.test.mjs",
