@@ -63,6 +63,25 @@ suite('accepted defects', (test) => {
   );
 
   test(
+    'a typed reason survives another panel and a reload, until it is cancelled',
+    async ({ page, open }) => {
+      await open(`${SAGA}/step-functions`);
+      await button(page, 'Apply fix').waitFor();
+      await button(page, 'Accept this risk…').click();
+      await field(page).fill(REASON);
+      await button(page, 'What was checked').click();
+      await page.reload();
+      await button(page, 'Apply fix').waitFor();
+      assert.equal(await field(page).inputValue(), REASON);
+
+      await button(page, 'Cancel').click();
+      await button(page, 'Accept this risk…').click();
+      assert.equal(await field(page).inputValue(), '');
+    },
+    STILL,
+  );
+
+  test(
     'a shared link includes the acceptance of a defect, but not its reason',
     async ({ page, open }) => {
       const links = [];

@@ -114,6 +114,11 @@ suite('the page Check my saga', (test) => {
       await button(page, 'Back to the findings').click();
       await tabTo(page, button(page, 'Next finding'));
       await page.keyboard.press('Enter');
+      await page.getByText('Does an alarm watch failed executions?').waitFor();
+      await page
+        .getByRole('button', { name: /^Someone must be alerted/ })
+        .first()
+        .click();
       await button(page, 'Apply fix').click();
       await repaired.getByText('asks a person to take over').waitFor();
       await button(page.getByRole('alert'), 'Undo').click();

@@ -221,7 +221,7 @@ suite('a run that is shown to others', (test) => {
     expectProblem(/request to another origin: file:/);
     await open('#/play/2pc-coordinator-crash@7');
     await openShare(page, 'Embed');
-    const stated = await page.getByText(/^The file has [\d.]+ MB/).innerText();
+    const stated = await page.getByText(/^The file is [\d.]+ MB/).innerText();
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save as HTML').click()]);
     assert.equal(download.suggestedFilename(), '2pc-coordinator-crash.html');
     const context = await browserContext({ offline: true });

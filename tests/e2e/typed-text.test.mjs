@@ -44,6 +44,13 @@ suite('typed text', (test) => {
       await holds(field, 'T1: r(x)');
       await button(page, 'Discard').click();
       await holds(field, applied);
+
+      const error = page.locator('.script-editor .error', { hasText: 'oops' });
+      await field.fill('T1: oops');
+      await button(page, 'Run').click();
+      await error.waitFor();
+      await button(page, 'Discard').click();
+      await error.waitFor({ state: 'detached' });
     },
     STILL,
   );

@@ -35,7 +35,7 @@ pub(crate) fn menu(send: &Callback<Command>, content: Html) -> Html {
             { content }
             <h2>{ "Backup" }</h2>
             <ul>{ item(EXPORT, "Your progress and every document, with its source", on_export(send)) }</ul>
-            <p class="about">{ "To import it, go to " }<a href={routes::LEARN_PAGE}>{ "the course’s home page" }</a>{ "." }</p>
+            <p class="about">{ "To import it, go to the end of " }<a href={routes::LEARN_PAGE}>{ "the course’s home page" }</a>{ "." }</p>
         </div>
     }
 }

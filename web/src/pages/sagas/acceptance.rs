@@ -1,7 +1,6 @@
 //! The form that accepts a defect or a caveat, and the list of accepted defects.
 
 use coordinator_saga::AcceptedFinding;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{
@@ -9,7 +8,7 @@ use super::{
     findings::{FindingsProps, prose},
     state::Action,
 };
-use crate::platform::focus;
+use crate::{platform::focus, widgets::controls::text_field::use_typed};
 
 /// The maximum length of a reason, in characters.
 const MAX_REASON: usize = 300;
@@ -18,54 +17,66 @@ const MAX_REASON: usize = 300;
 pub(super) struct AcceptProps {
     /// The name of the form, which is unique in the page.
     pub(super) id: AttrValue,
-    /// Takes the reason.
-    pub(super) onaccept: Callback<String>,
+    /// The message of the defect or the caveat, to which a typed reason belongs.
+    pub(super) risk: String,
+    /// Takes the reason. It is `None` while the result is out of date.
+    pub(super) onaccept: Option<Callback<String>>,
 }
 
-/// Renders a button that opens the form for the reason.
+/// Renders a button that opens the form for the reason. The tab keeps a reason until it is accepted
+/// or cancelled.
 #[component]
 pub(super) fn Accept(props: &AcceptProps) -> Html {
-    let (is_open, input) = (use_state(|| false), use_node_ref());
     let id = &props.id;
-    let (field, button) = (format!("#{id}"), format!("#{id}-button"));
+    let typed = use_typed(&format!("reason {}", props.risk), "");
+    let value = typed.text().unwrap_or_default();
+    let is_open = use_state(|| !value.is_empty());
+
+    // A form that opens by itself, to show a kept reason, does not take the focus.
+    let (field, is_first) = (format!("#{id}"), use_mut_ref(|| true));
     use_effect_with(*is_open, move |is_open| {
-        if *is_open {
+        if !is_first.replace(false) && *is_open {
             focus::give_first(&field);
         }
     });
 
-    let open = is_open.clone();
+    let (open, button) = (is_open.clone(), format!("#{id}-button"));
     let toggle = Callback::from(move |()| {
         focus::give_first(&button);
         open.set(!*open);
     });
     let onclick = toggle.reform(|_: MouseEvent| ());
+    let forget = typed.forget();
+    let oncancel = toggle.reform(move |event: MouseEvent| forget.emit(event));
     let onkeydown = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             toggle.emit(());
         }
     };
 
-    let field = input.clone();
-    let onsubmit = props.onaccept.reform(move |event: SubmitEvent| {
+    let (reason, forget, onaccept) = (value.clone(), typed.forget(), props.onaccept.clone());
+    let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
-        field.cast::<HtmlInputElement>().map(|it| it.value()).unwrap_or_default()
-    });
+        if let Some(onaccept) = &onaccept {
+            forget.emit(());
+            onaccept.emit(reason.clone());
+        }
+    };
 
     html! {
         <>
-            <button type="button" id={format!("{id}-button")} class="plain saga-accept" aria-expanded={is_open.to_string()} onclick={&onclick}>
+            <button type="button" id={format!("{id}-button")} class="plain saga-accept" aria-expanded={is_open.to_string()} {onclick}>
                 { "Accept this risk…" }
             </button>
             if *is_open {
                 <form class="saga-reason" {onsubmit} {onkeydown}>
                     <label for={id}>{ "Why is this risk acceptable?" }</label>
-                    <input {id} ref={input} type="text" required=true pattern={r".*\S.*"}
+                    <input {id} {value} oninput={typed.on_input()} type="text" required=true pattern={r".*\S.*"}
                         maxlength={MAX_REASON.to_string()} autocomplete="off" />
                     <p class="about">{ "It stays listed, but no longer fails the check. The reason is saved with your file, and links omit it." }</p>
                     <div class="saga-actions">
-                        <button type="submit">{ "Accept" }</button>
-                        <button type="button" {onclick}>{ "Cancel" }</button>
+                        <button type="submit" disabled={props.onaccept.is_none()}>{ "Accept" }</button>
+                        <button type="button" onclick={oncancel}>{ "Cancel" }</button>
                     </div>
                 </form>
             }

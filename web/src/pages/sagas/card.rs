@@ -74,7 +74,7 @@ fn remedy(props: &FindingsProps, index: usize, finding: &FindingReport, fix: Opt
     let can_accept = props.has_assumptions()
         && props.check.machine().is_some_and(|it| it.review.acceptance(index, "").is_some());
     let accept = can_accept.then(|| {
-        html! { <Accept key={finding.message.as_str()} id="saga-reason" onaccept={props.on_accept(index)} /> }
+        html! { <Accept key={finding.message.as_str()} id="saga-reason" risk={finding.message.clone()} onaccept={props.on_accept(index)} /> }
     });
     html! {
         <>

@@ -30,7 +30,7 @@ fn open(props: &FindingsProps, index: usize, caveat: &Caveat) -> Html {
     let form = |acceptance: Acceptance| {
         let onaccept =
             props.dispatch.reform(move |reason| Action::AcceptCaveat(acceptance.clone(), reason));
-        html! { <Accept id={format!("saga-caveat-{index}")} {onaccept} /> }
+        html! { <Accept id={format!("saga-caveat-{index}")} risk={caveat.message.clone()} onaccept={Some(onaccept)} /> }
     };
     let acceptance = if props.has_assumptions() { caveat.acceptance.clone() } else { None };
     html! {

@@ -41,9 +41,11 @@ impl FindingsProps {
         self.draft.as_ref().is_some_and(|it| it.language().is_none())
     }
 
-    /// Returns the callback that accepts the defect at a position, for a reason.
-    pub(super) fn on_accept(&self, finding: usize) -> Callback<String> {
-        self.dispatch.reform(move |reason| Action::Accept(finding, reason))
+    /// Returns the callback that accepts the defect at a position, for a reason, unless the result
+    /// is out of date.
+    pub(super) fn on_accept(&self, finding: usize) -> Option<Callback<String>> {
+        self.check.current()?;
+        Some(self.dispatch.reform(move |reason| Action::Accept(finding, reason)))
     }
 
     pub(super) fn button(&self, name: &str, class: &'static str, action: Action) -> Html {

@@ -55,6 +55,8 @@ pub struct Choices {
     pub wrong: Option<Wrong>,
     /// Called with each change.
     pub onchange: Callback<Change>,
+    /// Clears the error, once the input that caused it is discarded.
+    pub ondiscard: Callback<()>,
 }
 
 impl Choices {
@@ -64,7 +66,7 @@ impl Choices {
         (wrong, say): (Option<Wrong>, Callback<Option<Wrong>>),
         dispatch: &Dispatch,
     ) -> Self {
-        let dispatch = dispatch.clone();
+        let (dispatch, ondiscard) = (dispatch.clone(), say.reform(|()| None));
         let onchange = Callback::from(move |change: Change| {
             let built = change.edited.and_then(|Edited { draft, left_out }| {
                 let scenario = draft.build().map_err(|error| error.to_string())?;
@@ -83,7 +85,7 @@ impl Choices {
             }
         });
 
-        Self { run: run.clone(), wrong, onchange }
+        Self { run: run.clone(), wrong, onchange, ondiscard }
     }
 
     /// Returns a control's error message, if any.

@@ -111,7 +111,10 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 Err(why) => html! { <p role="alert">{ *why }</p> },
             } }
             if props.has_source {
-                <p>{ "The link contains the full source, with its comments. So do the QR code, the embed code and the HTML file." }</p>
+                <p>
+                    { "The link contains the full source, with its comments. " }
+                    { if props.embed.is_some() { "So do the QR code, the embed code and the HTML file." } else { "So does the QR code." } }
+                </p>
             }
             if let Some((name, tab)) = shown {
                 <div class="share-tabs" role="group" aria-label="Other ways to share">

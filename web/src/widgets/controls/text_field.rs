@@ -45,6 +45,13 @@ impl Typed {
         let typed = self.clone();
         Callback::from(move |_| typed.set(None))
     }
+
+    /// Renders the button that forgets the input, and then calls `ondiscard`.
+    pub(crate) fn discard_button(&self, ondiscard: &Callback<()>) -> Html {
+        let typed = self.clone();
+        let onclick = ondiscard.reform(move |_: MouseEvent| typed.set(None));
+        html! { <button type="button" class="plain" {onclick}>{ "Discard" }</button> }
+    }
 }
 
 /// Input that the user asks to apply.
@@ -87,6 +94,8 @@ pub(crate) struct TextFieldProps {
     #[prop_or_default]
     pub(crate) placeholder: Option<AttrValue>,
     pub(crate) onsubmit: Callback<Submitted>,
+    #[prop_or_default]
+    pub(crate) ondiscard: Callback<()>,
 }
 
 /// Renders a field that submits its input when the focus leaves.
@@ -127,8 +136,8 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
             if is_left_over {
                 <p class="about">
                     { "This text has not been applied. " }
-                    <button type="button" class="plain" onclick={submit.reform(|_| ())}>{ "Apply" }</button>{ " " }
-                    <button type="button" class="plain" onclick={typed.forget::<MouseEvent>()}>{ "Discard" }</button>
+                    <button type="button" class="plain" onclick={submit.reform(|_| ())}>{ "Apply" }</button>{ " · " }
+                    { typed.discard_button(&props.ondiscard) }
                 </p>
             }
         </>

@@ -86,7 +86,8 @@ fn title(choices: &Choices) -> Html {
     html! {
         <section>
             <label for={ID}><h2>{ "Title" }</h2></label>
-            <TextField id={ID} kind={TextKind::Line} maxlength={MAX_TITLE} {owner} {value} placeholder={AttrValue::from(usual)} {onsubmit} />
+            <TextField id={ID} kind={TextKind::Line} maxlength={MAX_TITLE} {owner} {value} placeholder={AttrValue::from(usual)}
+                {onsubmit} ondiscard={&choices.ondiscard} />
             { error(choices, ID) }
         </section>
     }
@@ -114,7 +115,7 @@ fn note(choices: &Choices, at: &AtCursor, dispatch: &Dispatch) -> Html {
         <section key={cursor} {onfocusin}>
             <label for={ID}><h2>{ format!("Note at step {cursor}") }</h2></label>
             <p class="about">{ at.sentence() }</p>
-            <TextField id={ID} kind={TextKind::Prose} maxlength={MAX_NOTE} {owner} {value} {onsubmit} />
+            <TextField id={ID} kind={TextKind::Prose} maxlength={MAX_NOTE} {owner} {value} {onsubmit} ondiscard={&choices.ondiscard} />
             { why }
         </section>
     }

@@ -100,7 +100,7 @@ pub(crate) fn Embedded(props: &EmbeddedProps) -> Html {
             "The player failed to download. Check your connection, and open this dialog again."
                 .into()
         }
-        Some(Some(player)) => format!("The file has {} and works offline.", player.size(fragment)),
+        Some(Some(player)) => format!("The file is {} and works offline.", player.size(fragment)),
     };
     let save = (*loaded).clone().flatten().map(|player| {
         let props = props.clone();
@@ -208,7 +208,7 @@ fn choices(chosen: &UseReducerHandle<Chosen>, end: u32) -> Html {
 
 /// Renders the theme selector. Values are indices into [`Theme::ALL`].
 pub(crate) fn colours_field(chosen: usize, onchange: Callback<usize>) -> Html {
-    let choices = ["System default", "Light", "Dark"].map(AttrValue::from).to_vec();
+    let choices = ["System", "Light", "Dark"].map(AttrValue::from).to_vec();
     field(
         ("embed-theme", "Theme"),
         "",

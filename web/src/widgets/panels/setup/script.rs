@@ -106,7 +106,9 @@ fn running(dispatch: &Dispatch) -> Dispatch {
 pub(super) fn script(props: &Choices) -> Html {
     let Some(workload) = Workload::of(&props.run.trace.setup) else { return html! {} };
     let (value, onsubmit) = (format!("{workload:#}"), on_script(props));
-    let control = html! { <TextField id="script" kind={TextKind::Code} {value} {onsubmit} /> };
+    let control = html! {
+        <TextField id="script" kind={TextKind::Code} {value} {onsubmit} ondiscard={&props.ondiscard} />
+    };
     with_help(props, control, html! {})
 }
 
@@ -163,7 +165,7 @@ fn Editor(EditorProps { run, script, dispatch }: &EditorProps) -> Html {
             <button type="button" class="primary" title="Ctrl+Enter" {onclick}>{ "Run" }</button>
             if is_changed {
                 <span class="about">{ "Your changes have not been run yet." }</span>
-                <button type="button" class="plain" onclick={typed.forget::<MouseEvent>()}>{ "Discard" }</button>
+                { typed.discard_button(&choices.ondiscard) }
             }
         </p>
     };
