@@ -22,7 +22,7 @@ const DOCUMENTS = [
   'lab.html#/design',
   'lab.html#/design/inbox',
 ];
-const ANSWERS = 'version: 1\n# My answers\n';
+const ANSWERS = 'version: 1\nmachines: {}\n# My answers\n';
 
 /**
  * Loads a page afresh, and waits until a stage has its own text.

@@ -34,11 +34,13 @@ suite('the Lab in two tabs', (test) => {
     await eventually(async () => assert.equal(await source(page), 'my own protocol'));
     assert.deepEqual([page.url(), other.url()], [`${url}lab.html#/lab/own`, `${url}lab.html#/stage/collect-votes`]);
 
-    // Without a fragment, the Lab opens the document that was saved last.
+    // Without a fragment, the Lab opens the document that was saved last. Switching to one saves it too.
+    assert.equal(await stored(page, 'coordinator-lab-solution-collect-votes'), 'second answer');
+    await write(other, 'later answer', 'collect-votes');
     await page.goto('about:blank');
     await open('lab.html');
     await button(page, 'Leave this stage').waitFor();
-    assert.equal(await source(page), 'second answer');
+    assert.equal(await source(page), 'later answer');
 
     // Leaving the stage restores the user's own program, and the other tab keeps its newer solution.
     await write(other, 'third answer', 'collect-votes');
