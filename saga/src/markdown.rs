@@ -74,7 +74,7 @@ fn defects(review: &MachineReview) -> Vec<String> {
     blocks
 }
 
-fn accepted(AcceptedFinding { finding, acceptance, .. }: &AcceptedFinding) -> String {
+fn accepted(AcceptedFinding { finding, acceptance }: &AcceptedFinding) -> String {
     let label = if acceptance.reason.is_empty() { "" } else { " Reason: " };
     format!("{}{}.{label}{}", prose(&finding.message), line(finding.line), text(&acceptance.reason))
 }

@@ -41,7 +41,7 @@ impl Premise {
     pub(crate) fn alarm(line: u32) -> Self {
         let reason = "If a compensation keeps failing, the saga fails with a step applied, and \
             alerts nobody itself. Answer yes if someone learns of every such failure, or add a \
-            handover with `saga fix`";
+            handover, as the suggested fix does";
         Self::new(line, ALARM, "Does an alarm watch failed executions?", reason)
     }
 

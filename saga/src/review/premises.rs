@@ -1,5 +1,7 @@
 //! Asks whether a workflow is a saga before it fails, and about its premises before it passes.
 
+use coordinator_workflow::{Role, Workflow};
+
 use super::{
     MachineReview, Question,
     conclusion::{self, Conclusion},
@@ -40,7 +42,10 @@ pub(super) fn ask_whether_saga(review: &mut MachineReview, machine: &Machine, kn
     let mut signs =
         rows.filter(|it| matches!(it.assumption.role, TaskRole::Compensation | TaskRole::Pivot));
     let has_sign = signs.clone().next().is_some();
-    if known.is_saga == Some(true) || signs.any(|it| !it.is_uncertain()) {
+    // A row is also uncertain if only its input or its step is in doubt, and not its role.
+    let is_certain = signs.any(|it| !it.is_uncertain())
+        || (has_sign && conclusion::readings(machine).all(has_compensation));
+    if known.is_saga == Some(true) || is_certain {
         return;
     }
 
@@ -76,4 +81,8 @@ pub(super) fn ask_whether_saga(review: &mut MachineReview, machine: &Machine, kn
     };
     *review = MachineReview { questions: vec![question], ..blank(Model::NotASaga(String::new())) };
     Conclusion::MaybeASaga.write(review);
+}
+
+fn has_compensation(reading: &Workflow) -> bool {
+    reading.definition().tasks.iter().any(|task| matches!(task.role, Role::Compensation(_)))
 }

@@ -17,6 +17,7 @@ const FAILING_IN_REPLY: &str = "startSyncExecution deleteObjects batchWriteItem 
 
 /// The target and the arguments of a call.
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub(super) struct Resource {
     /// The integrated service, such as `dynamodb`. Empty for a function's ARN or a placeholder.
     pub(super) service: String,
@@ -225,7 +226,7 @@ impl Resource {
 
     /// Returns whether the call succeeds even if its work, or a part of its batch, has failed.
     ///
-    /// Only the optimised integrations of Lambda and EventBridge turn such a reply into an error
+    /// Only the optimised integrations of Lambda and `EventBridge` turn such a reply into an error
     /// (their "Key features" in AWS's guide).
     pub(super) fn fails_in_reply(&self) -> bool {
         match (&*self.service, &*self.action) {

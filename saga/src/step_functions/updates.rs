@@ -52,7 +52,9 @@ fn falsifies_condition(write: &Node) -> bool {
     let is_deletion = !has(write, "Item") && !has(write, "UpdateExpression");
     let is_updated = |name: &str| counters.contains(&name) || others.contains(&name);
     let is_in = |key: &str, name: &str| {
-        write.get(key).map_or(has(write, key), |it| it.as_mapping().is_none() || has(it, name))
+        write
+            .get(key)
+            .map_or_else(|| has(write, key), |it| it.as_mapping().is_none() || has(it, name))
     };
 
     let is_falsified = |test: &[&str]| match *test {

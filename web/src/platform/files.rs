@@ -46,7 +46,9 @@ pub async fn fetch(address: &str) -> Option<String> {
 
 /// Reads a file, then calls `done` with its text, whose lines end in LF, or an error message.
 pub fn read(file: File, done: Callback<Result<String, String>>) {
-    let done = done.reform(|text: Result<String, String>| checked(&text?));
+    let done = Callback::from(move |text: Result<String, String>| {
+        done.emit(text.and_then(|text| checked(&text)));
+    });
     read_exactly(file, MOST_MEGABYTES, done);
 }
 

@@ -76,7 +76,8 @@ pub fn parse(fragment: &str) -> Opened {
     let text = fragment.trim_start_matches('#');
     let (run, query) = match fragment.strip_prefix(LAB_ROUTE) {
         Some(rest) => {
-            rest.split_once('?').map_or((rest.into(), ""), |(run, query)| (run.into(), query))
+            let (run, query) = rest.split_once('?').unwrap_or((rest, ""));
+            (run.into(), query)
         }
         None if text.trim_matches('/').is_empty() => (String::new(), ""),
         None if text.starts_with('/') => (Route::parse(fragment).run, ""),

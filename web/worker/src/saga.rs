@@ -247,7 +247,7 @@ fn qualify_bare(review: &mut MachineReview, is_code: bool) {
 #[cfg(test)]
 mod tests {
     use coordinator_core::simulate::workflow_scenario;
-    use coordinator_saga::{TEMPLATES, workflow::Run};
+    use coordinator_saga::{TEMPLATES, review};
 
     use super::*;
     use crate::{JobQueue, messages::Request};
@@ -285,7 +285,9 @@ mod tests {
     fn a_link_that_omits_its_assumptions_does_not_pass() {
         let document = coordinator_saga::read(TEMPLATES[0].source, &Assumptions::default());
         let workflow = document.unwrap().machines[0].workflow().unwrap().clone();
-        let code = Link::new(workflow_scenario(&workflow, &Run::default()).unwrap()).code();
+        let review = review(TEMPLATES[0].source, &Assumptions::default(), Settings::default());
+        let run = &review.unwrap().machines[0].requirements[0].run;
+        let code = Link::new(workflow_scenario(&workflow, run).unwrap()).code();
 
         let input = Input::Link { code, attachment: None };
         let mut check = SagaCheck::new(input, Settings::default()).unwrap();

@@ -139,7 +139,7 @@ impl Asking {
         let onchange = Callback::from(move |number: Result<u32, String>| match number {
             Ok(number) => edit.emit(number),
             Err(why) => {
-                say.emit(Some(Wrong { control: id.into(), why: labels::sentence(&why).into() }))
+                say.emit(Some(Wrong { control: id.into(), why: labels::sentence(&why).into() }));
             }
         });
 

@@ -87,7 +87,7 @@ pub(super) fn Accept(props: &AcceptProps) -> Html {
 /// Renders the accepted defects.
 pub(super) fn list(props: &FindingsProps, machine: &Machine) -> Html {
     let card = |(index, accepted): (usize, &AcceptedFinding)| {
-        let AcceptedFinding { finding, acceptance, .. } = accepted;
+        let AcceptedFinding { finding, acceptance } = accepted;
         html! {
             <li class="saga-card saga-accepted">
                 <p><span class="tag doubt">{ "Accepted" }</span>{ " " }<b>{ format!("{}.", finding.message) }</b></p>
