@@ -88,7 +88,7 @@ mod linux {
     /// Runs a shell script in which `$0` is the program.
     fn shell(folder: &Path, script: &str) -> Heard {
         let arguments = ["-c", script, env!("CARGO_BIN_EXE_coordinator")];
-        Command::new("sh").args(arguments).current_dir(folder).output().unwrap().into()
+        Command::new("sh").args(arguments).current_dir(folder).output().expect("sh runs").into()
     }
 
     #[test]

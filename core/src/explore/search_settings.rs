@@ -139,7 +139,7 @@ impl SearchSettings {
     /// Returns the limits on the states and the memory of a search.
     pub fn limits(&self) -> Limits {
         Limits {
-            states: self.states.unwrap_or(Limits::default().states),
+            states: self.states.unwrap_or_else(|| Limits::default().states),
             bytes: u64::from(self.memory) << 20,
         }
     }

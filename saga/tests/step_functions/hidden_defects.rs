@@ -141,7 +141,7 @@ fn a_finding_names_a_lasting_step_only_if_every_reading_has_it() {
 
     let open = checked(source, &saved);
     let mut findings = open.defects.iter().chain(&open.requirements);
-    assert!(findings.all(|finding| !finding.message.contains("Lobby")), "{:?}", open);
+    assert!(findings.all(|finding| !finding.message.contains("Lobby")), "{open:?}");
     assert_eq!((open.defects.len(), &*open.questions[0].claim), (1, claim));
 
     saved.set_answer("StateMachine", claim, Some(true));

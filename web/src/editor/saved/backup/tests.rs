@@ -171,7 +171,8 @@ fn every_released_progress_file_is_imported_whole() {
         assert!(import(storage, &file.to_string()).skipped.is_empty());
 
         file.as_object_mut().unwrap().remove("work");
-        let programs = file.as_object_mut().unwrap().remove("solutions").unwrap_or(json!({}));
+        let programs =
+            file.as_object_mut().unwrap().remove("solutions").unwrap_or_else(|| json!({}));
         for (name, program) in programs.as_object().unwrap() {
             let stored = storage.read(&solutions::key(name)).unwrap();
             assert_eq!(serde_json::from_str::<Value>(&stored).unwrap(), *program);
