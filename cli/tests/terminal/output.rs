@@ -1,4 +1,4 @@
-//! What commands write: complete files, escaped reports, and notices about source.
+//! Tests that commands write complete files, escape their reports, and announce source.
 
 use std::fs;
 

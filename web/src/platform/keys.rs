@@ -9,7 +9,7 @@ pub const MAX_ATTEMPTS: usize = 100;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Key<'a>(&'a str);
 
-/// What a key holds, which decides how an import merges it.
+/// The kind of data under a key, which decides how an import merges it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Content {
     /// The learner's progress record.

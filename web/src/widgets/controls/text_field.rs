@@ -84,7 +84,7 @@ pub(crate) enum TextKind {
 pub(crate) struct TextFieldProps {
     pub(crate) id: &'static str,
     pub(crate) kind: TextKind,
-    /// What the text belongs to, if the field shows the texts of several runs or steps.
+    /// The run or step to which the text belongs, if the field shows the texts of several.
     #[prop_or_default]
     pub(crate) owner: String,
     /// The text that is applied.
