@@ -124,6 +124,16 @@ mod linux {
     }
 
     #[test]
+    fn a_proof_and_its_tables_stop_before_the_system_refuses_memory() {
+        let folder = tempfile::tempdir().unwrap();
+        for check in ["2pc --unbounded --participants 6", "kv-snapshot --crashes 2"] {
+            let script = format!("ulimit -v 150000; exec \"$0\" check {check}");
+            let out = shell(folder.path(), &script).exits(3).out;
+            assert!(out.contains("memory"), "{out}");
+        }
+    }
+
+    #[test]
     fn an_export_writes_through_a_link_and_to_an_open_descriptor() {
         let folder = tempfile::tempdir().unwrap();
         let (link, file) = (folder.path().join("link"), folder.path().join("file"));

@@ -14,6 +14,7 @@ use alloc::{rc::Rc, vec, vec::Vec};
 use super::Claim;
 use crate::{
     analysis::verdict::{Monitor, Summary},
+    checker::Headroom,
     event::Event,
     explore::{
         Query, Target,
@@ -168,12 +169,14 @@ impl Builder {
     /// Returns the graph, or `None` if it is too large.
     pub(super) fn graph(&mut self) -> Option<Graph> {
         let (mut processes, mut count) = (Vec::new(), 0);
+        let mut headroom = Headroom::default();
         for id in self.setup.ids() {
             let mut vertices = Vec::new();
             while let Some(local) = self.locals[id.index()].get(vertices.len()).copied() {
                 let moves = self.moves(id, bounded(vertices.len()))?;
                 count += moves.len();
-                if count > MAX_MOVES {
+                let bytes = self.monitors.bytes() + (count * size_of::<Move>()) as u64;
+                if count > MAX_MOVES || !headroom.allows(bytes) {
                     return None;
                 }
 

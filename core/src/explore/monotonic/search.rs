@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, Conflicts, PropertySet},
-    checker::{Limit, Progress, SearchOutcome},
+    checker::{Headroom, Limit, Progress, SearchOutcome},
     explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
 };
 
@@ -36,6 +36,7 @@ pub(super) struct MonotonicSearch {
     /// more.
     is_doubtful: bool,
     outcome: SearchOutcome,
+    headroom: Headroom,
 }
 
 /// The model, and the states that have been found in it.
@@ -77,6 +78,7 @@ impl MonotonicSearch {
             way_out: WayOut::new(),
             is_doubtful: false,
             outcome: SearchOutcome::Unfinished,
+            headroom: Headroom::default(),
         }
     }
 
@@ -104,7 +106,8 @@ impl MonotonicSearch {
             return self.stop(Limit::States);
         }
         // Leave room for the largest vector to double its capacity.
-        if space.bytes() > limits.bytes / 3 * 2 {
+        let bytes = space.bytes();
+        if bytes > limits.bytes / 3 * 2 || !self.headroom.allows(bytes) {
             return self.stop(Limit::Memory);
         }
 

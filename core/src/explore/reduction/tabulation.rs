@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::Monitor,
+    checker::Headroom,
     event::Event,
     explore::{
         Grain, Query, QueryLimit, Timing,
@@ -69,6 +70,7 @@ pub(in crate::explore) struct Tabulation {
     tables: Vec<Table>,
     stimuli: u64,
     transitions: u64,
+    headroom: Headroom,
 }
 
 /// The table of one process while it grows.
@@ -105,6 +107,7 @@ impl Tabulation {
             tables: vec![],
             stimuli: 0,
             transitions: 0,
+            headroom: Headroom::default(),
             setup,
             budget,
             processes,
@@ -150,13 +153,13 @@ impl Tabulation {
             }
         }
 
-        let limits = self.query.limits();
+        let (limits, bytes) = (self.query.limits(), self.bytes());
         let states: usize = self.drafts.iter().map(|it| it.states.len()).sum();
-        if states > MAX_STATES as usize || self.stimuli > MAX_STIMULI || self.bytes() > MAX_BYTES {
+        if states > MAX_STATES as usize || self.stimuli > MAX_STIMULI || bytes > MAX_BYTES {
             Tabulated::TooLarge(QueryLimit::Tables)
         } else if states > limits.states as usize {
             Tabulated::TooLarge(QueryLimit::States)
-        } else if self.bytes() > limits.bytes / 2 {
+        } else if bytes > limits.bytes / 2 || !self.headroom.allows(bytes) {
             Tabulated::TooLarge(QueryLimit::Memory)
         } else {
             Tabulated::Unfinished
