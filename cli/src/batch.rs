@@ -2,7 +2,13 @@
 
 mod text;
 
-use std::{borrow::Cow, num::NonZero, ops::Range, thread};
+use std::{
+    borrow::Cow,
+    num::NonZero,
+    ops::Range,
+    sync::atomic::{AtomicU64, Ordering},
+    thread,
+};
 
 use coordinator_core::{
     analysis::verdict::Promise,
@@ -26,6 +32,8 @@ use crate::{
 
 /// The memory limit of a search, in MiB.
 const SEARCH_MEMORY: u32 = 2048;
+/// The number of runs between updates of the progress.
+const RUNS_PER_UPDATE: u64 = 100;
 
 #[derive(Serialize)]
 struct Report {
@@ -170,7 +178,6 @@ impl Summary {
         let batch = Batch::new(scenario, rates, args.convention)
             .and_then(|batch| batch.with_machine_faults(machine_faults))
             .map_err(Problem::new)?;
-        let _stage = progress::Stage::named("Simulating");
         let statistics = on_every_core(&batch, args.seeds.clone());
         let Statistics { tally, waits, fates, .. } = &statistics;
 
@@ -243,13 +250,26 @@ const fn id(ending: Ending) -> &'static str {
 fn on_every_core(batch: &Batch, seeds: Range<u32>) -> Statistics {
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     let part = (seeds.end - seeds.start).div_ceil(bounded(cores));
+    let (stage, done) = (progress::Stage::default(), AtomicU64::new(0));
+    let simulate = |own: Range<u32>| {
+        let mut all = Statistics::default();
+        for seed in own {
+            all.merge(batch.statistics(seed..seed + 1));
+            let done = done.fetch_add(1, Ordering::Relaxed) + 1;
+            if done.is_multiple_of(RUNS_PER_UPDATE) {
+                stage.count("Simulating runs", done, seeds.len() as u64);
+            }
+        }
+        all
+    };
+
     thread::scope(|scope| {
         let parts: Vec<_> = seeds
             .clone()
             .step_by(bounded(part))
             .map(|from| {
                 let to = from.saturating_add(part).min(seeds.end);
-                scope.spawn(move || batch.statistics(from..to))
+                scope.spawn(move || simulate(from..to))
             })
             .collect();
 

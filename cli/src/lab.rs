@@ -23,7 +23,9 @@ use crate::{
     args::lab as args,
     base_url::BaseUrl,
     input::{self, Decoded, Origin, Pasted},
-    output, run,
+    output,
+    progress::{SLICE, Stage},
+    run,
     search::{self, Details},
     verdict::Outcome,
 };
@@ -155,10 +157,14 @@ fn writes(args: &args::Writes, base: &BaseUrl) -> Result<Answer, Problem> {
     }
 
     let mut search = WriteSearch::new(std::slice::from_ref(&query)).map_err(Problem::new)?;
+    let stage = Stage::default();
     loop {
-        match search.advance(u32::MAX) {
+        match search.advance(SLICE) {
             Ok(true) => break,
-            Ok(false) => {}
+            Ok(false) => {
+                let (done, total) = (search.judged(), search.writes().len());
+                stage.count("Writes judged", done as u64, total as u64);
+            }
             Err(why @ Unjudged::Limit) => return Ok(Answer::inconclusive(why)),
             Err(why) => return Err(Problem::new(why)),
         }

@@ -78,6 +78,12 @@ impl Stage {
         Self::default()
     }
 
+    /// Shows how many parts of the work are done.
+    #[expect(clippy::unused_self, reason = "dropping the stage removes the count")]
+    pub(crate) fn count(&self, label: &str, done: u64, total: u64) {
+        describe(format_args!("{label}: {} of {},", grouped(done), grouped(total)));
+    }
+
     /// Shows the size of a search. `results` returns all permanent lines so far, and the new ones are
     /// printed above the progress.
     pub(crate) fn show(

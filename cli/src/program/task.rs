@@ -18,6 +18,7 @@ use crate::{
     args::program as args,
     base_url::BaseUrl,
     input, output,
+    progress::Stage,
     verdict::{self, CheckVerdict},
 };
 use caller::Caller;
@@ -150,7 +151,11 @@ fn write_page(path: &Path, html: &str) -> bool {
 
 fn run(connection: &Connection<'_>, task: &Task, is_baseline: bool) -> Result<TaskReport, Error> {
     let mut job = Job::of_task(&connection.session, task, is_baseline);
-    while job.advance()?.is_some() {}
+    let stage = Stage::default();
+    while let Some(progress) = job.advance()? {
+        let done = progress.check.unwrap_or_default();
+        stage.count("Checks finished", done as u64, task.checks.len() as u64);
+    }
     job.finish_task(&connection.replies_again()?)
 }
 

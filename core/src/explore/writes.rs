@@ -170,6 +170,15 @@ impl WriteSearch {
         self.states
     }
 
+    /// Returns the number of writes that have been judged.
+    pub const fn judged(&self) -> usize {
+        match self.trial {
+            Trial::Everything | Trial::Safety | Trial::Ending => 0,
+            Trial::Cheaper(place, _) => place,
+            Trial::Done => self.writes.len(),
+        }
+    }
+
     fn mark_reached(&mut self) {
         for (write, need) in &mut self.writes {
             if self.batch.reached().contains(&write.span.at) {
