@@ -17,6 +17,7 @@ pub mod panic_banner;
 pub mod pending_effects;
 pub(crate) mod progress;
 pub(crate) mod runner;
+pub(crate) mod set_aside;
 pub(crate) mod solutions;
 pub mod storage;
 pub(crate) mod tasks;

@@ -17,6 +17,8 @@ mod examples;
 mod imported;
 mod location;
 mod roles;
+#[cfg(test)]
+pub(crate) mod sequences;
 mod storage;
 #[cfg(test)]
 mod tests;

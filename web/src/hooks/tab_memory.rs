@@ -70,6 +70,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn version_1_is_read() {
+        let stored = "\u{2}\u{1}a\u{3}one\u{1}b\u{2}\u{c3}\u{bc}";
+        let memory = Memory::unpacked(stored);
+        assert_eq!(["a", "b"].map(|name| memory.get(name).unwrap()), ["one", "ü"]);
+        assert_eq!((KEY, &*memory.packed()), ("coordinator-tab-memory-1", stored));
+    }
+
+    #[test]
     fn a_reload_keeps_the_latest_texts_that_fit() {
         let mut memory = Memory::default();
         for number in 0..MAX_TEXTS {

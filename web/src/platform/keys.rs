@@ -24,6 +24,8 @@ pub enum Content {
     Drafts,
     /// A student's answers to homework, one on each line.
     Attempts,
+    /// Other answers to homework, one on each line.
+    OtherAttempts,
     /// Runs, one on each line.
     Runs,
     /// A value that belongs to this browser, and is not exported.
@@ -59,6 +61,7 @@ table! {
     TASK_DRAFT = "coordinator-task-draft": Draft,
     OTHER_TASK_DRAFTS = "coordinator-task-drafts": Drafts,
     TASK_ATTEMPTS = "coordinator-task-attempt": Attempts,
+    OTHER_TASK_ATTEMPTS = "coordinator-task-attempts": OtherAttempts,
     RECENT_RUNS = "coordinator-runs": Runs,
 
     LAST_CHANGE = "coordinator-learn-change": Preference,

@@ -65,10 +65,13 @@ fn request_persistence() {
     }
 
     // The API is missing in older browsers, and on pages that are not served securely.
-    let request = web_sys::window().and_then(|window| window.navigator().storage().persist().ok());
-    if let Some(request) = request {
-        let time = String::from(js_sys::Date::new_0().to_iso_string());
-        keep(keys::PERSISTENCE_REQUESTED, &time);
+    let manager = web_sys::window().map(|window| window.navigator().storage());
+    let Some(manager) = manager.filter(|it| !it.is_undefined()) else { return };
+    // Without its time in storage, the request would be repeated at every save.
+    let time = String::from(js_sys::Date::new_0().to_iso_string());
+    if keep(keys::PERSISTENCE_REQUESTED, &time)
+        && let Ok(request) = manager.persist()
+    {
         // After a refusal, storage works as before.
         spawn_local(async { drop(JsFuture::from(request).await) });
     }

@@ -71,6 +71,21 @@ pub(crate) struct TaskBuilderProps {
     pub(crate) on_link: Callback<Option<String>>,
 }
 
+/// Renders the buttons that lead to the drafts that an import has set aside.
+fn other_drafts(form: &Form) -> Html {
+    let on_delete = form.on(|draft, _| {
+        if page::confirm("Delete this draft and open the next one? You cannot undo this.") {
+            draft.delete();
+        }
+    });
+    html! {
+        <div class="drafts">
+            <button type="button" onclick={form.on(|draft, _| draft.switch())}>{ "Switch to another draft" }</button>
+            <button type="button" onclick={on_delete}>{ "Delete this draft" }</button>
+        </div>
+    }
+}
+
 /// Renders the form, the task's link and a preview.
 #[component]
 pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
@@ -114,7 +129,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
             <style>{ STYLE }</style>
             <div>
                 if Draft::has_other() {
-                    <button type="button" onclick={form.on(|draft, _| *draft = draft.exchange().unwrap_or_else(|| draft.clone()))}>{ "Switch to another draft" }</button>
+                    { other_drafts(&form) }
                 }
                 <label for="task-title">{ "Title" }</label>
                 <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()} oninput={form.typed(|draft| &mut draft.title)} />

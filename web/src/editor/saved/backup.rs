@@ -2,10 +2,10 @@
 //!
 //! The file is the progress record, with every other key that holds work in the field `work`.
 
-use std::{cell::RefCell, collections::BTreeSet, rc::Rc};
+use std::{cell::RefCell, collections::BTreeSet, fmt, rc::Rc};
 
 use coordinator_learn::{
-    course::stage_exercise,
+    course::{Lesson, stage_exercise},
     progress::{Record, RecordError},
     solution::Slot,
 };
@@ -13,8 +13,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::{
-    Imported, Storage, UNSAVED,
-    location::{Backups, Location, Record as Stored},
+    Imported, SavedDocument, Storage, UNSAVED,
+    location::{Backups, Location, Metadata, Record as Stored},
     storage::{Entry, Values},
 };
 use crate::{
@@ -28,15 +28,88 @@ use crate::{
 
 /// The maximum number of keys in a file, which is several times as many as the site can write.
 const MAX_KEYS: usize = 1_000;
+/// The maximum number of stages that the course does not have, after an import.
+const MAX_UNKNOWN_STAGES: usize = 20;
+/// The maximum number of earlier versions of one document, after an import.
+const MAX_VERSIONS: usize = 2_000;
+
+/// The reason that nothing of a file is imported.
+#[derive(Debug)]
+pub(crate) enum Refusal {
+    Record(RecordError),
+    TooManyKeys,
+    TooManyStages,
+    TooManyVersions,
+}
+
+impl From<RecordError> for Refusal {
+    fn from(error: RecordError) -> Self {
+        Self::Record(error)
+    }
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Record(RecordError::Malformed(_)) => {
+                f.write_str("it is cut short, or was not saved by this site")
+            }
+            Self::Record(error) => write!(f, "{error}"),
+            Self::TooManyKeys => {
+                write!(f, "it has more than {MAX_KEYS} items, so it was not saved by this site")
+            }
+            Self::TooManyStages => write!(
+                f,
+                "this browser would have solutions to more than {MAX_UNKNOWN_STAGES} stages \
+                 that are not in the course"
+            ),
+            Self::TooManyVersions => write!(
+                f,
+                "a document would have more than {MAX_VERSIONS} earlier versions. Delete some \
+                 under Files in the Lab, here or in the browser that saved the file"
+            ),
+        }
+    }
+}
 
 /// Returns the content of a storage, with the documents that this tab has failed to save in it.
 pub(crate) fn with_unsaved(storage: &dyn Storage) -> Values {
     let copy = RefCell::new(storage.values());
-    for mut document in UNSAVED.with_borrow(Clone::clone) {
-        let stored = document.read(&copy);
-        document.write(&copy, stored);
+    for document in UNSAVED.with_borrow(Clone::clone) {
+        write_unsaved(document, &copy);
     }
     copy.into_inner()
+}
+
+/// Writes a document to the copy of a storage. Unreadable data that is in its way, and a text that
+/// is too large to be saved, become earlier versions, which may have any form and size.
+fn write_unsaved(mut document: SavedDocument, copy: &dyn Storage) {
+    if !document.has_text() {
+        return;
+    }
+
+    let now = document.now();
+    for (_, data) in take_unreadable(copy, &document.location) {
+        document.pending.add(Version::kept(&data, now));
+    }
+    let stored = document.read(copy);
+    if document.is_too_large() {
+        let mut versions = (*document.versions).clone();
+        versions.add(Version::kept(document.text(), now));
+        copy.write_all(&document.location.backup_entries(copy, &versions.into(), &stored.backups));
+    } else {
+        document.write(copy, stored);
+    }
+}
+
+/// Removes the unreadable values of a document from a copy of a storage, and returns them with
+/// their keys.
+fn take_unreadable(copy: &dyn Storage, location: &Location) -> Vec<(String, Rc<str>)> {
+    let take = || {
+        let (key, data) = location.read(copy, &Backups::default()).unreadable?;
+        copy.write(&key, None).then_some((key, data))
+    };
+    std::iter::from_fn(take).collect()
 }
 
 /// Returns the file for the content of a storage. Unreadable values are included as they are.
@@ -61,6 +134,8 @@ fn progress(values: &Values) -> Result<Record, RecordError> {
 pub(crate) struct Backup {
     record: Record,
     work: Values,
+    /// The starters of stages and tasks, which are downloaded. Without one, any text counts as work.
+    pub(crate) starters: Vec<(Location, String)>,
 }
 
 /// The result of merging a backup into the content of a storage.
@@ -74,7 +149,7 @@ pub(crate) struct Merged {
     pub(crate) conflicts: usize,
     /// The other kinds of work that have changed.
     pub(crate) others: BTreeSet<Content>,
-    /// The number of homework answers and recent runs for which their lists have no place.
+    /// The number of recent runs for which their list has no place.
     pub(crate) left_out: usize,
     /// The keys that are unknown, or whose value is unreadable on either side.
     pub(crate) skipped: BTreeSet<String>,
@@ -82,7 +157,7 @@ pub(crate) struct Merged {
 
 impl Backup {
     /// Parses the output of [`export`], or a progress file of an earlier release.
-    pub(crate) fn parse(text: &str) -> Result<Self, RecordError> {
+    pub(crate) fn parse(text: &str) -> Result<Self, Refusal> {
         #[derive(Deserialize)]
         struct File {
             #[serde(default)]
@@ -94,22 +169,33 @@ impl Backup {
             record: Map<String, Value>,
         }
 
-        let File { mut work, solutions, record } = serde_json::from_str(text)?;
+        let File { mut work, solutions, record } =
+            serde_json::from_str(text).map_err(RecordError::from)?;
         work.extend(solutions.iter().map(|(name, it)| (solutions::key(name), it.to_string())));
         if work.len() > MAX_KEYS {
-            return Err(RecordError::TooLarge);
+            return Err(Refusal::TooManyKeys);
         }
-        Ok(Self { record: Record::parse(&Value::Object(record).to_string())?, work })
+        Ok(Self {
+            record: Record::parse(&Value::Object(record).to_string())?,
+            work,
+            starters: vec![],
+        })
     }
 
     /// Parses the record in a link. Opening a link must not change a document.
-    pub(crate) fn parse_link(text: &str) -> Result<Self, RecordError> {
+    pub(crate) fn parse_link(text: &str) -> Result<Self, Refusal> {
         Ok(Self { work: Values::new(), ..Self::parse(text)? })
     }
 
+    /// Returns the documents in the backup, beginning with the one that was open last in the Lab.
+    pub(crate) fn locations(&self) -> Vec<Location> {
+        locations(&self.work.clone().into())
+    }
+
     /// Merges the backup into `own`. `now` dates the texts that become earlier versions.
-    pub(crate) fn merge(&self, own: &Values, now: f64) -> Result<Merged, RecordError> {
+    pub(crate) fn merge(&self, own: &Values, now: f64) -> Result<Merged, Refusal> {
         let mut merge = Merge {
+            starters: &self.starters,
             record: progress(own)?,
             own: own.clone().into(),
             imported: self.work.clone().into(),
@@ -122,25 +208,26 @@ impl Backup {
             merge.both.write(keys::PROGRESS.name(), Some(&record.text()));
         }
 
-        // The document that was open last is written last, so that it is again.
-        let last = Location::last_in_lab(&merge.imported);
-        let mut locations: Vec<_> =
-            last.is_saved(&merge.imported).then_some(last).into_iter().collect();
-        for (key, value) in &self.work {
-            match Content::of(key).zip(Location::of_key(key)) {
-                Some((_, location)) if locations.contains(&location) => {}
-                Some((_, location)) => locations.push(location),
-                None => merge.add_value(key, value),
-            }
+        let (imported, stored) = (locations(&merge.imported), locations(&merge.own));
+        let is_unknown = |it: &&Location| matches!(it, Location::Stage(name) if Lesson::of_stage(name).is_none());
+        let added = imported.iter().filter(is_unknown).filter(|it| !stored.contains(it)).count();
+        if added > 0 && added + stored.iter().filter(is_unknown).count() > MAX_UNKNOWN_STAGES {
+            return Err(Refusal::TooManyStages);
         }
-        locations.iter().rev().for_each(|location| merge.add_document(location));
+
+        for (key, value) in self.work.iter().filter(|(key, _)| location_of(key).is_none()) {
+            merge.add_value(key, value);
+        }
+        // The document that was open last is written last, so that it is again.
+        imported.iter().rev().try_for_each(|location| merge.add_document(location))?;
 
         Ok(Merged { entries: difference(own, &merge.both.borrow()), ..merge.merged })
     }
 }
 
 /// A merge in progress.
-struct Merge {
+struct Merge<'a> {
+    starters: &'a [(Location, String)],
     /// The progress record in `own`.
     record: Record,
     own: RefCell<Values>,
@@ -150,7 +237,7 @@ struct Merge {
     merged: Merged,
 }
 
-impl Merge {
+impl Merge<'_> {
     fn add_value(&mut self, key: &str, value: &str) {
         let own = self.both.read(key);
         let (content, key, value) = match Content::of(key) {
@@ -161,10 +248,20 @@ impl Merge {
             }
             Some(content @ (Content::Draft | Content::Place)) => (content, key, value.into()),
             Some(content @ Content::Drafts) => (content, key, with_lines(own, value)),
-            Some(content @ Content::Attempts) => {
-                (content, key, self.merge_list(own, value, keys::MAX_ATTEMPTS))
+            Some(Content::Attempts) => {
+                let new = self.new_attempts(value);
+                let (list, rest) = merge_list(own, &new, keys::MAX_ATTEMPTS);
+                self.add_value(keys::OTHER_TASK_ATTEMPTS.name(), &rest.join("\n"));
+                (Content::Attempts, key, list)
             }
-            Some(content @ Content::Runs) => (content, key, self.merge_list(own, value, MAX_RUNS)),
+            Some(content @ Content::OtherAttempts) => {
+                (content, key, with_lines(own, &self.new_attempts(value)))
+            }
+            Some(content @ Content::Runs) => {
+                let (list, rest) = merge_list(own, value, MAX_RUNS);
+                self.merged.left_out += rest.len();
+                (content, key, list)
+            }
             Some(Content::Progress | Content::Document | Content::Preference) | None => {
                 self.merged.skipped.insert(key.into());
                 return;
@@ -177,35 +274,46 @@ impl Merge {
         }
     }
 
-    /// Merges lists that have at most `limit` lines, and one for each first word. Their readers
-    /// would ignore any other line.
-    fn merge_list(&mut self, own: Option<String>, other: &str, limit: usize) -> String {
-        let name = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
-        let lines: BTreeSet<&str> = own.iter().flat_map(|it| it.lines()).collect();
-        let mut names: BTreeSet<String> = lines.iter().copied().map(name).collect();
-        let (added, left_out): (Vec<&str>, Vec<&str>) = other
-            .lines()
-            .filter(|line| !lines.contains(line))
-            .partition(|line| names.len() < limit && names.insert(name(line)));
+    /// Returns the answers that this browser has neither open nor set aside.
+    fn new_attempts(&self, lines: &str) -> String {
+        let lists = [keys::TASK_ATTEMPTS, keys::OTHER_TASK_ATTEMPTS]
+            .map(|key| self.both.read(key.name()).unwrap_or_default());
+        let known: BTreeSet<&str> = lists.iter().flat_map(|list| list.lines()).collect();
+        lines.lines().filter(|line| !known.contains(line)).collect::<Vec<_>>().join("\n")
+    }
 
-        self.merged.left_out += left_out.len();
-        with_lines(own, &added.join("\n"))
+    fn is_starter(&self, location: &Location, text: &str) -> bool {
+        self.starters.iter().any(|(of, starter)| of == location && starter == text)
+    }
+
+    fn is_work(&self, location: &Location, text: &str) -> bool {
+        *text != *location.starter()
+            && !self.is_starter(location, text)
+            && !location.is_disposable(text)
     }
 
     /// Merges a document. Of two texts, one opens and the other becomes an earlier version.
-    fn add_document(&mut self, location: &Location) {
-        let [own, imported, both] = [&self.own, &self.imported, &self.both]
+    fn add_document(&mut self, location: &Location) -> Result<(), Refusal> {
+        let unreadable = take_unreadable(&self.imported, location);
+        self.merged.skipped.extend(unreadable.into_iter().map(|(key, _)| key));
+        let [own, mut imported, both] = [&self.own, &self.imported, &self.both]
             .map(|storage| location.read(storage, &Backups::default()));
-        if own.unreadable.is_some() || imported.unreadable.is_some() {
+        if own.unreadable.is_some() {
             self.merged.skipped.insert(location.key());
-            return;
+            return Ok(());
+        }
+        if !imported.metadata.passed
+            && imported.text.as_ref().is_some_and(|text| self.is_starter(location, text))
+        {
+            (imported.text, imported.metadata) = (None, Metadata::default());
         }
 
         let opens_import = self.prefers_import(location, &own, &imported);
         let (open, other) = if opens_import { (&imported, &own) } else { (&own, &imported) };
 
         let mut versions = both.backups.versions.with_imported(&imported.backups.versions);
-        let is_new = |text: &&Rc<str>| is_work(location, text) && open.text.as_ref() != Some(text);
+        let is_new =
+            |text: &&Rc<str>| self.is_work(location, text) && open.text.as_ref() != Some(text);
         let replaced = other.text.as_ref().filter(is_new);
         for text in [&own.displaced, &imported.displaced]
             .into_iter()
@@ -218,6 +326,10 @@ impl Merge {
             }
         }
 
+        if versions.all().len() > MAX_VERSIONS.max(both.backups.versions.all().len()) {
+            return Err(Refusal::TooManyVersions);
+        }
+
         let mut metadata = open.metadata;
         metadata.passed |= other.metadata.passed;
         // The setup follows the text, so that a check gives the same verdict.
@@ -226,7 +338,7 @@ impl Merge {
         let is_same =
             (&open.text, metadata, &versions) == (&own.text, own.metadata, &*both.backups.versions);
         if is_same && setup.is_none() {
-            return;
+            return Ok(());
         }
 
         let (storage, versions) = (&self.both, Rc::new(versions));
@@ -245,11 +357,13 @@ impl Merge {
         // The stages share their backups with a document that may not exist.
         self.merged.documents += usize::from(imported.text.is_some() || !location.is_lab());
         self.merged.conflicts += usize::from(replaced.is_some());
+        Ok(())
     }
 
     /// Returns whether the imported text is the one to open.
     fn prefers_import(&self, location: &Location, own: &Stored, imported: &Stored) -> bool {
-        let texts = [own, imported].map(|it| it.text.as_ref().filter(|it| is_work(location, it)));
+        let texts =
+            [own, imported].map(|it| it.text.as_ref().filter(|it| self.is_work(location, it)));
         match (texts, location) {
             ([None, None], _) => own.text.is_none(),
             ([None, Some(_)], _) => true,
@@ -262,8 +376,33 @@ impl Merge {
     }
 }
 
-fn is_work(location: &Location, text: &str) -> bool {
-    *text != *location.starter() && !location.is_disposable(text)
+fn location_of(key: &str) -> Option<Location> {
+    Content::of(key).and_then(|_| Location::of_key(key))
+}
+
+/// Returns the documents in a storage, beginning with the one that was open last in the Lab.
+fn locations(storage: &RefCell<Values>) -> Vec<Location> {
+    let last = Location::last_in_lab(storage);
+    let mut all: Vec<_> = last.is_saved(storage).then_some(last).into_iter().collect();
+    for location in storage.keys().iter().filter_map(|key| location_of(key)) {
+        if !all.contains(&location) {
+            all.push(location);
+        }
+    }
+    all
+}
+
+/// Merges lists that have at most `limit` lines, and one for each first word, because their readers
+/// would ignore any other line. Returns the result, and the lines of `other` that have no place.
+fn merge_list(own: Option<String>, other: &str, limit: usize) -> (String, Vec<&str>) {
+    let name = |line: &str| line.split(' ').next().unwrap_or_default().to_owned();
+    let lines: BTreeSet<&str> = own.iter().flat_map(|it| it.lines()).collect();
+    let mut names: BTreeSet<String> = lines.iter().copied().map(name).collect();
+    let (added, rest): (Vec<&str>, Vec<&str>) = other
+        .lines()
+        .filter(|line| !lines.contains(line))
+        .partition(|line| names.len() < limit && names.insert(name(line)));
+    (with_lines(own, &added.join("\n")), rest)
 }
 
 /// Appends the lines of `other` that `own` lacks.

@@ -27,10 +27,11 @@ impl Imported {
         entries(storage).get(&location.key()).copied()
     }
 
-    pub(super) fn store(self, storage: &dyn Storage, location: &Location) {
+    /// Sets the entry of a document. Returns whether it succeeded.
+    pub(crate) fn store(self, storage: &dyn Storage, location: &Location) -> bool {
         let mut all = entries(storage);
         all.insert(location.key(), self);
-        storage.write(keys::IMPORTED.name(), Some(&serde_json::json!(all).to_string()));
+        storage.write(keys::IMPORTED.name(), Some(&serde_json::json!(all).to_string()))
     }
 }
 

@@ -163,6 +163,7 @@ impl Location {
     pub(super) fn is_disposable(&self, text: &str) -> bool {
         match self {
             Self::Saga => Draft::from_text(text).is_disposable(),
+            Self::Design(_) if is_pattern(text) => true,
             _ => text.trim().is_empty() || lab::TEMPLATES.iter().any(|it| it.source == text),
         }
     }
@@ -333,6 +334,10 @@ impl Backups {
     fn outdated(versions: Versions) -> Self {
         Self { data: None, is_outdated: !versions.all().is_empty(), versions: versions.into() }
     }
+}
+
+fn is_pattern(text: &str) -> bool {
+    PATTERNS.iter().any(|it| it.fix == text || it.bugs.iter().any(|bug| bug.source == text))
 }
 
 fn history_entry(key: String, versions: &Versions) -> Entry {

@@ -375,6 +375,8 @@ fn unix(text: &str) -> Rc<str> {
 }
 
 #[cfg(test)]
+mod sequence_tests;
+#[cfg(test)]
 mod sharing_tests;
 #[cfg(test)]
 mod tests;

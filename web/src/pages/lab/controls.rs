@@ -85,8 +85,6 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         html! {
             <>
                 if !document.is_read_only() {
-                    <h2>{ "New from a template" }</h2>
-                    <ul>{ for templates }</ul>
                     { files_menu::versions(&document.versions, summary, &replace, send) }
                     if state.stage.is_some() {
                         <p class="about">
@@ -94,6 +92,8 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
                             { "To keep your solution, leave the stage first." }
                         </p>
                     }
+                    <h2>{ "New from a template" }</h2>
+                    <ul>{ for templates }</ul>
                 }
                 <h2>{ "Your computer" }</h2>
                 <ul>{ item("Save as a file", "", save) }</ul>

@@ -4,8 +4,8 @@
 //! own latest attempt, and a new tab starts with the one that was saved last for its task.
 
 use crate::platform::{
-    keys::{MAX_ATTEMPTS, TASK_ATTEMPTS},
-    storage,
+    keys::{MAX_ATTEMPTS, OTHER_TASK_ATTEMPTS, TASK_ATTEMPTS},
+    set_aside, storage,
 };
 
 /// Returns the link code of this tab's attempt at a task.
@@ -25,6 +25,18 @@ pub(super) fn save(task: &str, code: &str) {
         TASK_ATTEMPTS,
         &with(&storage::read(TASK_ATTEMPTS).unwrap_or_default(), task, code),
     );
+}
+
+/// Returns whether an import has set aside another attempt at a task.
+pub(super) fn has_other(task: &str) -> bool {
+    set_aside::has_any(OTHER_TASK_ATTEMPTS, &format!("{task} "))
+}
+
+/// Replaces the attempt at a task with the one that has waited longest, and sets `kept` aside.
+/// Returns whether it succeeded.
+pub(super) fn open_next(task: &str, kept: Option<&str>) -> bool {
+    let next = set_aside::exchange(OTHER_TASK_ATTEMPTS, &format!("{task} "), kept);
+    next.inspect(|code| save(task, code)).is_some()
 }
 
 fn find(lines: &str, task: &str) -> Option<String> {

@@ -8,22 +8,28 @@ use coordinator_learn::{
 };
 use coordinator_worker::input::Destination;
 use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, HtmlInputElement};
 use yew::prelude::*;
 
+use super::starters;
 use crate::{
     editor::{
         files_menu::{self, BACKUP_FILE},
         saved::{
             Browser, Storage as _,
-            backup::{Backup, Merged},
+            backup::{Backup, Merged, Refusal},
         },
     },
     hooks::{
         use_focus_rescued::use_focus_rescued, use_hash_change::use_hash_change,
         use_progress::use_progress,
     },
-    platform::{clipboard, files, keys::Content, page, progress, solutions},
+    platform::{
+        clipboard, files,
+        keys::{self, Content},
+        page, progress, solutions,
+    },
     routes::learn::PROGRESS,
     run::model::labels::count,
     widgets::elsewhere,
@@ -196,9 +202,12 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
     let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
     let (name, act) = (file.name(), act.clone());
     let done = move |read: Result<String, String>| {
-        act.emit(match read {
-            Ok(text) => add_file(&name, &text, &act),
-            Err(why) => Said::badly(format!("Nothing was imported. {why}")),
+        let (name, act) = (name.clone(), act.clone());
+        spawn_local(async move {
+            act.emit(match read {
+                Ok(text) => add_file(&name, &text, &act).await,
+                Err(why) => Said::badly(format!("Nothing was imported. {why}")),
+            });
         });
     };
     files::read_exactly(file, MAX_MEGABYTES, Callback::from(done));
@@ -208,10 +217,14 @@ fn import(input: &HtmlInputElement, act: &Callback<Said>) {
 }
 
 /// Imports a file, unless it belongs on another page.
-fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
+async fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
     let kind = Kind::of(name, text);
-    let backup = Backup::parse(text)
+    let mut backup = Backup::parse(text)
         .or_else(|_| Backup::parse(&clean(text, Kind::Progress, |it| Backup::parse(it).is_ok())));
+    if let Ok(backup) = &mut backup {
+        backup.starters = starters::download(backup.locations()).await;
+    }
+
     let is_progress = kind == Kind::Progress || backup.is_ok();
     match Destination::of(kind) {
         Some(destination) if !is_progress => Said {
@@ -223,16 +236,13 @@ fn add_file(name: &str, text: &str, act: &Callback<Said>) -> Said {
 }
 
 /// Merges a backup into the saved work, or changes nothing. `from` names its origin.
-fn add(from: &str, backup: Result<Backup, RecordError>) -> Said {
+fn add(from: &str, backup: Result<Backup, Refusal>) -> Said {
     let refused = |why: &str| Said::badly(format!("Nothing was imported from {from}: {why}."));
     let Ok(before) = solutions::load_record() else {
         return refused("the progress that is saved in this browser cannot be read");
     };
     let merged = match backup.and_then(|it| it.merge(&Browser.values(), Browser.now())) {
         Ok(merged) => merged,
-        Err(RecordError::Malformed(_)) => {
-            return refused("it is cut short, or was not saved by this site");
-        }
         Err(error) => return refused(&error.to_string()),
     };
 
@@ -252,21 +262,43 @@ fn add(from: &str, backup: Result<Backup, RecordError>) -> Said {
     progress::announce_change();
 
     let after = solutions::load_record().unwrap_or_else(|_| before.clone());
-    let (solved, questions) =
-        (after.solved() - before.solved(), after.cards().len() - before.cards().len());
     let words = format!(
-        "Imported {} and {} from {from}.{}{}{skipped}",
-        count(solved, "solved exercise", "solved exercises"),
-        count(questions, "interview question", "interview questions"),
+        "{}{}{}{skipped}",
+        imported_progress(from, &before, &after),
         imported_marks(&before, &after),
         imported_work(&merged),
     );
-    let undo = if merged.documents == 0 && merged.others.is_empty() {
+    let Some(undo) = undo_of(&merged) else {
+        // Undo would seem to revert this import, and revert an earlier change instead.
+        progress::remember_change(None);
+        return Said::well(words);
+    };
+    offer_undo(before, after, &words, undo)
+}
+
+/// Says what undo reverts of an import. Returns `None` if the import has left the progress alone.
+fn undo_of(merged: &Merged) -> Option<&'static str> {
+    let has_progress = merged.entries.iter().any(|(key, _)| key == keys::PROGRESS.name());
+    has_progress.then_some(if merged.entries.len() == 1 {
         CAN_UNDO
     } else {
         "Undo reverts only your progress and your Python and JavaScript programs."
-    };
-    offer_undo(before, after, &words, undo)
+    })
+}
+
+/// Counts the exercises and questions that an import has added.
+fn imported_progress(from: &str, before: &Record, after: &Record) -> String {
+    let added = [
+        (after.solved() - before.solved(), "solved exercise", "solved exercises"),
+        (after.cards().len() - before.cards().len(), "interview question", "interview questions"),
+    ];
+    let added = added.into_iter().filter(|(number, ..)| *number > 0);
+    let added: Vec<String> = added.map(|(number, one, many)| count(number, one, many)).collect();
+    if added.is_empty() {
+        format!("Merged {from} with your work.")
+    } else {
+        format!("Imported {} from {from}.", added.join(" and "))
+    }
 }
 
 /// Names what an import has left out. The text is empty if there is nothing.
@@ -278,13 +310,12 @@ fn skipped(merged: &Merged) -> String {
     )
 }
 
-/// Counts the lines for which a list had no place. The text is empty if there are none.
+/// Counts the recent runs for which their list had no place. The text is empty if there are none.
 fn left_out(merged: &Merged) -> String {
     if merged.left_out == 0 {
         return String::new();
     }
-    let all =
-        count(merged.left_out, "homework answer or recent run", "homework answers or recent runs");
+    let all = count(merged.left_out, "recent run", "recent runs");
     format!(" Left out {all}: this browser has its own, or its list is full.")
 }
 
@@ -317,6 +348,9 @@ fn imported_work(merged: &Merged) -> String {
                 " Imported homework, which is under “Switch to another draft” in the task builder."
             }
             Content::Attempts => " Imported your answers to homework.",
+            Content::OtherAttempts => {
+                " Some imported answers are under “Switch to another answer” on the pages of their tasks."
+            }
             Content::Runs => " Imported recent runs.",
             Content::Progress | Content::Document | Content::Preference => "",
         }
@@ -398,4 +432,27 @@ fn undo() -> Said {
 fn start_over() -> Said {
     progress::forget();
     Said::well("Your progress has been deleted.")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_import_without_progress_counts_no_exercises_and_offers_no_undo() {
+        let report = |solved: &str, work: &str| {
+            let file = format!(r#"{{"version":1,"solved":[{solved}],"work":{{{work}}}}}"#);
+            let merged = Backup::parse(&file).unwrap().merge(&[].into(), 0.0).unwrap();
+            let after = Record::parse(&format!(r#"{{"version":1,"solved":[{solved}]}}"#)).unwrap();
+            (imported_progress("a.json", &Record::default(), &after), undo_of(&merged))
+        };
+        assert_eq!(
+            report("", r#""coordinator-design":"mine""#),
+            ("Merged a.json with your work.".into(), None)
+        );
+        assert_eq!(
+            report(r#""tasks/saga#break-1""#, ""),
+            ("Imported 1 solved exercise from a.json.".into(), Some(CAN_UNDO))
+        );
+    }
 }

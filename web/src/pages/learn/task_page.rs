@@ -18,8 +18,12 @@ fn fragment() -> String {
 /// Renders the task in the URL, or an error.
 #[component]
 pub(super) fn TaskPage() -> Html {
+    // Each switch to another answer starts the exercise afresh.
+    let switches = use_state(|| 0_usize);
     let fragment = fragment();
     let (code, answer) = routes::learn::split_answer(&fragment);
+    let answer = answer.filter(|_| *switches == 0);
+    let address = format!("#{code}");
     let parsed = TaskLink::parse_with_title(code);
     use_effect_with(parsed.as_ref().map(|(_, title)| title.clone()).unwrap_or_default(), |title| {
         if !title.is_empty() {
@@ -29,7 +33,7 @@ pub(super) fn TaskPage() -> Html {
 
     let read = parsed.and_then(|(task, _)| Ok((task.block()?, task)));
     // After a reload, the answer in the address is the student's own attempt.
-    let own = attempts::in_tab(&format!("#{code}")).and_then(|code| run::read(&code).ok());
+    let own = attempts::in_tab(&address).and_then(|code| run::read(&code).ok());
     let (answer, damaged) = match answer.map(run::read) {
         Some(Ok(answer)) if own.as_ref() == Some(&answer) => (None, None),
         Some(Ok(answer)) => (Some(answer), None),
@@ -54,13 +58,40 @@ pub(super) fn TaskPage() -> Html {
                         { "This link includes a submitted answer, which is shown below. To check it against your own task, use " }
                         <a href="grade.html">{ "Grade submissions" }</a>{ "." }
                     </p>
+                } else if attempts::has_other(&address) {
+                    { other_answers(&address, &switches) }
                 }
-                <BreakIt task={block} id="task" {answer} address={format!("#{code}")} />
+                <BreakIt key={*switches} task={block} id="task" {answer} {address} />
             </>
         },
         Err(error) => html! {
             <p role="alert">{ labels::sentence(&error.to_string()) }</p>
         },
+    }
+}
+
+/// Renders the buttons that lead to the answers that an import has set aside.
+fn other_answers(task: &str, switches: &UseStateHandle<usize>) -> Html {
+    let on_click = |deletes: bool| {
+        let (task, switches) = (task.to_owned(), switches.clone());
+        Callback::from(move |_: MouseEvent| {
+            let question = "Delete this answer and open the next one? You cannot undo this.";
+            if deletes && !page::confirm(question) {
+                return;
+            }
+            let kept = attempts::saved(&task).filter(|_| !deletes);
+            if attempts::open_next(&task, kept.as_deref()) {
+                page::write_address(&task);
+                switches.set(*switches + 1);
+            }
+        })
+    };
+    html! {
+        <p class="player-row">
+            <span>{ "You have more than one answer to this task." }</span>
+            <button type="button" onclick={on_click(false)}>{ "Switch to another answer" }</button>
+            <button type="button" onclick={on_click(true)}>{ "Delete this answer" }</button>
+        </p>
     }
 }
 

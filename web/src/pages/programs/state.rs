@@ -139,6 +139,8 @@ pub(super) enum Action {
     PasteOver,
     /// Replaces the source, and backs up the previous one.
     Replace(Rc<str>),
+    /// Does the same with the solution of another task, which is given by its number.
+    StartFrom(u8, Rc<str>),
     ShowAnswer(bool),
     /// Opens the run of a broken rule, given as a link, at its handler.
     ShowRule(String),
@@ -424,6 +426,7 @@ impl Reducible for State {
             Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text, it.now())),
             Action::PasteOver => next.owners.is_pasting_over = true,
             Action::Replace(source) => next.replace(&source),
+            Action::StartFrom(task, source) => next.start_from(task, &source),
             Action::ShowAnswer(shown) => next.show_answer(shown),
             Action::ShowRule(link) => next.watch_rule(&link),
             Action::OpenLine(id) => next.chosen_line = Some(id),

@@ -29,6 +29,10 @@ impl Earlier {
         state.language().into_iter().chain(Language::ALL).find_map(load)
     }
 
+    fn action(&self) -> Action {
+        Action::StartFrom(self.task, self.source.clone())
+    }
+
     fn label(&self) -> String {
         format!("Start from my solution of task {}", self.task)
     }
@@ -56,7 +60,7 @@ pub(super) fn welcome(state: &Store, earlier: &Earlier) -> Html {
         <p class="welcome">
             if state.language() == Some(earlier.language) {
                 { format!("This task builds on task {number}. ") }
-                <button type="button" class="plain" onclick={on(state, Action::Replace(earlier.source.clone()))}>
+                <button type="button" class="plain" onclick={on(state, earlier.action())}>
                     { earlier.label() }
                 </button>
                 { ", and add any declarations that the tab “API” lists." }
@@ -70,15 +74,15 @@ pub(super) fn welcome(state: &Store, earlier: &Earlier) -> Html {
 /// Renders the task's entries of the Files menu.
 pub(super) fn entries(state: &Store, earlier: Option<&Earlier>) -> Html {
     let Some((task, language)) = state.task().zip(state.language()) else { return html! {} };
-    let replace = |label: &str, source| item(label, "", on(state, Action::Replace(source)));
+    let reset = Action::Replace(task.starter.get(language).into());
 
     html! {
         <>
             <h2>{ "This task" }</h2>
             <ul>
-                { replace("Reset to the starter", task.starter.get(language).into()) }
+                { item("Reset to the starter", "", on(state, reset)) }
                 if let Some(earlier) = earlier && earlier.language == language {
-                    { replace(&earlier.label(), earlier.source.clone()) }
+                    { item(&earlier.label(), "", on(state, earlier.action())) }
                 }
                 { item("Show the model answer", "", on(state, Action::ShowAnswer(true))) }
             </ul>

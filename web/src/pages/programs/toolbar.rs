@@ -112,11 +112,11 @@ fn versions(state: &Store, document: &SavedDocument, send: &Callback<Command>) -
     };
     html! {
         <>
+            { files_menu::versions(&document.versions, name, &dispatching(state, Action::Replace), send) }
             if let Some(Ok(Material::Example(_))) = &state.material {
                 <h2>{ "New from a template" }</h2>
                 <ul>{ item("Two-phase commit", "", on(state, Action::Replace(document.starter.clone()))) }</ul>
             }
-            { files_menu::versions(&document.versions, name, &dispatching(state, Action::Replace), send) }
         </>
     }
 }

@@ -180,9 +180,9 @@ fn Menu(props: &MenuProps) -> Html {
                 <h2>{ "Your definition" }</h2>
                 <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
                 <p class="about">{ prose(command_line) }{ " See " }{ manual_link("sagas", "Checking a saga") }{ "." }</p>
+                { (*earlier).clone() }
                 <h2>{ "Examples" }</h2>
                 <ul>{ for examples }</ul>
-                { (*earlier).clone() }
             </>
         },
     )

@@ -58,3 +58,13 @@ pub(super) fn decode(code: &str) -> Option<String> {
     }
     String::from_utf8(decompress_to_vec_with_limit(payload, MAX_SOURCE).ok()?).ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn version_1_is_read() {
+        assert_eq!(decode("1I9GAxSsoyswr0VA6vEdJk6sABxsA"), Some("print(\"ü\")\n".repeat(3)));
+    }
+}

@@ -9,7 +9,7 @@ use coordinator_learn::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::platform::{keys, page, storage};
+use crate::platform::{keys, page, set_aside, storage};
 
 /// Far more than any task that fits in a link.
 const MAX_BYTES: usize = 64_000;
@@ -123,16 +123,26 @@ impl Draft {
 
     /// Returns whether an import has set another draft aside.
     pub(super) fn has_other() -> bool {
-        storage::read(keys::OTHER_TASK_DRAFTS).is_some()
+        set_aside::has_any(keys::OTHER_TASK_DRAFTS, "")
     }
 
-    /// Sets this draft aside, and returns the one that has waited longest.
-    pub(super) fn exchange(&self) -> Option<Self> {
-        let others = storage::read(keys::OTHER_TASK_DRAFTS)?;
-        let (first, rest) = others.split_once('\n')?;
-        let others = format!("{rest}{}\n", serde_json::to_string(self).ok()?);
-        let first = serde_json::from_str(first).unwrap_or_else(|_| self.clone());
-        storage::keep(keys::OTHER_TASK_DRAFTS, &others).then_some(first)
+    /// Sets this draft aside, and opens the one that has waited longest.
+    pub(super) fn switch(&mut self) {
+        if let Ok(text) = serde_json::to_string(self) {
+            self.open_next(Some(&text));
+        }
+    }
+
+    /// Deletes this draft, and opens the one that has waited longest.
+    pub(super) fn delete(&mut self) {
+        self.open_next(None);
+    }
+
+    fn open_next(&mut self, kept: Option<&str>) {
+        let next = set_aside::exchange(keys::OTHER_TASK_DRAFTS, "", kept);
+        if let Some(next) = next.and_then(|text| serde_json::from_str(&text).ok()) {
+            *self = next;
+        }
     }
 }
 
@@ -160,6 +170,24 @@ mod tests {
         let mut draft = run::read(id).expect("it is in the library").draft();
         draft.notes.title = title.into();
         draft.build().expect("the title is short")
+    }
+
+    #[test]
+    fn a_draft_that_was_set_aside_is_read() {
+        let line = r#"{"title":"Week 3","task":{"run":"2pc-commit","goal":"violated","may":[],"text":"Break it."},"omits_faults":true}"#;
+        let draft = Draft {
+            title: "Week 3".into(),
+            omits_faults: true,
+            task: TaskLink {
+                run: "2pc-commit".into(),
+                goal: "violated".into(),
+                text: "Break it.".into(),
+                ..TaskLink::default()
+            },
+            ..Draft::default()
+        };
+        assert_eq!(keys::OTHER_TASK_DRAFTS.name(), "coordinator-task-drafts");
+        assert!(serde_json::from_str::<Draft>(line).unwrap() == draft);
     }
 
     #[test]

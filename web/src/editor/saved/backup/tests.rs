@@ -89,20 +89,159 @@ fn a_merge_loses_neither_side_and_a_second_one_changes_nothing() {
 }
 
 #[test]
-fn an_answer_or_a_run_that_would_be_hidden_is_reported_as_left_out() {
+fn a_run_that_would_be_hidden_is_reported_as_left_out() {
     let storage = Memory::new();
     let runs: Vec<String> = (1..MAX_RUNS).map(|nth| format!("{nth} title")).collect();
     storage.write(keys::RECENT_RUNS.name(), Some(&runs.join("\n")));
-    storage.write(keys::TASK_ATTEMPTS.name(), Some("#1 mine"));
-    let work = Values::from([
-        (keys::RECENT_RUNS.name().into(), "1 title\nlast title\nexcess title\n".into()),
-        (keys::TASK_ATTEMPTS.name().into(), "#1 theirs".into()),
-    ]);
+    let work = Values::from([(
+        keys::RECENT_RUNS.name().into(),
+        "1 title\nlast title\nexcess title\n".into(),
+    )]);
 
     let merged = import(storage, &export(work));
-    assert_eq!((merged.left_out, merged.others), (2, [Content::Runs].into()));
+    assert_eq!((merged.left_out, merged.others), (1, [Content::Runs].into()));
     assert!(storage.read(keys::RECENT_RUNS.name()).unwrap().ends_with("\nlast title\n"));
-    assert_eq!(storage.read(keys::TASK_ATTEMPTS.name()).unwrap(), "#1 mine");
+}
+
+#[test]
+fn an_answer_without_a_place_is_set_aside_once() {
+    let storage = Memory::new();
+    let own = (1..keys::MAX_ATTEMPTS).map(|nth| format!("#{nth} mine")).collect::<Vec<_>>();
+    storage.write(keys::TASK_ATTEMPTS.name(), Some(&own.join("\n")));
+    let file = export(Values::from([
+        (keys::TASK_ATTEMPTS.name().into(), "#1 theirs\n#2 mine\n#last a\n#excess b".into()),
+        (keys::OTHER_TASK_ATTEMPTS.name().into(), "#1 older\n#3 mine\n".into()),
+    ]));
+
+    assert_eq!(import(storage, &file).left_out, 0);
+    let read = |key: keys::Key<'_>| storage.read(key.name()).unwrap();
+    assert_eq!(read(keys::TASK_ATTEMPTS), own.join("\n") + "\n#last a\n");
+    assert_eq!(read(keys::OTHER_TASK_ATTEMPTS), "#1 theirs\n#excess b\n#1 older\n");
+    assert_eq!(import(storage, &file).entries, []);
+}
+
+#[test]
+fn a_text_that_cannot_be_saved_is_exported_and_imported() {
+    let oversized = "x".repeat(MAX_SOURCE + 1);
+    for location in locations() {
+        let (history, backups) = (location.history_key(), location.backups_key());
+        for damaged in [vec![], vec![&history], vec![&backups], vec![&history, &backups]] {
+            for source in ["on screen", &oversized] {
+                let (from, to) = (Memory::new(), Memory::new());
+                for key in &damaged {
+                    from.write(key, Some("{ damaged"));
+                }
+                let mut document = SavedDocument::open(from, location.clone());
+                document.edit(source, 0.0);
+                let file = export(with_unsaved(from));
+                UNSAVED.take();
+
+                assert!(import(to, &file).skipped.is_empty());
+                let all = texts(to, &location);
+                assert!(all.contains(&document.text().to_string()), "{location:?} {damaged:?}");
+                assert_eq!(all.contains(&"{ damaged".into()), !damaged.is_empty());
+            }
+        }
+    }
+}
+
+#[test]
+fn a_document_is_imported_without_its_unreadable_history() {
+    let (from, to) = (profile("a"), Memory::new());
+    let text = texts(from, &TASK).remove(0);
+    from.write(&TASK.history_key(), Some("{"));
+    assert_eq!(import(to, &export(from.values())).skipped, [TASK.history_key()].into());
+    assert_eq!(texts(to, &TASK), [text]);
+}
+
+#[test]
+fn an_unedited_starter_is_no_work_on_either_side() {
+    for location in [Location::Stage("one".into()), TASK] {
+        for (own, theirs, documents) in [("mine", "starter", 0), ("starter", "mine", 1)] {
+            let (from, to) = (Memory::new(), Memory::new());
+            SavedDocument::open(to, location.clone()).set(own.into());
+            from.now();
+            SavedDocument::open(from, location.clone()).set(theirs.into());
+
+            let mut backup = Backup::parse(&export(from.values())).unwrap();
+            assert!(backup.locations().contains(&location));
+            backup.starters = vec![(location.clone(), "starter".into())];
+            let merged = backup.merge(&to.values(), 0.0).unwrap();
+            assert!(to.write_all(&merged.entries));
+            assert_eq!(texts(to, &location), ["mine"]);
+            assert_eq!((merged.documents, merged.conflicts), (documents, 0));
+        }
+    }
+}
+
+#[test]
+fn an_unedited_pattern_is_no_version() {
+    let (storage, location) = (Memory::new(), Location::Design(None));
+    let mut document = SavedDocument::open(storage, location.clone());
+    for pattern in coordinator_design::PATTERNS {
+        document.replace(pattern.fix, 0.0);
+        for bug in pattern.bugs {
+            document.replace(bug.source, 0.0);
+        }
+    }
+    document.replace("mine", 0.0);
+    assert_eq!(texts(storage, &location), ["mine"]);
+}
+
+#[test]
+fn imports_add_unknown_stages_and_versions_only_up_to_their_limits() {
+    let stages = |range: std::ops::Range<usize>| -> Values {
+        range.map(|nth| (format!("{}{nth}", keys::STAGES.name()), "text".into())).collect()
+    };
+    let history = |range: std::ops::Range<usize>| -> Values {
+        let versions: Vec<_> = range.map(|nth| Version::kept(&nth.to_string(), 0.0)).collect();
+        [(TASK.history_key(), json!(versions).to_string())].into()
+    };
+
+    let kinds: [(&dyn Fn(_) -> Values, usize); 2] =
+        [(&stages, MAX_UNKNOWN_STAGES), (&history, MAX_VERSIONS)];
+    for (work, limit) in kinds {
+        let storage = Memory::new();
+        import(storage, &export(work(0..limit)));
+        import(Memory::new(), &export(storage.values()));
+
+        let one_more = Backup::parse(&export(work(limit..limit + 1))).unwrap();
+        let refusal = one_more.merge(&storage.values(), 0.0).unwrap_err();
+        assert!(refusal.to_string().contains(&format!("more than {limit} ")), "{refusal}");
+    }
+}
+
+/// Browsers and files hold these values, so this test must never be changed to suit the code.
+#[test]
+fn the_first_format_of_the_export_and_of_its_keys_is_read() {
+    let file = r##"{"solved":["tasks/saga#break-1"],"version":1,"work":{
+        "coordinator-check-lab":"n=2&crashes=0&duplicates=1&goal=violated&votes=all",
+        "coordinator-history-lab":"[{\"text\":\"replaced\",\"at\":3.0},{\"text\":\"cut\",\"at\":2.0,\"automatic\":true}]",
+        "coordinator-history-program-task/1/python":"[{\"text\":\"passed\",\"at\":1.0,\"automatic\":true,\"passes\":[\"coordinator-program-task/1/python\"]}]",
+        "coordinator-lab":"mine","coordinator-lab-program":"mine","coordinator-lab-stage":"",
+        "coordinator-program-task/1/python":"{\"source\":\"code\",\"passed\":true,\"edited\":5}",
+        "coordinator-task-attempts":"#1a 1b\n"}}"##;
+    let storage = Memory::new();
+    assert!(import(storage, file).skipped.is_empty());
+    assert!(progress(&storage.values()).unwrap().has_solved("tasks/saga#break-1"));
+    assert_eq!(storage.read(keys::OTHER_TASK_ATTEMPTS.name()).unwrap(), "#1a 1b\n");
+
+    let versions = |location| SavedDocument::open(storage, location).versions;
+    let (replaced, cut) = (Version::kept("replaced", 3.0), Version::snapshot("cut", 2.0));
+    assert_eq!(versions(Location::Lab).all(), [replaced, cut]);
+    let passed = Version { passes: [TASK.key()].into(), ..Version::snapshot("passed", 1.0) };
+    assert_eq!(versions(TASK).all(), [passed]);
+    assert_eq!([Location::Lab, TASK].map(|it| texts(storage, &it).remove(0)), ["mine", "code"]);
+
+    let setup = crate::editor::stored_setup::read(storage, &Location::Lab);
+    assert_eq!(setup.query(), "n=2&crashes=0&duplicates=1&goal=violated&votes=all");
+
+    let marks = r#"{"coordinator-program-task/1/python":"free","coordinator-saga":"held"}"#;
+    storage.write("coordinator-imported", Some(marks));
+    assert_eq!(
+        [TASK, Location::Saga].map(|it| Imported::of(storage, &it)),
+        [Some(Imported::Free), Some(Imported::Held)]
+    );
 }
 
 #[test]

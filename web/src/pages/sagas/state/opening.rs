@@ -143,8 +143,9 @@ mod tests {
         editor::{
             frame::Command,
             saved::{
-                Memory, Storage as _,
+                Location, Memory, SavedDocument, Storage as _,
                 backup::{Backup, export},
+                sequences::{Editor, Step, assert_restorable},
             },
         },
         pages::sagas::state::Action,
@@ -193,5 +194,31 @@ mod tests {
         assert_eq!(&*state.draft.assumptions, "");
         state.update(Action::Paste("{}\n".into()));
         assert_eq!(state.draft.assumptions, mine.assumptions);
+    }
+
+    impl Editor for State {
+        const LOCATION: Location = Location::Saga;
+
+        fn start(storage: &'static Memory) -> Self {
+            Self::load(storage)
+        }
+
+        fn perform(&mut self, _: &'static Memory, step: Step) {
+            self.update(match step {
+                Step::Type(text) => Action::Type(text.as_str().into()),
+                Step::Replace(text) => Action::Replace(Draft::from_text(&text)),
+                Step::Adopt(text) => Action::Paste(text.as_str().into()),
+                Step::Refresh => Command::Refresh.into(),
+            });
+        }
+
+        fn saved(&self) -> &SavedDocument {
+            &self.saved
+        }
+    }
+
+    #[test]
+    fn each_replaced_document_can_be_restored_after_any_sequence() {
+        assert_restorable::<State>();
     }
 }
