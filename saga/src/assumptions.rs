@@ -222,15 +222,11 @@ impl Assumptions {
             all.parse_accepted(accepted)?;
         }
 
-        let machines = match root.get("answers") {
-            Some(answers) => {
-                all.parse_answers(answers)?;
-                root.get("machines").map_or(Ok(&[][..]), |it| entries(it, "`machines`"))?
-            }
-            None if root.get("accepted").is_some() && root.get("machines").is_none() => &[],
-            None => entries(root.require("machines", subject)?, "`machines`")?,
-        };
+        if let Some(answers) = root.get("answers") {
+            all.parse_answers(answers)?;
+        }
 
+        let machines = root.get("machines").map_or(Ok(&[][..]), |it| entries(it, "`machines`"))?;
         for machine in machines {
             for task in entries(&machine.value, &quoted(&machine.key))? {
                 all.set(&machine.key, &task.key, assumption(task)?);

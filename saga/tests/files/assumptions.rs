@@ -57,6 +57,13 @@ fn a_wrong_entry_is_explained() {
 }
 
 #[test]
+fn a_file_with_only_its_version_has_no_assumptions() {
+    assert_eq!(Assumptions::parse("version: 1\n"), Ok(Assumptions::default()));
+    let misspelt = Assumptions::parse("version: 1\nmachine: {}").unwrap_err();
+    assert!(misspelt.line == 2 && misspelt.message.contains("`machine`"), "{misspelt:?}");
+}
+
+#[test]
 fn a_name_that_matches_nothing_is_reported() {
     let saved = Assumptions::parse(
         "version: 1\nmachines: {Transfer: {Depossit: pivot}, Transfr: {A: step}}",
