@@ -126,12 +126,15 @@ fn fix(review: &MachineReview, fix: &Fix) -> Vec<String> {
 fn question(question: &Question) -> String {
     let consequence =
         question.consequence.as_ref().map(|sentence| format!(" {}.", prose(sentence)));
+    let defects: Vec<_> =
+        question.defects.iter().map(|defect| format!("\n  - {}.", prose(defect))).collect();
     format!(
-        "{}{} Reason: {}.{}",
+        "{}{} Reason: {}.{}{}",
         prose(&question.text),
         line(question.line),
         prose(&question.reason),
-        consequence.unwrap_or_default()
+        consequence.unwrap_or_default(),
+        defects.concat()
     )
 }
 

@@ -29,7 +29,15 @@ impl Premise {
     /// change.
     pub(crate) fn new(line: u32, claim: &str, text: &str, reason: &str) -> Self {
         let [claim, text, reason] = [claim, text, reason].map(printable);
-        let question = Question { claim, text, reason, line, consequence: None, is_premise: true };
+        let question = Question {
+            claim,
+            text,
+            reason,
+            line,
+            consequence: None,
+            defects: Vec::new(),
+            is_premise: true,
+        };
         Self { question, fix: None }
     }
 

@@ -17,6 +17,9 @@ pub struct Question {
     /// A harm that the other answer removes, such as `If not: ChargeCard stays applied: …`, if one
     /// was found.
     pub consequence: Option<String>,
+    /// The messages of the defects that the consequence introduces, if it introduces a list.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub defects: Vec<String>,
     /// Whether the question is about a fact that the search has taken for true, such as that a
     /// field exists. A yes then changes no finding, and neither answer changes a fix.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

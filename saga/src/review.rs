@@ -141,6 +141,9 @@ pub struct MachineReview {
     /// The result of [`Self::has_caveats`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) rests_on_caveats: bool,
+    /// The result of [`Self::awaits_answers`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) rests_on_questions: bool,
     /// Whether an answer contradicts the model.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) contradicted: bool,
@@ -162,6 +165,12 @@ impl MachineReview {
     /// nobody, and not to a defect, a question or a limit.
     pub const fn has_caveats(&self) -> bool {
         self.rests_on_caveats
+    }
+
+    /// Returns whether the verdict is due to open questions alone, and not to a limit or a
+    /// contradiction. The summary then says no more than the headline and the questions.
+    pub const fn awaits_answers(&self) -> bool {
+        self.rests_on_questions
     }
 
     /// Returns the acceptances that cover a defect or an outage.

@@ -187,10 +187,13 @@ impl SarifLog {
     }
 
     fn add_question(&mut self, file: &File<'_>, machine: &str, question: &Question) {
-        let Question { claim, text, reason, line, consequence, .. } = question;
+        let Question { claim, text, reason, line, consequence, defects, .. } = question;
         let mut text = format!("{text}\nReason: {reason}.");
         if let Some(consequence) = consequence {
             _ = write!(text, "\n{consequence}.");
+        }
+        for defect in defects {
+            _ = write!(text, "\n- {defect}.");
         }
         let key = crate::assumptions::scalar(claim);
         _ = write!(text, "\nAnswer in the assumptions file, for {machine}: `{key}: yes` or `no`.");

@@ -257,10 +257,10 @@ impl Attachment {
             texts.extend([task, reason]);
             texts.extend(assumption.undoes.iter_mut().chain(&mut assumption.refusals));
         }
-        for Question { claim, text, reason, line: _, consequence, is_premise: _ } in
+        for Question { claim, text, reason, line: _, consequence, defects, is_premise: _ } in
             &mut self.questions
         {
-            texts.extend([claim, text, reason].into_iter().chain(consequence));
+            texts.extend([claim, text, reason].into_iter().chain(consequence).chain(defects));
         }
         for Caution { message, fix, .. } in &mut self.cautions {
             texts.extend([message, fix]);

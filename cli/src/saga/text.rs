@@ -176,7 +176,7 @@ impl<'a> Text<'a> {
         let MachineReview { name, line, summary, verdict, .. } = review;
         let first = |text: &str| format!("{}: {name}: {text}.", self.place(*line));
         match verdict {
-            _ if review.has_caveats() => vec![first(&review.headline)],
+            _ if review.has_caveats() || review.awaits_answers() => vec![first(&review.headline)],
             Verdict::Passed => vec![first(summary)],
             Verdict::Defects if !review.stopped_early => vec![first(&review.headline)],
             // The summary repeats the first gap, and the gaps are listed with their lines.
@@ -227,6 +227,7 @@ impl<'a> Text<'a> {
                 format!("  {}.", question.reason),
             ];
             lines.extend(question.consequence.iter().map(|it| format!("  {it}.")));
+            lines.extend(question.defects.iter().map(|it| format!("  - {it}.")));
             paragraphs.push(lines);
         }
         if paragraphs.is_empty() {

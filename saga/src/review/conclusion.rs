@@ -231,6 +231,7 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         contradicted: decisions.contradiction.is_some(),
         has_guessed_roles: false,
         rests_on_caveats: false,
+        rests_on_questions: false,
         omits_handover: false,
         accepted_outages: Vec::new(),
         readings: 0,

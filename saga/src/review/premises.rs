@@ -65,10 +65,13 @@ pub(super) fn ask_whether_saga(review: &mut MachineReview, machine: &Machine, kn
         return;
     }
 
-    let defects = &review.defects;
-    let mut harms: Vec<_> = defects.iter().take(MAX_DEFECTS).map(|it| it.message.clone()).collect();
-    let more = defects.len() - harms.len();
-    harms.extend((more > 0).then(|| format!("{more} more are not listed")));
+    let defects = review.defects.iter().take(MAX_DEFECTS).map(|it| it.message.clone()).collect();
+    let consequence = match review.defects.len() {
+        0 => None,
+        1 => Some("If so, it has this defect".into()),
+        2..=MAX_DEFECTS => Some("If so, it has these defects".into()),
+        all => Some(format!("If so, it has these defects and {} more", all - MAX_DEFECTS)),
+    };
     let question = Question {
         claim: Question::IS_SAGA.into(),
         text: "Is this a saga?".into(),
@@ -76,7 +79,8 @@ pub(super) fn ask_whether_saga(review: &mut MachineReview, machine: &Machine, kn
                  all of its steps or none"
             .into(),
         line: machine.line,
-        consequence: (!harms.is_empty()).then(|| format!("If so: {}", harms.join(". "))),
+        consequence,
+        defects,
         is_premise: false,
     };
     *review = MachineReview { questions: vec![question], ..blank(Model::NotASaga(String::new())) };

@@ -136,6 +136,7 @@ pub(super) fn open(answers: &[Answers], outcomes: &[Outcome<'_>], has_more: bool
         reason: doubt.reason.clone(),
         line: doubt.line,
         consequence: example(&doubt.claim).and_then(|it| it.1.clone()),
+        defects: Vec::new(),
         is_premise: false,
     };
 
@@ -174,6 +175,7 @@ pub(super) fn add_refusals(
                     reason: doubt.reason.clone(),
                     line: doubt.line,
                     consequence: is_removed.then(|| format!("If not: {}", defect.message)),
+                    defects: Vec::new(),
                     is_premise: false,
                 });
             }

@@ -152,7 +152,7 @@ fn a_workflow_without_a_compensation_is_asked_whether_it_is_a_saga() {
         let [yes, no] = [true, false]
             .map(|it| checked(&source, &answer("StateMachine", Question::IS_SAGA, it)));
         assert_eq!((yes.verdict, no.verdict), (Verdict::Defects, Verdict::NotASaga), "{name}");
-        let listed = open.questions[0].consequence.as_deref().unwrap();
-        assert!(yes.defects.iter().all(|it| listed.contains(&it.message)), "{listed}");
+        let messages: Vec<_> = yes.defects.into_iter().map(|it| it.message).collect();
+        assert_eq!(open.questions[0].defects, messages);
     }
 }

@@ -24,6 +24,15 @@ States:
   Failed: { Type: Fail }
 ";
 
+/// A workflow with several effects and no compensation.
+const PIPELINE: &str = "\
+StartAt: ReserveSeat
+States:
+  ReserveSeat: { Type: Task, Resource: '${Reserve}', Next: ChargeCard }
+  ChargeCard: { Type: Task, Resource: '${Charge}', Next: BookHotel }
+  BookHotel: { Type: Task, Resource: '${Book}', End: true }
+";
+
 #[test]
 fn an_unanswered_question_makes_saga_check_inconclusive_without_a_memory_warning() {
     let heard = saga("check", "", UNCLEAR).exits(3);
@@ -33,6 +42,26 @@ fn an_unanswered_question_makes_saga_check_inconclusive_without_a_memory_warning
     assert_has(&saga("check", "--memory 0", UNCLEAR).exits(3).err, &["memory limit"]);
     assert_has(&saga("fix", "", UNCLEAR).exits(3).err, &[": question 1: Does "]);
     assert_has(&saga("check", "--sarif", UNCLEAR).exits(3).out, &["open-question"]);
+}
+
+#[test]
+fn the_headline_of_an_open_question_is_not_repeated() {
+    for source in [UNCLEAR, PIPELINE] {
+        let text = saga("check", "", source).exits(3).out;
+        assert!(!text.contains("  Inconclusive"), "{text}");
+    }
+}
+
+#[test]
+fn the_question_whether_a_workflow_is_a_saga_lists_each_defect_on_a_line() {
+    let report = saga("check", "--json", PIPELINE).exits(3).json();
+    let defects = report["machines"][0]["questions"][0]["defects"].as_array().unwrap();
+    let [text, sarif] = ["", "--sarif"].map(|flag| saga("check", flag, PIPELINE).exits(3).out);
+    assert!(defects.len() > 1, "{text}");
+    for defect in defects.iter().map(|it| it.as_str().unwrap()) {
+        assert_has(&text, &[&format!("\n  - {defect}.\n")]);
+    }
+    assert_eq!(sarif.matches("\\n- ").count(), defects.len(), "{sarif}");
 }
 
 #[test]

@@ -80,6 +80,13 @@ impl Conclusion<'_> {
     pub(crate) fn write(&self, review: &mut MachineReview) {
         review.verdict = self.verdict();
         review.rests_on_caveats = matches!(self, Self::Open(_));
+        review.rests_on_questions = matches!(
+            self,
+            Self::MaybeASaga
+                | Self::Undecided { reason: Undecided::SomeSound | Undecided::NoneSound, .. }
+                | Self::OneReading { .. }
+                | Self::Unconfirmed { .. }
+        );
         (review.summary, review.headline) = self.describe();
     }
 

@@ -5,7 +5,7 @@ use std::{mem, rc::Rc};
 use coordinator_core::workflow::{FindingKind, Workflow};
 use coordinator_saga::{
     Assumption, Assumptions, Error, FindingReport, Fix, MachineReview, Review, Verdict,
-    table::{FindingIndex, Row},
+    table::{FindingIndex, ManualCheck, Row},
 };
 use coordinator_worker::{
     messages::{Reply, Unread},
@@ -119,6 +119,23 @@ impl Machine {
         }
 
         cards
+    }
+
+    /// Returns the [cards](Self::cards) that the page shows. The failure table replaces a card only
+    /// if it covers all of its findings, so that none is hidden.
+    pub(super) fn shown_cards(&self) -> Vec<Vec<usize>> {
+        let mut cards = self.cards();
+        cards.retain(|findings| findings.iter().any(|finding| self.row_of(*finding).is_none()));
+        cards
+    }
+
+    /// Returns the points that only the user can check, except those whose finding has a card.
+    /// `crashed` is the finding on the card about a crash, if that is shown.
+    pub(super) fn manual_checks(&self, crashed: Option<usize>) -> Vec<&ManualCheck> {
+        let shown: Vec<usize> = self.shown_cards().into_iter().flatten().chain(crashed).collect();
+        let is_shown = |requirement| shown.contains(&(self.review.defects.len() + requirement));
+        let checks = self.review.manual_checks.iter();
+        checks.filter(|check| !check.requirement.is_some_and(is_shown)).collect()
     }
 
     fn key(&self, finding: &FindingReport) -> FindingKey {
@@ -384,5 +401,24 @@ mod tests {
         assert_eq!(check.error(), Some(LineError { line: 3, message: "wrong" }));
         check.revision += 1;
         assert!(check.is_stale() && check.error().is_none());
+    }
+
+    #[test]
+    fn a_requirement_with_a_card_is_not_repeated_among_the_manual_checks() {
+        let source = "version: 1\ndefaults: { timeout: 5s, retries: 1 }\n\
+                      steps: { Pay: { compensation: Refund } }";
+        let (saved, settings) = (Assumptions::default(), coordinator_saga::Settings::default());
+        let all = coordinator_saga::review(source, &saved, settings).unwrap();
+        let review = all.machines[0].clone();
+        let machine = Machine { workflow: None, review, attachment: None, is_pending: false };
+        let is_alert = |text: &str| text.starts_with("Someone must be alerted");
+        assert!(machine.review.manual_checks.iter().any(|it| is_alert(&it.fact)));
+
+        let findings: Vec<_> = machine.findings().collect();
+        let cards = machine.shown_cards().concat().into_iter().map(|it| &findings[it].message);
+        let checks = machine.manual_checks(None);
+        let texts = cards.chain(checks.iter().map(|it| &it.fact));
+        assert_eq!(texts.filter(|text| is_alert(text)).count(), 1);
+        assert_eq!(checks.len(), machine.review.manual_checks.len() - 1);
     }
 }

@@ -247,10 +247,8 @@ fn summary(props: &FindingsProps, machine: &Machine) -> Html {
 
 fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let review @ MachineReview { questions, gaps, .. } = &machine.review;
-    let mut cards = machine.cards();
-    let has_findings = !cards.is_empty();
-    // A finding that no row covers keeps its card, so that none is hidden.
-    cards.retain(|findings| findings.iter().any(|finding| machine.row_of(*finding).is_none()));
+    let cards = machine.shown_cards();
+    let has_findings = !machine.cards().is_empty();
 
     let gaps: Html =
         gaps.iter().map(|gap| message("is-gap", &gap.message, &props.line(gap.line))).collect();
@@ -304,6 +302,9 @@ fn question(props: &FindingsProps, question: &Question, count: usize) -> Html {
                 }
                 { question.consequence.as_deref().map(prose) }
             </p>
+            if !question.defects.is_empty() {
+                <ul class="saga-notes">{ for question.defects.iter().map(|it| html! { <li>{ prose(it) }</li> }) }</ul>
+            }
             <div class="saga-actions">
                 if props.draft.is_some() {
                     { answer("Yes", true) }{ answer("No", false) }

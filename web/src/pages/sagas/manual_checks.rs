@@ -11,13 +11,9 @@ use super::{
 /// The number of points above the fold.
 const UNFOLDED: usize = 3;
 
-/// Renders the points, with the worst first. It omits that of the finding `shown`, which has a card
-/// of its own.
-pub(super) fn view(props: &FindingsProps, machine: &Machine, shown: Option<usize>) -> Html {
-    let shown = shown.and_then(|finding| finding.checked_sub(machine.review.defects.len()));
-    let checks = machine.review.manual_checks.iter();
-    let checks: Vec<_> =
-        checks.filter(|check| shown.is_none() || check.requirement != shown).collect();
+/// Renders the [points](Machine::manual_checks), with the worst first.
+pub(super) fn view(props: &FindingsProps, machine: &Machine, crashed: Option<usize>) -> Html {
+    let checks = machine.manual_checks(crashed);
     // A point that restates no requirement appears nowhere else, so it is never folded.
     let own =
         checks.iter().rposition(|check| check.requirement.is_none()).map_or(0, |last| last + 1);
