@@ -2,13 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::FIRST;
 use yew::prelude::*;
 
 use super::{
     Store, dispatching,
     jobs::Jobs,
-    state::{Action, CheckResult, Of, State, Work},
+    state::{Action, CheckResult, Of, State, Work, described_run},
 };
 use crate::{
     editor::{
@@ -30,10 +29,7 @@ use crate::{
 
 /// Renders the settings and the result.
 pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
-    let scenario = state
-        .played
-        .as_ref()
-        .map_or_else(|| FIRST.scenario(), |it| it.state.run.scenario().clone());
+    let scenario = described_run(state.played.as_ref());
     let can_search = state.can_run() && state.progress(Work::Check).is_none();
     let fields = Form {
         settings: &state.settings,

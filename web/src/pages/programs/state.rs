@@ -7,7 +7,7 @@ use coordinator_core::{
     program::ProgramSource,
     protocol::ProtocolFamily,
     report::CaseReport,
-    scenario::Scenario,
+    scenario::{FIRST, Scenario},
 };
 use coordinator_input::unix_line_ends;
 use coordinator_learn::{
@@ -173,6 +173,11 @@ impl From<Command> for Action {
     }
 }
 
+/// Returns the run whose protocol gives the check form its words and its limits.
+pub(super) fn described_run(played: Option<&Played>) -> Scenario {
+    played.map_or_else(|| FIRST.scenario(), |it| it.state.run.scenario().clone())
+}
+
 impl State {
     /// Loads the saved program, and replaces it if the content is a copy.
     pub(super) fn new(storage: &'static dyn Storage, content: &Content) -> Self {
@@ -204,6 +209,7 @@ impl State {
         };
         let usual = (setup.settings.goal == Goal::Violated).then_some(ProtocolFamily::AtomicCommit);
         let family = played.as_ref().map(Played::family).or(usual);
+        let (least, most) = described_run(played.as_ref()).info().participants;
 
         let state = Self {
             storage,
@@ -214,7 +220,7 @@ impl State {
             shows_answer: false,
             uses_own_baseline: true,
             settings: setup.settings,
-            size: setup.size,
+            size: setup.size.clamp(least, most),
             family,
             front,
             played,

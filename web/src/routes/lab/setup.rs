@@ -13,7 +13,7 @@ const SIZE: &str = "n=";
 /// The content of the Lab's check form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CheckSetup {
-    /// The number of participants.
+    /// The number of participants, which the page limits to those that its form allows.
     pub size: u8,
     /// The settings of the single search.
     pub settings: SearchSettings,
@@ -48,6 +48,8 @@ impl CheckSetup {
         }
 
         let size = query.split('&').find_map(|word| word.strip_prefix(SIZE)?.parse().ok());
+        // Each page lowers a size to its own limit, which is below the largest `u8`.
+        let size = size.map(|size: u64| u8::try_from(size).unwrap_or(u8::MAX));
         let SearchSettings { budget, timing, goal, .. } = SearchSettings::of_query(query);
         let budget = Budget { all_votes: true, timeouts: None, ..budget };
         Self {
@@ -73,6 +75,7 @@ mod tests {
         assert_eq!((shown.size, shown.settings.budget.duplicates), (2, 1));
         assert_eq!(read("n=2&duplicates=1&async&states=1&full&timeouts=0&skip=3&what"), shown);
         assert_eq!(read(&shown.query()), shown);
-        assert_eq!(["", "n=0", "n=256", "n=x"].map(|query| read(query).size), [3; 4]);
+        assert_eq!(["", "n=0", "n=x"].map(|query| read(query).size), [3; 3]);
+        assert_eq!(read("n=256").size, u8::MAX);
     }
 }

@@ -106,6 +106,18 @@ mod tests {
     }
 
     #[test]
+    fn the_size_in_a_link_is_limited_to_the_largest_that_the_form_allows() {
+        for (query, size) in [("n=64", 64), ("n=200", 64), ("n=1000", 64)] {
+            let setup = CheckSetup::default().with_query(query);
+            let shared = Shared::Source(Language::Python, "fixed".into());
+            let copy = Content::Copy(Language::Python, shared.clone(), setup.clone());
+            for content in [Content::Shared(shared, setup), copy] {
+                assert_eq!(State::new(Memory::new(), &content).setup().size, size, "{query}");
+            }
+        }
+    }
+
+    #[test]
     fn a_link_omits_a_run_that_lacks_the_source_in_the_editor() {
         for source in ["buggy", "fixed"] {
             let mut state = Rc::unwrap_or_clone(changed(saved(Memory::new(), Language::Python)));
