@@ -4,6 +4,7 @@ import { stopClock } from './harness/clock.mjs';
 import { closeShare, openShare } from './harness/header.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link, showPanel, step } from './harness/play.mjs';
+import { SAGA } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 const STILL = { reducedMotion: 'reduce' };
@@ -51,6 +52,28 @@ suite('typed text', (test) => {
       await error.waitFor();
       await button(page, 'Discard').click();
       await error.waitFor({ state: 'detached' });
+    },
+    STILL,
+  );
+
+  test(
+    'a long text in the paste box of Check my saga survives another pane and a reload',
+    async ({ page, open }) => {
+      const text = `# ${'unfinished '.repeat(10_000)}`;
+      const box = page.getByPlaceholder(/^Paste JSON/);
+      const showBox = async () => {
+        await button(page, 'Files').click();
+        await button(page, 'Paste another definition').click();
+      };
+      await open(`${SAGA}/step-functions`);
+      await showBox();
+      await box.fill(text);
+      await page.getByRole('button', { name: /^Back to / }).click();
+      await showBox();
+      await holds(box, text);
+
+      await page.reload();
+      await holds(box, text);
     },
     STILL,
   );

@@ -377,7 +377,7 @@ async function typing() {
   await button(page, 'Files').click();
   await button(page, 'Paste another definition').click();
   await page.getByPlaceholder(/^Paste JSON/).fill('def unfinished(order):');
-  await page.waitForFunction(() => sessionStorage.getItem('coordinator-saga-typed'));
+  await page.waitForFunction(() => sessionStorage.getItem('coordinator-tab-memory-1')?.includes('def unfinished'));
 }
 
 /** Leaves each kind of mark on a challenge, and the challenges hidden. */

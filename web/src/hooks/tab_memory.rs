@@ -12,8 +12,9 @@ use crate::{
 const KEY: &str = "coordinator-tab-memory-1";
 /// The maximum number of texts. The one that was written longest ago makes room.
 const MAX_TEXTS: usize = 64;
-/// The maximum size of a text with its name that survives a reload, in bytes.
-const MAX_STORED: usize = 64_000;
+/// The maximum size of all texts and names that survive a reload, in bytes. It has room for the
+/// largest saga definition.
+const MAX_STORED: usize = 2_200_000;
 
 /// Names and their texts, oldest first.
 #[derive(Debug, Default)]
@@ -33,8 +34,14 @@ impl Memory {
     }
 
     fn packed(&self) -> String {
-        let stored = self.0.iter().filter(|(name, text)| name.len() + text.len() <= MAX_STORED);
-        pack(&stored.collect::<Vec<_>>())
+        let (mut stored, mut room) = (Vec::new(), MAX_STORED);
+        for entry @ (name, text) in self.0.iter().rev() {
+            if let Some(left) = room.checked_sub(name.len() + text.len()) {
+                room = left;
+                stored.insert(0, entry);
+            }
+        }
+        pack(&stored)
     }
 
     fn unpacked(text: &str) -> Self {
@@ -75,6 +82,16 @@ mod tests {
         let memory = Memory::unpacked(stored);
         assert_eq!(["a", "b"].map(|name| memory.get(name).unwrap()), ["one", "ü"]);
         assert_eq!((KEY, &*memory.packed()), ("coordinator-tab-memory-1", stored));
+    }
+
+    #[test]
+    fn the_largest_saga_survives_a_reload_in_place_of_an_older_text() {
+        let mut memory = Memory::default();
+        for name in ["older", "newer"] {
+            memory.set(name, Some("x".repeat(2 << 20)));
+        }
+        let reloaded = Memory::unpacked(&memory.packed());
+        assert_eq!(["older", "newer"].map(|name| reloaded.get(name).is_some()), [false, true]);
     }
 
     #[test]

@@ -61,6 +61,7 @@ type Store = UseReducerHandle<State>;
 pub(crate) fn Sagas() -> Html {
     let state: Store = use_reducer(|| {
         let mut state = State::load(&Browser);
+        start::migrate();
         if start::was_left_typing() {
             state.front = Pane::Start;
         }

@@ -29,7 +29,7 @@ const GATE: [&str; 5] = [
     "runner-isolation.test.mjs",
 ];
 /// The files that the release check runs in addition to those of the gate.
-const RELEASE_CHECK: [&str; 21] = [
+const RELEASE_CHECK: [&str; 22] = [
     "touching.test.mjs",
     "input.test.mjs",
     "stage-layout.test.mjs",
@@ -47,6 +47,7 @@ const RELEASE_CHECK: [&str; 21] = [
     // The user's work
     "backup.test.mjs",
     "lab-sharing.test.mjs",
+    "typed-text.test.mjs",
     // Lazy loading and offline use
     "downloads.test.mjs",
     "design-loading.test.mjs",

@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use coordinator_saga::Template;
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 use super::{
@@ -17,7 +16,9 @@ use crate::{
         frame::Command,
         saved::{Draft, examples},
     },
+    hooks::tab_memory,
     platform::storage,
+    widgets::controls::text_field::{typed_name, use_typed},
 };
 
 /// The id of the paste box.
@@ -25,35 +26,29 @@ pub(super) const PASTE_BOX: &str = "saga-paste";
 /// The examples that only the Files menu lists, so that this screen has two rows of them.
 const IN_MENU_ONLY: [&str; 2] = ["cancellation", "pivot"];
 
-/// The key of the text in the paste box, which the tab keeps until it is checked.
-const TYPED: &str = "coordinator-saga-typed";
-/// The key that is not empty while the paste box is on the screen.
-const IS_SHOWN: &str = "coordinator-saga-typing";
+/// The name of an entry in the tab's memory, which exists while the paste box is on the screen.
+const IS_SHOWN: &str = "saga paste box";
+/// The session keys in which releases up to 0.1.14 kept the text and [`IS_SHOWN`].
+const RELEASED_KEYS: [&str; 2] = ["coordinator-saga-typed", "coordinator-saga-typing"];
+
+/// Returns the names under which the tab's memory has the state of the paste box.
+fn names() -> [String; 2] {
+    [typed_name(PASTE_BOX, ""), IS_SHOWN.into()]
+}
+
+/// Moves the state of the paste box that an earlier release has left in this tab.
+pub(super) fn migrate() {
+    for (key, name) in RELEASED_KEYS.into_iter().zip(names()) {
+        if let Some(text) = storage::read_in_tab(key).filter(|text| !text.is_empty()) {
+            storage::keep_in_tab(key, "");
+            tab_memory::set(&name, Some(text));
+        }
+    }
+}
 
 /// Returns whether the page was reloaded while the paste box had text.
 pub(super) fn was_left_typing() -> bool {
-    [IS_SHOWN, TYPED]
-        .iter()
-        .all(|key| storage::read_in_tab(key).is_some_and(|text| !text.is_empty()))
-}
-
-/// Restores the text of the paste box, and returns the callback that keeps it.
-#[hook]
-fn use_typed_text(field: &NodeRef) -> Callback<InputEvent> {
-    use_effect_with(field.clone(), |field| {
-        if let Some((field, text)) =
-            field.cast::<HtmlTextAreaElement>().zip(storage::read_in_tab(TYPED))
-        {
-            field.set_value(&text);
-        }
-        storage::keep_in_tab(IS_SHOWN, "yes");
-        || storage::keep_in_tab(IS_SHOWN, "")
-    });
-    use_callback(field.clone(), |_, field| {
-        if let Some(field) = field.cast::<HtmlTextAreaElement>() {
-            storage::keep_in_tab(TYPED, &field.value());
-        }
-    })
+    names().iter().all(|name| tab_memory::get(name).is_some_and(|text| !text.is_empty()))
 }
 
 #[derive(PartialEq, Properties)]
@@ -66,18 +61,21 @@ pub(super) struct StartProps {
 /// Renders the first screen. A whole definition that is pasted into the empty box opens at once.
 #[component]
 pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
-    let field = use_node_ref();
-    let oninput = use_typed_text(&field);
+    let typed = use_typed(PASTE_BOX, "");
+    use_effect_with((), |()| {
+        tab_memory::set(IS_SHOWN, Some("yes".into()));
+        || tab_memory::set(IS_SHOWN, None)
+    });
     let onsubmit = {
-        let (field, dispatch) = (field.clone(), dispatch.clone());
+        let (typed, dispatch) = (typed.clone(), dispatch.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            let text = field.cast::<HtmlTextAreaElement>().map(|it| it.value()).unwrap_or_default();
+            let text = typed.text().unwrap_or_default();
             if text.trim().is_empty() {
                 let words = "Paste a saga first, or open a file or an example.";
                 dispatch.emit(Command::Say(words.into()).into());
             } else if open_text(&text, &dispatch) {
-                storage::keep_in_tab(TYPED, "");
+                typed.set(None);
             }
         })
     };
@@ -90,7 +88,8 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
         <div class="saga-start">
             <form {onsubmit}>
                 <label for={PASTE_BOX}>{ "Paste a Step Functions or Seata definition, or a saga file" }</label>
-                <textarea id={PASTE_BOX} ref={field} {oninput} spellcheck="false" autocapitalize="off"
+                <textarea id={PASTE_BOX} value={typed.text().unwrap_or_default()} oninput={typed.on_input()}
+                    spellcheck="false" autocapitalize="off"
                     placeholder="Paste JSON or YAML here, or drop a file anywhere on the page." />
                 <p class="about">{ "You can also paste a Python, JavaScript or TypeScript function, and then declare its steps." }</p>
                 <div class="saga-actions">

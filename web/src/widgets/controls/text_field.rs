@@ -16,7 +16,12 @@ pub(crate) struct Typed {
 /// that it does not appear in place of another text.
 #[hook]
 pub(crate) fn use_typed(field: &str, applied: &str) -> Typed {
-    Typed { name: format!("typed {field} {applied}"), update: use_force_update() }
+    Typed { name: typed_name(field, applied), update: use_force_update() }
+}
+
+/// Returns the name of a field's input in the tab's memory.
+pub(crate) fn typed_name(field: &str, applied: &str) -> String {
+    format!("typed {field} {applied}")
 }
 
 impl Typed {
