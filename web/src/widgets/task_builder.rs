@@ -15,7 +15,7 @@ use coordinator_learn::{
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use super::controls::share::{CopyButton, has_source};
+use super::controls::share::{CopyButton, revealed};
 use crate::{
     hooks::use_focus_rescued::use_focus_rescued,
     platform::page,
@@ -152,8 +152,8 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                 { start.as_ref().and_then(|start| parts(&form, start)) }
                 { allowed_actions(&form) }
                 { run_choices(&form) }
-                if start.as_ref().is_some_and(|start| has_source(start.scenario())) {
-                    <p>{ "The task’s link contains the full source of the starting run." }</p>
+                if let Some(content) = start.as_ref().and_then(|start| revealed([start.scenario()])) {
+                    <p>{ format!("The task’s link contains the starting run, and therefore {content}.") }</p>
                 }
             </div>
             <div>

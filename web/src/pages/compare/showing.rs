@@ -19,7 +19,7 @@ use crate::{
             share::{
                 ShareDialog, SharedLink, downloads,
                 embed::{Embedded, colours_field},
-                has_source, share_button,
+                revealed, share_button,
             },
             text_field::{Submitted, TextField, TextKind},
         },
@@ -93,10 +93,10 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
             </>
         };
         let embed = html! { <Embedding state={state.clone()} dispatch={dispatch.clone()} /> };
-        let has_source = state.lineup.runs().iter().any(has_source);
+        let revealed = revealed(state.lineup.runs());
         let is_open = is_open.setter();
         let onclose = Callback::from(move |_: Event| is_open.set(false));
-        html! { <ShareDialog title="Share this comparison" {link} {has_source} {fields} {downloads} {embed} {onclose} /> }
+        html! { <ShareDialog title="Share this comparison" {link} {revealed} {fields} {downloads} {embed} {onclose} /> }
     });
 
     html! {

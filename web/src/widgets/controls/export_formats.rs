@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::{
     saving,
-    share::{downloads, has_source},
+    share::{downloads, revealed},
 };
 use crate::{
     platform::worker::{Answer, WorkerHandle},
@@ -46,8 +46,8 @@ pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
     html! {
         <>
             { downloads(images.into_iter().chain(COMMON.map(button)).chain(sql)) }
-            if has_source(props.run.scenario()) {
-                <p class="about">{ "Files that can replay the run, such as JSON, contain the full source. Pictures and diagrams do not." }</p>
+            if let Some(content) = revealed([props.run.scenario()]) {
+                <p class="about">{ format!("Files that can replay the run, such as JSON, contain {content}. Pictures and diagrams contain no source.") }</p>
             }
             <details>
                 <summary>{ "More formats" }</summary>

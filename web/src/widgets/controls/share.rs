@@ -15,6 +15,9 @@ use qr::QrImage;
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("share/dialog.css");
 const ID: &str = "share-dialog";
+const SOURCE: &str = "the full source, with its comments";
+/// The content of a program's recording that has no source.
+const VALUES: &str = "the values of the program’s variables";
 
 /// Renders the header's Share button.
 pub(crate) fn share_button(onclick: Callback<MouseEvent>) -> Html {
@@ -25,10 +28,14 @@ pub(crate) fn share_button(onclick: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Returns whether the link of a run contains the source of a user's program or design.
-pub(crate) fn has_source(run: &Scenario) -> bool {
-    run.user_program().is_some_and(|it| it.is_lab() || it.source().is_some())
-        || run.design().is_some()
+/// Names the work of a user that a link to these runs contains, if any.
+pub(crate) fn revealed<'a>(runs: impl IntoIterator<Item = &'a Scenario>) -> Option<&'static str> {
+    let is_bare_recording = |run: &Scenario| {
+        run.design().is_none()
+            && run.user_program().is_some_and(|it| !it.is_lab() && it.source().is_none())
+    };
+    let revealing = runs.into_iter().filter(|run| run.capabilities().reveals_source());
+    Some(if revealing.map(is_bare_recording).min()? { VALUES } else { SOURCE })
 }
 
 /// A link to share.
@@ -48,9 +55,9 @@ pub(crate) struct ShareDialogProps {
     pub(crate) title: AttrValue,
     /// The link, or the reason that there is none.
     pub(crate) link: Result<SharedLink, &'static str>,
-    /// Whether the link contains a user's source, which the dialog then says on every tab.
+    /// The work of a user that the link [contains](revealed), which the dialog names on every tab.
     #[prop_or_default]
-    pub(crate) has_source: bool,
+    pub(crate) revealed: Option<&'static str>,
     /// Fields that change what is shared, shown above the link.
     #[prop_or_default]
     pub(crate) fields: Html,
@@ -110,9 +117,9 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 },
                 Err(why) => html! { <p role="alert">{ *why }</p> },
             } }
-            if props.has_source {
+            if let Some(content) = props.revealed {
                 <p>
-                    { "The link contains the full source, with its comments. " }
+                    { format!("The link contains {content}. ") }
                     { if props.embed.is_some() { "So do the QR code, the embed code and the HTML file." } else { "So does the QR code." } }
                 </p>
             }
@@ -228,8 +235,9 @@ mod tests {
     #[test]
     fn only_a_run_with_a_users_code_has_source() {
         let run = |id| entry(id).expect("it is in the library").scenario();
-        assert!(!has_source(&run("2pc-commit")) && !has_source(&run("kv-lost-update")));
+        assert_eq!(revealed([&run("2pc-commit"), &run("kv-lost-update")]), None);
         let program = Program::parse(TEMPLATES[0].source).expect("a template has no errors");
-        assert!(has_source(&Draft::of_program(&program, 2).build().expect("it is valid")));
+        let own = Draft::of_program(&program, 2).build().expect("it is valid");
+        assert_eq!(revealed([&run("2pc-commit"), &own]), Some(SOURCE));
     }
 }

@@ -3,7 +3,7 @@
 use coordinator_core::scenario::Link;
 use yew::prelude::*;
 
-use super::{ShareDialog, SharedLink, embed::EmbedRun, has_source, homework::Homework};
+use super::{ShareDialog, SharedLink, embed::EmbedRun, homework::Homework, revealed};
 use crate::{
     hooks::use_address,
     platform::worker::WorkerHandle,
@@ -31,12 +31,12 @@ pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     };
 
     let (run, url) = (&state.run, use_address::whole_address(state));
-    let has_source = has_source(run.scenario());
+    let revealed = revealed([run.scenario()]);
     if !state.screen.plays() {
         let about = "The link contains the settings, not the results.";
         let link = Ok(SharedLink { url, short_url: None, about });
         let title = format!("Share {}", state.screen.subject());
-        return html! { <ShareDialog {title} {link} {has_source} {onclose} /> };
+        return html! { <ShareDialog {title} {link} {revealed} {onclose} /> };
     }
 
     // The QR code omits the view and the checksum, so that it is easier to scan.
@@ -54,5 +54,5 @@ pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let homework = html! { <Homework run={run.clone()} on_link={move |url| setter.set(url)} /> };
     let homework = run.capabilities().can_have_goal().is_ok().then_some(homework);
 
-    html! { <ShareDialog title="Share this run" {link} {has_source} {downloads} {embed} {homework} {homework_url} {onclose} /> }
+    html! { <ShareDialog title="Share this run" {link} {revealed} {downloads} {embed} {homework} {homework_url} {onclose} /> }
 }
