@@ -6,7 +6,7 @@ import { live, predict, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button } from './harness/play.mjs';
 import { STILL, checkSolution, download, file, showsSource, taskSource } from './harness/programs.mjs';
-import { DEFECTS, SAGA, paste, template, verdict } from './harness/saga.mjs';
+import { DEFECTS, SAGA, paste, pick, template, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -53,12 +53,13 @@ async function writeDocuments(page, url, textOf) {
  * @param {Page} page
  * @param {string} url
  * @param {string} text
+ * @param {RegExp} report
  */
-async function importFile(page, url, text) {
+async function importFile(page, url, text, report = /Imported 7 documents\./) {
   await visit(page, `${url}learn/index.html`);
   await page.getByText('Export, import or reset your progress').click();
   await page.getByLabel('Import a file').setInputFiles(file('backup.json', text));
-  await page.getByText(/Imported 7 documents\./).waitFor();
+  await page.getByText(report).waitFor();
 }
 
 /** Returns the texts of all earlier versions. */
@@ -142,6 +143,44 @@ suite('the backup', (test) => {
           assert.equal(await other.getByLabel('Title', { exact: true }).inputValue(), 'Week 3'),
         );
       }
+    },
+    STILL,
+  );
+
+  test(
+    'an imported saga in code runs only after Run and check it',
+    async ({ page, url, browserContext }) => {
+      const code = readFileSync(new URL('../stored_data/record/inputs/defect.mjs', import.meta.url), 'utf8');
+      await visit(page, url + SAGA);
+      await pick(page, file('defect.mjs', `${code}// imported-code\n`));
+      await verdict(page, DEFECTS);
+      await button(page, 'Files').click();
+      const { text } = await download(page, page.getByRole('button', { name: /^Export all my work/ }));
+
+      const other = await (await browserContext(STILL)).newPage();
+      // Code reaches the worker that runs it only through a port.
+      await other.addInitScript(() => {
+        MessagePort.prototype.postMessage = new Proxy(MessagePort.prototype.postMessage, {
+          apply(post, port, args) {
+            if (JSON.stringify(args).includes('imported-code')) sessionStorage.setItem('hasRun', 'yes');
+            return Reflect.apply(post, port, args);
+          },
+        });
+      });
+      const hasRun = () => other.evaluate(() => sessionStorage.getItem('hasRun') !== null);
+
+      await importFile(other, url, text, /Imported 1 document\./);
+      await visit(other, url + SAGA);
+      await verdict(other, 'This code has not been run');
+      await other.reload();
+      await verdict(other, 'This code has not been run');
+      assert.equal(await hasRun(), false);
+
+      await button(other, 'Run and check it').click();
+      await verdict(other, DEFECTS);
+      assert.equal(await hasRun(), true);
+      await other.reload();
+      await verdict(other, DEFECTS);
     },
     STILL,
   );

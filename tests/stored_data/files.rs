@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::{
     contents,
-    releases::{Release, releases, releases_with},
+    releases::{Release, parse, releases, releases_with},
 };
 
 const CONTENTS: &str = "contents.jsonl";
@@ -125,6 +125,32 @@ fn designs_keep_their_runs_and_rules() {
 #[test]
 fn saga_definitions_keep_their_roles_findings_and_acceptances() {
     assert_contents_are_kept(&[Kind::SagaDefinition]);
+}
+
+/// The release's own file has an `Output` outside `QueryLanguage: JSONata`, which Step Functions rejects.
+#[test]
+fn the_definition_with_caveats_keeps_its_roles_and_findings_once_it_is_valid() {
+    let release = Release::of("cd698573");
+    let file = "../corrected/caveats.asl.json";
+    let original = release.text("sagas/caveats.asl.json");
+    assert_eq!(release.text(file), original.replace(r#", "Output": {}"#, ""));
+
+    let recorded: Row = parse(&release.text("../corrected/contents.jsonl"));
+    assert_eq!(contents::saga(&release, &[file]), recorded.content);
+
+    let report = contents::report(&release, &["saga", "check", "--json", file]);
+    let caveats = report["machines"][0]["caveats"].as_array().unwrap().iter();
+    assert_eq!(
+        caveats.map(|it| json!([it["kind"], it["line"]])).collect::<Value>(),
+        json!([
+            ["constant-path", 5],
+            ["limit", 6],
+            ["possibly-missing", 6],
+            ["rollback-input", 7],
+            ["unevaluated", 8],
+            ["placeholder-topic", 9],
+        ])
+    );
 }
 
 #[test]
