@@ -212,6 +212,18 @@ suite('an interview question', (test) => {
     PHONE,
   );
 
+  test('the drill offers no second request while an answer loads', async ({ page, open }) => {
+    await open('learn/interview/index.html');
+    const drill = page.getByRole('region', { name: 'Drill' });
+    await button(drill, 'Ask me a question').click();
+    const request = new Promise((resolve) => page.route('**/interview/*.html', resolve));
+    await button(drill, 'Show the answer').click();
+    await drill.getByText('Loading the answer…').waitFor();
+    assert.equal(await drill.getByRole('button').count(), 0);
+    await (await request).continue();
+    await button(drill, 'I knew it').waitFor();
+  });
+
   test('the interview drill repeats a missed question after three other cards', async ({ page, open }) => {
     await open('learn/interview/index.html');
     const drill = page.getByRole('region', { name: 'Drill' });

@@ -156,6 +156,34 @@ suite('an exercise', (test) => {
   );
 
   test(
+    'the verdict of a fix comes into view if its button is at the bottom of the window',
+    async ({ page, open }) => {
+      await open(`${TASK_1}#fix-1`);
+      const fix = page.locator('#fix-1[data-live]');
+      await fix.getByRole('radio').first().check();
+      await button(fix, 'Check my answer').evaluate((submit) => submit.scrollIntoView({ block: 'end' }));
+      await button(fix, 'Check my answer').click();
+      await eventually(async () => {
+        const { y, height } = await button(fix, 'Watch the replay').boundingBox();
+        assert.ok(y > 0 && y + height <= page.viewportSize().height);
+      });
+    },
+    STILL,
+  );
+
+  test(
+    'a figure of one moment plays its run when asked to',
+    async ({ page, open }) => {
+      await open('learn/concepts/in-doubt.html');
+      const figure = page.locator('[data-block*="2pc-commit"]').first();
+      await figure.scrollIntoViewIfNeeded();
+      await figure.getByRole('button', { name: /Play this run/ }).click();
+      await button(figure, 'Pause').waitFor();
+    },
+    MOTION,
+  );
+
+  test(
     'a link to an exercise expands the collapsed section that contains it',
     async ({ page, open }) => {
       await open('learn/tasks/paxos-commit.html#break-2');

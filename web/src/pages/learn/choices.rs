@@ -1,8 +1,12 @@
-//! The radio buttons of a multiple-choice exercise.
+//! The parts that the forms of exercises share.
 
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::widgets::rich_text::rich;
+use crate::{
+    platform::{focus, pending_effects},
+    widgets::rich_text::rich,
+};
 
 /// Renders the choices of exercise `id`, each a label and its index. The question must have the id
 /// `<id>-ask`.
@@ -30,4 +34,14 @@ pub(super) fn choices<'a>(
 /// "Choose an answer".
 pub(super) fn no_answer(request: &str) -> Html {
     html! { <p role="alert">{ format!("{request} first, even if it is only a guess.") }</p> }
+}
+
+/// Scrolls to the element whose `data-verdict` is `id`, once it has been rendered. It follows the
+/// button that submits the answer, which may be at the edge of the window.
+pub(super) fn show_verdict(id: &str) {
+    let selector = format!("[data-verdict=\"{id}\"]");
+    spawn_local(async move {
+        pending_effects::flush();
+        focus::show_first(&selector);
+    });
 }

@@ -40,6 +40,8 @@ struct Question {
 enum Stage {
     Idle,
     Asked(usize),
+    /// The answer is on its way. The round has no buttons meanwhile, so that no reply can be late.
+    Loading(usize),
     /// The answer from the question's page, or the error from loading it.
     Answered(usize, Result<Answer, String>),
     Rated(usize, Result<Answer, String>, Rated),
@@ -136,6 +138,12 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
             <button type="button" class="primary" onclick={ask}>{ "Ask me a question" }</button>
         },
         Stage::Asked(place) => asked(&questions[*place], *place, &stage),
+        Stage::Loading(place) => html! {
+            <>
+                <h3 tabindex="-1">{ &questions[*place].words }</h3>
+                <p role="status">{ "Loading the answer…" }</p>
+            </>
+        },
         Stage::Answered(place, answer) => {
             let question = &questions[*place];
             answered(question, answer, grading(question, *place, answer, &stage))
@@ -177,6 +185,7 @@ fn asked(question: &Question, place: usize, stage: &UseStateHandle<Stage>) -> Ht
         let (stage, address) = (stage.clone(), question.address.clone());
         Callback::from(move |_: MouseEvent| {
             let (stage, address) = (stage.clone(), address.clone());
+            stage.set(Stage::Loading(place));
             spawn_local(async move {
                 let why =
                     "The answer could not be loaded. Check your connection, or use the link below.";

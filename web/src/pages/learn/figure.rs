@@ -26,9 +26,9 @@ pub(super) struct LiveFigureProps {
 /// Renders one run, or two. A figure that opens as a player shows one of the two at a time.
 #[component]
 pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
-    let live = use_state_eq(|| {
-        props.is_player || props.is_opening && props.figure.beside.is_none() && !reduced_motion()
-    });
+    let starts_live =
+        props.is_player || props.is_opening && props.figure.beside.is_none() && !reduced_motion();
+    let live = use_state_eq(|| starts_live);
     let shows_second = use_state_eq(|| false);
     let home = use_node_ref();
     use_focus_rescued(&home, *live);
@@ -50,6 +50,8 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
         };
     }
 
+    // The button plays the whole run. Without motion, the player keeps the picture's step instead.
+    let at = at.filter(|_| starts_live || reduced_motion());
     let at = at.or((props.is_player && !props.is_opening).then_some(END));
     // On a page with a Fix it exercise, a figure must not name the fix.
     let offer = if focus::stops(".block.fix").is_empty() { Offer::Fix } else { Offer::Nothing };

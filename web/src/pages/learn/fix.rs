@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::{
     block_view::broken,
-    choices::{choices, no_answer},
+    choices::{choices, no_answer, show_verdict},
     goal_card::goal_card,
     player::{END, Player},
 };
@@ -83,6 +83,7 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
             progress::submit(&id, Answer { value: index.to_string(), grade: Grade::of(is_solved) });
             checked.set(chosen);
             submissions.set(submissions.wrapping_add(1));
+            show_verdict(&id);
         })
     };
     let setter = chosen.setter();
@@ -121,7 +122,7 @@ pub(super) fn FixIt(props: &FixItProps) -> Html {
                     { no_answer("Choose an answer") }
                 }
             </form>
-            <div role="status">
+            <div role="status" data-verdict={id}>
                 // The verdict must not seem to be about a choice that has not been checked.
                 if *checked == *chosen && let Some(choice) = choice {
                     { verdict(fix, &choice.why, is_solved, left_out, watch(id, &submissions)) }

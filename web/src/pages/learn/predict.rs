@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::{
     block_view::broken,
-    choices::{choices, no_answer},
+    choices::{choices, no_answer, show_verdict},
     player::{END, Extra, Player},
 };
 use crate::{
@@ -28,7 +28,7 @@ pub(super) struct PredictionProps {
 }
 
 /// The state of the form. Its value is a number or the index of a choice.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Editing,
     Invalid,
@@ -44,7 +44,8 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
     let PredictionProps { predict, id, .. } = props;
     let value = use_state_eq(|| progress::submitted(id).unwrap_or_default());
     let phase = use_state_eq(|| restored(predict, &value));
-    let has_missed = use_mut_ref(|| matches!(*phase, Phase::Missed(_)));
+    let first_miss =
+        use_mut_ref(|| if let Phase::Missed(guess) = *phase { Some(guess) } else { None });
     let guess = match *phase {
         Phase::Submitted(guess) | Phase::Restored(guess) => Some(guess),
         Phase::Editing | Phase::Invalid | Phase::Missed(_) => None,
@@ -66,8 +67,12 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
             let Ok(guess) = value.trim().parse::<i64>() else { return phase.set(Phase::Invalid) };
             let grade = Grade::of(feedback(&props.predict, guess, &simulate(&scenario)).0);
             progress::submit(&props.id, Answer { value: guess.to_string(), grade });
-            let is_first_miss = grade == Grade::Wrong && !has_missed.replace(true);
-            phase.set(if is_first_miss { Phase::Missed(guess) } else { Phase::Submitted(guess) });
+            let next = submitted(guess, grade, &mut first_miss.borrow_mut());
+            phase.set(next);
+            // A final result gets the focus, which reveals it.
+            if next == Phase::Missed(guess) {
+                show_verdict(&props.id);
+            }
         })
     };
 
@@ -98,6 +103,16 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
                 </div>
             }
         </>
+    }
+}
+
+/// Returns the phase after a guess. Repeating the first wrong guess, as a double click does, is not a
+/// second try.
+fn submitted(guess: i64, grade: Grade, first_miss: &mut Option<i64>) -> Phase {
+    if grade == Grade::Wrong && *first_miss.get_or_insert(guess) == guess {
+        Phase::Missed(guess)
+    } else {
+        Phase::Submitted(guess)
     }
 }
 
@@ -148,7 +163,7 @@ fn fields(
             if !disabled {
                 <button type="submit" class="primary">{ CHECK }</button>
             }
-            <div role="status">
+            <div role="status" data-verdict={id}>
                 if let Phase::Missed(guess) = phase {
                     <p class="unmet"><strong>{ "Not quite. " }</strong>{ reason(props, guess) }</p>
                 }
@@ -188,5 +203,18 @@ fn feedback(predict: &Predict, guess: i64, trace: &Trace) -> (bool, String) {
             (false, format!("Not quite. The answer is: {}", predict.choices[*index].say))
         }
         (_, None) => (false, "This run does not answer the question.".into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_another_guess_uses_the_second_try() {
+        let mut first_miss = None;
+        let phases = [3, 3, 4].map(|guess| submitted(guess, Grade::Wrong, &mut first_miss));
+        assert_eq!(phases, [Phase::Missed(3), Phase::Missed(3), Phase::Submitted(4)]);
+        assert_eq!(submitted(5, Grade::Done, &mut None), Phase::Submitted(5));
     }
 }
