@@ -166,3 +166,13 @@ fn a_caption_names_uncertain_as_the_picture_does() {
     let texts = picture(&run("3pc-coordinator-crash")).concat();
     assert!(texts.contains("UNCERTAIN") && !texts.contains("“still in doubt”"));
 }
+
+#[test]
+fn a_shortened_reply_does_not_read_as_its_request() {
+    use coordinator_core::{scenario::entry, simulate::simulate};
+
+    let trace = simulate(&entry("saga-completed").unwrap().scenario()).with_shop_names();
+    let mut messages = trace.messages.iter();
+    let reply = messages.find(|message| trace.setup.message_label(&message.name) == "Charge done");
+    assert_eq!(super::wording::abbreviation(&trace, reply.unwrap()), "…done");
+}

@@ -2,7 +2,7 @@
 
 use coordinator_core::{
     event::{Event, Loss, MessageId},
-    trace::Fate,
+    trace::{Fate, MessageView, Trace},
 };
 
 use super::{
@@ -117,7 +117,8 @@ impl Wording {
             shorter.push(text(if is_lost { name } else { &full }, ""));
         }
         if word != name && is_counted {
-            shorter.push(text(&format!("{prefix}{word}…"), ""));
+            let short = abbreviation(&input.at.run.trace, wire.first);
+            shorter.push(text(&format!("{prefix}{short}"), ""));
         }
         if total > 1 && !is_lost {
             shorter.push(text(&format!("{total} messages"), ""));
@@ -128,6 +129,18 @@ impl Wording {
         let spoken = spoken(input, wire, is_crowd.then_some(&count)) + &remark;
         Self { whole, shorter, spoken }
     }
+}
+
+/// Cuts a message's label to its first word. A reply that would then read as its request, such as
+/// `Charge done`, keeps its other words instead.
+pub(super) fn abbreviation(trace: &Trace, message: &MessageView) -> String {
+    let label = trace.setup.message_label(&message.name);
+    let (word, rest) = label.split_once(' ').unwrap_or((&label, ""));
+    let is_request = |other: &MessageView| {
+        (other.from, other.to) == (message.to, message.from)
+            && trace.setup.message_label(&other.name) == word
+    };
+    if trace.messages.iter().any(is_request) { format!("…{rest}") } else { format!("{word}…") }
 }
 
 /// Describes the first message of a wire, or the `count` of those like it on several wires.
