@@ -277,3 +277,6 @@ fn bar(
         </section>
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

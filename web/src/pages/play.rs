@@ -223,3 +223,6 @@ fn side_column(
         </div>
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

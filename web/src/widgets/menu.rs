@@ -10,7 +10,7 @@ mod of_message;
 mod of_process;
 mod placement;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 use coordinator_core::{num::bounded, protocol::ProcessId};
 use std::rc::Rc;

@@ -99,3 +99,6 @@ fn colour(contender: &Contender) -> &'static str {
         _ => "of-saga",
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

@@ -380,3 +380,6 @@ mod sequence_tests;
 mod sharing_tests;
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+mod walk_tests;

@@ -419,3 +419,6 @@ mod setup;
 mod stages;
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+mod walk_tests;

@@ -264,3 +264,6 @@ fn controls(state: &State, first: &Scenario, props: &PlayerProps, dispatch: &Dis
         </div>
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

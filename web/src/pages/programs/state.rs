@@ -482,3 +482,6 @@ impl Reducible for State {
         if next == *self { self } else { Rc::new(next) }
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

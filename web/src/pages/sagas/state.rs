@@ -374,3 +374,6 @@ impl Reducible for State {
         Rc::new(next)
     }
 }
+
+#[cfg(test)]
+mod walk_tests;

@@ -11,6 +11,7 @@ use coordinator_core::{
 use super::{Act, Entry, Page, groups, on_page, only};
 use crate::run::store::{Action, MenuRequest, Selection, State};
 
+pub(crate) mod random_actions;
 mod stale_actions;
 mod step_limit;
 
