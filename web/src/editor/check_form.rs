@@ -6,7 +6,8 @@ use coordinator_core::{
     explore::{Budget, Condition, Goal, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
-    protocol::{ProtocolFamily, ProtocolInfo},
+    protocol::ProtocolFamily,
+    scenario::Scenario,
 };
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
@@ -20,6 +21,8 @@ use crate::{
 
 /// The maximum number of faults of each kind.
 const MAX_FAULTS: u8 = 3;
+/// The maximum number of processes in a search.
+const MAX_PROCESSES: usize = 30;
 /// The timing models and their labels.
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];
@@ -27,8 +30,8 @@ const TIMINGS: [(Timing, &str); 2] =
 /// The settings of a single search, as a form edits them.
 pub(crate) struct Form<'a> {
     pub(crate) settings: &'a SearchSettings,
-    /// The protocol, which determines the goals on offer.
-    pub(crate) info: &'a ProtocolInfo,
+    /// A run of the protocol, which determines the goals and the sizes on offer.
+    pub(crate) run: &'a Scenario,
     pub(crate) on_change: Callback<SearchSettings>,
     /// Starts the single search, or is `None` if that is not possible now.
     pub(crate) on_search: Option<Callback<MouseEvent>>,
@@ -124,13 +127,23 @@ pub(crate) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 
 /// Renders the number of participants.
 fn size(fields: &Form<'_>) -> Html {
-    let noun = match fields.info.family {
+    let noun = match fields.run.info().family {
         ProtocolFamily::AtomicCommit => "participant",
         ProtocolFamily::Saga => "service",
         ProtocolFamily::Transactions => "shard",
     };
-    let Form { size, info, on_resize, on_error, .. } = fields;
-    html! { <div class="system">{ size_field(*size, info.participants, noun, on_resize, on_error) }</div> }
+    let Form { size, run, on_resize, on_error, .. } = fields;
+    let (least, most) = searchable_sizes(run);
+    // A link may have a larger size, which the user must be able to step down from.
+    let sizes = (least, most.max(size.saturating_sub(1)));
+    html! { <div class="system">{ size_field(*size, sizes, noun, on_resize, on_error) }</div> }
+}
+
+/// Returns the least and the greatest number of participants with which a protocol can be checked.
+fn searchable_sizes(run: &Scenario) -> (u8, u8) {
+    let (least, most) = run.info().participants;
+    let others = run.setup().processes.len().saturating_sub(run.votes.len());
+    (least, most.min(bounded(MAX_PROCESSES.saturating_sub(others))).max(least))
 }
 
 /// Renders the goal selector.
@@ -142,7 +155,8 @@ fn goal(fields: &Form<'_>) -> Html {
                 || matches!(goal, Goal::Safety | Goal::Expression(_)))
     };
 
-    let mut goals: Vec<Goal> = Goal::offered(fields.info).into_iter().filter(is_offered).collect();
+    let mut goals: Vec<Goal> =
+        Goal::offered(fields.run.info()).into_iter().filter(is_offered).collect();
     // A restored goal may belong to a program that has not run yet, and whose kind is unknown.
     if !goals.contains(&fields.settings.goal) {
         goals.push(fields.settings.goal.clone());
@@ -250,4 +264,32 @@ fn ask<T: 'static>(
         change(&mut settings, value);
         on_change.emit(supported(settings));
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{
+        lab::TEMPLATES,
+        protocol::Program,
+        scenario::{Draft, Link},
+    };
+    use coordinator_worker::messages::Reply;
+
+    use super::*;
+    use crate::widgets::menu::tests::random_actions::replies;
+
+    #[test]
+    fn the_greatest_size_is_the_last_that_a_search_accepts() {
+        let program = Program::parse(TEMPLATES[0].source).unwrap();
+        let run = |size| Draft::of_program(&program, size).build().unwrap();
+        let is_refused = |size| {
+            let mut settings = SearchSettings { states: Some(1), ..first_search() };
+            settings.budget.all_votes = false;
+            let request = Request::Check { link: Link::new(run(size)).code(), settings };
+            matches!(replies(request).last(), Some(Reply::Failed(why)) if why.contains("processes"))
+        };
+
+        let (_, most) = searchable_sizes(&run(3));
+        assert_eq!([most, most + 1].map(is_refused), [false, true]);
+    }
 }

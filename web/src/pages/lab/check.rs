@@ -25,7 +25,7 @@ pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html
     let search = requests.search.clone().filter(|_| !job.job.is_running());
     let fields = Form {
         settings: &state.settings,
-        info: state.run.run.scenario().info(),
+        run: state.run.run.scenario(),
         on_change: dispatching(state, Action::Ask),
         on_search: search.map(|request| {
             let job = job.clone();

@@ -74,7 +74,7 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
                         open.emit(text.into());
                     }
                 }
-                Err(why) => say.emit(why.into()),
+                Err(why) => say.emit(format!("Could not open {name}. {why}").into()),
             };
             files::read(file, Callback::from(done));
         }

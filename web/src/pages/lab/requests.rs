@@ -81,9 +81,9 @@ fn still_applies(request: &Request, state: &State) -> bool {
             .is_ok_and(|link| is_same_search(&link.scenario, state.checked_run(), settings))
 }
 
-/// Builds the request that analyses the log writes. It uses the faults of the stage, or else those
-/// of the form, or one crash and one recovery if there are none. Work failures do not count,
-/// because on their own they never make a process read its log.
+/// Builds the request that analyses the log writes. It uses the size and the faults of the stage,
+/// or else those of the form, with one crash and one recovery if there are no faults. Work failures
+/// do not count, because on their own they never make a process read its log.
 fn writes(program: &Program, state: &State) -> Option<Request> {
     let check = state.open_stage().and_then(|stage| stage.checks.last());
     let settings = if let Some(check) = check {
@@ -102,7 +102,8 @@ fn writes(program: &Program, state: &State) -> Option<Request> {
         budget => Budget { crashes: 1, recoveries: 1, ..budget },
     };
 
-    let run = Draft::of_program(program, PARTICIPANTS).build().ok()?;
+    let size = if check.is_some() { PARTICIPANTS } else { state.setup().size };
+    let run = Draft::of_program(program, size).build().ok()?;
     let link = Link::new(run).code();
     Some(Request::Writes { link, settings: SearchSettings { budget, ..settings } })
 }

@@ -33,7 +33,7 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
     let can_search = state.can_run() && state.progress(Work::Check).is_none();
     let fields = Form {
         settings: &state.settings,
-        info: scenario.info(),
+        run: &scenario,
         on_change: dispatching(state, Action::Ask),
         on_search: can_search.then(|| {
             let (state, jobs) = (state.clone(), jobs.clone());

@@ -136,7 +136,9 @@ fn on_file(state: &Store, worker: &WorkerHandle) -> Callback<Event> {
                     dispatch.emit(opened(slot, &name, &text));
                 }
             }
-            Err(why) => dispatch.emit(Command::Say(why.into()).into()),
+            Err(why) => {
+                dispatch.emit(Command::Say(format!("Could not open {name}. {why}").into()).into())
+            }
         };
         files::read(file, Callback::from(done));
     })
