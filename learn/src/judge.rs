@@ -21,6 +21,11 @@ use crate::{
 /// The entry in [`Break::may`] that allows changing votes.
 pub const VOTE: &str = "vote";
 
+/// Returns every entry that [`Break::may`] can have.
+pub fn actions() -> impl Iterator<Item = &'static str> {
+    FAULTS.iter().map(|info| info.id).chain([VOTE])
+}
+
 /// Returns the menu wording for a fault kind or [`VOTE`], or `None` if `id` is unknown.
 pub fn offer(id: &str) -> Option<&'static str> {
     if id == VOTE {
@@ -264,10 +269,18 @@ pub(crate) fn against_the_rules(
 }
 
 impl Break {
-    /// Describes the allowed interventions, or returns `None` if all are allowed.
+    /// Describes the allowed interventions, or the others if they are fewer. Returns `None` if all
+    /// are allowed.
     pub fn offers(&self) -> Option<String> {
-        let words: Vec<&str> = self.may.as_ref()?.iter().filter_map(|id| offer(id)).collect();
-        Some(format!("You may {}.", alternatives(&words)?))
+        let may = self.may.as_ref()?;
+        let allowed: Vec<&str> = may.iter().filter_map(|id| offer(id)).collect();
+        let others = actions().filter(|id| !may.iter().any(|it| it == id));
+        let others: Vec<&str> = others.filter_map(offer).collect();
+        Some(if others.len() < allowed.len() {
+            format!("You may do anything but {}.", alternatives(&others)?)
+        } else {
+            format!("You may {}.", alternatives(&allowed)?)
+        })
     }
 
     /// Returns the entries of `may` that are not known fault kinds.

@@ -23,6 +23,7 @@ pub mod course;
 pub mod directory;
 pub mod drill;
 pub mod edit;
+pub mod homework;
 pub mod judge;
 pub mod missed_goal;
 pub mod program_task;

@@ -7,8 +7,10 @@ mod paste;
 #[cfg(test)]
 mod tests;
 
+use std::collections::HashMap;
+
 use coordinator_core::{
-    scenario::{LinkError, Scenario},
+    scenario::{Draft, Link, LinkError, Notes, Scenario, entry_of},
     simulate::simulate,
     trace::Trace,
 };
@@ -44,7 +46,9 @@ pub enum AssignmentError {
     )]
     Answer,
     /// The text does not contain exactly one link to a task.
-    #[error("this is not a link to a task. Paste the one link that you sent to the class")]
+    #[error(
+        "this is not a link to a task. Paste the one link that you sent to the class. For a challenge of the course, that link is under “Set as homework”"
+    )]
     NotATask,
     /// The link is invalid.
     #[error(transparent)]
@@ -94,7 +98,7 @@ pub struct Row {
     pub mark: Mark,
     /// The number of faults that took effect, if the run was replayed.
     pub faults: Option<u32>,
-    /// The reason for any result other than a pass.
+    /// The reason for any result other than a pass, and any remarks.
     pub details: String,
     /// The submitted run, if it was replayed.
     pub run: Option<Scenario>,
@@ -107,22 +111,63 @@ impl Row {
         let (name, details) = (self.name.clone(), self.details.clone());
         vec![self.line.to_string(), name, self.mark.label().into(), faults, details]
     }
+
+    /// Adds a sentence that does not affect the result.
+    fn remark(&mut self, sentence: &str) {
+        self.details = format!("{} {sentence}", self.details).trim_start().into();
+    }
+}
+
+/// Adds a remark to the rows that have the same run. Their results stay, because a simple task has
+/// few solutions.
+pub fn remark_on_identical(rows: &mut [Row]) {
+    let mut groups = HashMap::<String, Vec<&mut Row>>::new();
+    for row in rows {
+        if let Some(run) = row.run.as_ref().and_then(without_notes) {
+            groups.entry(Link::new(run).code()).or_default().push(row);
+        }
+    }
+
+    for group in groups.into_values().filter(|group| group.len() > 1) {
+        let (count, first) = (group.len(), group[0].line);
+        let remark = format!("One of {count} identical answers, the first on line {first}.");
+        for row in group {
+            row.remark(&remark);
+        }
+    }
+}
+
+fn without_notes(run: &Scenario) -> Option<Scenario> {
+    Draft { notes: Notes::default(), ..run.draft() }.build().ok()
 }
 
 impl Assignment {
     /// Reads the link to a task.
     pub fn parse(link: &str) -> Result<Self, AssignmentError> {
-        let code = match &Paste::read(link).submissions[..] {
-            [Submission { target: Target::Task(code), .. }] => code.clone(),
-            [Submission { target: Target::Answer { .. }, .. }] => {
-                return Err(AssignmentError::Answer);
-            }
-            _ => return Err(AssignmentError::NotATask),
-        };
+        // A field for one line turns the line breaks of a wrapped link into spaces.
+        let words = link.split_whitespace().filter(|word| word.contains(|it| it != '>'));
+        let mut links = Paste::read(&words.collect::<Vec<_>>().join("\n")).submissions;
+        links.retain(|it| !matches!(it.target, Target::Nothing | Target::Other));
+        links.dedup_by(|one, other| one.target == other.target);
 
-        let (link, title) = TaskLink::parse_with_title(&code)?;
+        match &links[..] {
+            [Submission { target: Target::Task(code), .. }] => Ok(Self::of(code)?),
+            [Submission { target: Target::Answer { .. }, .. }] => Err(AssignmentError::Answer),
+            _ => Err(AssignmentError::NotATask),
+        }
+    }
+
+    /// Reads the link code of a task.
+    pub(crate) fn of(code: &str) -> Result<Self, TaskLinkError> {
+        let (link, title) = TaskLink::parse_with_title(code)?;
         let (task, start) = link.block()?;
-        Ok(Self { task, start, title, code })
+        Ok(Self { task, start, title, code: code.into() })
+    }
+
+    /// Returns whether a link to this run would pass.
+    pub(crate) fn passes(&self, run: &Scenario) -> bool {
+        let target = Target::Run(Link::new(run.clone()).code());
+        self.grade(&Submission { line: 1, name: String::new(), target }).mark == Mark::Passed
     }
 
     /// Returns the task's title, which may be empty.
@@ -177,7 +222,13 @@ impl Assignment {
             Ok(_) => (Mark::Passed, String::new()),
         };
 
-        Row { faults: Some(Score::of(&trace).faults), run: Some(run), ..row(mark, details) }
+        let entry = entry_of(&run).or_else(|| entry_of(&without_notes(&run)?));
+        let faults = Some(Score::of(&trace).faults);
+        let mut row = Row { faults, run: Some(run), ..row(mark, details) };
+        if let Some(entry) = entry {
+            row.remark(&format!("This is the library’s run “{}”.", entry.title));
+        }
+        row
     }
 
     /// Returns whether a run lists each starting intervention, and whether those that take effect

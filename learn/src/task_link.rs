@@ -73,6 +73,11 @@ pub enum TaskLinkError {
         "the starting run already reaches this goal, so there is nothing to solve. Change the goal or the run"
     )]
     Solved,
+    /// The goal of a new task needs a process in doubt, which a saga never has.
+    #[error(
+        "a saga can never reach this goal, because its processes are never in doubt or blocked. Ask for a compensation or a violation instead"
+    )]
+    NeverInDoubt,
 }
 
 impl TaskLink {

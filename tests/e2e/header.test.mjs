@@ -148,6 +148,39 @@ suite('the Share dialog', (test) => {
   );
 
   test(
+    'homework gets an answer key from the worker, and a goal without one can still be set',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit');
+      const dialog = await openShare(page, 'Homework');
+      const goal = dialog.getByLabel('Goal', { exact: true });
+      await goal.fill('violated(AC1) and faults = 0');
+      await dialog.getByText('No solution was found.').waitFor();
+      await link(dialog, 'Open the task').waitFor();
+
+      await goal.fill('blocked(p1) and faults <= 1');
+      const key = await link(dialog, 'Open the answer key').getAttribute('href');
+      assert.equal(await dialog.getByRole('textbox', { name: 'Homework link' }).inputValue(), key.split('~')[0]);
+      await page.goto(key);
+      await page.getByText('You reached the goal.').waitFor();
+      await page.getByText('You may do anything but delay a message or fire a timer.').waitFor();
+    },
+    STILL,
+  );
+
+  test(
+    'a challenge of the course can be set as homework and graded',
+    async ({ page, open }) => {
+      await open('learn/challenges/block-two-phase-commit.html');
+      await page.getByText('Set as homework').click();
+      await link(page, 'grade the submissions').click();
+      await page.getByLabel('Answer links').fill('> A https://example.org/#/play/2pc-coordi\n> nator-crash');
+      await page.getByText('Passed: 1', { exact: true }).waitFor();
+      await page.getByText(/^This is the library’s run/).waitFor();
+    },
+    STILL,
+  );
+
+  test(
     'a stored homework link whose goal repeats a condition still opens',
     async ({ page, open }) => {
       await open(

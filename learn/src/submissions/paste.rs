@@ -1,6 +1,10 @@
 //! Finds the names and links in text that was pasted from a spreadsheet or an e-mail.
 
+mod wrapping;
+
 use coordinator_input::repair_link;
+
+use wrapping::{Line, unwrapped};
 
 /// The maximum number of submissions that are read from one paste.
 pub const MAX_SUBMISSIONS: usize = 500;
@@ -55,15 +59,27 @@ impl Paste {
     /// Reads a text with any line endings. Blank lines are skipped, but keep their numbers.
     pub fn read(text: &str) -> Self {
         let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
-        let mut all = lines.zip(1..).flat_map(|(text, line)| {
-            read_line(text).into_iter().map(move |NamedLink { name, target }| Submission {
-                line,
-                name,
-                target,
-            })
-        });
-        let submissions = all.by_ref().take(MAX_SUBMISSIONS).collect();
-        Self { submissions, stopped_at: all.next().map(|unread| unread.line) }
+        let mut all: Vec<Submission> = Vec::new();
+        for Line { number, text, was_wrapped } in unwrapped(lines) {
+            for NamedLink { name, target } in read_line(&text) {
+                // Mail moves a long link below the name that stood before it.
+                let is_below =
+                    |last: &Submission| last.target == Target::Nothing && last.line + 1 == number;
+                match all.last_mut() {
+                    Some(last) if was_wrapped && name.is_empty() && is_below(last) => {
+                        last.target = target;
+                    }
+                    _ => all.push(Submission { line: number, name, target }),
+                }
+            }
+            if all.len() > MAX_SUBMISSIONS {
+                break;
+            }
+        }
+
+        let stopped_at = all.get(MAX_SUBMISSIONS).map(|unread| unread.line);
+        all.truncate(MAX_SUBMISSIONS);
+        Self { submissions: all, stopped_at }
     }
 }
 
@@ -78,8 +94,7 @@ fn read_line(mut rest: &str) -> Vec<NamedLink> {
         && let Some(start) = link_start(rest)
     {
         let (before, link) = rest.split_at(start);
-        let ends = |it: char| !it.is_ascii_graphic() || ",;|\"'<>()[]".contains(it);
-        let (link, after) = link.split_at(link.find(ends).unwrap_or(link.len()));
+        let (link, after) = link.split_at(link.find(ends_link).unwrap_or(link.len()));
         words.push(before.trim_end_matches(['<', '(', '[', '\'']));
         rest = after.trim_start_matches(['>', ')', ']', '\'', '.']);
 
@@ -137,6 +152,10 @@ fn name(pieces: &[&str]) -> String {
     let words = pieces.iter().flat_map(|it| it.trim_matches(is_separator).split_whitespace());
     let name = words.collect::<Vec<_>>().join(" ");
     name.trim_end_matches(" -").chars().take(MAX_NAME).collect()
+}
+
+fn ends_link(character: char) -> bool {
+    !character.is_ascii_graphic() || ",;|\"'<>()[]".contains(character)
 }
 
 fn link_start(text: &str) -> Option<usize> {

@@ -196,3 +196,66 @@ fn an_answer_may_have_more_patience_but_not_less() {
         assert_eq!(grade(&task(), &link)[0].mark, mark);
     }
 }
+
+/// Breaks a text into lines of `width` characters, as a mail program does.
+fn wrapped(text: &str, width: usize, margin: &str, ending: &str) -> String {
+    let lines = text.lines().flat_map(|line| line.as_bytes().chunks(width));
+    lines.map(|line| [margin, str::from_utf8(line).unwrap(), ending].concat()).collect()
+}
+
+#[test]
+fn a_link_that_mail_has_wrapped_is_read() {
+    let [good, bad] = [SOLUTION, "2pc-commit"].map(|run| answer(&task(), run));
+    let play = format!("https://example.org/#/play/{SOLUTION}");
+    let mail = format!("Ann {good}\nBo <{bad}>\nCy:\n{good}\nDi {play}\nThanks");
+    let expected = [
+        ("Ann", Mark::Passed),
+        ("Bo", Mark::Failed),
+        ("Cy", Mark::Passed),
+        ("Di", Mark::Passed),
+        ("Thanks", Mark::Unreadable),
+    ];
+
+    for width in 20..=80 {
+        let (margin, ending) = [("", "\n"), ("> ", "\r\n"), (">> ", " \r\n")][width % 3];
+        let rows = grade(&task(), &wrapped(&mail, width, margin, ending));
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        assert_eq!(rows, expected, "{width}");
+    }
+}
+
+#[test]
+fn a_wrapped_link_to_the_task_is_read_even_from_a_field_for_one_line() {
+    let code = task().code().unwrap();
+    for (margin, ending) in [("", "\n"), ("> ", "\r\n"), ("> ", " ")] {
+        let link = wrapped(&format!("{PAGE}{code}"), 30, margin, ending);
+        assert_eq!(Assignment::parse(&link).unwrap().code(), code);
+    }
+}
+
+#[test]
+fn a_link_that_is_cut_off_does_not_swallow_the_next_student() {
+    let link = answer(&task(), SOLUTION);
+    let rows = grade(&task(), &format!("Ann {}\nBo\nCy {link}", &link[..76]));
+    let rows: Vec<_> =
+        rows.iter().map(|it| (it.line, &*it.name, it.mark == Mark::Passed)).collect();
+    assert_eq!(rows, [(1, "Ann", false), (2, "Bo", false), (3, "Cy", true)]);
+}
+
+#[test]
+fn library_runs_and_identical_answers_get_a_remark_and_the_same_result() {
+    let own = "protocol: 2pc\nparticipants: 3\njust after C's 3rd message: crash C";
+    let other = "protocol: 2pc\nparticipants: 3\njust after C's 2nd message: crash C";
+    let mut retitled = run::read(own).unwrap().draft();
+    retitled.notes.title = "Mine".into();
+    let retitled = Link::new(retitled.build().unwrap()).code();
+
+    let links = [SOLUTION, own, other, &retitled].map(|run| answer(&task(), run));
+    let mut rows = grade(&task(), &links.join("\n"));
+    remark_on_identical(&mut rows);
+
+    assert!(rows.iter().all(|row| row.mark == Mark::Passed), "{rows:?}");
+    assert!(rows[0].details.starts_with("This is the library’s run “The coordinator crashes"));
+    let identical = "One of 2 identical answers, the first on line 2.";
+    assert_eq!([1, 2, 3].map(|row| &*rows[row].details), [identical, "", identical]);
+}

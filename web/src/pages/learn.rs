@@ -23,6 +23,7 @@ mod proof_names;
 mod proof_trial;
 mod prove;
 mod search;
+mod set_homework;
 mod starters;
 mod task_page;
 mod use_fold;

@@ -1,5 +1,6 @@
 //! The form that turns a run and a goal into a task link.
 
+mod answer_key;
 mod conditions;
 mod draft;
 mod preview;
@@ -8,9 +9,10 @@ use std::rc::Rc;
 
 use coordinator_core::fault::{FAULTS, Nature};
 use coordinator_learn::{
+    homework::suggestions,
     judge::{VOTE, expression, offer},
     run,
-    task_link::{MAX_TITLE, TaskLinkError},
+    task_link::{MAX_TITLE, TaskLink, TaskLinkError},
 };
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -22,6 +24,7 @@ use crate::{
     routes,
     run::model::{labels, run::Run},
 };
+use answer_key::AnswerKey;
 use draft::Draft;
 use preview::Preview;
 
@@ -111,7 +114,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     let form = Form { draft: (*draft).clone(), set };
     let Draft { title, task, .. } = &form.draft;
     let start = (*start).clone();
-    let code = for_students.code_with_title(title);
+    let code = for_students.new_code(title);
     let on_run = form.on(|draft, event: InputEvent| {
         draft.set_run(event.target_unchecked_into::<HtmlInputElement>().value().trim().into());
     });
@@ -149,7 +152,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     { "The goal must hold at the end of the student’s run. Type an expression such as " }
                     <code>{ "violated and faults <= 1" }</code>{ ", or choose conditions with these buttons." }
                 </p>
-                { start.as_ref().and_then(|start| parts(&form, start)) }
+                { start.as_ref().map(|start| parts(&form, start)) }
                 { allowed_actions(&form) }
                 { run_choices(&form) }
                 if let Some(content) = start.as_ref().and_then(|start| revealed([start.scenario()])) {
@@ -161,7 +164,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     _ if task.goal.trim().is_empty() => html! {
                         <p role="status" class="about">{ "The link appears here once you have set a goal." }</p>
                     },
-                    Ok(code) => task_link(&code, props.run.is_none()),
+                    Ok(code) => task_link(&code, &for_students, props.run.is_none()),
                     Err(error) => html! {
                         <>
                             <p role="status" class="against">{ labels::sentence(&error.to_string()) }</p>
@@ -226,47 +229,38 @@ fn allowed_actions(form: &Form) -> Html {
         html! { <label key={id} class="kind"><input type="checkbox" {checked} {onchange} />{ label }</label> }
     };
 
-    let count = match form.draft.task.may.len() {
+    let Draft { task, allows_delays, .. } = &form.draft;
+    let is_limited = !task.may.is_empty() || task.counts_faults();
+    let on_delays = form.on(|draft, _: Event| draft.allows_delays = !draft.allows_delays);
+    let count = match task.may.len() {
+        0 if is_limited && !allows_delays => "all but delays and fired timers".into(),
         0 => "all".into(),
         count => format!("{count} selected"),
     };
 
     html! {
-        <details>
-            <summary>{ "Allowed actions: " }{ count }</summary>
-            <fieldset>
-                <legend>{ "Select none to allow all" }</legend>
-                <div class="kinds">{ for kinds.map(kind) }</div>
-            </fieldset>
-        </details>
+        <>
+            <details>
+                <summary>{ "Allowed actions: " }{ count }</summary>
+                <fieldset>
+                    <legend>{ "Select none to allow all" }</legend>
+                    <div class="kinds">{ for kinds.map(kind) }</div>
+                </fieldset>
+            </details>
+            if is_limited {
+                <label class="kind">
+                    <input type="checkbox" checked={*allows_delays} onchange={on_delays} />
+                    { "Allow delays and fired timers, which do not count as faults" }
+                </label>
+            }
+        </>
     }
 }
 
-/// Conditions to choose from, for two processes.
-const PARTS: [&str; 11] = [
-    "blocked({p})",
-    "in_doubt({p})",
-    "decided(commit) by {p}",
-    "decided(abort) by {p}",
-    "decided(commit) by {c}",
-    "down({c})",
-    "up({c})",
-    "violated",
-    "not violated",
-    "faults = 0",
-    "faults <= 1",
-];
-
 /// Renders the buttons that add a condition to the goal, or remove it.
-fn parts(form: &Form, start: &Run) -> Option<Html> {
-    let scenario = start.scenario();
-    let setup = &start.trace.setup;
-    let [c, p] = [0, 1].map(|place| setup.processes.get(place).map(|process| process.name.clone()));
-    let (c, p) = (c?, p?);
-
-    let part = |text: &str| {
-        let text = text.replace("{c}", &c).replace("{p}", &p);
-        let words = expression(&text, scenario).ok()?.sentence(setup);
+fn parts(form: &Form, start: &Run) -> Html {
+    let part = |text: String| {
+        let words = expression(&text, start.scenario()).ok()?.sentence(&start.trace.setup);
         let is_chosen = conditions::contains(&form.draft.task.goal, &text);
 
         let condition = text.clone();
@@ -278,20 +272,24 @@ fn parts(form: &Form, start: &Run) -> Option<Html> {
         })
     };
 
-    let buttons: Html = PARTS.into_iter().filter_map(part).collect();
-    Some(html! { <div class="goal-parts" role="group" aria-label="Conditions">{ buttons }</div> })
+    let buttons: Html = suggestions(start.scenario()).into_iter().filter_map(part).collect();
+    html! { <div class="goal-parts" role="group" aria-label="Conditions">{ buttons }</div> }
 }
 
 fn task_url(code: &str) -> String {
     page::absolute(&routes::learn::task(code))
 }
 
-/// Renders the finished link. In the Share dialog, the field with the URL is already at the top.
-fn task_link(code: &str, has_field: bool) -> Html {
+/// Renders the finished link, below the result of the search for a solution. In the Share dialog,
+/// the field with the URL is already at the top.
+fn task_link(code: &str, task: &TaskLink, has_field: bool) -> Html {
     let url = task_url(code);
+    // The title and the instructions do not affect a solution, so typing them starts no search.
+    let search = format!("{} {:?} {}", task.run, task.may, task.goal);
     html! {
         <div class="task-link">
-            <p>{ format!("Your task is ready. Its link is {} characters long.", url.chars().count()) }</p>
+            <div><AnswerKey key={search} task={task.clone()} url={url.clone()} /></div>
+            <p>{ format!("The students’ link is {} characters long.", url.chars().count()) }</p>
             if has_field {
                 <input type="text" aria-label="Link to the task" readonly=true value={url.clone()} />
             }

@@ -27,6 +27,7 @@ use super::{
     goal_card::{goal_card, result},
     hints::Hints,
     player::{END, Extra, Place, Player},
+    set_homework::SetHomework,
     task_page::ScrollToSolution,
 };
 
@@ -115,6 +116,9 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
                         <summary>{ "Show a solution" }</summary>
                         { solution(reference) }
                     </details>
+                }
+                if address.is_none() {
+                    <SetHomework exercise={task.clone()} />
                 }
             </div>
         </>

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_learn::submissions::{
-    Assignment, COLUMNS, MAX_SUBMISSIONS, Mark, Paste, Row, spreadsheet,
+    Assignment, COLUMNS, MAX_SUBMISSIONS, Mark, Paste, Row, remark_on_identical, spreadsheet,
 };
 use gloo_timers::callback::Timeout;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
@@ -95,6 +95,9 @@ fn use_rows(props: &ResultsProps) -> Rc<Vec<Row>> {
                 if js_sys::Date::now() - start > SLICE {
                     break;
                 }
+            }
+            if rows.len() == props.paste.submissions.len() {
+                remark_on_identical(&mut rows);
             }
             setter.set((props, Rc::new(rows)));
         };

@@ -2,8 +2,9 @@
 
 use std::ops::Not;
 
-use coordinator_core::scenario::{Link, Notes, Scenario, entry_of};
+use coordinator_core::scenario::{Notes, Scenario, entry_of};
 use coordinator_learn::{
+    homework::reference,
     run,
     task_link::{MAX_TITLE, TaskLink},
 };
@@ -26,6 +27,9 @@ pub(super) struct Draft {
     /// Whether students get the run's title and notes.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub(super) includes_notes: bool,
+    /// Whether students may delay messages and fire timers, although their actions are limited.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(super) allows_delays: bool,
 }
 
 impl Draft {
@@ -63,7 +67,7 @@ impl Draft {
 
     /// Returns the task that the link contains.
     pub(super) fn for_students(&self) -> TaskLink {
-        let mut task = self.task.clone();
+        let mut task = self.task.clone().with_delays(self.allows_delays);
         let Ok(given) = run::read(&task.run) else { return task };
 
         let mut start = given.draft();
@@ -146,11 +150,6 @@ impl Draft {
     }
 }
 
-/// Returns a run's name in the library, or else its link code.
-fn reference(run: &Scenario) -> String {
-    entry_of(run).map_or_else(|| Link::new(run.clone()).code(), |entry| entry.id.to_owned())
-}
-
 /// Returns the title that a run's author or the library gave it, which may be empty.
 fn title_of(run: &Scenario) -> String {
     let title = match &*run.notes.title {
@@ -227,6 +226,18 @@ mod tests {
         assert!(start_of(&reopened).interventions.is_empty());
         let other = named("3pc-split-brain", "");
         assert_eq!(start_of(&reopened.with_run(&other)), other);
+    }
+
+    #[test]
+    fn students_may_delay_only_if_faults_are_not_counted_or_the_author_allows_it() {
+        let may_delay = |goal: &str, allows_delays| {
+            let task =
+                TaskLink { run: "2pc-commit".into(), goal: goal.into(), ..TaskLink::default() };
+            let may = Draft { task, allows_delays, ..Draft::default() }.for_students().may;
+            may.is_empty() || may.contains(&"delay".into())
+        };
+        assert!(!may_delay("down and faults <= 1", false));
+        assert!(may_delay("down and faults <= 1", true) && may_delay("down", false));
     }
 
     #[test]

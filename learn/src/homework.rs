@@ -1,0 +1,143 @@
+//! The rules for setting a new task. They never apply when a link is opened or graded, so a task
+//! that has been sent keeps its meaning.
+
+mod key;
+#[cfg(test)]
+mod tests;
+
+use coordinator_core::{
+    fault::FaultKind,
+    goal::{Atom, Counter, Expression, Number, Predicate},
+    protocol::{ProcessSet, ProtocolFamily},
+    scenario::{Link, Scenario, entry_of},
+};
+
+use crate::{
+    blocks::Break,
+    judge::{self, actions},
+    run,
+    task_link::{TaskLink, TaskLinkError},
+};
+pub use key::{KeySearch, Outcome};
+
+/// The actions that can cause a timeout, but that `faults` does not count.
+pub const DELAYS: [&str; 2] = [FaultKind::Delay.info().id, FaultKind::Fire.info().id];
+
+/// Returns a run's name in the library, or else its link code.
+pub fn reference(run: &Scenario) -> String {
+    entry_of(run).map_or_else(|| Link::new(run.clone()).code(), |entry| entry.id.to_owned())
+}
+
+impl TaskLink {
+    /// Converts an exercise of the course to a task, which has neither its hints nor its solution.
+    pub fn of_exercise(exercise: &Break) -> Result<Self, TaskLinkError> {
+        let task = Self {
+            run: reference(&run::read(&exercise.start)?),
+            goal: exercise.goal.clone(),
+            may: exercise.may.clone().unwrap_or_default(),
+            text: String::new(),
+        };
+        Ok(task.with_delays(false))
+    }
+
+    /// Adds the [`DELAYS`] to the listed actions if they are allowed. Otherwise, a task that counts
+    /// faults and lists no actions gets all the others.
+    #[must_use]
+    pub fn with_delays(mut self, are_allowed: bool) -> Self {
+        if are_allowed && !self.may.is_empty() {
+            self.may.retain(|id| !DELAYS.contains(&id.as_str()));
+            self.may.extend(DELAYS.map(String::from));
+        } else if !are_allowed && self.may.is_empty() && self.counts_faults() {
+            self.may = actions().filter(|id| !DELAYS.contains(id)).map(String::from).collect();
+        }
+        self
+    }
+
+    /// Returns whether the goal is valid and uses the counter `faults`.
+    pub fn counts_faults(&self) -> bool {
+        self.parsed_goal().is_ok_and(|(goal, _)| counts_faults(&goal))
+    }
+
+    /// Returns the link code of a new task.
+    ///
+    /// # Errors
+    /// If the protocol can never reach the goal, and in the cases of [`Self::code`].
+    pub fn new_code(&self, title: &str) -> Result<String, TaskLinkError> {
+        let (goal, start) = self.parsed_goal()?;
+        if start.info().family == ProtocolFamily::Saga && needs_doubt(&goal) {
+            return Err(TaskLinkError::NeverInDoubt);
+        }
+        self.code_with_title(title)
+    }
+
+    fn parsed_goal(&self) -> Result<(Expression, Scenario), TaskLinkError> {
+        let start = run::read(&self.run)?;
+        Ok((judge::expression(&self.goal, &start)?, start))
+    }
+}
+
+fn counts_faults(goal: &Expression) -> bool {
+    match goal {
+        Expression::And(parts) | Expression::Or(parts) => parts.iter().any(counts_faults),
+        Expression::Not(part) | Expression::Ever(part) => counts_faults(part),
+        Expression::Atom(Atom::Compare(left, _, right)) => has_faults(left) || has_faults(right),
+        Expression::Atom(_) => false,
+    }
+}
+
+fn has_faults(number: &Number) -> bool {
+    match number {
+        Number::Counted(counter, _) => *counter == Counter::Faults,
+        Number::Literal(_) | Number::Participants => false,
+        Number::Add(left, right)
+        | Number::Subtract(left, right)
+        | Number::Multiply(left, right) => has_faults(left) || has_faults(right),
+    }
+}
+
+/// Returns whether a goal can hold only if some process is in doubt.
+fn needs_doubt(goal: &Expression) -> bool {
+    match goal {
+        Expression::And(parts) => parts.iter().any(needs_doubt),
+        Expression::Or(parts) => parts.iter().all(needs_doubt),
+        Expression::Ever(part) => needs_doubt(part),
+        Expression::Atom(Atom::Is(Predicate::Blocked | Predicate::InDoubt, _)) => true,
+        Expression::Not(_) | Expression::Atom(_) => false,
+    }
+}
+
+/// Returns conditions that suit a goal for this run.
+pub fn suggestions(start: &Scenario) -> Vec<String> {
+    let (of_worker, of_leader): (&[&str], &[&str]) = match start.info().family {
+        ProtocolFamily::AtomicCommit => (
+            &["blocked(?)", "in_doubt(?)", "decided(commit) by ?", "decided(abort) by ?"],
+            &["decided(commit) by ?", "down(?)", "up(?)"],
+        ),
+        ProtocolFamily::Transactions => (
+            &["blocked(?)", "in_doubt(?)"],
+            &["decided(commit) by ?", "decided(abort) by ?", "down(?)", "up(?)"],
+        ),
+        // The service of a workflow shows only whether its work is in effect.
+        ProtocolFamily::Saga if start.info().states.contains(&"APPLIED".into()) => (
+            &["state(?) = APPLIED", "not state(?) = APPLIED", "down(?)"],
+            &["ever state(?) = COMPENSATING", "decided(commit) by ?", "decided(abort) by ?"],
+        ),
+        ProtocolFamily::Saga => (
+            &["state(?) = COMPENSATED", "not state(?) = COMPENSATED", "state(?) = DONE", "down(?)"],
+            &["decided(commit) by ?", "decided(abort) by ?", "up(?)"],
+        ),
+    };
+
+    let setup = start.setup();
+    let about_first = |processes: ProcessSet, conditions: &[&str]| -> Vec<String> {
+        let Some(first) = processes.into_iter().next() else { return Vec::new() };
+        conditions.iter().map(|text| text.replace('?', setup.name(first))).collect()
+    };
+    let general = ["violated", "not violated", "faults = 0", "faults <= 1"].map(String::from);
+    [
+        about_first(setup.workers(), of_worker),
+        about_first(setup.leaders(), of_leader),
+        general.into(),
+    ]
+    .concat()
+}

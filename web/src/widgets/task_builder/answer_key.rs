@@ -1,0 +1,74 @@
+//! Searches for a solution to the task in a worker, and shows the result to its author.
+
+use coordinator_learn::{
+    homework::{KeySearch, Outcome},
+    task_link::TaskLink,
+};
+use coordinator_worker::messages::{Reply, Request, Unread};
+use gloo_timers::callback::Timeout;
+use yew::prelude::*;
+
+use crate::{hooks::use_worker::use_worker, platform::worker::Answer, routes};
+
+/// The pause in typing after which the first search starts, in milliseconds.
+const PAUSE: u32 = 300;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct AnswerKeyProps {
+    /// The task. Another run, goal or list of actions needs another instance of the component.
+    pub(super) task: TaskLink,
+    /// The URL that students get.
+    pub(super) url: AttrValue,
+}
+
+/// Renders the state of the search, and the link to the solution that it finds.
+#[component]
+pub(super) fn AnswerKey(AnswerKeyProps { task, url }: &AnswerKeyProps) -> Html {
+    let worker = use_worker();
+    let search = use_state(|| KeySearch::new(task).map_err(|error| error.to_string()));
+    let pause = use_mut_ref(|| PAUSE);
+
+    let setter = search.setter();
+    use_effect_with((*search).clone().ok(), move |search| {
+        let timer = search.clone().and_then(|search| {
+            let (link, settings) = search.pending()?;
+            let on_answer = Callback::from(move |answer: Answer| {
+                let result = match answer {
+                    Ok(reply) if !reply.is_last() => return,
+                    Ok(Reply::Checked(checked)) => Ok(checked.report.link),
+                    Ok(Reply::Failed(why)) | Err(why) => Err(why),
+                    Ok(_) => Err(Unread::Garbled.to_string()),
+                };
+                let mut next = search.clone();
+                next.record(result);
+                setter.set(Ok(next));
+            });
+            let ask = move || _ = worker.ask(&Request::Check { link, settings }, on_answer);
+            Some(Timeout::new(pause.replace(0), ask))
+        });
+        move || drop(timer)
+    });
+
+    let advice = "You can still set the task, but try to solve it yourself first.";
+    let outcome = search.as_ref().map(KeySearch::outcome);
+    let is_solvable = matches!(outcome, Ok(Some(Outcome::Found(_))));
+    html! {
+        <p role="status" class={classes!("answer-key", is_solvable.then_some("is-found"))}>{ match outcome {
+            Ok(None) => html! { "Searching for a solution…" },
+            Ok(Some(Outcome::Found(key))) => html! {
+                <>
+                    <strong>{ "Your task is ready." }</strong>
+                    { " The search found a solution, and the grader passes it. " }
+                    <a href={routes::learn::with_answer(url, key)} target="_blank" rel="noopener">{ "Open the answer key" }</a>
+                    { ". The students’ link does not contain it." }
+                </>
+            },
+            Ok(Some(Outcome::NotFound)) => html! {
+                <><strong>{ "No solution was found." }</strong>{ format!(" The search is limited, so there may be one. {advice}") }</>
+            },
+            Ok(Some(Outcome::NotSearchable(why))) | Err(why) => html! {
+                <><strong>{ "This goal cannot be searched:" }</strong>{ format!(" {}. {advice}", why.trim_end_matches('.')) }</>
+            },
+        } }</p>
+    }
+}
