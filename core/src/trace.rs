@@ -443,6 +443,12 @@ impl MessageView {
     pub const fn named(&self) -> MessageRef {
         MessageRef { from: self.from, to: self.to, nth: self.nth, copy: self.copy, label: None }
     }
+
+    /// Returns whether every convention leaves the message out of its count, because it is a receipt
+    /// or stays within one machine.
+    pub const fn is_uncounted(&self) -> bool {
+        self.local || matches!(self.phase, Phase::Receipt)
+    }
 }
 
 /// Returns the number of messages from one process to another, excluding duplicates.

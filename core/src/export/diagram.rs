@@ -94,6 +94,7 @@ struct Arrow {
     step: u32,
     fate: Fate,
     is_repeat: bool,
+    is_uncounted: bool,
     name: String,
 }
 
@@ -190,6 +191,7 @@ impl Diagram {
                 step: it.sent_in,
                 fate: it.fate,
                 is_repeat: it.again || it.copy > 0,
+                is_uncounted: it.is_uncounted(),
                 name: it.name.as_ref().into(),
             }
         };

@@ -22,13 +22,14 @@ pub(super) fn mermaid(trace: &Trace) -> String {
     }
     for line in lines(trace) {
         match line {
-            Line::Message { from, to, arrow, words } => {
+            Line::Message { from, to, arrow, is_dotted, words } => {
+                let dots = if is_dotted { "-" } else { "" };
                 let arrow = match arrow {
                     Arrow::Received => "->>",
                     Arrow::Lost => "-x",
                     Arrow::InFlight => "-)",
                 };
-                put(&mut text, format_args!("{from}{arrow}{to}: {}", plain(&words)));
+                put(&mut text, format_args!("{from}{dots}{arrow}{to}: {}", plain(&words)));
             }
             Line::Note { from, to, words } if from == to => {
                 put(&mut text, format_args!("Note over {from}: {}", plain(&words)));

@@ -31,13 +31,14 @@ pub(super) fn plantuml(trace: &Trace) -> String {
 
     for line in lines(trace) {
         match line {
-            Line::Message { from, to, arrow, words } => {
+            Line::Message { from, to, arrow, is_dotted, words } => {
+                let dots = if is_dotted { "-" } else { "" };
                 let arrow = match arrow {
                     Arrow::Received => "->",
                     Arrow::Lost => "->x",
                     Arrow::InFlight => "->>",
                 };
-                put(format_args!("{from} {arrow} {to} : {}", plain(&words)));
+                put(format_args!("{from} {dots}{arrow} {to} : {}", plain(&words)));
             }
             Line::Note { from, to, words } if from == to => {
                 put(format_args!("note over {from} : {}", plain(&words)));

@@ -15,8 +15,8 @@ use crate::{
 
 /// A line of a sequence diagram.
 pub(super) enum Line<'a> {
-    /// A message, placed where it was sent.
-    Message { from: &'a str, to: &'a str, arrow: Arrow, words: String },
+    /// A message, placed where it was sent. One that is not counted has a dotted line.
+    Message { from: &'a str, to: &'a str, arrow: Arrow, is_dotted: bool, words: String },
     /// A note over the lanes from one process to another, or over one lane.
     Note { from: &'a str, to: &'a str, words: String },
 }
@@ -139,7 +139,10 @@ fn line<'a>(trace: &'a Trace, event: &Event) -> Option<Line<'a>> {
 
 fn sent<'a>(trace: &'a Trace, message: &MessageView, arrow: Arrow, remark: &str) -> Line<'a> {
     let (from, to) = (lane(trace, message.from), lane(trace, message.to));
-    Line::Message { from, to, arrow, words: format!("{}{remark}", message.name) }
+    let is_dotted = message.is_uncounted();
+    let uncounted = if is_dotted { " (not counted)" } else { "" };
+    let words = format!("{}{remark}{uncounted}", message.name);
+    Line::Message { from, to, arrow, is_dotted, words }
 }
 
 fn over_all(trace: &Trace, words: String) -> Option<Line<'_>> {

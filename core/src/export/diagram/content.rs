@@ -109,6 +109,8 @@ pub(super) struct Group {
     pub(super) text: String,
     /// The end of the label, which reports lost messages.
     pub(super) lost: String,
+    /// Whether none of the messages is counted.
+    pub(super) is_uncounted: bool,
 }
 
 impl Group {
@@ -138,7 +140,9 @@ impl Group {
 
         let label = trace.setup.message_label(&head.name);
         let text = shortened(&label, most - width(&count) - width(&lost)) + &count;
-        Self { first, sender: head.from.index(), lanes: ends.unwrap_or_default(), text, lost }
+        let is_uncounted = members.iter().all(|it| message(it).is_uncounted());
+        let lanes = ends.unwrap_or_default();
+        Self { first, sender: head.from.index(), lanes, text, lost, is_uncounted }
     }
 
     pub(super) fn width(&self) -> i32 {

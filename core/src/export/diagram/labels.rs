@@ -173,7 +173,8 @@ impl<'a> Space<'a> {
         self.boxes.insert((y, extent.start), extent.end);
         let (text, lost, messages) = (group.text.clone(), group.lost.clone(), group.first.clone());
         let is_crossed = self.crossings(y, &extent) > 0;
-        Some(Label { extent, y, anchor, class: "message", text, lost, is_crossed, messages })
+        let class = if group.is_uncounted { "uncounted" } else { "message" };
+        Some(Label { extent, y, anchor, class, text, lost, is_crossed, messages })
     }
 
     /// Labels an interval at its first clear place in each row.

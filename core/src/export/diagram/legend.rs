@@ -18,11 +18,12 @@ enum Key {
     Mark(MarkKind),
     Span(SpanKind),
     Retry,
+    Uncounted,
     Lost,
     Wall,
 }
 
-const KEYS: [(Key, &str); 10] = [
+const KEYS: [(Key, &str); 11] = [
     (Key::Mark(MarkKind::Forced), "forced log write"),
     (Key::Mark(MarkKind::Lazy), "lazy log write"),
     (Key::Mark(MarkKind::Decided(Decision::Commit)), "decides to commit"),
@@ -31,6 +32,7 @@ const KEYS: [(Key, &str); 10] = [
     (Key::Span(SpanKind::InDoubt), "in doubt"),
     (Key::Span(SpanKind::Locks), "holds locks"),
     (Key::Retry, "sent again"),
+    (Key::Uncounted, "not counted: receipt, or within a machine"),
     (Key::Lost, "lost"),
     (Key::Wall, "partition"),
 ];
@@ -51,6 +53,7 @@ impl Diagram {
             }
             Key::Span(kind) => self.spans.iter().any(|it| it.kind == kind),
             Key::Retry => self.arrows.iter().any(|it| it.is_repeat),
+            Key::Uncounted => self.arrows.iter().any(|it| it.is_uncounted),
             Key::Lost => self.arrows.iter().any(|it| matches!(it.fate, Fate::Lost(..))),
             Key::Wall => false,
         };
@@ -93,16 +96,25 @@ fn lines(keys: impl Iterator<Item = (Key, String)>, room: i32) -> (String, i32) 
                 if kind == SpanKind::Locks { y - 10 } else { y },
             ),
             Key::Wall => wall(&mut out, &(x..x + size), y, 5, &word),
-            Key::Retry | Key::Lost => {
+            Key::Retry | Key::Uncounted | Key::Lost => {
                 let (fate, class) = match key {
                     Key::Lost => (Fate::Lost(0, Loss::Dropped), "lost"),
+                    Key::Uncounted => (Fate::Received(0), "uncounted"),
                     _ => (Fate::Received(0), "message st-again"),
                 };
                 let (from, to) = ((x, y + 3), (x + size - 2, y - 3));
                 put!(&mut out, r#"<g class="st-arrow st-{class}">"#);
                 arrow(
                     &mut out,
-                    &Arrow { from, to, step: 0, fate, is_repeat: false, name: String::new() },
+                    &Arrow {
+                        from,
+                        to,
+                        step: 0,
+                        fate,
+                        is_repeat: false,
+                        is_uncounted: false,
+                        name: String::new(),
+                    },
                 );
                 out += "</g>";
             }

@@ -115,12 +115,14 @@ impl Diagram {
             }
 
             let again = if message.is_repeat { " st-again" } else { "" };
-            put!(&mut out, r#"<g class="st-arrow st-{}{again}""#, message.kind());
+            let uncounted = if message.is_uncounted { " st-uncounted" } else { "" };
+            put!(&mut out, r#"<g class="st-arrow st-{}{again}{uncounted}""#, message.kind());
             if self.is_interactive {
                 let name = Escaped(&message.name);
                 let (x1, y1) = message.from;
                 let (x2, y2) = message.to;
-                put!(&mut out, r#" data-target="m{id}"><title>{name}</title>"#);
+                let remark = if message.is_uncounted { " (not counted)" } else { "" };
+                put!(&mut out, r#" data-target="m{id}"><title>{name}{remark}</title>"#);
                 put!(&mut out, r#"<path class="st-hit" d="M{x1} {y1} {x2} {y2}"/"#);
             }
             out.push('>');
