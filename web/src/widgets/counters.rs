@@ -9,9 +9,9 @@ use std::rc::Rc;
 use coordinator_core::{
     analysis::costs::{ClosingWords, Split, closing_writes},
     event::Event,
-    protocol::{Convention, WorkOutcome},
-    scenario::Scenario,
-    trace::Trace,
+    protocol::{Convention, Phase, WorkOutcome},
+    scenario::{Scenario, View},
+    trace::{MessageView, Trace},
 };
 use yew::prelude::*;
 
@@ -118,6 +118,9 @@ fn list(
                     if now.retries > 0 {
                         <span class="addend">{ " + " }{ labels::count(now.retries as usize, "retry", "retries") }</span>
                     }
+                    if is_unusual(convention) {
+                        <span class="convention">{ format!(" ({})", convention.citation()) }</span>
+                    }
                 }
                 <small>
                     { usual.map(|usual| format!("Normally {}{condition}", usual.with_formula())) }
@@ -127,6 +130,9 @@ fn list(
                     <span class="closing-cost">
                         { usual.zip(words).and_then(|(usual, words)| comparable(&at.run, words, measure, usual.closing)) }
                     </span>
+                    if measure == Measure::Messages && let Some(words) = left_out(&at.run.trace, convention) {
+                        <span class="left-out">{ if usual.is_some() { "; excludes " } else { "Excludes " } }{ words }</span>
+                    }
                 </small>
             </li>
         }
@@ -141,6 +147,29 @@ fn list(
             }
         </ul>
     }
+}
+
+/// Returns whether a convention differs from the default, and so must be named beside its counts.
+fn is_unusual(convention: Convention) -> bool {
+    convention != View::default().convention
+}
+
+/// Names the messages of a run that are drawn but not counted.
+fn left_out(trace: &Trace, convention: Convention) -> Option<String> {
+    let kind = |message: &MessageView| match message.phase {
+        _ if message.local => Some("local ones"),
+        phase if convention.counts_messages(phase) => None,
+        Phase::Receipt => Some("receipts"),
+        _ => Some("final ACKs"),
+    };
+
+    let mut kinds = Vec::new();
+    for kind in trace.messages.iter().filter_map(kind) {
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
+    }
+    (!kinds.is_empty()).then(|| kinds.join(" and "))
 }
 
 /// Returns the words that follow the costs without faults. The page lists a refusal among the
@@ -181,7 +210,8 @@ pub(crate) fn MessageCount(CountersProps { at, convention, .. }: &CountersProps)
 
     html! {
         <p class="message-count" aria-hidden="true">
-            <b>{ count }</b>{ if count == 1 { " message" } else { " messages" } }
+            <b>{ count }if is_unusual(*convention) { <small>{ " " }{ convention.name() }</small> }</b>
+            { if count == 1 { " message" } else { " messages" } }
         </p>
     }
 }
@@ -234,6 +264,19 @@ mod tests {
             ("protocol: saga-orchestrated; votes: yes, no, yes", " with a refusal"),
         ] {
             assert_eq!(baseline_condition(&written(lines)), expected);
+        }
+    }
+
+    #[test]
+    fn the_counter_names_what_it_leaves_out() {
+        for (protocol, convention, expected) in [
+            ("2pc", Convention::RStar, None),
+            ("2pc", Convention::GrayLamport, Some("final ACKs")),
+            ("paxos-commit", Convention::RStar, Some("local ones")),
+            ("saga-choreographed", Convention::RStar, Some("receipts")),
+        ] {
+            let run = Run::of(&written(&format!("protocol: {protocol}")));
+            assert_eq!(left_out(&run.trace, convention).as_deref(), expected, "{protocol}");
         }
     }
 }

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use super::{
     CountersProps, closing_part,
     definition::{Measure, glossary_url},
+    is_unusual,
     tally::SoFar,
 };
 use crate::{
@@ -56,7 +57,13 @@ pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &Count
             <p>{ "Under each counter is the cost of the whole run with the same votes or refusals, but no other fault, \
                   unless that run times out. The timeline has a dot for each counted message, or their number." }</p>
             if run.trace.messages.iter().any(|message| message.phase == Phase::Receipt) {
-                <p>{ "Receipts are drawn but not counted, because they belong to the transport." }</p>
+                <p>{ "Receipts are drawn but not counted, because they belong to the transport. Their arrows are dotted." }</p>
+            }
+            if run.trace.messages.iter().any(|message| message.local) {
+                <p>{ "Local messages stay within one machine, and are not counted. The sequence diagram draws them with dotted arrows." }</p>
+            }
+            if is_unusual(*convention) {
+                <p>{ format!("In the convention of these counts, {}.", convention.about()) }</p>
             }
             if is_comparable {
                 <p><a href={page::root() + &routes::compare::cost_url(run.scenario().votes.len())}>{ "Compare costs" }</a>{ " across the protocols." }</p>

@@ -173,7 +173,11 @@ fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::entry;
+    use coordinator_core::{
+        export::{Diagram, Format},
+        protocols::ProtocolId,
+        scenario::{Draft, entry},
+    };
 
     use super::*;
     use crate::run::model::{run::Run, samples};
@@ -294,5 +298,46 @@ mod tests {
                 }
             }
         }
+    }
+
+    /// Returns the number of solid arrows in the live diagram, and in Mermaid and PlantUML.
+    fn unmarked_arrows(trace: &Trace) -> [usize; 3] {
+        let diagram = Diagram::new(trace, 1_000, 300, 100);
+        let svg = diagram.svg(&(0..diagram.width()));
+        let classes = svg.split("<g class=\"st-arrow ").skip(1).flat_map(|it| it.split('"').next());
+        let solid = |format: Format, solid: &str, dotted: &str| {
+            let text = format.write(trace);
+            text.matches(solid).count() - text.matches(dotted).count()
+        };
+
+        [
+            classes.filter(|classes| !classes.contains("st-uncounted")).count(),
+            solid(Format::Mermaid, "->>", "-->>"),
+            solid(Format::PlantUml, "-> ", "--> "),
+        ]
+    }
+
+    #[test]
+    fn the_message_counter_equals_the_arrows_that_are_not_marked_as_uncounted() {
+        let mut marked = 0;
+        for protocol in ProtocolId::all() {
+            let info = protocol.info();
+            let (least, greatest) = info.participants;
+            for (variant, size) in info.variants.iter().flat_map(|it| [2, 3, 8].map(|n| (it, n))) {
+                let draft = Draft::new(protocol, size.clamp(least, greatest));
+                let draft = Draft { options: info.options_of(variant), ..draft };
+                let Ok(scenario) = draft.build() else {
+                    assert_ne!(size, 3, "{} exists with three participants", variant.id);
+                    continue;
+                };
+                let run = Rc::new(Run::of(&scenario));
+
+                let now = SoFar::of(&AtCursor::new(&run, run.end()), Convention::RStar);
+                let counter = (now.messages.sum() + now.retries) as usize;
+                assert_eq!(unmarked_arrows(&run.trace), [counter; 3], "{}, N = {size}", variant.id);
+                marked += run.trace.messages.len() - counter;
+            }
+        }
+        assert!(marked > 0);
     }
 }

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, num::bounded};
+use coordinator_core::{analysis::narrate, event::Event, num::bounded};
 use web_sys::{Element, Event as DomEvent, EventTarget};
 use yew::prelude::*;
 
@@ -187,7 +187,11 @@ fn EventRow(props: &EventRowProps) -> Html {
         return html! {};
     };
     let is_injected = taken.intervention.is_some();
-    let sentence = narrate::step(&run.trace, *step);
+    let sends_uncounted = run.trace.events_of(*step).iter().any(|event| {
+        matches!(event, Event::Sent { message, .. } if run.trace.messages[message.index()].is_uncounted())
+    });
+    let remark = if sends_uncounted { " Not counted." } else { "" };
+    let sentence = narrate::step(&run.trace, *step) + remark;
     let is_long = sentence.len() + if is_injected { TAG_LETTERS } else { 0 } > ROW_LETTERS;
     let class = match when {
         Place::Past => "past",

@@ -104,8 +104,9 @@ fn message(run: &Run, id: MessageId) -> Option<String> {
     };
 
     let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
+    let remark = if message.is_uncounted() { ", not counted" } else { "" };
     Some(format!(
-        "{} from {from} to {to}: sent in step {}, {fate}",
+        "{} from {from} to {to}: sent in step {}, {fate}{remark}",
         labels::message_with_name(setup, &message.name),
         message.sent_in + 1
     ))

@@ -10,7 +10,7 @@
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{event::MessageId, trace::Fate};
+use coordinator_core::{event::MessageId, protocol::ProcessId, trace::Fate};
 
 use super::{
     Input,
@@ -19,7 +19,7 @@ use super::{
 };
 use crate::run::{
     diagram::{Point, Rect, Size, route::Route, wall},
-    model::run::Run,
+    model::{at_cursor::AtCursor, run::Run},
     store::Selection,
 };
 
@@ -54,6 +54,8 @@ pub(super) struct FlightModel {
     /// The accessible name.
     pub(super) spoken: String,
     pub(super) status: Status,
+    /// Whether the counter leaves out the message that it names.
+    pub(super) is_uncounted: bool,
     /// The touch target, which encloses the label.
     pub(super) place: Rect,
     /// The start of its wire.
@@ -75,6 +77,8 @@ pub(super) struct Arrow {
     pub(super) status: Status,
     /// Whether it ends in an arrowhead.
     pub(super) has_head: bool,
+    /// Whether the counter leaves out the message that names the wire.
+    pub(super) is_uncounted: bool,
 }
 
 /// Returns the messages in the picture, with their labels clear of the cards and of the boxes in
@@ -274,7 +278,8 @@ impl<'a> Board<'a> {
         Some(Spot { percent: wire.wall_at?, place: self.room_at_sender(wire, size)? })
     }
 
-    /// Returns the touch target of a label on the top or bottom edge of its sender's card.
+    /// Returns the touch target of a label on the top or bottom edge of its sender's card. A name
+    /// keeps off the sender's open wires, whose messages it would seem to describe.
     fn room_at_sender(&self, wire: &Wire<'_>, size: Size) -> Option<Rect> {
         let card = self.input.layout.card(wire.first.from);
         // The card may be a section of a machine, whose outline is among the boxes that are taken.
@@ -283,6 +288,20 @@ impl<'a> Board<'a> {
         let outline = outlines.copied().find(|other| other.closer_than(card, 0));
         let bottom = outline.unwrap_or(card).bottom();
 
+        let from = wire.first.from;
+        let AtCursor { run, snapshot, .. } = self.input.at;
+        let is_open = |to: &ProcessId| {
+            snapshot.connected(from, *to)
+                && run.trace.messages.iter().any(|it| (it.from, it.to) == (from, *to) && !it.local)
+        };
+        let open = run.trace.setup.ids().filter(is_open).map(|to| self.input.route(from, to));
+        let open: Vec<_> = open.collect();
+        let misleads = |place: Rect| {
+            size.width > TOUCH
+                && wire.route.meets(&[place]).is_none()
+                && open.iter().any(|route| route.meets(&[place]).is_some())
+        };
+
         let mut levels = [card.y - (size.height + 1) / 2, bottom + size.height / 2];
         if wire.route.from.y >= card.bottom() {
             levels.reverse();
@@ -290,7 +309,9 @@ impl<'a> Board<'a> {
         for y in levels {
             for step in 0..card.size.width / 6 {
                 let x = card.center().x + if step % 2 == 0 { 2 * step } else { -2 * step };
-                if let Some(place) = self.room(Point { x, y }, size) {
+                if let Some(place) = self.room(Point { x, y }, size)
+                    && !misleads(place)
+                {
                     return Some(place);
                 }
             }
@@ -351,7 +372,8 @@ impl Label<'_> {
 
             let has_head = status == Status::Delivered
                 || (status == Status::Flying && (is_whole || !is_labelled));
-            flights.arrows.push(Arrow { route, status, has_head });
+            let is_uncounted = wire.first.is_uncounted();
+            flights.arrows.push(Arrow { route, status, has_head, is_uncounted });
         }
     }
 
@@ -370,6 +392,7 @@ impl Label<'_> {
             text: self.text,
             spoken: Wording::new(input, &self.wires).spoken,
             status,
+            is_uncounted: first.is_uncounted(),
             place: self.spot.place,
             from: route.from,
             lands_at: lands.then_some(route.to),

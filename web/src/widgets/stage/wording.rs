@@ -126,7 +126,8 @@ impl Wording {
         }
         shorter.push(Text::default());
 
-        let spoken = spoken(input, wire, is_crowd.then_some(&count)) + &remark;
+        let uncounted = if wire.first.is_uncounted() { ", not counted" } else { "" };
+        let spoken = spoken(input, wire, is_crowd.then_some(&count)) + uncounted + &remark;
         Self { whole, shorter, spoken }
     }
 }

@@ -344,3 +344,50 @@ fn a_loss_shows_its_recipient_and_the_delivered_messages_of_its_broadcast() {
         }
     }
 }
+
+#[test]
+fn a_receipt_has_an_arrow_and_a_label_of_its_own_kind() {
+    let run = named("saga-events-completed");
+    let arrangement = arrange(&run, ROOMS[0]);
+    let mut receipts = 0;
+    for cursor in 0..=run.end() {
+        let at = AtCursor::new(&run, cursor);
+        let (flights, _) = placed(&arrangement.input(&at));
+        for label in &flights.labels {
+            let phase = run.trace.messages[label.messages[0].index()].phase;
+            assert_eq!(label.is_uncounted, phase == coordinator_core::protocol::Phase::Receipt);
+            assert!(flights.arrows.iter().any(|arrow| arrow.is_uncounted == label.is_uncounted));
+            receipts += usize::from(label.is_uncounted);
+        }
+    }
+    assert!(receipts > 0);
+}
+
+#[test]
+fn the_name_of_a_lost_message_does_not_lie_on_an_open_wire_instead_of_its_own() {
+    let start = named("course-9-3");
+    let sent = start.trace.messages.iter().rfind(|it| it.name == "PRE-COMMIT").unwrap().sent_in;
+    let [from, to] = [[0, 1], [2, 3]].map(|ids| ids.into_iter().map(ProcessId).collect());
+    let cut = Action::Intervene(Fault::Cut { from, to, both_ways: true });
+    let state = Rc::new(State::new(&Link::new(start.scenario().clone())));
+    let run = state.reduce(Action::Seek(sent + 1)).reduce(cut).run.clone();
+
+    let mut names = 0;
+    for room in [(372, 260), (372, 280), (372, 350)] {
+        let arrangement = arrange(&run, room);
+        for cursor in run.timeline.stops() {
+            let at = AtCursor::new(&run, cursor);
+            let input = arrangement.input(&at);
+            let open = input.route(ProcessId(0), ProcessId(1));
+            for label in placed(&input).0.labels {
+                let MessageView { from, to, .. } = *input.message(label.messages[0]);
+                if label.status == Status::Lost && from == ProcessId(0) && !label.text.is_dot() {
+                    let lies_on = |route: Route| route.meets(&[label.place]).is_some();
+                    assert!(lies_on(input.route(from, to)) || !lies_on(open), "{label:?} {room:?}");
+                    names += 1;
+                }
+            }
+        }
+    }
+    assert!(names > 0);
+}
