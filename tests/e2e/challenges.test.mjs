@@ -213,7 +213,7 @@ suite('the challenges', (test) => {
     await tab(page, 'Story').click();
 
     const disagree = list(page).getByRole('listitem').filter({ hasText: 'Make two of them disagree' });
-    await disagree.getByText('This run does not count: you changed a rule.').waitFor();
+    await disagree.getByText('This run shows the goal, but you changed a rule.').waitFor();
   });
 
   test('a challenge says that it was solved in an earlier run if the current run does not count', async ({

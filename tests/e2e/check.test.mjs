@@ -150,7 +150,7 @@ suite('every schedule', (test) => {
     await field(page, 'Expression').press('Tab');
     await page.getByRole('alert').getByText(/unknown condition `blockd`. Did you mean `blocked`/).waitFor();
     await field(page, 'Expression').fill('blocked(p1) and up(p2)');
-    await field(page, 'Expression').press('Tab');
+    await field(page, 'Expression').press('Enter');
     await page.getByText('Looks for a state in which p1 is blocked, and p2 is up.').waitFor();
     assert.equal(await page.getByRole('alert').count(), 0);
     await startSearch(page);

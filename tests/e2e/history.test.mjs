@@ -43,6 +43,15 @@ suite('Back', (test) => {
     assert.equal(page.url(), 'about:blank');
   });
 
+  test('Back skips edits that were all undone', async ({ page, open }) => {
+    await open('#/play/2pc-commit@5');
+    await edit(page, () => crash(stage(page), 'Payment'));
+    await edit(page, () => button(page, 'Undo').click());
+
+    await page.evaluate(() => history.back());
+    await page.waitForURL('about:blank');
+  });
+
   test('all edits of a run share one history entry, even after seeking, a reload or Back', async ({ page, open }) => {
     await open('#/play/2pc-commit@5');
     const before = await entries(page);

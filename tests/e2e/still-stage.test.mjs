@@ -126,6 +126,7 @@ for (const [size, options] of Object.entries(SIZES)) {
         await page.keyboard.press('Tab');
         await showPanel(page, 'Story');
         await page.locator('.narration .caption').waitFor();
+        assert.ok(await page.locator('.narration').evaluate((words) => words.scrollHeight <= words.clientHeight));
         assert.deepEqual(await place(page), before);
       },
       options,

@@ -246,6 +246,20 @@ suite('the picture', (test) => {
     MOTION,
   );
 
+  test(
+    'a fault button does not take back the beat that the user has just asked for',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@4');
+      await button(page, 'Next beat').click();
+      await page.locator('.stage-landing').waitFor();
+
+      await faultButton(page, 'Partition').click();
+      await menu(page).waitFor();
+      assert.equal(await step(page), 19);
+    },
+    MOTION,
+  );
+
   test('the picture has a crash button but no vote switch in a crash exercise, and has neither control in an embed', async ({
     page,
     open,

@@ -1,6 +1,11 @@
 //! Synchronises the URL with the current run, step and view.
 
-use std::{cell::RefCell, future::Future, pin::Pin, rc::Rc};
+use std::{
+    cell::{Cell, RefCell},
+    future::Future,
+    pin::Pin,
+    rc::Rc,
+};
 
 use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
@@ -73,6 +78,7 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
                 }
                 dispatcher.dispatch(action);
             }
+            dispatcher.dispatch(Action::Retrace);
         }
     });
 
@@ -95,6 +101,10 @@ pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
 
     let on_hash_change = on_change.reform(|_: Event| ());
     use_listener(|| web_sys::window().map(EventTarget::from), "hashchange", on_hash_change);
+
+    let listener = writer.clone();
+    let on_pop = use_callback((), move |_: Event, ()| listener.skip_undone_edits());
+    use_listener(|| web_sys::window().map(EventTarget::from), "popstate", on_pop);
 
     let shown = (
         state.run.clone(),
@@ -144,6 +154,8 @@ struct Writer {
     wanted: RefCell<Option<UseReducerHandle<State>>>,
     /// The timer of the throttle interval.
     rest: RefCell<Option<Timeout>>,
+    /// Whether the history entry last written or visited is that of a run's edits.
+    is_in_edits: Cell<bool>,
 }
 
 /// The state whose change triggers an immediate URL update.
@@ -164,12 +176,31 @@ impl Writer {
             written: RefCell::default(),
             wanted: RefCell::default(),
             rest: RefCell::default(),
+            is_in_edits: Cell::default(),
         }
     }
 
     /// Returns whether the browser's URL has changed and the change has not been handled yet.
     fn is_outrun(&self) -> bool {
         *self.seen.borrow() != page::fragment()
+    }
+
+    /// Goes further back if Back has left edits that were all undone, and so has changed nothing.
+    fn skip_undone_edits(&self) {
+        let route = opening::route(&received());
+        let is_shown = |written: &Written| {
+            let link = routes::link::parse(&route.run);
+            written.screen == route.screen
+                && link.is_ok_and(|link| link.scenario == *written.run.scenario())
+        };
+
+        let has_left_edits = self.is_in_edits.replace(page::is_in_edits());
+        if has_left_edits
+            && page::is_before_edits()
+            && self.written.borrow().as_ref().is_some_and(is_shown)
+        {
+            page::go_back();
+        }
     }
 
     fn stop(&self) {
@@ -197,6 +228,7 @@ impl Writer {
         }
 
         write(state, &now, before.as_ref());
+        self.is_in_edits.set(page::is_in_edits());
         self.seen.replace(page::fragment());
         self.wanted.take();
         self.written.replace(Some(now));

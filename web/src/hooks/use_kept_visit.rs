@@ -36,11 +36,11 @@ pub(crate) async fn load_code_for_history() -> bool {
 #[hook]
 pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     let is_restored = use_state_eq(|| false);
-    let shown = (state.history.clone(), state.run.clone(), *is_restored);
+    let shown = (state.history.clone(), state.run.clone(), state.lineage.clone(), *is_restored);
     let now = state.clone();
     let setter = is_restored.setter();
 
-    use_effect_with(shown, move |(_, _, is_restored)| {
+    use_effect_with(shown, move |(.., is_restored)| {
         if *is_restored {
             storage::keep_in_tab(VISIT, &now.visit());
             return;

@@ -6,6 +6,8 @@ use wasm_bindgen::JsValue;
 
 /// The state of a history entry that [`write_edit`] has added. The browser keeps it across a reload.
 const EDITS: &str = "edits";
+/// The state of the history entry before that one.
+const BEFORE_EDITS: &str = "before-edits";
 
 /// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on
 /// their root element. The playground is already at the root.
@@ -77,12 +79,27 @@ pub fn write_address(address: &str) {
 /// leaves the entry in place.
 pub(crate) fn write_edit(address: &str) {
     let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
-    if history.state().is_ok_and(|state| state == EDITS) {
+    if is_in_edits() {
         return write_address(address);
     }
 
     // If the browser refuses, the old URL remains; nothing else depends on it.
+    let _ = history.replace_state(&BEFORE_EDITS.into(), "");
     let _ = history.push_state_with_url(&EDITS.into(), "", Some(address));
+}
+
+/// Returns whether the current history entry was added by [`write_edit`].
+pub(crate) fn is_in_edits() -> bool {
+    entry_state().is_some_and(|state| state == EDITS)
+}
+
+/// Returns whether [`write_edit`] has added an entry after the current one.
+pub(crate) fn is_before_edits() -> bool {
+    entry_state().is_some_and(|state| state == BEFORE_EDITS)
+}
+
+fn entry_state() -> Option<JsValue> {
+    web_sys::window()?.history().ok()?.state().ok()
 }
 
 /// Adds a history entry for a URL without loading it.
@@ -94,8 +111,7 @@ pub fn push_address(address: &str) {
 
 /// Returns whether the current history entry was added by [`push_view`].
 pub(crate) fn is_in_view() -> bool {
-    let state = web_sys::window().and_then(|window| window.history().ok()?.state().ok());
-    state == Some(JsValue::TRUE)
+    entry_state() == Some(JsValue::TRUE)
 }
 
 /// Adds a history entry for a view that has no URL of its own, so that Back leaves the view and not

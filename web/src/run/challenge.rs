@@ -101,6 +101,31 @@ pub(crate) enum Attempt {
     RuleAlone,
 }
 
+impl Attempt {
+    /// Says why a run that shows the goal earns no mark. A user who has chosen no challenge hears
+    /// only of a near miss in the challenge's own system.
+    pub(crate) fn warning(self, challenge: &Challenge, has_chosen: bool) -> Option<String> {
+        let reason = match self {
+            Self::Open | Self::Solved => return None,
+            Self::OutsideRules(Breach::Protocol | Breach::Participants | Breach::Timing)
+            | Self::RuleAlone
+                if !has_chosen =>
+            {
+                return None;
+            }
+            Self::OutsideRules(breach) => &broken_assumption(challenge, breach),
+            Self::AtModelLimit => "it waits only at a limit of this model",
+            Self::ChangedRule => "you changed a rule",
+            Self::RuleAlone => "you changed a rule, but the goal must need your own faults",
+        };
+        Some(if has_chosen {
+            format!("This run does not count: {reason}. Choose the challenge to start again.")
+        } else {
+            format!("This run shows the goal, but {reason}. Choose the challenge to try it.")
+        })
+    }
+}
+
 impl Challenge {
     /// Judges a run at a cursor. `earlier` are the runs from which the user made it.
     pub(crate) fn judge(&self, earlier: &[Rc<Run>], run: &Run, cursor: u32) -> Attempt {
@@ -285,8 +310,8 @@ pub(crate) fn mark_of(checked: &Checked) -> Option<Mark> {
     }
 }
 
-/// Returns a sentence that names the assumption that a run breaks.
-pub(crate) fn broken_assumption(challenge: &Challenge, breach: Breach) -> String {
+/// Returns a clause that names the assumption that a run breaks.
+fn broken_assumption(challenge: &Challenge, breach: Breach) -> String {
     let setup = challenge.setup();
     let variant = setup.info().variant_of(&setup.options).name;
     let protocol = format!("“{variant}” with its usual settings");
@@ -304,7 +329,5 @@ pub(crate) fn broken_assumption(challenge: &Challenge, breach: Breach) -> String
         Breach::Fault(FaultKind::Recover) => "that a crashed machine stays down",
         _ => "that crashes are the only faults",
     };
-    format!(
-        "This run does not count: the challenge assumes {assumption}. Choose it to start again."
-    )
+    format!("the challenge assumes {assumption}")
 }

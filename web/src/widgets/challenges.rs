@@ -97,6 +97,8 @@ struct ListModel {
     misses: [bool; COUNT],
     marks: Marks,
     disclosure: UseStateHandle<Disclosure>,
+    /// Whether the user has chosen a challenge. Reaching a goal by chance is no choice.
+    has_chosen: UseStateHandle<bool>,
 }
 
 impl ListModel {
@@ -158,6 +160,7 @@ impl ListModel {
     fn choose(&self, challenge: &Challenge, disclosure: Disclosure) {
         let ChallengesProps { family, state, dispatch, .. } = &self.page;
         self.disclosure.set(disclosure);
+        self.has_chosen.set(true);
 
         if self.track().needs_start(challenge, &state.run) {
             let link = Box::new(Link::new(challenge.start(state.run.scenario())));
@@ -227,18 +230,26 @@ fn List(ListProps { page, on_hide }: &ListProps) -> Html {
 fn use_list_model(page: &ChallengesProps) -> Rc<ListModel> {
     let State { run, cursor, lineage, .. } = &*page.state;
     let challenges = *use_memo(run.clone(), |run| Track::of(page.family).listed(run.scenario()));
-    let attempts = *use_memo((run.clone(), *cursor), |(run, cursor)| {
+    let attempts = *use_memo((run.clone(), *cursor, lineage.clone()), |(run, cursor, lineage)| {
         challenges.map(|challenge| challenge.judge(lineage.before(run), run, *cursor))
     });
 
-    let misses = *use_memo(run.clone(), |run| {
+    let misses = *use_memo((run.clone(), lineage.clone()), |(run, lineage)| {
         challenges.map(|challenge| challenge.is_missed(lineage.before(run), run))
     });
 
     let marks = use_marks();
     let disclosure = use_state_eq(Disclosure::default);
-    let model =
-        Rc::new(ListModel { page: page.clone(), challenges, attempts, misses, marks, disclosure });
+    let has_chosen = use_state_eq(|| false);
+    let model = Rc::new(ListModel {
+        page: page.clone(),
+        challenges,
+        attempts,
+        misses,
+        marks,
+        disclosure,
+        has_chosen,
+    });
 
     // A cause that has just appeared gets the room of an open hint.
     let disclosure = model.disclosure.clone();

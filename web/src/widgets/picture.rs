@@ -32,12 +32,18 @@ pub fn of_stage(title: &str) -> Option<String> {
         return None;
     }
 
+    // An image cannot scroll, so it gets the room of whatever does so on the page.
+    let words = scene.query_selector(".narration").ok().flatten()?;
+    let hidden = |part: &Element| part.scroll_height() - part.client_height();
     let Size { width, height } = size_of(&scene);
-    let font = scene.query_selector(".narration").ok().flatten();
-    let font = window.get_computed_style(&font?).ok()??.get_property_value("font-size").ok()?;
+    let height = height + hidden(&stage) + hidden(&words);
+    let picture = stage.scroll_height();
+
+    let font = window.get_computed_style(&words).ok()??.get_property_value("font-size").ok()?;
     let (title, scene) = (escaped(title), scene.outer_html());
     let html = format!(
-        r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none}}</style>
+        r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none}}
+.stage-slot{{height:{picture}px;overflow:hidden}} .narration{{min-height:0}} .scene{{grid-template-rows:auto auto minmax(0,1fr)}}</style>
 <h2 style="padding:10px 12px;font-size:18px">{title}</h2><div style="display:grid;height:{height}px;--caption:{font}">{scene}</div>"#
     );
 

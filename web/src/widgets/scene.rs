@@ -187,10 +187,12 @@ fn narration(
 ) -> Html {
     let Caption { text, remark, cites_rule } = caption;
     let is_full = authors_note.is_empty() && text.len() + remark.len() > FULL_CAPTION;
+    let has_long_note = !authors_note.is_empty() && text.len() + authors_note.len() > FULL_CAPTION;
     let class = classes!(
         "narration",
         (text.len() > LONG_CAPTION).then_some("is-long"),
-        is_full.then_some("is-full")
+        is_full.then_some("is-full"),
+        has_long_note.then_some("has-long-note")
     );
 
     html! {

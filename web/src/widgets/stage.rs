@@ -146,7 +146,7 @@ pub fn Stage(props: &StageProps) -> Html {
     let StageLayout { font, size: Size { width, height }, .. } = **layout;
 
     let pace = TRAVEL_MS * 100 / props.speed_percent.max(1);
-    let previous = use_arrival(&root, &props.at, pace, dispatch);
+    let previous = use_arrival(&root, &props.at, pace, props.playing, dispatch);
     let at = previous.as_ref().map_or(&props.at, |interlude| &interlude.at);
     let next = previous.as_ref().map_or(at.cursor, |interlude| interlude.until);
     let is_expiring = previous.as_ref().is_some_and(|interlude| interlude.is_expiring);

@@ -49,6 +49,12 @@ pub fn headline_style(checked: &Checked) -> (&'static str, Icon) {
         {
             UNSETTLED
         }
+        // The tick is taken by "Unreachable", the opposite answer.
+        SearchResult::Found
+            if matches!(report.goal, Goal::Expression(_) | Goal::Reached(Condition::State(_))) =>
+        {
+            ("limit", Icon::Play)
+        }
         SearchResult::Found | SearchResult::None => PASSED,
         SearchResult::Limit | SearchResult::Stopped => UNSETTLED,
     }
@@ -169,4 +175,29 @@ pub(crate) fn run_link(label: String, link: &str, runs: &Counterexamples) -> Htm
         }
     });
     html! { <a {href} {onclick} aria-label={label}>{ "Play the run" }</a> }
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_core::{explore::SearchSettings, job::JobBuilder, scenario::Scenario};
+    use coordinator_worker::messages::Figures;
+
+    use super::*;
+
+    #[test]
+    fn only_an_unreachable_expression_gets_the_tick() {
+        let has_tick = |goal| {
+            let scenario = Scenario::from_text("protocol: 2pc\nvotes: yes").unwrap();
+            let settings = SearchSettings { goal: Goal::of_text(goal), ..Default::default() };
+            let mut job = JobBuilder::new(scenario, settings).start().unwrap();
+            while job.report().check.search.result == SearchResult::Stopped {
+                job.advance(1_000);
+            }
+            let report = job.report();
+            let verdict = report.verdict(job.query(), false);
+            headline_style(&Checked::new(report, verdict, Figures::default())) == PASSED
+        };
+
+        assert_eq!(["up(C) and up(p1)", "up(C) and down(C)"].map(has_tick), [false, true]);
+    }
 }

@@ -238,7 +238,7 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
         Some(Ok(description)) => (Some(description), None),
         Some(Err(why)) => (None, Some(labels::sentence(&why).into())),
     };
-    let control = html! { <TextField id="expression" kind={TextKind::Code} value={text.to_string()} {onsubmit} /> };
+    let control = html! { <TextField id="expression" kind={TextKind::Expression} value={text.to_string()} {onsubmit} /> };
 
     html! {
         <>

@@ -81,6 +81,10 @@ impl User {
         self.does(Action::choose_rule(choice))
     }
 
+    fn reloads(self) -> Self {
+        Self(Rc::new(State::new(&self.0.link()))).does(Action::Resume(self.0.visit().into()))
+    }
+
     fn ends(self) -> Self {
         self.does(Action::End)
     }
@@ -459,4 +463,24 @@ fn both_placements_solve_a_challenge_but_a_model_limit_does_not() {
     assert_eq!(attempt("paxos-commit-happy", "L2"), Attempt::AtModelLimit);
     assert_eq!(attempt("paxos-commit-happy", "a2"), Attempt::Solved);
     assert_eq!(attempt("paxos-commit-replicated-happy", "L2"), Attempt::Solved);
+}
+
+#[test]
+fn a_reload_changes_nothing_about_whose_fault_it_was() {
+    let crashed = || User::at_example("2pc-commit").does(Action::Seek(19)).crashes("C");
+    assert_eq!(crashed().reloads().reloads().ends().attempt("2pc/block"), Attempt::Solved);
+
+    let suggested = crashed().does(Action::Disown);
+    assert_eq!(suggested.reloads().ends().attempt("2pc/block"), Attempt::Open);
+}
+
+#[test]
+fn only_a_user_who_chose_a_challenge_hears_that_a_run_does_not_count() {
+    let challenge = named("2pc/block");
+    let other_system = Attempt::OutsideRules(Breach::Protocol);
+    assert_eq!(other_system.warning(challenge, false), None);
+    assert!(other_system.warning(challenge, true).unwrap().contains("does not count"));
+
+    let near_miss = Attempt::OutsideRules(Breach::Fault(FaultKind::Cut)).warning(challenge, false);
+    assert!(near_miss.unwrap().starts_with("This run shows the goal, but the challenge assumes"));
 }

@@ -147,6 +147,16 @@ impl History {
         Some(entry)
     }
 
+    /// Removes the last two entries if they lead from `scenario` to another branch and back.
+    pub(crate) fn retrace(&mut self, scenario: &Scenario) {
+        if let [.., left, visited] = &self.past[..]
+            && (&left.scenario, left.branch) == (scenario, self.current)
+            && visited.branch != self.current
+        {
+            self.past.truncate(self.past.len() - 2);
+        }
+    }
+
     /// Starts a branch that forks from the current one at cursor `left_at`, or a root branch if
     /// that is `None`.
     pub fn branch(&mut self, left_at: Option<u32>, scenario: Scenario, cursor: u32) {

@@ -53,6 +53,9 @@ pub enum Action {
     AskTwin(Option<TwinPlace>),
     /// Returns from a detour to the user's run.
     Return,
+    /// Follows the opening of a URL. If that has led straight back to the previous run, as Forward
+    /// does after Back, *Undo* skips the round trip.
+    Retrace,
     /// Reports a failure to open a link or file, keeping the current run.
     CannotOpen(Problem),
     /// Replaces the scenario with an edited one, listing the interventions that no longer apply.

@@ -26,8 +26,17 @@ impl State {
 
     /// Applies an action that creates a new run.
     pub(super) fn act(&mut self, action: Action) {
+        let (branch, protocol) = (self.history.current(), self.run.scenario().protocol);
+        let is_revisit = matches!(action, Action::Undo | Action::Redo | Action::Switch(_));
+
         match action {
-            Action::Open { link, play } | Action::OpenOwn { link, play } => self.open(&link, play),
+            Action::Open { link, play } => {
+                self.open(&link, play);
+                // The reader of a link sees the same counts as its sender.
+                self.view.convention = link.view.convention;
+            }
+            Action::OpenOwn { link, play } => self.open(&link, play),
+            Action::Retrace => Rc::make_mut(&mut self.history).retrace(self.run.scenario()),
             Action::Detour { link, play, twins } => self.begin_detour(&link, play, twins),
             Action::Return => self.end_detour(),
             Action::Edit(scenario, left_out) => self.change_settings(&scenario, &left_out),
@@ -61,6 +70,12 @@ impl State {
             Action::Resume(text) => self.resume(&text),
             other => debug_assert!(false, "{other:?} makes no run"),
         }
+
+        // A convention stays with its run and that run's edits.
+        let has_left = self.history.current() != branch || self.run.scenario().protocol != protocol;
+        if is_revisit && has_left {
+            self.view.convention = View::default().convention;
+        }
     }
 
     pub(super) fn open(&mut self, link: &Link, play: bool) {
@@ -73,10 +88,9 @@ impl State {
             self.view.panel = 0;
         }
 
-        // A link that names no view, or no details, leaves the user's choice alone.
-        if link.view != View::default() {
-            let panel = if link.view.panel == 0 { self.view.panel } else { link.view.panel };
-            self.view = View { panel, ..link.view };
+        // A link that names no details leaves the user's choice alone.
+        if link.view.panel != 0 {
+            self.view.panel = link.view.panel;
         }
 
         let cursor = link.cursor.unwrap_or(0);
@@ -134,6 +148,7 @@ impl State {
 
     fn replace(&mut self, scenario: &Scenario, left_out: &[LeftOut]) {
         self.change_settings(scenario, left_out);
+        self.view.convention = View::default().convention;
         self.cursor = 0;
         self.furthest = 0;
         self.opened = self.opened.wrapping_add(1);

@@ -84,7 +84,9 @@ impl Action {
             | Self::TakeTurn { .. }
             | Self::Shrunk { .. }
             | Self::Remove(_) => Kind::Run(Changed),
-            Self::Undo | Self::Redo | Self::Switch(_) | Self::Resume(_) => Kind::Run(Revisited),
+            Self::Undo | Self::Redo | Self::Retrace | Self::Switch(_) | Self::Resume(_) => {
+                Kind::Run(Revisited)
+            }
             Self::Open { .. } | Self::Detour { .. } | Self::Return => Kind::Run(Opened),
 
             Self::Seek(cursor) => Kind::Move(Move::Seek(cursor)),

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use coordinator_core::fault::Nature;
+use coordinator_core::{fault::Nature, scenario::Link};
 
 use super::kind::Origin;
-use crate::run::model::run::Run;
+use crate::{routes, run::model::run::Run};
 
 /// The maximum number of runs. The first one and the latest ones are kept.
 const MAX_RUNS: usize = 8;
@@ -15,6 +15,24 @@ const MAX_RUNS: usize = 8;
 pub struct Lineage(Vec<Rc<Run>>);
 
 impl Lineage {
+    /// Returns the link codes of the runs, for [`Self::of_codes`].
+    pub(super) fn codes(&self) -> Vec<String> {
+        self.0.iter().map(|run| Link::new(run.scenario().clone()).code()).collect()
+    }
+
+    /// Restores a lineage that may contain the run `shown`. It is empty if a code is invalid.
+    pub(super) fn of_codes(codes: &[String], shown: &Rc<Run>) -> Self {
+        let run = |code: &String| {
+            let scenario = routes::link::parse(code).ok()?.scenario;
+            Some(if scenario == *shown.scenario() {
+                shown.clone()
+            } else {
+                Run::of(&scenario).into()
+            })
+        };
+        Self(codes.iter().take(MAX_RUNS).map(run).collect::<Option<_>>().unwrap_or_default())
+    }
+
     /// Returns the runs from which the user made `run`, the oldest first.
     pub(crate) fn before(&self, run: &Rc<Run>) -> &[Rc<Run>] {
         &self.0[..self.0.iter().rposition(|known| known == run).unwrap_or(0)]

@@ -409,3 +409,37 @@ fn where_no_message_is_there_is_nothing_to_follow() {
     let state = open("2pc-commit");
     assert!(Rc::ptr_eq(&after(state.clone(), [Action::Follow]), &state));
 }
+
+#[test]
+fn a_convention_stays_with_its_run_and_that_runs_edits() {
+    let counted = || after(open("2pc-commit"), [Action::Count(Convention::GrayLamport)]);
+    let opening = |name| Action::Open { link: Box::new(open(name).link()), play: false };
+    let crash = Action::Intervene(Fault::Crash(P1));
+    assert_eq!(after(counted(), [crash, Action::Undo]).view.convention, Convention::GrayLamport);
+
+    for name in ["2pc-commit", "2pc-abort"] {
+        assert_eq!(after(counted(), [opening(name)]).view.convention, Convention::RStar, "{name}");
+    }
+
+    let link = Box::new(counted().link());
+    let watched = after(open("2pc-abort"), [Action::Open { link, play: false }]);
+    assert_eq!(watched.view.convention, Convention::GrayLamport);
+    assert_eq!(after(watched, [Action::Undo]).view.convention, Convention::RStar);
+}
+
+#[test]
+fn undo_keeps_its_order_after_back_and_forward() {
+    let first = after(open("2pc-commit"), [Action::Seek(9)]);
+    let second = after(first.clone(), [Action::Intervene(Fault::Crash(P1))]);
+    let third = after(second.clone(), [Action::Intervene(Fault::Crash(P2))]);
+    let visit = |state, to: &State| {
+        after(state, [Action::Open { link: Box::new(to.link()), play: false }, Action::Retrace])
+    };
+
+    let mut state = visit(visit(third.clone(), &first), &third);
+    for expected in [second, first] {
+        state = after(state, [Action::Undo]);
+        assert_eq!(state.run, expected.run);
+    }
+    assert!(!state.history.can_undo());
+}

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use coordinator_core::num::bounded;
 
-use super::{State, kind::Origin};
-use crate::run::model::{history::Visit, run::Run};
+use super::{Lineage, State};
+use crate::run::model::history::Visit;
 
 impl State {
     /// Serialises the session for [`Action::Resume`](super::Action::Resume).
@@ -19,7 +19,7 @@ impl State {
             .filter(|(_, intervention)| by_hand.contains(intervention))
             .map(|(place, _)| bounded(place))
             .collect();
-        Visit { history, by_hand, furthest }.to_text()
+        Visit { history, by_hand, furthest, lineage: self.lineage.codes() }.to_text()
     }
 
     /// Restores a saved session. Invalid text is ignored.
@@ -36,14 +36,7 @@ impl State {
             let intervention_at =
                 |place: u16| run.scenario().interventions.get(usize::from(place)).cloned();
             self.by_hand = Rc::new(visit.by_hand.into_iter().filter_map(intervention_at).collect());
-
-            // The report on a changed rule compares the run with the previous one.
-            if let [new, old, ..] = &self.history.edits_to(run.scenario())[..]
-                && run.has_rule_sheet()
-                && old.options != new.options
-            {
-                self.lineage.record(Origin::Changed, &Rc::new(Run::of(old)), &run);
-            }
+            self.lineage = Lineage::of_codes(&visit.lineage, &run);
         }
     }
 }

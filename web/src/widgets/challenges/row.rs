@@ -9,10 +9,7 @@ use super::{
     Disclosure, ListModel,
     details::{Detail, Details},
 };
-use crate::{
-    platform::focus,
-    run::challenge::{Attempt, Challenge, broken_assumption},
-};
+use crate::platform::focus;
 
 /// Renders a challenge. If `is_alone`, it stands for the whole list.
 pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
@@ -43,7 +40,7 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
     });
 
     let is_wanted = is_current || mark.is_none();
-    let warning = if is_wanted { warning(challenge, model.attempts[index]) } else { None };
+    let warning = model.attempts[index].warning(challenge, *model.has_chosen).filter(|_| is_wanted);
     let (class, sign, words) = look(mark);
     let is_earlier = warning.is_some() && mark == Some(Mark::Solved);
     let words = if is_earlier { "Solved by you in an earlier run" } else { words };
@@ -73,18 +70,6 @@ pub(super) fn row(model: &Rc<ListModel>, index: usize, is_alone: bool) -> Html {
             }
         </li>
     }
-}
-
-/// Says why a run that shows the goal does not count.
-fn warning(challenge: &Challenge, attempt: Attempt) -> Option<String> {
-    let reason = match attempt {
-        Attempt::Open | Attempt::Solved => return None,
-        Attempt::OutsideRules(breach) => return Some(broken_assumption(challenge, breach)),
-        Attempt::AtModelLimit => "it waits only at a limit of this model",
-        Attempt::ChangedRule => "you changed a rule",
-        Attempt::RuleAlone => "you changed a rule, but the goal must need your own faults",
-    };
-    Some(format!("This run does not count: {reason}. Choose the challenge to start again."))
 }
 
 /// Returns the class, the sign and the words of a mark.

@@ -141,7 +141,7 @@ pub(super) fn open(scenario: Scenario) -> Action {
 }
 
 fn replay(run: &Run) -> Action {
-    Action::Open { link: Link::new(run.scenario().clone()).into(), play: !reduced_motion() }
+    open(run.scenario().clone())
 }
 
 fn inject(cursor: u32, fault: Fault) -> Action {

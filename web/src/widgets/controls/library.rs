@@ -35,7 +35,7 @@ const SEARCH_FIELD: &str = "#picker input";
 pub struct LibraryProps {
     /// The name of the run that is open, if it has one.
     pub here: Option<&'static str>,
-    /// The view settings, which carry over to the next run.
+    /// The view settings, whose panel carries over to the next run.
     pub view: View,
     /// The action dispatcher.
     pub dispatch: Dispatch,
@@ -160,7 +160,7 @@ fn section((group, entries): &Group, props: &LibraryProps) -> Html {
 fn item(entry: &'static Entry, about: &'static str, props: &LibraryProps) -> Html {
     let current = props.here == Some(entry.id);
     let dispatch = props.dispatch.clone();
-    let view = props.view;
+    let view = View { panel: props.view.panel, ..View::default() };
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatch.dispatch(Action::Open {
             link: Box::new(Link { view, ..Link::new(entry.scenario()) }),

@@ -20,7 +20,7 @@ use crate::{
 pub struct PickerProps {
     /// The run that is open.
     pub run: Rc<Run>,
-    /// The view settings, which carry over to the next run.
+    /// The view settings, whose panel carries over to the next run.
     pub view: View,
     /// The action dispatcher.
     pub dispatch: Dispatch,

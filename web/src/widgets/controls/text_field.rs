@@ -82,6 +82,8 @@ pub(crate) enum TextKind {
     Line,
     Prose,
     Code,
+    /// One line of code, which wraps, and which Enter also applies.
+    Expression,
 }
 
 /// The properties of a [`TextField`].
@@ -127,6 +129,15 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
         })
     };
     let onchange = submit.reform(|_: Event| ());
+    let onkeydown = (*kind == TextKind::Expression).then(|| {
+        let submit = submit.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if event.key() == "Enter" && !event.is_composing() {
+                event.prevent_default();
+                submit.emit(());
+            }
+        })
+    });
 
     let (id, maxlength) = (*id, props.maxlength.map(|most| most.to_string()));
     html! {
@@ -134,8 +145,8 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
             { match kind {
                 TextKind::Line => html! { <input {id} type="text" {maxlength} {placeholder} {value} {oninput} {onchange} /> },
                 TextKind::Prose => html! { <textarea {id} rows="3" {maxlength} {value} {oninput} {onchange} /> },
-                TextKind::Code => html! {
-                    <textarea {id} rows={rows(&value)} autocapitalize="off" spellcheck="false" value={value.clone()} {oninput} {onchange} />
+                TextKind::Code | TextKind::Expression => html! {
+                    <textarea {id} rows={rows(&value)} autocapitalize="off" spellcheck="false" value={value.clone()} {oninput} {onchange} {onkeydown} />
                 },
             } }
             if is_left_over {

@@ -69,13 +69,14 @@ fn runs_out(trace: &Trace, step: u32) -> bool {
 
 /// Returns the current interlude, if any. Arrivals take `landing_ms`, and a timer half as long again.
 ///
-/// A fault applies to what is on screen, so pressing the view or a fault button meanwhile moves the
-/// cursor back.
+/// A fault applies to what is on screen, so pressing the view meanwhile moves the cursor back. So
+/// does a fault button during playback, but it does not take back a step that the user has asked for.
 #[hook]
 pub(super) fn use_arrival(
     root: &NodeRef,
     at: &Rc<AtCursor>,
     landing_ms: u32,
+    is_playing: bool,
     dispatch: &Dispatch,
 ) -> Option<Interlude> {
     let last = use_mut_ref(|| at.clone());
@@ -96,7 +97,7 @@ pub(super) fn use_arrival(
                 previous.replace_with(|[_, next]| [next.take(), None]);
                 render.force_update();
             });
-            (timer, hold_on_press(&root, shown.at.cursor, &dispatch))
+            (timer, hold_on_press(&root, shown.at.cursor, is_playing, &dispatch))
         });
         move || drop(pending)
     });
@@ -106,7 +107,12 @@ pub(super) fn use_arrival(
 
 /// Returns listeners that freeze the run at `cursor`, before any handler of the page sees the
 /// press.
-fn hold_on_press(root: &NodeRef, cursor: u32, dispatch: &Dispatch) -> Option<[EventListener; 3]> {
+fn hold_on_press(
+    root: &NodeRef,
+    cursor: u32,
+    is_playing: bool,
+    dispatch: &Dispatch,
+) -> Option<[EventListener; 3]> {
     let view = root.cast::<Element>()?;
     let window = web_sys::window()?;
 
@@ -115,21 +121,21 @@ fn hold_on_press(root: &NodeRef, cursor: u32, dispatch: &Dispatch) -> Option<[Ev
         let dispatch = dispatch.clone();
         let options = EventListenerOptions::run_in_capture_phase();
         EventListener::new_with_options(&window, name, options, move |event| {
-            if presses_control(event, &view) {
+            if presses_control(event, &view, is_playing) {
                 dispatch.dispatch(Action::Hold(cursor));
             }
         })
     }))
 }
 
-/// Returns whether an event presses a network view or one of its fault buttons.
-fn presses_control(event: &Event, view: &Element) -> bool {
+/// Returns whether an event presses a network view or, `with_buttons`, one of its fault buttons.
+fn presses_control(event: &Event, view: &Element, with_buttons: bool) -> bool {
     let key = event.dyn_ref::<KeyboardEvent>().map(KeyboardEvent::key);
     let Some(hit) = event.target_dyn_into::<Element>() else { return false };
 
     let player = |element: &Element| element.closest(".play, .player").ok().flatten();
-    let is_button =
-        matches!(hit.closest(":is(.fault-buttons, .player-faults) button"), Ok(Some(_)));
+    let is_button = with_buttons
+        && matches!(hit.closest(":is(.fault-buttons, .player-faults) button"), Ok(Some(_)));
     matches!(key.as_deref(), None | Some("Enter" | " "))
         && (view.contains(Some(&hit)) || (is_button && player(&hit) == player(view)))
 }

@@ -1,7 +1,7 @@
 //! Serialises the history for session storage, with runs encoded as links.
 
 use coordinator_core::scenario::Scenario;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use super::History;
 use crate::run::model::packed::{pack, unpack};
@@ -18,6 +18,15 @@ pub struct Visit {
     pub by_hand: Vec<u16>,
     /// The furthest cursor viewed.
     pub furthest: u32,
+    /// The link codes of the runs that the user has made one from another. A stored session may end
+    /// before this field.
+    #[serde(deserialize_with = "or_empty")]
+    pub lineage: Vec<String>,
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "serde requires this signature")]
+fn or_empty<'a, D: Deserializer<'a>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    Ok(Vec::deserialize(deserializer).unwrap_or_default())
 }
 
 impl Visit {
@@ -111,7 +120,7 @@ mod tests {
     }
 
     fn kept(history: &History) -> String {
-        Visit { history: history.clone(), by_hand: vec![], furthest: 0 }.to_text()
+        Visit { history: history.clone(), by_hand: vec![], furthest: 0, lineage: vec![] }.to_text()
     }
 
     fn resumed(text: &str, scenario: &Scenario, cursor: u32) -> Option<(History, bool)> {
@@ -133,6 +142,14 @@ mod tests {
         assert_eq!(resumed.branches().len(), history.branches().len() + 1);
         let back = resumed.undo(&other, 0).map(|entry| (entry.scenario, entry.cursor));
         assert_eq!(back, Some((scenario, cursor)));
+    }
+
+    #[test]
+    fn a_session_that_was_stored_without_a_lineage_is_read() {
+        let history = visited().0;
+        let text = pack(&(&history, vec![1_u16], 7_u32));
+        let expected = Visit { history, by_hand: vec![1], furthest: 7, lineage: vec![] };
+        assert_eq!(Visit::of_text(&text), Some(expected));
     }
 
     #[test]
