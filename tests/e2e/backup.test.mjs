@@ -223,7 +223,7 @@ suite('the backup', (test) => {
       await page.locator('input[type=file]').setInputFiles(file('a.lab', ''));
       await page.getByText('a.lab is empty').waitFor();
       await page.locator('input[type=file]').setInputFiles(file('a.png', '\x89PNG\r\n\x1a\n\0\0\0\rIHDR'));
-      await page.getByText(/save the file as UTF-8/).waitFor();
+      await page.getByText(/Could not open a\.png\..*save the file as UTF-8/).waitFor();
       await showsSource(page, '// mine');
     },
     STILL,

@@ -104,22 +104,3 @@ suite('input in the wrong place or form', (test) => {
     STILL,
   );
 });
-
-suite('opening a file without text', (test) => {
-  for (const address of ['lab.html#/lab/own', 'lab.html#/program/javascript']) {
-    test(`${address} refuses a picture and an empty file by name`, async ({ page, open }) => {
-      await open(address);
-      await setSource(page, '// Mine\n');
-      const choose = (name, bytes) =>
-        page
-          .locator('#texts input[type=file]')
-          .setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(bytes) });
-
-      await choose('picture.png', [0x89, 0x50, 0x4e, 0x47, 0, 0]);
-      await page.getByText('Could not open picture.png.').first().waitFor();
-      await choose('empty.txt', []);
-      await page.getByText('empty.txt is empty, so nothing was opened.').first().waitFor();
-      assert.equal(await source(page), '// Mine\n');
-    });
-  }
-});

@@ -61,7 +61,7 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
         let state = state.reduce(Action::Replay);
         let opened = Rc::new(State::load(Memory::new())).reduce(own_link(&state));
         assert_eq!(opened.document.text, state.document.text);
-        assert_eq!(Requests::new(&opened, None).writes, Requests::new(&state, None).writes);
+        assert_eq!(opened.setup().query(), state.setup().query());
         assert!(!state.is_followed() || opened.run.run.digest == state.run.run.digest);
     });
 }
