@@ -1,12 +1,13 @@
 //! Finds where the outcomes of processes diverge between runs after the last fault.
 
 use alloc::{format, string::String, vec::Vec};
+use core::cmp::Reverse;
 
 use crate::{
     event::Event,
     fault::Nature,
     num::bounded,
-    protocol::{Decision, Note, ProcessId, ProcessSet},
+    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet},
     trace::{Tick, Trace},
 };
 
@@ -16,7 +17,8 @@ pub struct Parting {
     /// The cursor at which the difference appears. If this run lacks the event, the cursor marks
     /// the time at which it occurs in the other runs.
     pub cursor: u32,
-    /// A description of the event, or of its absence.
+    /// A description of the event, or of its absence. It is true at the cursor, and names every
+    /// process of its kind of which it is true.
     pub sentence: String,
 }
 
@@ -31,6 +33,13 @@ enum Turn {
 
 /// A status change and the cursor at which it first appears.
 type Turned = (u32, Turn);
+
+/// The singular and the plural of a verb.
+type Verb = [&'static str; 2];
+
+const IS: Verb = ["is", "are"];
+const HAS: Verb = ["has", "have"];
+const DOES: Verb = ["does", "do"];
 
 /// The process being compared: a numbered participant or the leader of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,19 +78,95 @@ fn first_parting(traces: &[&Trace], subjects: &[Subject]) -> Option<Vec<Parting>
     let parted: Vec<(Tick, Subject, Vec<Option<Turned>>)> = parted.collect();
 
     let (at, _, first) = parted.iter().min_by_key(|(at, ..)| *at)?;
-    // Subjects that diverge in the same way are reported together.
+    // Of the subjects that diverge in this way, each run shows the one that does so first there.
     let kinds = |turns: &[Option<Turned>]| -> Vec<Option<Turn>> {
         turns.iter().map(|turn| turn.map(|(_, turn)| turn)).collect()
     };
     let alike: Vec<_> = parted.iter().filter(|(.., turns)| kinds(turns) == kinds(first)).collect();
 
     let told = traces.iter().enumerate().map(|(run, trace)| {
-        let who = alike.iter().filter_map(|(_, subject, _)| subject.process(trace)).collect();
-        let cursors = alike.iter().filter_map(|(.., turns)| Some(turns[run]?.0));
-        let cursor = cursors.min().unwrap_or_else(|| cursor_at(trace, *at));
-        Parting { cursor, sentence: sentence(trace, who, first[run].map(|(_, turn)| turn)) }
+        let (_, subject, turns) =
+            alike.iter().min_by_key(|(since, _, turns)| (turns[run].map(|it| it.0), *since))?;
+        let (process, peers) = (subject.process(trace)?, subject.peers(trace));
+        Some(match turns[run] {
+            Some(turned) => presence(trace, process, peers, turned),
+            None => absence(trace, process, peers, *at),
+        })
     });
-    Some(told.collect())
+    told.collect()
+}
+
+/// Describes a status change of `process`, together with those of its peers in the same tick.
+fn presence(trace: &Trace, process: ProcessId, peers: ProcessSet, turned: Turned) -> Parting {
+    let (since, turn) = turned;
+    let count = |id, cursor| {
+        let events = trace.events_until(cursor).iter();
+        events.filter(|event| self::turn(event, id) == Some(turn)).count()
+    };
+    let times = count(process, since);
+    let holders = |cursor| -> ProcessSet {
+        match turn {
+            Turn::Blocked => trace.blocked_at(cursor),
+            Turn::Decided(decision) => {
+                let views = trace.snapshot(cursor).processes;
+                let status = |id: &ProcessId| views[id.index()].status.outcome_status;
+                peers
+                    .into_iter()
+                    .filter(|id| status(id) == OutcomeStatus::Decided(decision))
+                    .collect()
+            }
+            Turn::Applied | Turn::Compensated => {
+                peers.into_iter().filter(|id| count(*id, cursor) >= times).collect()
+            }
+        }
+    };
+
+    // An earlier change is shown at the last fault, if it lasts until then.
+    let later = since.max(last_fault(trace));
+    let start = if holders(later).contains(process) { later } else { since };
+    let moments = (start..=cursor_at(trace, trace.at(start))).map(|it| (it, holders(it)));
+    let fullest =
+        moments.filter(|(_, who)| who.contains(process)).min_by_key(|(_, who)| Reverse(who.len()));
+    let (cursor, who) = fullest.unwrap_or_else(|| (since, ProcessSet::one(process)));
+
+    let info = trace.scenario.info();
+    let steps = if times == 1 { "a step".into() } else { format!("{times} steps") };
+    let (verb, rest) = match turn {
+        Turn::Blocked => (IS, "blocked".into()),
+        Turn::Decided(decision) if info.family.info().has_steps => {
+            (["considers", "consider"], format!("the saga {}", info.past_tense(decision)))
+        }
+        Turn::Decided(decision) => (HAS, decision.past_tense(info.family).into()),
+        Turn::Applied => (HAS, format!("executed {steps}")),
+        Turn::Compensated => (HAS, format!("compensated {steps}")),
+    };
+    Parting { cursor, sentence: sentence(trace, who, verb, &rest) }
+}
+
+/// Describes a process that lacks the status change which another run has at the time `at`.
+fn absence(trace: &Trace, process: ProcessId, peers: ProcessSet, at: Tick) -> Parting {
+    let settled = |id| turns_of(trace, id).last().map_or(0, |(cursor, _)| *cursor);
+    let cursor = cursor_at(trace, at).max(last_fault(trace)).max(settled(process));
+
+    let [now, end] = [cursor, trace.len()].map(|cursor| trace.snapshot(cursor).processes);
+    let is_down = |id: ProcessId| !now[id.index()].up;
+    let stays_open = |id: ProcessId| {
+        let decides = |(since, turn): &Turned| *since > cursor && matches!(turn, Turn::Decided(_));
+        [&now, &end].iter().all(|views| views[id.index()].status.outcome_status.is_open())
+            && !turns_of(trace, id).iter().any(decides)
+    };
+    let is_settled = |id| settled(id) <= cursor;
+
+    let (holds, verb, rest): (&dyn Fn(ProcessId) -> bool, _, _) =
+        if is_down(process) && !end[process.index()].up {
+            (&is_down, IS, "down")
+        } else if stays_open(process) {
+            (&stays_open, DOES, "not decide")
+        } else {
+            (&is_settled, DOES, "nothing more")
+        };
+    let who = peers.into_iter().filter(|id| holds(*id)).collect();
+    Parting { cursor, sentence: sentence(trace, who, verb, rest) }
 }
 
 /// Returns the subjects that the runs have in common.
@@ -105,18 +190,27 @@ fn subjects(traces: &[&Trace]) -> Vec<Subject> {
 }
 
 impl Subject {
-    fn process(self, trace: &Trace) -> Option<ProcessId> {
+    /// Returns all processes of this kind.
+    fn peers(self, trace: &Trace) -> ProcessSet {
         match self {
-            Self::Worker(nth) => trace.setup.workers().into_iter().nth(nth),
-            Self::Leader(nth) => trace.setup.leaders().into_iter().nth(nth),
+            Self::Worker(_) => trace.setup.workers(),
+            Self::Leader(_) => trace.setup.leaders(),
         }
     }
+
+    fn process(self, trace: &Trace) -> Option<ProcessId> {
+        let (Self::Worker(nth) | Self::Leader(nth)) = self;
+        self.peers(trace).into_iter().nth(nth)
+    }
+}
+
+fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
+    subject.process(trace).map_or_else(Vec::new, |process| turns_of(trace, process))
 }
 
 /// Returns the last status change of a process before the final fault, followed by all later
 /// changes.
-fn turns(trace: &Trace, subject: Subject) -> Vec<Turned> {
-    let Some(process) = subject.process(trace) else { return Vec::new() };
+fn turns_of(trace: &Trace, process: ProcessId) -> Vec<Turned> {
     let mut turns: Vec<Turned> = Vec::new();
     for step in 0..trace.len() {
         let turn = trace.events_of(step).iter().filter_map(|event| turn(event, process));
@@ -175,39 +269,13 @@ pub(super) fn cursor_at(trace: &Trace, at: Tick) -> u32 {
     bounded(trace.steps.partition_point(|step| step.at <= at))
 }
 
-fn sentence(trace: &Trace, who: ProcessSet, turn: Option<Turn>) -> String {
-    let family = trace.scenario.info().family;
-    let (names, one) = (
-        if trace.setup.workflow().is_some() || trace.setup.is_shop() {
-            trace.setup.display_names(who)
-        } else {
-            trace.setup.names(who)
-        },
-        who.len() == 1,
-    );
-    let (is, has, does) = if one { ("is", "has", "does") } else { ("are", "have", "do") };
-
-    match turn {
-        Some(Turn::Blocked) => format!("{names} {is} blocked."),
-        Some(Turn::Decided(decision)) if family.info().has_steps => {
-            let considers = if one { "considers" } else { "consider" };
-            format!("{names} {considers} the saga {}.", trace.scenario.info().past_tense(decision))
-        }
-        Some(Turn::Decided(decision)) => format!("{names} {has} {}.", decision.past_tense(family)),
-        Some(Turn::Applied) => format!("{names} {has} executed a step."),
-        Some(Turn::Compensated) => format!("{names} {has} compensated a step."),
-        None => {
-            let end = trace.snapshot(trace.len());
-            let views = || who.into_iter().filter_map(|id| end.processes.get(id.index()));
-            if views().all(|view| !view.up) {
-                format!("{names} {is} down.")
-            } else if views().any(|view| view.status.outcome_status.is_open()) {
-                format!("{names} {does} not decide.")
-            } else {
-                format!("{names} {does} nothing more.")
-            }
-        }
-    }
+fn sentence(trace: &Trace, who: ProcessSet, [one, many]: Verb, rest: &str) -> String {
+    let names = if trace.setup.workflow().is_some() || trace.setup.is_shop() {
+        trace.setup.display_names(who)
+    } else {
+        trace.setup.names(who)
+    };
+    format!("{names} {} {rest}.", if who.len() == 1 { one } else { many })
 }
 
 #[cfg(test)]
@@ -236,7 +304,7 @@ mod tests {
     #[test]
     fn one_blocks_and_the_other_aborts() {
         let sentences = parted("2pc-coordinator-crash", &["2pc", "3pc"]);
-        let expected = ["p1, p2 and p3 are blocked.", "p1, p2 and p3 have aborted."];
+        let expected = ["p1, p2 and p3 are blocked.", "p1 has aborted."];
         assert_eq!(sentences, Some(expected.map(String::from).into()));
     }
 

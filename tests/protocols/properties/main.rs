@@ -15,6 +15,7 @@ mod claims;
 mod endless;
 mod equal_runs;
 mod families;
+mod first_difference;
 mod history;
 mod isolation;
 mod kv;
