@@ -1,13 +1,15 @@
 //! `coordinator compare`: compares runs side by side.
 
+mod additions;
+
 use coordinator_core::{
     analysis::verdict::Verdict,
     compare::{MOST_RUNS, Side, Under, annotated_measures, as_variant, unequal_tests},
+    protocol::WorkOutcome,
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
-    scenario::Scenario,
+    scenario::{Draft, Scenario},
     simulate::{is_recorded, simulate},
-    story::with_faults,
     trace::Trace,
 };
 use serde::Serialize;
@@ -18,6 +20,7 @@ use crate::{
     base_url::BaseUrl,
     input,
 };
+use additions::Additions;
 
 /// An argument to compare.
 enum Operand<'a> {
@@ -61,24 +64,18 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
         let under = match (operand, &faults_of) {
             (Operand::Run(scenario), None) => Ok(Under::its_own(scenario)),
             (Operand::Run(scenario), Some(faults)) => Under::new(faults, &scenario),
-            (Operand::Variant(id), _) => {
-                let choices = as_variant(&model, id).unwrap_or_else(|| model.draft());
-                Under::new(&model, &choices)
-            }
+            (Operand::Variant(id), _) => Under::new(&model, &variant_like(&model, id)),
         };
-        let under = under.map_err(Problem::new).and_then(|it| with_lines(it, &args.faults.with));
-        let under = under.map_err(|why| Problem::new(format_args!("`{text}`: {}", why.text())))?;
-
-        if !is_recorded(&under.scenario) {
-            return Err(Problem::new(NOT_RECORDED));
-        }
-        let trace = simulate(&under.scenario);
-        Ok((under, trace))
+        under.map_err(|why| in_run(text, &Problem::new(why)))
     };
+    let runs: Vec<_> = operands.into_iter().zip(&args.runs).map(run).collect::<Result<_, _>>()?;
 
-    let runs: Vec<_> =
-        operands.into_iter().zip(&args.runs).map(run).collect::<Result<_, Problem>>()?;
-    let differences = differences(model, &args.faults.with, &runs, &sharing);
+    let (additions, runs) = Additions::apply(&args.faults.with, runs, &args.runs)?;
+    if !runs.iter().all(|under| is_recorded(&under.scenario)) {
+        return Err(Problem::new(NOT_RECORDED));
+    }
+    let runs: Vec<_> = runs.into_iter().map(simulated).collect();
+    let differences = differences(model, &additions, &runs, &sharing);
     let mut report = Comparison::new(&runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
 
@@ -97,35 +94,44 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     Ok(Answer { text, note: None, status: Status::failed_if(violated) })
 }
 
-/// Applies `--with`. Each run resolves a sentence itself, so that the sentence is true of all.
-fn with_lines(mut under: Under, lines: &[String]) -> Result<Under, Problem> {
-    if lines.is_empty() {
-        return Ok(under);
+/// Names the run that a problem concerns.
+fn in_run(name: &str, why: &Problem) -> Problem {
+    Problem::new(format_args!("`{name}`: {}", why.text()))
+}
+
+fn simulated(under: Under) -> (Under, Trace) {
+    let trace = simulate(&under.scenario);
+    (under, trace)
+}
+
+/// Returns a variant with the settings of `model`, at the nearest size that the variant allows.
+fn variant_like(model: &Scenario, id: &str) -> Draft {
+    let mut choices = as_variant(model, id).unwrap_or_else(|| model.draft());
+    let info = choices.info();
+    let (least, greatest) = info.participants;
+    let sizes = (least..=greatest).filter(|size| (info.check)(&choices.options, *size).is_ok());
+    if let Some(size) = sizes.map(usize::from).min_by_key(|it| it.abs_diff(choices.votes.len())) {
+        choices.votes.resize(size, WorkOutcome::Done);
     }
-    let Under { scenario, faults } = Under::its_own(input::faults::apply(&under.scenario, lines)?);
-    under.faults.extend(faults.into_iter().skip(under.scenario.interventions.len()));
-    Ok(Under { scenario, ..under })
+    choices
 }
 
 /// Returns the reason why each run is not the same test. `sharing` has the indexes of the runs that
-/// got the faults of `model`, and `lines` are those of `--with`.
+/// got the faults of `model`.
 fn differences(
     model: Scenario,
-    lines: &[String],
+    additions: &Additions,
     runs: &[(Under, Trace)],
     sharing: &[usize],
 ) -> Vec<Option<String>> {
-    // The model of `--faults-of` is not compared, so the lines need not apply to it.
-    let model = with_faults(&model, lines).unwrap_or(model);
-    let trace = simulate(&model);
-    let source = (Under::its_own(model), trace);
+    let source = simulated(additions.applied_to_model(model));
     let compared = sharing.iter().map(|place| &runs[*place]).chain([&source]);
     let sides: Vec<_> =
         compared.map(|(under, trace)| Side { trace, faults: &under.faults }).collect();
 
-    let mut differences = vec![None; runs.len()];
+    let mut differences = additions.differences(runs);
     for (place, why) in sharing.iter().zip(unequal_tests(&sides, sharing.len())) {
-        differences[*place] = why;
+        differences[*place] = why.or_else(|| differences[*place].take());
     }
     differences
 }

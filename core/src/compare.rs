@@ -31,6 +31,7 @@ mod customer_wait;
 mod divergence;
 mod effects;
 mod fault_list;
+mod lock_time;
 mod measures;
 mod model_limit;
 mod script;
@@ -40,8 +41,9 @@ pub use customer_wait::CustomerWait;
 pub use divergence::{Parting, divergence};
 pub use effects::first_other_effect;
 pub use fault_list::FaultList;
+pub use lock_time::{LockTimes, Period};
 pub use measures::{Measure, Value, annotated_measures, measures};
-pub(crate) use measures::{Run, measures_of};
+pub(crate) use measures::{Run, SUMMED_LOCKS, measures_of};
 pub use model_limit::ModelLimit;
 pub use script::{FaultFate, ListedFault, Side, Under, as_variant, resized, unequal_tests};
 

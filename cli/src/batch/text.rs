@@ -129,7 +129,9 @@ impl Report {
         let mut rows = Vec::new();
         for quantity in all {
             let cells = columns().map(|column| {
-                let Some(cost) = column.costs.get(quantity) else { return "none".into() };
+                let Some(cost) = column.costs.get(quantity) else {
+                    return column.why_absent().into();
+                };
                 let [median, p99] = [500, 990].map(|rank| cost.quantile(rank));
                 format!("{median} / {p99} ({} to {})", cost.least.0, cost.greatest.0)
             });

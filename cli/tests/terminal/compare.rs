@@ -23,7 +23,7 @@ fn compare_shows_that_a_coordinator_crash_blocks_2pc_but_not_3pc_or_paxos_commit
     assert_eq!(texts(&comparison, "outcome"), ["undecided", "aborted", "committed"]);
     assert_eq!(texts(&comparison, "verdict"), ["nothing"; 3]);
     assert_eq!(comparison["divergence"][0]["sentence"], "p1, p2 and p3 are blocked.");
-    assert_eq!(comparison["divergence"][1]["sentence"], "p1, p2 and p3 have aborted.");
+    assert_eq!(comparison["divergence"][1]["sentence"], "p1 has aborted.");
     let differ = comparison["measures"].as_array().expect("an array").iter();
     let differ: Vec<bool> = differ.map(|it| it["differs"] == true).collect();
     assert!(differ.is_sorted_by(|one, next| one >= next), "differences come first: {differ:?}");
@@ -140,4 +140,58 @@ fn compare_lists_acks_separately_and_says_when_a_participant_starts_the_run() {
 fn compare_marks_a_run_with_a_different_number_of_participants() {
     let printed = say(&["compare", "2pc-commit", "3pc-commit", "3pc"]).out;
     assert!(printed.contains("Run 2 has N = 2, not 3") && !printed.contains("Run 3"), "{printed}");
+}
+
+#[test]
+fn compare_and_batch_print_only_the_longest_lock_and_json_keeps_the_sum() {
+    let pair = ["compare", "checkout-2pc-one-request", "checkout"];
+    let report = say(&[&pair[..], &["--json"]].concat()).json();
+    assert_eq!(texts(&report, "longest_lock_ticks"), ["94", "94"]);
+    assert_eq!(texts(&report, "lock_ticks"), ["222", "18"]);
+
+    for printed in [say(&pair).out, say(&["batch", "2pc", "checkout", "--seeds", "0..3"]).out] {
+        assert!(
+            printed.contains("Longest lock") && !printed.contains("holding locks"),
+            "{printed}"
+        );
+    }
+    let stores = say(&["compare", "kv-two-transactions", "kv-coordinator-crash"]).out;
+    assert!(stores.contains("Messages") && !stores.contains("Longest lock"), "{stores}");
+}
+
+#[test]
+fn compare_translates_a_sentence_that_only_one_protocol_can_read() {
+    for (line, outcomes) in [
+        ("p2 votes no", ["aborted", "compensated"]),
+        ("step 2 fails", ["aborted", "compensated"]),
+        ("crash the coordinator after it receives all votes", ["undecided", "not ended"]),
+    ] {
+        let report = say(&["compare", "2pc", "saga-orchestrated", "--with", line, "--json"]);
+        let report = report.exits(0).json();
+        assert_eq!(texts(&report, "outcome"), outcomes, "{line}");
+        assert!([0, 1].iter().all(|run| report["runs"][run]["not_same_test"].is_null()), "{line}");
+    }
+    say(&["compare", "2pc", "3pc", "--with", "p9 votes no"]).is_refused_with(&["`2pc`: ", "p9"]);
+}
+
+#[test]
+fn compare_adds_a_repair_to_the_shared_faults_and_marks_a_run_that_lacks_an_added_fault() {
+    let runs = ["compare", "2pc-coordinator-crash", "saga-orchestrated", "--json", "--with"];
+    let report = say(&[&runs[..], &["at tick 200: recover O"]].concat()).json();
+    assert_eq!(texts(&report, "outcome"), ["aborted", "completed"]);
+
+    let crash = ["--with", "at tick 20: crash C", "--json"];
+    for other in ["saga-choreographed", "saga-events-completed"] {
+        let report = say(&[&["compare", "2pc-commit", other], &crash[..]].concat()).json();
+        assert_eq!(report["runs"][1]["not_same_test"], "Saga (choreographed) has no coordinator");
+    }
+}
+
+#[test]
+fn compare_gives_a_protocol_the_nearest_size_that_it_allows() {
+    let runs = ["compare", "2pc-xa-orphan", "checkout"];
+    assert!(say(&runs).out.contains("Run 2 has N = 3, not 2"));
+
+    let resized = say(&[&runs[..], &["--with", "participants: 3"]].concat());
+    assert!(resized.out.contains("Outcome") && !resized.out.contains("has N ="), "{}", resized.err);
 }

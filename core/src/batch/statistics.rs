@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{Distribution, Fate, Group, Quantity, RandomRun, Tally, Waits, tally::merge};
 use crate::{
     analysis::costs::{SplitCosts, closing_hops, closing_messages, closing_writes},
-    compare::{Run, measures_of},
+    compare::{Run, SUMMED_LOCKS, measures_of},
     protocol::Convention,
     words::list,
 };
@@ -22,7 +22,7 @@ pub struct Statistics {
     /// All runs, in disjoint groups.
     pub fates: BTreeMap<Fate, Group>,
     /// The costs of the runs that reached a correct outcome. Messages, hops and forced writes are
-    /// the leading parts of [`SplitCosts`].
+    /// the leading parts of [`SplitCosts`], and the only lock time is the longest.
     pub costs: BTreeMap<Quantity, Distribution>,
     /// The closing parts of `costs`.
     closing: BTreeMap<Quantity, Distribution>,
@@ -51,6 +51,7 @@ impl Statistics {
 
         let split = SplitCosts::of_run(trace, convention);
         one.costs.clone_from(&one.tally.costs);
+        one.costs.retain(|quantity, _| quantity.id != SUMMED_LOCKS);
         for (quantity, cost) in &mut one.costs {
             let parts = match &*quantity.id {
                 "messages" => split.messages,
@@ -71,6 +72,11 @@ impl Statistics {
         merge(&mut self.fates, other.fates, Group::merge);
         merge(&mut self.costs, other.costs, Distribution::merge);
         merge(&mut self.closing, other.closing, Distribution::merge);
+    }
+
+    /// Says why [`Self::costs`] lacks a cost that another batch has.
+    pub fn why_absent(&self) -> &'static str {
+        if self.costs.is_empty() { "no finished run" } else { "not measured" }
     }
 
     /// Describes the median closing part of a cost, as in `+ 3 final ACKs`, unless it is 0.
@@ -171,6 +177,15 @@ mod tests {
             assert_eq!(run.costs.is_empty(), fate >= Fate::Waiting, "{name}");
             assert_eq!(run.fates.into_keys().collect::<Vec<_>>(), [fate], "{name}");
         }
+    }
+
+    #[test]
+    fn a_cost_that_only_sagas_have_does_not_hide_the_finished_runs_of_2pc() {
+        let [commit, saga] = ["2pc-commit", "saga-completed"].map(of);
+        let lacking = saga.costs.keys().filter(|cost| !commit.costs.contains_key(cost));
+        assert_eq!(lacking.map(|cost| &*cost.id).collect::<Vec<_>>(), ["semantic_lock_ticks"]);
+        assert_eq!(commit.why_absent(), "not measured");
+        assert_eq!(of("2pc-coordinator-crash").why_absent(), "no finished run");
     }
 
     #[test]

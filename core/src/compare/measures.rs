@@ -7,7 +7,7 @@ use alloc::{
     vec::Vec,
 };
 
-use super::ModelLimit;
+use super::{LockTimes, ModelLimit};
 use crate::{
     analysis::{
         costs::{ClosingWords, Counts, MeasuredCosts, Split, SplitCosts, closing_writes},
@@ -17,6 +17,12 @@ use crate::{
     snapshot::{ProcessView, Snapshot},
     trace::Trace,
 };
+
+/// The id of the lock time that is summed over processes. Reports keep it for programs, and tables
+/// leave it out, because it omits semantic locks and can rank runs against [`LONGEST_LOCK`].
+pub(crate) const SUMMED_LOCKS: &str = "lock_ticks";
+/// The id of the time for which other buyers wait.
+const LONGEST_LOCK: &str = "longest_lock_ticks";
 
 /// A row of the comparison, with one value per run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +44,7 @@ pub enum Value {
     Words(String),
     /// A number of messages, or of log writes.
     Count(u32),
-    /// A duration in ticks, summed over processes.
+    /// A duration in ticks.
     Ticks {
         /// The number of ticks within the run.
         count: u32,
@@ -70,15 +76,19 @@ impl Value {
 /// Returns the outcomes and costs of complete runs under a convention. Rows that differ come first.
 pub fn measures(traces: &[&Trace], convention: Convention) -> Vec<Measure> {
     let runs: Vec<Run<'_>> = traces.iter().map(|trace| Run::new(trace, convention)).collect();
-    measures_of(&runs)
+    let mut rows = measures_of(&runs);
+    rows.retain(|row| row.id != LONGEST_LOCK || row.values.iter().any(|it| it.number().is_some()));
+    rows
 }
 
 /// Like [`measures`], but for display: a cost shows [its two parts](SplitCosts), as in
-/// `9 + 3 ACKs = 12`, a blocked run has no delays, and a wait at a [`ModelLimit`] says so.
+/// `9 + 3 ACKs = 12`, a blocked run has no delays, a wait at a [`ModelLimit`] says so, and the
+/// only lock time is the [longest](LockTimes::longest).
 pub fn annotated_measures(traces: &[&Trace], convention: Convention) -> Vec<Measure> {
     let costs: Vec<_> = traces.iter().map(|trace| SplitCosts::of_run(trace, convention)).collect();
 
     let mut rows = measures(traces, convention);
+    rows.retain(|row| row.id != SUMMED_LOCKS);
     for row in rows.iter_mut().filter(|row| row.id != "outcome") {
         for ((value, trace), costs) in row.values.iter_mut().zip(traces).zip(&costs) {
             let words = ClosingWords::of(trace);
@@ -139,12 +149,13 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("doubt_ticks", "Time in doubt (ticks)", &|run| {
             run.ticks(run.total.doubt_ticks, |run| run.any(ProcessView::in_doubt))
         }),
-        row("lock_ticks", "Time holding locks (ticks)", &|run| {
+        row(SUMMED_LOCKS, "Time holding locks (ticks)", &|run| {
             run.ticks(run.total.lock_ticks, |run| run.any(|view| view.up && view.status.locks))
         }),
         row("blocked_ticks", "Time blocked (ticks)", &|run| {
             run.ticks(run.total.blocked_ticks, |run| !run.verdict.blocked.is_empty())
         }),
+        row(LONGEST_LOCK, "Longest lock (ticks)", &|run| run.longest_lock()),
     ];
     if runs.iter().any(|run| run.family().info().has_steps) {
         rows.push(row(
@@ -250,6 +261,15 @@ impl<'a> Run<'a> {
         match Occurrence::allowed(self.trace, self.trace.len()).first() {
             Some(it) => format!("nothing that it promises, but it has {}", it.anomaly.phrase()),
             None => "nothing".into(),
+        }
+    }
+
+    fn longest_lock(&self) -> Value {
+        match LockTimes::longest(self.trace) {
+            Some((_, LockTimes { locked, .. })) => {
+                Value::Ticks { count: locked.ticks().unwrap_or(0), unended: locked.is_open() }
+            }
+            None => Value::Words("not measured".into()),
         }
     }
 

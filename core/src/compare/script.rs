@@ -74,6 +74,39 @@ impl Under {
         }
         Ok(Self { scenario, faults })
     }
+
+    /// Translates the interventions of `origin` from index `first` on, and lists them after this
+    /// run's faults.
+    ///
+    /// # Errors
+    /// Returns the reason if the run has no room for them.
+    pub fn with_added(&self, origin: &Scenario, first: usize) -> Result<Self, String> {
+        let own = self.scenario.interventions.len();
+        let mut list = FaultList::of(&self.scenario);
+        // The number of each entry of `list`: the run's interventions, and then the added ones.
+        let mut numbers: Vec<usize> = list.origins().map(|(_, place)| place).collect();
+
+        let added = FaultList::of(origin);
+        for (nth, (_, place)) in added.origins().enumerate().filter(|(_, it)| it.1 >= first) {
+            let time = added.time_of(nth);
+            let later = (0..numbers.len()).find(|it| time.is_some() && list.time_of(*it) > time);
+            let index = later.unwrap_or(numbers.len());
+            list.insert(index, origin, place)?;
+            numbers.insert(index, own + place - first);
+        }
+
+        let Self { scenario, faults: by_time } =
+            list.applied_to(&self.scenario).map_err(|why| why.to_string())?;
+        let mut numbered: Vec<_> = numbers.into_iter().zip(by_time).collect();
+        numbered.sort_by_key(|(number, _)| *number);
+
+        let kept = self.faults.iter().map(|fault| match fault.place {
+            Ok(place) => &numbered[usize::from(place)].1,
+            Err(_) => fault,
+        });
+        let faults = kept.chain(numbered[own..].iter().map(|(_, fault)| fault)).cloned().collect();
+        Ok(Self { scenario, faults })
+    }
 }
 
 /// Switches a draft to the protocol or variant `id`, keeping the participants, votes, initiator,

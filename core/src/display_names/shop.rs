@@ -60,9 +60,8 @@ const CUSTOMER_RETRIES: [&str; 3] =
     ["Customer 1 (retry)", "Customer 2 (retry)", "Customer 3 (retry)"];
 const SHARDS: [&str; 8] =
     ["Shard 1", "Shard 2", "Shard 3", "Shard 4", "Shard 5", "Shard 6", "Shard 7", "Shard 8"];
-/// The indexes of `stock`, `balance` and `shipment`. Among three shards, each has its own, in the
-/// order of the databases.
-const CHECKOUT_KEYS: [u8; 3] = [3, 4, 5];
+/// The keys of a checkout, in the order of the databases that hold them.
+const CHECKOUT_KEYS: [&str; 3] = ["stock", "balance", "shipment"];
 
 impl Setup {
     /// Returns the part that a process has in the shop, whether or not the run shows it.
@@ -118,8 +117,10 @@ impl Setup {
         let shards = self.workers().len() as usize;
         let keys = self.script.transactions.iter().flatten().map(|it| it.object);
         let is_checkout = shards == CHECKOUT_KEYS.len()
-            && keys.clone().all(|key| CHECKOUT_KEYS.contains(&key))
-            && CHECKOUT_KEYS.iter().all(|key| keys.clone().any(|it| it == *key));
+            && keys
+                .clone()
+                .all(|key| self.key_name(key) == CHECKOUT_KEYS[usize::from(key) % shards])
+            && CHECKOUT_KEYS.iter().all(|name| keys.clone().any(|key| self.key_name(key) == *name));
         if let Some(original) = place('T').and_then(|own| self.workload()?.original_of(own)) {
             let names = if is_checkout { CUSTOMER_RETRIES } else { CLIENT_RETRIES };
             return names.get(original).copied();

@@ -165,7 +165,7 @@ impl Scenario {
     }
 
     /// Returns whether a line of the text format is a setting, valid or not.
-    pub(crate) fn is_setting(&self, line: &str) -> bool {
+    pub fn is_setting(&self, line: &str) -> bool {
         let name = line.split_once(':').map(|(name, _)| name.trim().to_ascii_lowercase());
         name.is_some_and(|it| SETTINGS.contains(&it.as_str()) || self.info().option(&it).is_some())
     }

@@ -88,7 +88,7 @@ fn a_blocked_outcome_names_the_transactions_that_wait() {
     );
     assert_eq!(
         outcome_with("checkout-2pc-queue", ""),
-        "Shard 1, Shard 2 and Shard 3 are blocked, and Clients 2, 3 and 4 gave up waiting for stock."
+        "Inventory, Payment and Shipping are blocked, and Customers 2, 3 and 4 gave up waiting for stock."
     );
     assert_eq!(
         outcome_with(
@@ -104,5 +104,5 @@ fn an_outcome_does_not_say_that_a_crashed_client_waits() {
     let outcome = outcome_with("kv-coordinator-crash", "at tick 100: crash T1");
     assert!(!outcome.contains("wait"), "{outcome}");
     let outcome = outcome_with("checkout-2pc-queue", "at tick 100: crash T3");
-    assert!(outcome.contains("Clients 2 and 4 gave up"), "{outcome}");
+    assert!(outcome.contains("Customers 2 and 4 gave up"), "{outcome}");
 }

@@ -171,7 +171,7 @@ fn the_partitions_and_restarts_flags_are_aliases_of_cuts_and_recoveries() {
 }
 
 #[test]
-fn compare_resolves_a_fault_sentence_separately_for_each_protocol() {
+fn compare_gives_a_fault_sentence_the_same_meaning_in_each_protocol() {
     let line = "the coordinator crashes in state Waiting";
     let report = say(&["compare", "2pc", "3pc", "--with", line, "--json"]).exits(0).json();
     for (place, name) in ["2pc", "3pc"].into_iter().enumerate() {
@@ -184,7 +184,7 @@ fn compare_resolves_a_fault_sentence_separately_for_each_protocol() {
         assert!(compared["faults"][0]["step"].is_u64() && compared["not_same_test"].is_null());
     }
 
-    say(&["compare", "3pc", "2pc", "--with", "C crashes in state PRECOMMIT"])
+    say(&["compare", "2pc", "2pc-pa", "--with", "C crashes in state PRECOMMIT"])
         .is_refused_with(&["`2pc`: ", "`in state WAIT`"]);
 }
 

@@ -1,14 +1,19 @@
-use coordinator_core::{
-    analysis::verdict::Verdict,
-    protocols::ProtocolId,
-    scenario::{Draft, Fault, Scenario, Trigger, entry},
-    simulate::simulate,
-};
+use alloc::format;
 
 use super::{
     Period::{Never, Open, Ticks},
     *,
 };
+use crate::{
+    analysis::verdict::Verdict,
+    protocols::ProtocolId,
+    scenario::{Draft, Scenario, Trigger, entry},
+    simulate::simulate,
+};
+
+fn locked_longest(trace: &Trace) -> usize {
+    LockTimes::longest(trace).expect("the run has an order").0
+}
 
 fn at_end(trace: &Trace) -> (Period, Period) {
     let times = LockTimes::at(trace, trace.len()).expect("the run has an order");
