@@ -198,7 +198,7 @@ suite('the costs in Compare', (test) => {
     await page.getByRole('heading', { name: 'Three customers queue behind a crashed coordinator' }).waitFor();
     await page.keyboard.press('End');
     await page
-      .getByText(/Clients 2, 3 and 4 gave up waiting for stock\.$/)
+      .getByText(/Customers 2, 3 and 4 gave up waiting for stock\.$/)
       .first()
       .waitFor();
   });

@@ -177,6 +177,22 @@ suite('runs beside each other', (test) => {
     await page.getByRole('heading', { name: 'Who waits, & why?' }).waitFor();
   }, { viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce' });
 
+  test('can be broken while it is presented', async ({ page, open }) => {
+    await open(`${CALM}?at=20&screen=present`);
+    await button(page, 'Break it').waitFor();
+    await process(page, 1, 'C').click();
+    await menu(page).getByRole('menuitem', { name: 'Crash here' }).click();
+    await page.getByRole('heading', { level: 1, name: 'Checkout crashes' }).waitFor();
+    for (const nth of [0, 1]) await card(page.locator('.shown-run').nth(nth), 'C', 'Crashed').waitFor();
+    await assertAccessible(page);
+  });
+
+  test('cuts off no card of 32 participants', async ({ page, open }) => {
+    await open('compare.html#/compare/1rKL23AEBIA,paxos-commit-replicated,saga-orchestrated?at=0');
+    const hidden = () => page.locator('.pane .stage-frame').evaluateAll((frames) => frames.map((frame) => frame.scrollHeight - frame.clientHeight));
+    await eventually(async () => assert.deepEqual(await hidden(), [0, 0, 0]));
+  }, { viewport: { width: 1280, height: 720 } });
+
   test('is shown on a phone by taps', async ({ page, open }) => {
     await open(CRASH);
     await button(page, 'Menu').tap();

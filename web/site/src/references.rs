@@ -107,8 +107,8 @@ impl References<'_> {
             return Ok(format!("{TO_ROOT}compare.html#/compare"));
         }
         if matches!(list, "isolation" | "cost") {
-            let count = if list == "cost" { "&n=3&count=outcome" } else { "" };
-            return Ok(format!("{TO_ROOT}compare.html#/compare?table={list}{count}"));
+            let settings = if list == "cost" { "&n=3&network=centre&count=outcome" } else { "" };
+            return Ok(format!("{TO_ROOT}compare.html#/compare?table={list}{settings}"));
         }
 
         for (place, name) in list.split(',').enumerate() {

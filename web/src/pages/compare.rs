@@ -34,7 +34,7 @@ use crate::{
         use_hash_change::use_hash_change, use_keys::use_run_keys, use_theme::use_theme,
     },
     platform::page,
-    routes::{compare::settings::Settings, lab::is_recording},
+    routes::lab::is_recording,
     run::{
         model::{headline::name_with_mistakes, run::Run, system::Family},
         store::Dispatch,
@@ -96,13 +96,16 @@ fn SideBySide() -> Html {
         dispatch.dispatch(Action::All(action));
     });
     let in_all = Dispatch::Pane(in_all);
+    let on_run = use_callback(dispatch.clone(), |(place, action), dispatch| {
+        dispatch.dispatch(Action::In(place, action));
+    });
     // Presentation mode has its own key bindings.
     use_run_keys(!state.is_presented(), &in_all);
     use_playback(&state, &in_all);
     use_auto_dismiss(state.notice.as_ref(), &in_all);
 
     if state.is_presented() {
-        return html! { <>{ shown::presentation(&state, &in_all) }{ live_line(&state) }</> };
+        return html! { <>{ shown::presentation(&state, &in_all, &on_run) }{ live_line(&state) }</> };
     }
 
     let pane = |(place, pane): (usize, &state::Pane)| {
@@ -115,7 +118,9 @@ fn SideBySide() -> Html {
     };
 
     let like: Vec<_> = state.panes.iter().map(|it| it.under.clone()).collect();
-    let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
+    let settings = state.batch_settings();
+    let smallest = state.panes.iter().map(|pane| &pane.state.run);
+    let smallest = smallest.min_by_key(|run| run.scenario().votes.len()).cloned();
     let batch_caveat = if settings.has_listed_faults { caveat } else { size_caveat };
     let caveats: Vec<_> = state.panes.iter().map(batch_caveat).collect();
     let has =
@@ -149,8 +154,8 @@ fn SideBySide() -> Html {
                 <AllMeasures state={state.clone()} />
                 if state.lineup.has_recording() {
                     <p class="about">{ "A recording covers only its own run, so it cannot be searched or simulated with random faults." }</p>
-                } else {
-                    <ManyRuns {like} {caveats} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
+                } else if let Some(smallest) = smallest {
+                    <ManyRuns {like} {smallest} {caveats} {settings} asked={state.batch.is_some()} dispatch={dispatch.clone()} />
                 }
                 { footer() }
             </main>
@@ -177,7 +182,23 @@ fn name_with_changes(run: &Run) -> String {
     let valid = ChangedRule::all(run.scenario())
         .into_iter()
         .filter(|rule| !rule.is_mistake && !rule.revert.changes.contains_key("initiator"));
-    valid.fold(name_with_mistakes(run), |name, rule| format!("{name} · {}", rule.name))
+    let name = if is_order_in_store(run) {
+        "Two-phase commit in a store".into()
+    } else {
+        name_with_mistakes(run)
+    };
+    valid.fold(name, |name, rule| format!("{name} · {}", rule.name))
+}
+
+/// Returns whether a run is a single transaction across the shards of the usual store. It has no
+/// rival, so what it shows is the commit protocol.
+fn is_order_in_store(run: &Run) -> bool {
+    let (scenario, setup) = (run.scenario(), &run.trace.setup);
+    scenario.user_program().is_none()
+        && scenario.info().variant_of(&scenario.options).id == "kv"
+        && !scenario.protocol.makes_mistake(scenario.options)
+        && setup.leaders().len() == 1
+        && setup.workers().len() > 1
 }
 
 /// Says why a pane is not comparable with the others, if it is not.
@@ -222,6 +243,15 @@ mod tests {
     use coordinator_core::scenario::Scenario;
 
     use super::*;
+
+    #[test]
+    fn the_fair_comparison_with_a_saga_says_that_the_store_uses_two_phase_commit() {
+        let state = State::of("#/compare/checkout-2pc-one-request,checkout");
+        assert_eq!(state.names(), "Two-phase commit in a store · Checkout as a saga");
+        for setup in state.panes.iter().map(|pane| &pane.state.run.trace.setup) {
+            assert_eq!(setup.display_names(setup.workers()), "Inventory, Payment and Shipping");
+        }
+    }
 
     #[test]
     fn a_pane_names_its_changed_rules() {

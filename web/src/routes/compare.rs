@@ -103,10 +103,11 @@ pub(crate) fn isolation_table() -> String {
     format!("{}?{ISOLATION}", overview())
 }
 
-/// Returns the URL of the costs of a commit with 2 to 32 participants, relative to the site's root.
+/// Returns the URL of the costs of a commit with 2 to 32 participants in one data centre, relative
+/// to the site's root.
 pub fn cost_url(participants: usize) -> String {
     format!(
-        "{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}&count=outcome",
+        "{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}&network=centre&count=outcome",
         participants.clamp(cost::FEWEST.into(), cost::MOST.into())
     )
 }

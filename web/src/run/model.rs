@@ -13,7 +13,6 @@ pub mod history;
 pub(crate) mod initiator;
 pub mod job;
 pub mod labels;
-pub(crate) mod lock_time;
 pub mod markers;
 pub(crate) mod next_actions;
 pub mod notes;

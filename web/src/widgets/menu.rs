@@ -336,7 +336,7 @@ fn use_focus_kept(root: &NodeRef, page: Page, hit: Selection) {
 /// Returns the menu's owner: the enclosing pane or element that handles its own keys, or else the
 /// page.
 fn home_of(menu: &Element) -> Option<Element> {
-    let own = menu.closest(&format!("[{OWN_KEYS}], .pane")).ok().flatten();
+    let own = menu.closest(&format!("[{OWN_KEYS}], .pane, .shown-run")).ok().flatten();
     own.or_else(|| menu.owner_document()?.document_element())
 }
 

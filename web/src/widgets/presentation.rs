@@ -20,8 +20,8 @@ use crate::{
 pub const STYLE: &str = include_str!("presentation.css");
 
 /// Selects the parts in which a click has a meaning of its own.
-const CONTROLS: &str =
-    "button, a, .scene .stage-slot, .quorum-help, .conclusion, .twins, .present-foot, .menu-layer";
+const CONTROLS: &str = "button, a, :is(.scene, .shown) .stage-slot, .quorum-help, .conclusion, .twins, \
+    .present-foot, .popover, .menu-layer, .message-menu";
 
 /// Returns the keyboard hints, which are shown until the first key press or click.
 const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
@@ -72,6 +72,9 @@ pub struct PresentationProps {
     pub progress: Progress,
     /// The dispatcher for navigation. Going to [`Screen::Play`] ends the presentation.
     pub dispatch: Dispatch,
+    /// The controls beside the title.
+    #[prop_or_default]
+    pub tools: Html,
     /// The content below the title.
     pub children: Html,
 }
@@ -79,7 +82,7 @@ pub struct PresentationProps {
 /// Renders the presentation frame.
 #[component]
 pub fn Presentation(props: &PresentationProps) -> Html {
-    let PresentationProps { title, progress, dispatch, children } = props;
+    let PresentationProps { title, progress, dispatch, tools, children } = props;
     let knows_controls = use_state_eq(|| false);
     let document = || web_sys::window()?.document().map(EventTarget::from);
 
@@ -113,7 +116,8 @@ pub fn Presentation(props: &PresentationProps) -> Html {
 
         knows_taps.set(true);
         // Space must go on to play the run, and not press the same button again.
-        if is_within(&event, "button, summary") && !is_within(&event, ".menu-layer") {
+        if is_within(&event, "button, summary") && !is_within(&event, ".menu-layer, .message-menu")
+        {
             focus::give_first("main");
         }
         if is_within(&event, CONTROLS) {
@@ -143,6 +147,7 @@ pub fn Presentation(props: &PresentationProps) -> Html {
             <style>{ STYLE }</style>
             <header class="present-head">
                 <h1>{ title }</h1>
+                { tools.clone() }
                 if progress.speed != Speed::default() {
                     <p>{ format!("speed {}", speed_word(progress.speed.percent())) }</p>
                 }

@@ -17,7 +17,7 @@ use super::state::{Action, State};
 use crate::{
     platform::focus,
     routes::compare::settings::{RUNS, Settings},
-    run::model::labels::grouped,
+    run::model::{labels::grouped, run::Run},
 };
 use answer::{answer, sentence};
 use form::{faults, form};
@@ -30,6 +30,8 @@ use state::Counts;
 pub(super) struct ManyRunsProps {
     /// The runs that are compared.
     pub(super) like: Vec<Rc<Under>>,
+    /// The run with the fewest participants, which all runs therefore have.
+    pub(super) smallest: Rc<Run>,
     /// For each run, the reason why its batch is not comparable, if there is one.
     pub(super) caveats: Vec<Option<String>>,
     /// The batch settings.
@@ -42,7 +44,7 @@ pub(super) struct ManyRunsProps {
 /// Renders the batch form and its results.
 #[component]
 pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
-    let ManyRunsProps { like, caveats, settings, asked, dispatch } = props.clone();
+    let ManyRunsProps { like, smallest, caveats, settings, asked, dispatch } = props.clone();
     let batch = use_batch();
     // The results outlast changes to the comparison, so they keep their own caveats.
     let counted_caveats = use_state_eq(Vec::new);
@@ -120,7 +122,7 @@ pub(super) fn ManyRuns(props: &ManyRunsProps) -> Html {
                 }
                 <details>
                     <summary>{ "More settings" }</summary>
-                    { form(&like[0].scenario, settings, &wrong, &dispatch) }
+                    { form(&smallest, settings, &wrong, &dispatch) }
                 </details>
             </div>
             for failed in counts.protocols.iter().filter_map(|it| it.failed.as_ref()) {

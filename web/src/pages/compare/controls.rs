@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     platform::focus,
-    routes::{compare::settings::Settings, theme::Theme},
+    routes::theme::Theme,
     run::store::{Action as RunAction, Dispatch},
     widgets::controls::{
         exports::{files, present_button, presenting},
@@ -115,7 +115,7 @@ pub(super) fn choices(state: &UseReducerHandle<State>) -> Html {
     let drawings = ["network", "sequence"].map(AttrValue::from).to_vec();
     let ondrawing = move |place: usize| dispatch.dispatch(Action::Diagram(place == 1));
 
-    let settings = state.batch.unwrap_or_else(|| Settings::of(state.lineup.faults_of()));
+    let settings = state.batch_settings();
     let dispatch = state.dispatcher();
     let onbatch = move |_| {
         dispatch.dispatch(Action::Batch(settings));

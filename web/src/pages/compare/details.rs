@@ -1,7 +1,7 @@
 //! The folded section *All measures*: the final results, and each run's first difference and faults.
 
 use coordinator_core::{
-    compare::{FaultFate, ListedFault, Parting},
+    compare::{FaultFate, Parting},
     fault::Nature,
 };
 use web_sys::Element;
@@ -109,19 +109,22 @@ fn parted(props: &DetailsProps) -> Html {
     parting::button(html! { what }, " First difference".into(), seen, props.seek(cursor))
 }
 
+/// The nature of a fault, its fate in a run, and its description.
+type Entry<'a> = (Nature, &'a FaultFate, &'a str);
+
 /// Lists each fault with a link to its step, or the reason that it does not occur in this run.
 fn faults(props: &DetailsProps) -> Html {
     let pane = &props.pane;
     let trace = &pane.state.run.trace;
-    let fault = |(fault, fate): (&ListedFault, &FaultFate)| match fate {
+    let fault = |(_, fate, words): Entry<'_>| match fate {
         FaultFate::Absent(why) => html! {
-            <span><strong>{ "Skipped: " }</strong>{ format!("the fault “{}” does not occur in this run, because {why}.", fault.words) }</span>
+            <span><strong>{ "Skipped: " }</strong>{ format!("the fault “{words}” does not occur in this run, because {why}.") }</span>
         },
         FaultFate::Happens(step) => {
             let cursor = step + 1;
             html! {
                 <span>
-                    { labels::capitalized(&labels::with_display_names(&trace.setup, &fault.words)) }{ ". " }
+                    { labels::capitalized(words) }{ ". " }
                     <button type="button" class="plain" onclick={props.seek(cursor)}>
                         { format!("Show step {cursor} (tick {})", trace.at(cursor).0) }
                     </button>
@@ -130,15 +133,17 @@ fn faults(props: &DetailsProps) -> Html {
         }
     };
 
-    let (order, faults): (Vec<_>, Vec<_>) =
-        pane.under.faults.iter().zip(&*pane.fates).partition(|(it, _)| it.nature == Nature::Order);
-    let glyph = |it: &(&ListedFault, &FaultFate)| match it {
-        (_, FaultFate::Absent(_)) => Icon::Warning,
-        (it, _) if it.nature == Nature::Order => Icon::On,
+    let entries = pane.under.faults.iter().zip(&*pane.fates).zip(&*pane.fault_words);
+    let (order, faults): (Vec<_>, Vec<_>) = entries
+        .map(|((fault, fate), words)| (fault.nature, fate, words.as_str()))
+        .partition(|(nature, ..)| *nature == Nature::Order);
+    let glyph = |entry: &Entry<'_>| match entry {
+        (_, FaultFate::Absent(_), _) => Icon::Warning,
+        (Nature::Order, ..) => Icon::On,
         _ => Icon::Bolt,
     };
 
-    let listed = |these: &[(&ListedFault, &FaultFate)]| {
+    let listed = |these: &[Entry<'_>]| {
         html! {
             <ul>
                 for (nth, it) in these.iter().take(MOST_FAULTS).enumerate() {

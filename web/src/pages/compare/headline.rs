@@ -13,19 +13,14 @@ const MAX_CLAUSES: usize = 3;
 pub(super) fn headline(state: &State) -> Html {
     html! {
         <div class="comparison-head">
-            <h2>{ scenario(state) }</h2>
+            <h2>{ state.title() }</h2>
             { View::SideBySide.switch() }
         </div>
     }
 }
 
-/// Returns the author's title, or else describes the shared faults.
-fn scenario(state: &State) -> String {
-    let title = state.lineup.title();
-    if !title.is_empty() {
-        return title.into();
-    }
-
+/// Describes the shared faults.
+pub(super) fn scenario(state: &State) -> String {
     if let Some(headline) = examples::headline(state) {
         return headline.into();
     }
@@ -52,7 +47,7 @@ fn clauses(state: &State) -> Vec<String> {
             match fault_clause(&run.trace.setup, run.scenario().interventions.get(place)?.fault) {
                 Some(clause) => clause,
                 None if listed.nature == Nature::Order => return None,
-                None => listed.words.clone(),
+                None => pane.fault_words[fault].clone(),
             };
         Some(((run.trace.at(step + 1), step), clause))
     });

@@ -1,6 +1,6 @@
 //! One pane of a comparison: a run's outcome, its picture and its main measures.
 
-use coordinator_core::{protocol::Variant, protocols::ProtocolId};
+use coordinator_core::{compare::LockTimes, protocol::Variant, protocols::ProtocolId};
 use yew::prelude::*;
 
 use super::{
@@ -11,7 +11,7 @@ use super::{
 use crate::{
     routes::variants::offered,
     run::{
-        model::{at_cursor::AtCursor, lock_time::locked_longest},
+        model::at_cursor::AtCursor,
         store::{Action as RunAction, Dispatch},
     },
     widgets::{
@@ -59,7 +59,8 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
     let state = &pane.state;
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
-    let locked_longest = use_memo(run.clone(), |run| locked_longest(&run.trace));
+    let locked_longest =
+        use_memo(run.clone(), |run| LockTimes::longest(&run.trace).map_or(0, |(nth, _)| nth));
     let is_wide = use_is_wide();
 
     let on_run = {

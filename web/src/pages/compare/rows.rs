@@ -5,6 +5,7 @@
 
 use coordinator_core::{
     analysis::costs::{ClosingWords, Split, SplitCosts},
+    compare::{LockTimes, Period},
     num::bounded,
     protocol::ProcessId,
     trace::Trace,
@@ -13,11 +14,7 @@ use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use crate::{
-    run::model::{
-        at_cursor::AtCursor,
-        initiator, labels,
-        lock_time::{LockTimes, Period},
-    },
+    run::model::{at_cursor::AtCursor, initiator, labels},
     widgets::counters::{
         closing_part,
         definition::{Defined, Measure, definition},
@@ -60,8 +57,6 @@ pub(super) fn rows(at: &AtCursor, nth: usize) -> Html {
                     <dt>{ "Half-done order" }</dt>
                     <dd>{ duration(half_done, "visible") }</dd>
                 </div>
-            } else {
-                <div><dt>{ "Locks" }</dt><dd><small>{ "See All measures" }</small></dd></div>
             }
         </dl>
     }

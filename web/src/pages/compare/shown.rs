@@ -5,8 +5,9 @@ use std::rc::Rc;
 use coordinator_core::{compare::Parting, num::bounded, protocol::Level};
 use yew::prelude::*;
 
-use super::{caveat, state::State};
+use super::{caveat, is_order_in_store, state::State, toolbar::fault_controls};
 use crate::{
+    routes::Screen,
     run::{
         model::{at_cursor::AtCursor, caption::Caption},
         store::{Action as RunAction, Dispatch, Rules, State as RunState},
@@ -17,6 +18,7 @@ use crate::{
             notices::quoting,
         },
         elsewhere::lab_link,
+        menu::ActionMenu,
         presentation::{Presentation, Progress},
         stage::Stage,
     },
@@ -30,7 +32,11 @@ const LONG_CAPTION: usize = 70;
 const FEW: usize = 5;
 
 /// Renders the presentation screen.
-pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
+pub(super) fn presentation(
+    state: &UseReducerHandle<State>,
+    dispatch: &Dispatch,
+    on_run: &OnRun,
+) -> Html {
     let progress = Progress {
         cursor: bounded(state.row),
         end: bounded(state.end()),
@@ -38,11 +44,12 @@ pub(super) fn presentation(state: &State, dispatch: &Dispatch) -> Html {
         speed: state.panes[0].state.speed,
         has_notes: state.notes().next().is_some(),
     };
+    let tools = html! { <div class="compare compare-tools">{ fault_controls(state) }</div> };
     html! {
-        <Presentation title={state.title()} {progress} dispatch={dispatch.clone()}>
-            <style>{ STYLE }</style>
+        <Presentation title={state.title()} {progress} {tools} dispatch={dispatch.clone()}>
+            <style>{ super::STYLE }{ STYLE }</style>
             { told(state) }
-            { runs(state, None) }
+            { runs(state, Some(on_run)) }
         </Presentation>
     }
 }
@@ -89,7 +96,7 @@ struct ShownRunProps {
     on_run: Option<OnRun>,
 }
 
-/// Renders one run. Once reached, the first difference remains visible, unless the run lacks a
+/// Renders one run, which only a presenter can break. Once reached, the first difference remains visible, unless the run lacks a
 /// fault and has to say that instead.
 #[component]
 fn ShownRun(props: &ShownRunProps) -> Html {
@@ -104,6 +111,10 @@ fn ShownRun(props: &ShownRunProps) -> Html {
         }
     });
 
+    let dispatch = Dispatch::Pane(dispatch);
+    let rules =
+        if state.screen == Screen::Present { state.rules.clone() } else { Rules::read_only() };
+
     let parted = parting.as_ref().filter(|it| it.cursor <= cursor);
     let caption = match cursor {
         _ if !note.is_empty() => note.clone(),
@@ -114,29 +125,32 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     let long = (caption.chars().count() > LONG_CAPTION).then_some("is-long");
     let name = super::name_with_changes(run);
     // The names of the other stores include their levels.
-    let level =
-        (Level::of(&run.trace.setup) == Some(Level::Serialisable)).then_some(" (serialisable)");
+    let is_serialisable = Level::of(&run.trace.setup) == Some(Level::Serialisable);
+    let level = (is_serialisable && !is_order_in_store(run)).then_some(" (serialisable)");
 
     html! {
         <section class={classes!("shown-run", crowded)} aria-label={name.clone()}>
             <h2>{ name }{ level }</h2>
-            <div class="present-stage">
+            <div class="present-stage stage-slot">
                 <div>
                     <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}
-                        selection={state.selection} whole=true rules={Rules::read_only()} dispatch={Dispatch::Pane(dispatch)} />
+                        selection={state.selection} whole=true {rules} dispatch={dispatch.clone()} />
                 </div>
             </div>
             <div class="shown-words">
                 <p class={classes!("shown-caption", long)}>{ caption }</p>
                 if let Some(caveat) = &props.caveat {
                     <p class="shown-caveat">{ caveat }</p>
-                } else if let Some(Parting { sentence, .. }) = parted {
+                } else if let Some(Parting { cursor, sentence }) = parted {
                     <p class="shown-parting">
                         { icon(Icon::Branch) }
-                        <span><small>{ "First difference" }</small>{ sentence }</span>
+                        <span><small>{ format!("First difference, at tick {}", run.trace.at(*cursor).0) }</small>{ sentence }</span>
                     </p>
                 }
             </div>
+            if let Some(request) = state.menu.clone() {
+                <ActionMenu run={run.clone()} {cursor} {request} button={state.fault_button} lacks_panels=true {dispatch} />
+            }
         </section>
     }
 }

@@ -2,7 +2,7 @@
 
 mod edits;
 
-use std::rc::Rc;
+use std::{collections::BTreeSet, rc::Rc};
 
 use coordinator_core::{
     compare::{
@@ -15,7 +15,7 @@ use coordinator_core::{
 use yew::Reducible;
 
 pub use super::action::Action;
-use super::{measures::measures, name_of};
+use super::{headline, measures::measures, name_of};
 use crate::{
     routes::{
         Screen,
@@ -71,6 +71,8 @@ pub struct Pane {
     pub under: Rc<Under>,
     /// The effect of each shared fault in this run.
     pub fates: Rc<[FaultFate]>,
+    /// Each shared fault in the words of the picture.
+    pub(crate) fault_words: Rc<[String]>,
     /// The reason why this run is not the same test, such as `2PC has no acceptors`.
     pub(crate) difference: Option<String>,
     /// The N of the comparison, if a link gave this run another.
@@ -142,18 +144,18 @@ impl State {
         self.panes.iter().map(name_of).collect::<Vec<_>>().join(" · ")
     }
 
-    /// Returns the author's title, or else describes the shared fault if there is exactly one and
-    /// it occurs.
+    /// Returns the author's title, or else describes the shared faults.
     pub fn title(&self) -> String {
-        let title = self.lineup.title();
-        if !title.is_empty() {
-            return title.into();
+        match self.lineup.title() {
+            "" => headline::scenario(self),
+            title => title.into(),
         }
-        let leading = &self.panes[self.lineup.origin(0)];
-        match (&leading.under.faults[..], &leading.fates[..]) {
-            ([only], [FaultFate::Happens(_)]) => labels::capitalized(&only.words),
-            _ => self.names(),
-        }
+    }
+
+    /// Returns the settings of the requested batch, or else of a new one. They fit every run.
+    pub fn batch_settings(&self) -> Settings {
+        let new = || Settings::of(self.lineup.faults_of()).fitted(self.lineup.runs());
+        self.batch.unwrap_or_else(new)
     }
 
     /// Returns whether the comparison is in presentation mode.
@@ -227,16 +229,25 @@ impl State {
     /// Simulates the lineup, reusing unchanged runs.
     fn play_lineup(&mut self) {
         let size = self.lineup.runs()[self.lineup.source()].votes.len();
+        let is_presented = !self.panes.is_empty() && self.is_presented();
+        let opened = |under: &Under| {
+            let state = Rc::new(RunState::new(&Link::new(under.scenario.clone())));
+            if is_presented { state.reduce(RunAction::Go(Screen::Present)) } else { state }
+        };
         let runs = (0..self.lineup.runs().len()).map(|place| {
             let under = self.lineup.under(place);
             let same = self.panes.iter().find(|it| *it.state.run.scenario() == under.scenario);
-            let state = same.map_or_else(
-                || Rc::new(RunState::new(&Link::new(under.scenario.clone()))),
-                |same| same.state.clone(),
-            );
+            let state = same.map_or_else(|| opened(&under), |same| same.state.clone());
             let fates = Side { trace: &state.run.trace, faults: &under.faults }.fates().into();
             let expected_size = (under.scenario.votes.len() != size).then_some(size);
-            Pane { state, under: Rc::new(under), fates, difference: None, expected_size }
+            Pane {
+                state,
+                under: Rc::new(under),
+                fates,
+                fault_words: Rc::default(),
+                difference: None,
+                expected_size,
+            }
         });
 
         let (panes, past) = (runs.collect(), self.past());
@@ -247,7 +258,9 @@ impl State {
         let differences = unequal_tests(&sides, self.lineup.origin(0));
         for (place, difference) in differences.into_iter().enumerate() {
             self.panes[place].difference = difference.map(|why| self.with_display_names(&why));
+            self.describe_faults(place);
         }
+        self.batch = self.batch.map(|settings| settings.fitted(self.lineup.runs()));
 
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
@@ -256,20 +269,28 @@ impl State {
         self.align();
     }
 
+    /// Gives the faults of a pane, and the reasons for their absence, the names of the pictures.
+    fn describe_faults(&mut self, place: usize) {
+        let pane = &self.panes[place];
+        let words = pane.under.faults.iter().enumerate().map(|(index, fault)| {
+            // A fault without a place has the words of its origin.
+            let teller = if fault.place.is_ok() { place } else { self.lineup.origin(index) };
+            with_display_names(&self.panes[teller].state.run.trace, &fault.words)
+        });
+        let fates = pane.fates.iter().map(|fate| match fate {
+            FaultFate::Absent(why) => FaultFate::Absent(self.with_display_names(why)),
+            FaultFate::Happens(_) => fate.clone(),
+        });
+
+        let (words, fates) = (words.collect(), fates.collect());
+        self.panes[place].fault_words = words;
+        self.panes[place].fates = fates;
+    }
+
     /// Replaces the short names of the processes and messages of any run.
     fn with_display_names(&self, text: &str) -> String {
         let traces = self.panes.iter().map(|pane| &pane.state.run.trace);
-        traces.fold(text.into(), |text, trace| {
-            let phrase = |name: &str| format!("that {name} from");
-            let mut names = trace.messages.iter().map(|message| &*message.name);
-            let text = match names.find(|name| text.contains(&phrase(name))) {
-                Some(name) => {
-                    text.replace(&phrase(name), &phrase(&trace.setup.message_label(name)))
-                }
-                None => text,
-            };
-            labels::with_display_names(&trace.setup, &text)
-        })
+        traces.fold(text.into(), |text, trace| with_display_names(trace, &text))
     }
 
     fn align(&mut self) {
@@ -308,6 +329,16 @@ impl State {
         let after = (0..=self.end()).find(|row| self.time_of(*row) > time);
         self.go(after.map_or_else(|| self.end(), |after| after.saturating_sub(1)));
     }
+}
+
+/// Replaces the short names of a run's processes and messages in a phrase about a fault.
+fn with_display_names(trace: &Trace, text: &str) -> String {
+    let phrase = |name: &str| format!(" {name} from ");
+    let names: BTreeSet<&str> = trace.messages.iter().map(|message| &*message.name).collect();
+    let text = names.into_iter().fold(text.to_owned(), |text, name| {
+        text.replace(&phrase(name), &phrase(&trace.setup.message_label(name)))
+    });
+    labels::with_display_names(&trace.setup, &text)
 }
 
 impl Reducible for State {
@@ -350,7 +381,7 @@ impl Reducible for State {
                 next.stand_at(time);
             }
             Action::Diagram(diagram) => next.diagram = diagram,
-            Action::Batch(settings) => next.batch = Some(settings),
+            Action::Batch(settings) => next.batch = Some(settings.fitted(next.lineup.runs())),
             Action::Front(place) => next.front = place.min(next.panes.len() - 1),
             Action::Title(title) => next.change(|lineup| {
                 lineup.set_title(&title).map_err(|why| labels::sentence(&why.to_string()))?;

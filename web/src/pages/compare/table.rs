@@ -20,7 +20,7 @@ pub(super) fn table(state: &State) -> Html {
             if !alone {
                 { differences(state, &differ) }
             }
-            <p class="about">{ "Locks and doubt are summed over all processes while they are up, whereas a pane times the row that was locked longest, even while its database is down." }</p>
+            <p class="about">{ "The longest lock is that of one row, and goes on while its database is down. The other times are summed over all processes." }</p>
             { for state.panes.iter().filter_map(initiator_note) }
             if !same.is_empty() {
                 <details>

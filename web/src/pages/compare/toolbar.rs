@@ -34,8 +34,7 @@ pub(super) fn toolbar(state: &UseReducerHandle<State>, in_all: &Dispatch) -> Htm
 
     html! {
         <div class="compare-tools">
-            <BreakIt state={state.clone()} />
-            <SharedFaults state={state.clone()} />
+            { fault_controls(state) }
             <div class="system">
                 { size_field(count, sizes, "participant", &dispatch.reform(Action::Resize), &in_all.complaints()) }
             </div>
@@ -44,6 +43,11 @@ pub(super) fn toolbar(state: &UseReducerHandle<State>, in_all: &Dispatch) -> Htm
                 onclick={dispatch.reform(|_| Action::Add)}>{ "Add" }<span class="wide-only">{ " a protocol" }</span></button>
         </div>
     }
+}
+
+/// Renders the controls that add and remove faults.
+pub(super) fn fault_controls(state: &UseReducerHandle<State>) -> Html {
+    html! { <><BreakIt state={state.clone()} /><SharedFaults state={state.clone()} /></> }
 }
 
 #[derive(PartialEq, Properties)]

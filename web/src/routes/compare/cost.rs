@@ -353,7 +353,8 @@ mod tests {
     fn a_link_from_play_opens_the_nearest_size() {
         for (asked, shown) in [(0, FEWEST), (10, 10), (64, MOST)] {
             let settings = CostSettings::default().with_participants(shown);
-            assert_eq!(cost_url(asked), format!("{COMPARE_PAGE}{settings}&count=outcome"));
+            let linked = settings.with_network(Network::DataCentre).with_count(Count::Outcome);
+            assert_eq!(cost_url(asked), format!("{COMPARE_PAGE}{linked}"));
             assert_eq!(parsed(&format!("n={asked}")), settings);
             assert!(is_cost(&settings.to_string()));
         }

@@ -8,7 +8,7 @@ use core::fmt::{self, Display, Formatter};
 
 use coordinator_core::{
     batch::{FaultRates, MachineFaults},
-    scenario::{Draft, Invalid, Latency, MAX_TICK, Scenario, Slow},
+    scenario::{Draft, Environment, Invalid, Latency, MAX_TICK, Scenario, Slow},
 };
 
 /// The available batch sizes and their labels.
@@ -92,6 +92,16 @@ impl Settings {
         let is_possible = settings.apply(run).is_ok();
         let Self { latency, slow, .. } = usual;
         Some(if is_possible { settings } else { Self { latency, slow, ..settings } })
+    }
+
+    /// Returns settings that [apply](Self::apply) to all of `runs`. If these do not, they lose
+    /// their slow participant and, if that is not enough, their latency.
+    #[must_use]
+    pub fn fitted(self, runs: &[Scenario]) -> Self {
+        let even = Self { slow: None, ..self };
+        let fits = |settings: &Self| runs.iter().all(|run| settings.apply(run).is_ok());
+        let plain = Self { latency: Environment::default().latency, ..even };
+        [self, even].into_iter().find(fits).unwrap_or(plain)
     }
 
     /// Returns `run` with the batch's latency, and without its faults unless they are included.

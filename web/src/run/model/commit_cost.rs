@@ -16,7 +16,7 @@ use coordinator_core::{
         costs::{ClosingWords, Split, SplitCosts},
         formulas,
     },
-    compare::CustomerWait,
+    compare::{CustomerWait, LockTimes},
     num::bounded,
     protocol::{Described, Role, WorkOutcome},
     protocols::ProtocolId,
@@ -25,7 +25,7 @@ use coordinator_core::{
     trace::Trace,
 };
 
-use super::{labels, lock_time::LockTimes};
+use super::labels;
 use crate::{
     routes::compare::cost::{CostSettings, Count, Latencies, OPTIONAL, Time},
     routes::variants::offered_for,
@@ -58,10 +58,14 @@ impl Contender {
         OPTIONAL.contains(&self.variant)
     }
 
+    pub(crate) fn is_paxos_commit(&self) -> bool {
+        self.variant.ends_with("paxos-commit")
+    }
+
     /// Returns whether the variant sends everything that is counted. Paxos Commit is
     /// modelled without acknowledgements, so a count that includes them would favour it.
     fn is_comparable(&self, count: Count) -> bool {
-        !(count == Count::RStar && self.variant.ends_with("paxos-commit"))
+        !(count == Count::RStar && self.is_paxos_commit())
     }
 
     /// Simulates the run without faults that the settings describe.
@@ -161,6 +165,10 @@ impl Row {
         let trace = contender.simulate(settings);
         let locks = LockTimes::at(&trace, trace.len()).expect("it is a commit protocol or a saga");
         let time = |ticks: u32| Time(ticks * tick(settings.latencies()).0);
+        // The other commit protocols force the outcome before they release the lock. A real
+        // database would in Paxos Commit too, but its model does not.
+        let outcome_write =
+            if contender.is_paxos_commit() { settings.latencies().write.0 } else { 0 };
 
         let [messages, hops, writes] = counts(&trace, settings);
         let wait = CustomerWait::of(&trace).expect("a run without faults has an outcome");
@@ -171,7 +179,7 @@ impl Row {
             time: time(wait.ticks),
             awaited_hops: wait.hops,
             answerer: trace.setup.processes[wait.process.index()].role,
-            locked: locks.locked.ticks().map_or(Time(0), time),
+            locked: Time(time(locks.locked.ticks().unwrap_or(0)).0 + outcome_write),
             half_done: locks.half_done.ticks().map(time),
             is_formula_ours: formulas::are_derived(&trace.scenario, convention),
         });

@@ -128,7 +128,7 @@ fn highlight(messages: &[MessageId]) -> String {
     };
     let all: Vec<_> = messages.iter().map(selector).collect();
     format!(
-        ":is(.app:has(> .play), .player, .pane):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
+        ":is(.app:has(> .play), .player, .pane, .shown-run):has(.message-menu) .stage :is({}) {{ --offered: 1; }}",
         all.join(",")
     )
 }

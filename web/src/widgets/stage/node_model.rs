@@ -70,7 +70,7 @@ impl NodeModel {
         let view = &at.snapshot.processes[id.index()];
         let role = setup.processes[id.index()].role;
 
-        let mut at_stake = if density <= Density::Compact { Stake::of(at, id) } else { None };
+        let mut at_stake = stake_of(at, id, density);
         let (mut tone, mut state) = state(at, id, density);
         if let Some(harm) = harm(at, id) {
             (tone, state) = (Tone::Wrong, if view.up { harm } else { format!("{harm}, crashed") });
@@ -227,6 +227,13 @@ impl NodeModel {
         }
         words.join(", ")
     }
+}
+
+/// Returns a process's data, if its card needs it. Only that tells a finished service from an idle
+/// one, so even a card without room for it takes its colour from it.
+fn stake_of(at: &AtCursor, id: ProcessId, density: Density) -> Option<Stake> {
+    let is_service = at.run.trace.setup.processes[id.index()].role == Role::Service;
+    if density <= Density::Compact || is_service { Stake::of(at, id) } else { None }
 }
 
 /// Returns the colour of a process and its state in words, which are longer on a full card.

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use coordinator_core::{
     event::Event,
-    protocol::Purpose,
+    protocol::{Purpose, WorkOutcome},
     rule_sheet::{ChangedRule, RuleSheet},
-    scenario::{LIBRARY, entry},
+    scenario::{Draft, LIBRARY, entry},
     story::{Beat, Fix, Safeguard},
 };
 
@@ -20,7 +20,7 @@ use crate::run::{
         history::History,
         run::Run,
     },
-    picture::{Part, Room},
+    picture::{Part, Room, Tone},
     store::{Playback, RuleReport, Rules, Trail},
 };
 
@@ -175,4 +175,18 @@ fn a_shortened_reply_does_not_read_as_its_request() {
     let mut messages = trace.messages.iter();
     let reply = messages.find(|message| trace.setup.message_label(&message.name) == "Charge done");
     assert_eq!(super::wording::abbreviation(&trace, reply.unwrap()), "…done");
+}
+
+#[test]
+fn the_smallest_cards_tell_a_finished_service_from_an_idle_one() {
+    let draft =
+        Draft { votes: vec![WorkOutcome::Done; 32], ..run("saga-completed").scenario().draft() };
+    let run = Rc::new(Run::of(&draft.build().expect("it is valid")));
+    let arrangement =
+        Arrangement::new(&run, Room { size: Size { width: 400, height: 250 }, whole: true });
+    let tone = |cursor| {
+        let at = AtCursor::new(&run, cursor);
+        Content::new(&arrangement.input(&at), &Rules::default()).cards[1].tone
+    };
+    assert_eq!([0, run.end()].map(tone), [Tone::Idle, Tone::Committed]);
 }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::{
     pages::compare::state::{Action, State},
     routes::compare::settings::{ALL, RUNS, Settings},
-    run::model::labels,
+    run::model::{labels, run::Run},
     widgets::controls::{
         field::{SelectField, field, number_field, segments},
         latency::{latency_fields, slow_fields},
@@ -110,14 +110,14 @@ fn checkbox(
     html! { <label class="batch-flag"><input type="checkbox" {checked} {onchange} />{ name }</label> }
 }
 
-/// Renders the other settings. `run` is one of the compared runs.
+/// Renders the other settings. `run` is the smallest of the compared runs.
 pub(super) fn form(
-    run: &Scenario,
+    run: &Run,
     settings: Settings,
     wrong: &UseStateHandle<Option<Wrong>>,
     dispatch: &UseReducerDispatcher<State>,
 ) -> Html {
-    let edit = |id| edit(run, wrong, dispatch, id);
+    let edit = |id| edit(run.scenario(), wrong, dispatch, id);
     let error_at = |id: &str| wrong.as_ref().filter(|it| it.0 == id).map(|it| it.1.clone());
     let onrestart = edit("recover-after").reform(move |typed: Result<u32, String>| {
         let mut edited = settings;
@@ -126,8 +126,8 @@ pub(super) fn form(
     });
     let delay = settings.rates.recover_after.unwrap_or(0);
 
-    let setup = run.setup();
-    let names = setup.workers().into_iter().map(|id| setup.name(id).to_owned().into());
+    let setup = &run.trace.setup;
+    let names = setup.workers().into_iter().map(|id| setup.display_name(id).to_owned().into());
     let runs = RUNS.map(|(runs, name)| (runs, name, ""));
     let onruns = edit("runs").reform(move |runs| Ok(Settings { runs, ..settings }));
     html! {

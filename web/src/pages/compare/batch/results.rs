@@ -74,7 +74,7 @@ fn cost(quantity: &Quantity, protocols: &[Counted]) -> Option<Html> {
     let histograms = Histograms::of(&all)?;
     let cells = protocols.iter().zip(&all).zip(&histograms.bars);
     let cells = cells.map(|((protocol, distribution), bars)| match distribution {
-        None => html! { <td>{ "no finished run" }</td> },
+        None => html! { <td>{ protocol.statistics.why_absent() }</td> },
         Some(distribution) => html! {
             <td>
                 { histogram(protocol, &histograms, bars) }

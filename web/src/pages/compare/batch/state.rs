@@ -87,10 +87,10 @@ impl Counted {
     ///
     /// # Panics
     ///
-    /// If the settings are invalid for the run. The form and the URL parser never produce such
-    /// settings.
+    /// If a rate is out of range. The form and the URL parser never produce such a rate.
     pub fn new(settings: &Settings, like: Scenario) -> Self {
-        let run = settings.apply(&like).expect("form and address keep the latency possible");
+        let settings = settings.fitted(std::slice::from_ref(&like));
+        let run = settings.apply(&like).expect("the settings were fitted to the run");
         let batch = Batch::new(&run, settings.rates, CONVENTION)
             .and_then(|batch| batch.with_machine_faults(settings.machine_faults));
         let batch = batch.expect("form and address keep the rates within their bounds");
@@ -250,6 +250,25 @@ mod tests {
         (0..lineup.runs().len())
             .map(|place| Counted::new(&settings, lineup.under(place).scenario))
             .collect()
+    }
+
+    #[test]
+    fn a_slow_participant_is_dropped_once_a_run_lacks_it() {
+        use crate::pages::compare::state::{Action, State};
+
+        let state = Rc::new(State::of("#/compare/2pc-commit,3pc?runs=1000&slow=3x10"));
+        let stale = state.batch_settings();
+        assert!(stale.slow.is_some());
+
+        let smaller = state.reduce(Action::Resize(2));
+        assert_eq!(State::of(&smaller.address().to_string()).notice, None);
+        assert_eq!(smaller.clone().reduce(Action::Batch(stale)).batch_settings().slow, None);
+        let counted = Counted::new(&stale, smaller.lineup.under(0).scenario);
+        assert_eq!(counted.runs.batch.statistics(0..2).tally.runs, 2);
+
+        // The second run has two participants.
+        let uneven = State::of("#/compare/2pc-commit,3pc-commit?runs=1000&slow=3x10");
+        assert_eq!(uneven.batch_settings().slow, None);
     }
 
     /// `many-runs.test.mjs` checks all 1,000 seeds.

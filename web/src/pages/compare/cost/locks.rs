@@ -36,6 +36,9 @@ pub(super) fn locks(settings: CostSettings, rows: &[Row]) -> Html {
             <p class="about">
                 { "For one popular item in the first database; other items do not wait. " }
                 { "A commit protocol’s time leaves out the writes before its commit. " }
+                if costs().any(|(contender, _)| contender.is_paxos_commit()) {
+                    { "Paxos Commit’s time includes one forced write of the outcome, which its simulated run omits. " }
+                }
                 { "A saga’s short lock needs reservations of single units: with a " }
                 { term("semantic-lock", "semantic lock") }
                 { format!(" on the whole item, a saga of three steps makes others wait {}\u{a0}ms. ", semantic_lock_time(settings)) }

@@ -154,7 +154,7 @@ fn runs_come_and_go_and_the_faults_stay() {
 #[test]
 fn a_title_is_undone_and_moves_nothing() {
     let state = open("#/compare/2pc-coordinator-crash,3pc?at=23");
-    assert_eq!(state.title(), "Just before C's 1st log write: crash C");
+    assert_eq!(state.title(), "The coordinator crashes after the votes");
     let titled = state.clone().reduce(Action::Title(" Who\nwaits? ".into()));
     assert_eq!((titled.title().as_str(), titled.row), ("Who waits?", 23));
     assert_eq!(open(&titled.address().to_string()).title(), "Who waits?");
@@ -166,22 +166,37 @@ fn a_title_is_undone_and_moves_nothing() {
 }
 
 #[test]
-fn without_an_author_it_is_called_by_its_one_fault_that_happens_else_by_its_protocols() {
-    let names = "2PC · 3PC, elected termination";
+fn without_an_author_it_is_called_by_its_faults_that_happen_in_the_names_of_the_pictures() {
     let of_code = |code: &str| open(&format!("#/compare/{code},3pc"));
-    assert_eq!(of_code("2pc-commit").title(), names);
+    assert_eq!(of_code("2pc-commit").title(), "A run without faults");
     let crashed = entry("2pc-coordinator-crash").expect("it is in the library").scenario();
-    assert_eq!(of_code("2pc-coordinator-crash").title(), "Just before C's 1st log write: crash C");
     // C receives three votes, never a 99th.
     let never = Trigger::AfterVote { process: ProcessId(0), nth: 99 };
     let refused = Intervention { trigger: never, fault: CRASH };
-    for interventions in [vec![refused.clone()], [&crashed.interventions[..], &[refused]].concat()]
-    {
+    let both = [&crashed.interventions[..], &[refused.clone()]].concat();
+    for (interventions, is_named) in [(vec![refused], false), (both, true)] {
         let draft = Draft { interventions, ..crashed.draft() };
         let state = of_code(&Link::new(draft.build().expect("it is valid")).code());
         assert!(matches!(state.panes[0].fates.last(), Some(FaultFate::Absent(_))));
-        assert_eq!(state.title(), names);
+        assert_eq!(state.title() == "Checkout crashes", is_named, "{}", state.title());
     }
+}
+
+#[test]
+fn the_listed_faults_have_the_names_of_the_pictures() {
+    let state = open("#/compare/2pc-coordinator-crash,saga-orchestrated,saga-choreographed");
+    let words: Vec<_> = state.panes.iter().map(|pane| pane.fault_words[0].as_str()).collect();
+    let before_write = "just before Checkout's 1st log write: crash Checkout";
+    let at_charge = "once the 1st Charge from Checkout to Payment is in flight: crash Checkout";
+    assert_eq!(words, [before_write, at_charge, before_write]);
+}
+
+#[test]
+fn a_fault_does_not_end_a_presentation() {
+    let state = open("#/compare/2pc-commit,saga-orchestrated?at=20&screen=present");
+    let crashed = state.reduce(Action::In(0, RunAction::Intervene(CRASH)));
+    assert_eq!((crashed.title().as_str(), crashed.is_presented()), ("Checkout crashes", true));
+    assert!(crashed.reduce(Action::RemoveFault(0)).is_presented());
 }
 
 #[test]

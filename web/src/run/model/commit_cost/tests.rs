@@ -178,13 +178,30 @@ fn a_lock_time_limits_the_orders_for_one_item() {
     let costs = |query| Row::all(settings(query)).into_iter().filter_map(|row| row.cost);
     let text = |cost: Cost| format!("{} {}", cost.locked, cost.ceiling().unwrap());
     let locks: Vec<_> = costs("n=3").map(text).collect();
-    assert_eq!(locks, ["164 6.1", "245 4.1", "203 4.9", "1 1,000"]);
+    assert_eq!(locks, ["164 6.1", "245 4.1", "204 4.9", "1 1,000"]);
 
     assert_eq!(semantic_lock_time(settings("")), Time(6 * 400 + 7 * 10));
 
     // Each of the two later steps takes two hops and two writes.
     assert_eq!(costs("n=3").next_back().unwrap().half_done, Some(Time(2 * 820)));
     assert_eq!(costs("regions=40,0").next_back().unwrap().ceiling(), None);
+}
+
+#[test]
+fn paxos_commit_never_releases_a_lock_sooner_than_two_phase_commit() {
+    let locks = |query: &str| -> Vec<Time> {
+        let rows = Row::all(settings(&format!("n=3&add=faster-paxos-commit&{query}")));
+        let wanted = |row: &&Row| row.contender.variant == "2pc" || row.contender.is_paxos_commit();
+        rows.iter().filter(wanted).map(|row| row.cost.expect("it is comparable").locked).collect()
+    };
+    assert_eq!(locks("network=centre"), [Time(48), Time(50), Time(48)]);
+
+    for query in
+        ["network=centre&count=outcome", "regions=0.1,100", "regions=0.1,100&count=outcome"]
+    {
+        let locks = locks(query);
+        assert!(locks.iter().all(|lock| *lock >= locks[0]), "{query}: {locks:?}");
+    }
 }
 
 #[test]

@@ -3,14 +3,13 @@
 //! The search for a blocked saga assumes a repair, which the search of a commit protocol does not.
 
 use coordinator_core::{
+    compare::LockTimes,
     protocol::WorkOutcome,
     scenario::{Environment, Fault, Scenario, Trigger},
     simulate::{continued, simulate},
     story::Ending,
     trace::Trace,
 };
-
-use crate::run::model::lock_time::{LockTimes, Period};
 
 /// A run that ends with an unfinished saga and an unrepaired failure.
 pub(super) struct Stall {
@@ -34,7 +33,7 @@ impl Stall {
             return None;
         }
 
-        let is_half_done = matches!(LockTimes::at(run, run.len())?.half_done, Period::Open(_));
+        let is_half_done = LockTimes::at(run, run.len())?.half_done.is_open();
         Some(Self { scenario: run.scenario.clone(), is_half_done })
     }
 }

@@ -82,7 +82,7 @@ fn latency(props: &Choices, latency: Latency) -> Html {
 
 fn slow(props: &Choices, slow: Option<Slow>) -> Html {
     let setup = &props.run.trace.setup;
-    let names = setup.workers().into_iter().map(|id| setup.name(id).to_owned().into());
+    let names = setup.workers().into_iter().map(|id| setup.display_name(id).to_owned().into());
     slow_fields(slow, names, &|id| props.error_at(id), &|id| {
         props.try_edit(id, |draft, slow| draft.environment.slow = slow)
     })
