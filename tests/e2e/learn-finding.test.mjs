@@ -53,6 +53,25 @@ suite('a question', (test) => {
     await page.getByRole('heading', { level: 1, name: 'Search' }).waitFor();
   });
 
+  test('opens its first result if Enter is pressed before the index has loaded', async ({ page, open }) => {
+    const enter = async (field, words) => {
+      const request = new Promise((resolve) => page.route('**/directory.txt', resolve, { times: 1 }));
+      await field.fill(words);
+      await page.getByText('Searching…').waitFor();
+      await field.press('Enter');
+      await (await request).continue();
+    };
+
+    await open('learn/search.html');
+    await enter(question(page), 'in doubt');
+    await page.getByRole('heading', { level: 1, name: 'In doubt' }).waitFor();
+
+    await open('#/play/2pc-commit');
+    await page.getByRole('button', { name: /^Run:/ }).click();
+    await enter(page.getByRole('searchbox', { name: 'Find a run' }), 'why does 2PC block');
+    await page.waitForURL(/2pc-coordinator-crash/);
+  });
+
   test('with a slip is corrected, and says so', async ({ page, open }) => {
     await open('learn/search.html');
     await question(page).fill('idempotancy');

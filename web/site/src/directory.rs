@@ -42,8 +42,12 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
         .chain(sheets)
         .chain(manual::search::entries(manual))
         .collect();
+    // The manual also writes the titles of pages in italics, but those must find the pages.
+    let titles: Vec<_> = course.iter().map(|(entry, _)| entry.title.clone()).collect();
     let sections = sections.iter().map(|(entry, parts)| {
-        (entry.clone(), parts.iter().map(|(part, text)| (*part, text.as_str())).collect())
+        let parts =
+            parts.iter().filter(|(part, text)| *part != Part::Name || !titles.contains(text));
+        (entry.clone(), parts.map(|(part, text)| (*part, text.as_str())).collect())
     });
     Directory::new(course.into_iter().chain(sections).map(with_phrases))
 }

@@ -1,4 +1,4 @@
-//! Fetches the search index on first use.
+//! Fetches the search index on first use, and lets Enter wait for it.
 
 use std::{cell::RefCell, rc::Rc};
 
@@ -28,6 +28,30 @@ pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>
         });
     }
     (*directory).clone()
+}
+
+/// Returns the handler of Enter in a search field. It calls `open` at once if the results are shown,
+/// and otherwise as soon as they are, unless the query changes first.
+#[hook]
+pub fn use_first_result(query: &str, is_loading: bool, open: fn()) -> Callback<()> {
+    let entered = use_mut_ref(|| None::<String>);
+    {
+        let entered = entered.clone();
+        use_effect_with((query.to_owned(), is_loading), move |(query, is_loading)| {
+            if entered.take().is_some_and(|entered| entered == *query) && !is_loading {
+                open();
+            }
+        });
+    }
+
+    let query = query.to_owned();
+    Callback::from(move |()| {
+        if is_loading {
+            entered.replace(Some(query.clone()));
+        } else {
+            open();
+        }
+    })
 }
 
 async fn fetch() -> Result<Rc<Directory>, AttrValue> {

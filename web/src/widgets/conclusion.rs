@@ -170,7 +170,8 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let causes: Html = events.into_iter().map(|event| cause(event, props, &terms)).collect();
     let reasons = html! {
         <>
-            <ol>{ causes }</ol>
+            // Chromium misnumbers a list that gains items at its start, so each run gets a new one.
+            <ol key={run.digest}>{ causes }</ol>
             for aside in asides { <p class="about">{ &aside.sentence }</p> }
             if let Some(fix) = fix {
                 { fix_section(props, fix, &terms) }

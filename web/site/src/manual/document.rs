@@ -30,6 +30,8 @@ pub(crate) struct Section {
     pub(super) lead: String,
     /// The plain words, for search.
     pub(super) words: String,
+    /// The phrases in italics, which is how the manual writes the label of a control.
+    pub(super) emphasised: Vec<String>,
 }
 
 impl Document {
@@ -128,13 +130,16 @@ impl Document {
                     }
 
                     ids.push(id.clone());
-                    let (lead, words) = Default::default();
-                    self.sections.push(Section { id, level, heading, lead, words });
+                    let (lead, words, emphasised) = Default::default();
+                    self.sections.push(Section { id, level, heading, lead, words, emphasised });
                 }
                 (Event::End(TagEnd::Heading(_)), Some(section)) => {
                     if let Some((Event::Start(Tag::Paragraph), _)) = rest.first() {
                         section.lead = plain_text(rest, TagEnd::Paragraph);
                     }
+                }
+                (Event::Start(Tag::Emphasis), Some(section)) => {
+                    section.emphasised.push(plain_text(rest, TagEnd::Emphasis));
                 }
                 (Event::Text(text) | Event::Code(text), Some(section)) => {
                     section.words.extend([text, " "]);

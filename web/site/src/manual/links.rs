@@ -6,7 +6,7 @@ use std::{
     path::Path,
 };
 
-use pulldown_cmark::{Event, LinkType, Tag};
+use pulldown_cmark::{Event, LinkType, Tag, TagEnd};
 
 use super::{
     ARCHIVE, DOCS,
@@ -19,6 +19,9 @@ use crate::{
     page::Page,
     references::{TO_LEARN, TO_ROOT},
 };
+
+/// The address of a site that is served from a checkout. The published manual omits it.
+const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
 
 /// The targets of links.
 pub(super) struct Links<'a> {
@@ -45,7 +48,7 @@ impl<'a> Links<'a> {
 
     /// Replaces the links and images of a document by their published form.
     pub(super) fn rewrite(&mut self, document: &mut Document, complaints: &mut Vec<Complaint>) {
-        let mut events = mem::take(&mut document.events);
+        let mut events = with_linked_addresses(mem::take(&mut document.events));
         for (event, line) in &mut events {
             let mut complain = |what| complaints.push(document.complaint(*line, what));
             match event {
@@ -117,6 +120,41 @@ impl<'a> Links<'a> {
             ))
         }
     }
+}
+
+/// Turns each address of the site that is written as code into a relative link.
+fn with_linked_addresses(events: Vec<(Event<'static>, usize)>) -> Vec<(Event<'static>, usize)> {
+    let mut linked = Vec::new();
+    let mut is_in_link = false;
+    for (event, line) in events {
+        match &event {
+            Event::Start(Tag::Link { .. }) => is_in_link = true,
+            Event::End(TagEnd::Link) => is_in_link = false,
+            _ => {}
+        }
+
+        if let Event::Code(code) = &event
+            && let Some(address) = site_address(code).filter(|_| !is_in_link)
+        {
+            let start = format!(r#"<a href="{TO_ROOT}{}">"#, escaped(address));
+            let code = Event::Code(address.to_owned().into());
+            let link = [Event::InlineHtml(start.into()), code, Event::InlineHtml("</a>".into())];
+            linked.extend(link.map(|event| (event, line)));
+        } else {
+            linked.push((event, line));
+        }
+    }
+    linked
+}
+
+/// Returns the address of a screen relative to the site's root, or `None` for other code, and for a
+/// part of an address such as `#/play/` or `#/compare/…`.
+fn site_address(code: &str) -> Option<&str> {
+    let address = code.strip_prefix(LOCAL_SITE).unwrap_or(code);
+    let (page, route) = address.split_once("#/")?;
+    let is_whole = route.ends_with(|last: char| last.is_ascii_alphanumeric())
+        && route.chars().all(|char| char.is_ascii_alphanumeric() || "/-_,.?&=@".contains(char));
+    (is_whole && matches!(page, "" | "lab.html" | "compare.html")).then_some(address)
 }
 
 /// Splits a link into its file and its anchor, either of which may be empty.

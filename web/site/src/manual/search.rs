@@ -3,7 +3,7 @@
 use coordinator_core::text_index::Part;
 use coordinator_learn::directory::Entry;
 
-use super::{Manual, address, file_name};
+use super::{DOCS, Manual, address, document::Section, file_name};
 
 /// The words that people add to a query when they look for a manual.
 const NAMES: [&str; 3] = ["manual", "documentation", "docs"];
@@ -56,6 +56,9 @@ pub(crate) fn entries(manual: &Manual) -> Vec<Found> {
                 (Part::Body, section.words.clone()),
             ];
             parts.extend(aliases(&section.heading));
+            if document.path.starts_with(DOCS) {
+                parts.extend(controls(section));
+            }
             sections.push((entry(&format!("{url}#{}", section.id), &title, about), parts));
         }
     }
@@ -78,6 +81,15 @@ fn aliases(heading: &str) -> impl Iterator<Item = (Part, String)> {
     let heading = heading.to_ascii_lowercase();
     let used = ALIASES.into_iter().filter(move |(term, _)| heading.contains(term));
     used.map(|(_, alias)| (Part::Title, alias.into()))
+}
+
+/// Returns the labels of the controls that a section mentions, as names of that section. A label of
+/// one word, such as *Cost*, and a question, such as *Can it block?*, are left to the course.
+fn controls(section: &Section) -> impl Iterator<Item = (Part, String)> {
+    let is_label = |text: &&String| {
+        text.starts_with(char::is_uppercase) && text.contains(' ') && !text.ends_with('?')
+    };
+    section.emphasised.iter().filter(is_label).map(|label| (Part::Name, label.clone()))
 }
 
 /// Returns the first sentence of a paragraph, or `None` if the paragraph is empty.

@@ -65,6 +65,16 @@ fn links_are_rewritten_and_attachments_are_copied() {
             "[x](https://example.org)",
             r#"href="https://example.org" rel="external noreferrer">x</a>"#,
         ),
+        (
+            "`http://127.0.0.1:8080/#/play/x1@2`",
+            r#"<a href="../../#/play/x1@2"><code class="short">#/play/x1@2</code></a>"#,
+        ),
+        ("`#/check/2pc?a&b`", r#"<a href="../../#/check/2pc?a&amp;b"><code"#),
+        ("`lab.html#/saga`", r#"<a href="../../lab.html#/saga"><code"#),
+        ("[`#/lab`](https://example.org)", r#"noreferrer"><code class="short">#/lab</code></a>"#),
+        ("`#/play/`", r#"<p><code class="short">#/play/</code>"#),
+        ("`#/compare/…`", r#"<p><code class="short">#/compare/…</code>"#),
+        ("`http://127.0.0.1:8080/`", r#"<p><code class="short">http://127.0.0.1:8080/</code>"#),
         ("<!-- a\nnote -->\n\n`<b>`", r#"<code class="short">&lt;b&gt;</code>"#),
         ("```rust,no_run\nfn a() {}\n```", r#"<span class="code-keyword">fn</span>"#),
     ];

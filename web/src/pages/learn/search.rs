@@ -7,7 +7,7 @@ use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_directory::use_directory,
+    hooks::use_directory::{use_directory, use_first_result},
     platform::{focus, page},
     routes::learn::QUERY,
 };
@@ -26,6 +26,7 @@ pub(super) fn Search() -> Html {
     let all = use_state_eq(|| false);
     let is_asked = !query.trim().is_empty();
     let directory = use_directory(is_asked);
+    let on_enter = use_first_result(&query, is_asked && directory.is_none(), open_first_result);
 
     // On its own page, the field is what the user came for.
     use_effect_with((), |()| _ = focus::is_lost() && focus::give_first(".search-page input"));
@@ -40,12 +41,9 @@ pub(super) fn Search() -> Html {
     };
     let oninput =
         ask.reform(|event: InputEvent| event.target_unchecked_into::<HtmlInputElement>().value());
-    let onkeydown = Callback::from(|event: KeyboardEvent| {
-        if let Some(first) = focus::stops(".found a").into_iter().next()
-            && let Ok(link) = first.dyn_into::<HtmlElement>()
-            && event.key() == "Enter"
-        {
-            link.click();
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Enter" {
+            on_enter.emit(());
         }
     });
 
@@ -85,6 +83,14 @@ pub(super) fn Search() -> Html {
                 } }
             }
         </section>
+    }
+}
+
+fn open_first_result() {
+    if let Some(first) = focus::stops(".found a").into_iter().next()
+        && let Ok(link) = first.dyn_into::<HtmlElement>()
+    {
+        link.click();
     }
 }
 

@@ -10,7 +10,7 @@ use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::{
-    hooks::use_directory::use_directory,
+    hooks::use_directory::{use_directory, use_first_result},
     platform::{dialog, focus, media::reduced_motion},
     routes,
     run::store::{Action, Dispatch},
@@ -67,6 +67,8 @@ pub fn Library(props: &LibraryProps) -> Html {
 
     let is_start = query.trim().is_empty() && !*is_browsing;
     let found = if is_asked { best(&query, answer.as_ref()) } else { by_group(&query) };
+    let is_loading = is_asked && directory.is_none() && found.is_empty();
+    let on_enter = use_first_result(&query, is_loading, open_first_result);
     let status = match (&answer, &directory) {
         _ if !is_asked => None,
         (_, None) => Some("Searching…".into()),
@@ -83,7 +85,7 @@ pub fn Library(props: &LibraryProps) -> Html {
     };
 
     html! {
-        <div onkeydown={|event| handle_key(&event)}>
+        <div onkeydown={move |event| handle_key(&event, &on_enter)}>
             <style>{ STYLE }</style>
             <div class="library-head">
                 <input type="search" aria-label="Find a run"
@@ -117,13 +119,13 @@ pub fn Library(props: &LibraryProps) -> Html {
     }
 }
 
-fn handle_key(event: &KeyboardEvent) {
+fn handle_key(event: &KeyboardEvent, on_enter: &Callback<()>) {
     let is_typing = event.target().is_some_and(|target| target.has_type::<HtmlInputElement>());
     if event.key() == "Enter" && is_typing {
         // Otherwise Enter would also press the button that gets the focus next, and reopen the
         // library.
         event.prevent_default();
-        open_first_result();
+        on_enter.emit(());
     } else if event.key() == "Escape" {
         // Otherwise the browser would only clear the search field.
         event.prevent_default();
