@@ -138,7 +138,7 @@ pub(crate) struct List {
 
 #[derive(Debug, Arguments)]
 pub(crate) struct Run {
-    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, 3pc,
+    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, xa, 3pc,
     /// paxos-commit, saga-orchestrated, saga-choreographed.
     pub(crate) scenario: String,
     #[command(flatten)]

@@ -23,7 +23,7 @@ suite('a comparison', (test) => {
         await comparison.getByRole('rowheader').first().waitFor();
         assert.ok(await comparison.getByRole('table').evaluate((table) => table.scrollWidth <= table.clientWidth));
       }
-      assert.equal(await page.locator('table:visible').count(), 4);
+      assert.equal(await page.locator('table:visible').count(), 5);
       assert.ok(await fits(page));
     },
     { ...PHONE, javaScriptEnabled: false },

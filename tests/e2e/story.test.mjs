@@ -110,6 +110,21 @@ suite('the outcome', (test) => {
     MOTION,
   );
 
+  test('the double charge also happens in a choreography, whose causes are numbered from 1', async ({ page, open }) => {
+    await open('#/play/1IlhhUAYAEXNhZ2Etb3JjaGVzdHJhdGVkAgABAggBCgUCAAEAAQIAAQALKA6ftfuLDQ');
+    await page.keyboard.press('End');
+    const causes = page.locator('.conclusion ol');
+    await causes.getByText('Checkout').first().waitFor();
+    await page.getByRole('combobox', { name: 'Variant' }).selectOption('Choreographed');
+    await causes.getByText('ItemReserved').first().waitFor();
+    await stage(page).getByText('$30 + $30').waitFor();
+
+    // The numbers of a list are in the accessibility tree, but not in the document.
+    const session = await page.context().newCDPSession(page);
+    const { nodes } = await session.send('Accessibility.getFullAXTree');
+    assert.equal(nodes.find((node) => node.role?.value === 'ListMarker').name.value, '1. ');
+  });
+
   test(
     'the order log of a choreographed saga is drawn below the services, and can be crashed',
     async ({ page, open }) => {

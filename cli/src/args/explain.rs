@@ -6,7 +6,7 @@ use super::{faults::Faults, participants::Participants, script::StoreScript};
 
 #[derive(Debug, Arguments)]
 pub(crate) struct Run {
-    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, 3pc,
+    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, xa, 3pc,
     /// paxos-commit, saga-orchestrated, saga-choreographed.
     pub(crate) scenario: String,
     #[command(flatten)]
@@ -28,7 +28,7 @@ pub(crate) struct Explain {
 
 #[derive(Debug, Arguments)]
 pub(crate) struct Rules {
-    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, 3pc,
+    /// A link, a bare code, a library name, a file or a protocol: 2pc, 2pc-pa, 2pc-pc, xa, 3pc,
     /// paxos-commit, saga-orchestrated, saga-choreographed.
     pub(crate) scenario: String,
     #[command(flatten)]

@@ -11,7 +11,7 @@ use crate::answer::Problem;
 
 /// The maximum number of protocols and variants that an error suggests.
 const MAX_SUGGESTED: usize = 6;
-const MAIN: &str = "the main protocols are `2pc`, `2pc-pa`, `2pc-pc`, `3pc`, `paxos-commit`, \
+const MAIN: &str = "the main protocols are `2pc`, `2pc-pa`, `2pc-pc`, `xa`, `3pc`, `paxos-commit`, \
     `saga-orchestrated` and `saga-choreographed`, and `coordinator list` shows all";
 
 /// Returns an error that suggests protocols, if the argument looks like a name but is no run's.

@@ -16,6 +16,23 @@ fn run_accepts_a_protocol_name_with_a_participant_count_or_votes() {
 }
 
 #[test]
+fn every_command_that_takes_a_protocol_takes_xa() {
+    for line in [
+        "run xa",
+        "explain xa",
+        "rules xa",
+        "cost xa",
+        "compare xa 2pc-pa",
+        "batch xa --seeds 0..1",
+    ] {
+        command(line).exits(0);
+    }
+    assert_eq!(command("run 2pc-xa-orphan --json").json()["protocol"], "xa");
+    assert!(command("run xa").out.contains("XA without a recovery scan"));
+    command("check xa --participants 2 --losses 1 --json").finds("AC5");
+}
+
+#[test]
 fn a_library_run_keeps_its_votes_and_faults_when_the_participant_count_changes() {
     let run = command("run 2pc-abort --participants 4 --json").exits(0).json();
     assert_eq!(run["decisions"]["p4"], "abort");

@@ -236,4 +236,6 @@ pub const ROWS: &[Row] = &[
     row("saga-orchestrated", [SN; 7]),
     row("saga-choreographed", [SN; 7]),
     ballots("paxos-commit-replicated", [SN, SN, S, SN, SB, S, S]),
+    // A participant never asks, so one lost ABORT blocks it.
+    row("xa", [SN, SB, SB, SB, SB, S, SB]),
 ];

@@ -192,7 +192,7 @@ impl Translation {
     ) -> Result<Vec<Trigger>, NoPlace> {
         let target = &self.trace;
         if let Some(message) = fault.message()
-            && is_other_family(origin, target)
+            && (is_other_family(origin, target) || processes::matches_requests(origin, target))
         {
             return Ok(vec![Trigger::Sent(MessageRef { copy: 0, ..*message })]);
         }

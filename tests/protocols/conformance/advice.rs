@@ -125,6 +125,7 @@ fn a_safeguard_names_a_mistake_that_causes_a_violation_only_under_the_faults_of_
         ("saga-events-outbox", "M21"),
         ("paxos-commit-two-leaders", "M10"),
         ("saga-duplicate", "M14"),
+        ("saga-events-duplicate", "M14"),
         ("saga-late-step", "M17"),
         ("2pc-participant-crash", "M1"),
     ] {
@@ -140,7 +141,7 @@ fn a_safeguard_names_a_mistake_that_causes_a_violation_only_under_the_faults_of_
             assert_ne!(Ending::of_run(&simulate(&calm.build().unwrap())), Ending::Violated, "{id}");
         }
     }
-    for id in ["saga-events-duplicate", "2pc-abort", "2pc-coordinator-crash", "m21-no-outbox"] {
+    for id in ["saga-events-refused", "2pc-abort", "2pc-coordinator-crash", "m21-no-outbox"] {
         assert_eq!(Safeguard::all(&simulate(&library(id))), [], "{id}");
     }
 }

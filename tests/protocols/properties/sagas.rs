@@ -131,7 +131,7 @@ proptest! {
     fn the_monitor_and_the_verdict_find_the_same_violation_in_a_saga_run(
         (_, scenario) in prop_oneof![
             under_any_class(orchestrated(0..11)),
-            under_any_class(choreographed(0..2)),
+            under_any_class(choreographed(0..3)),
         ],
     ) {
         let trace = simulate(&scenario);

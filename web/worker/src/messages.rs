@@ -31,7 +31,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
 /// changes.
-pub const VERSION: u32 = 41;
+pub const VERSION: u32 = 42;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;

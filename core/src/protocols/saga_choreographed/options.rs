@@ -81,4 +81,12 @@ mistakes! {
         breaks: "S5",
         scenario: "m21-no-outbox",
     }
+    NoInbox {
+        id: ids::NO_KEYS,
+        choice: "m14",
+        name: "Handle a repeated event again",
+        about: "Services keep no inbox: a repeated event makes a step or a compensation take effect again.",
+        breaks: "S2",
+        scenario: "m14-no-inbox",
+    }
 }

@@ -145,6 +145,7 @@ impl Service {
             return out.ignore(Clause::Busy);
         }
 
+        let has_no_inbox = cx.config.makes(Mistake::NoInbox);
         match (event.what, self.row) {
             (What::Done, Row::Empty) => self.begin(Work::Step(self.step), Some(event), out),
             (What::Failed | What::Undone, Row::Done) => {
@@ -159,6 +160,12 @@ impl Service {
 
                 confirm(cx, event, out);
                 self.publish_from_outbox(cx, failed, out);
+            }
+            (What::Done, Row::Done | Row::Failed | Row::Undone) if has_no_inbox => {
+                self.begin(Work::Step(self.step), Some(event), out.cite(Clause::Repeat));
+            }
+            (What::Failed | What::Undone, Row::Undone) if has_no_inbox => {
+                self.begin(Work::Compensate(self.step), Some(event), out.cite(Clause::Repeat));
             }
             _ => confirm(cx, event, out.cite(Clause::Repeat)),
         }

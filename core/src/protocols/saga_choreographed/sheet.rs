@@ -149,11 +149,6 @@ fn retrying(config: Config) -> Line {
 
 fn publishing(config: Config) -> Vec<Line> {
     let event = with_event(config);
-    let too_late = if config.stuck == 0 { "" } else { ", or “cancelled” after its step" };
-
-    let no_outbox = Config { mistake: Some(Mistake::NoOutbox), ..config };
-    let no_outbox =
-        Wrong::new(config.makes(Mistake::NoOutbox), &no_outbox, Mistake::NoOutbox.example());
 
     vec![
         line(
@@ -172,13 +167,7 @@ fn publishing(config: Config) -> Vec<Line> {
             ),
         )
         .only_if(config.stuck != 0),
-        line(
-            Clause::Repeat,
-            format!(
-                "The service is idle, and an event needs no work, for example because it is a repeat{too_late}"
-            ),
-            "Send only a receipt",
-        ),
+        repeating(config),
         line(
             Clause::Restart,
             "It restarts",
@@ -186,7 +175,7 @@ fn publishing(config: Config) -> Vec<Line> {
              delivered",
         )
         .briefly("Publish the last logged event again")
-        .or_wrongly(no_outbox, "Publish nothing: the event was not logged"),
+        .or_wrongly(wrong(config, Mistake::NoOutbox), "Publish nothing: the event was not logged"),
         line(
             Clause::Busy,
             "Any event while it works or waits to retry",
@@ -194,6 +183,27 @@ fn publishing(config: Config) -> Vec<Line> {
         )
         .rare(),
     ]
+}
+
+fn repeating(config: Config) -> Line {
+    let (too_late, otherwise) = match config.stuck {
+        0 => ("", ""),
+        _ => (
+            ", or “cancelled” after its step",
+            ". For “cancelled”, or after a tombstone, send only a receipt",
+        ),
+    };
+
+    line(
+        Clause::Repeat,
+        format!(
+            "The service is idle, and an event needs no work, for example because it is a repeat{too_late}"
+        ),
+        "Send only a receipt",
+    )
+    .borrowing_work()
+    .briefly("Send only a receipt")
+    .or_wrongly(wrong(config, Mistake::NoInbox), format!("Do the step or the undo again{otherwise}"))
 }
 
 fn resending(config: Config) -> Line {
@@ -263,6 +273,14 @@ fn ending(config: Config) -> Vec<Line> {
         )
         .rare(),
     ]
+}
+
+fn wrong(config: Config, mistake: Mistake) -> Wrong {
+    Wrong::new(
+        config.makes(mistake),
+        &Config { mistake: Some(mistake), ..config },
+        mistake.example(),
+    )
 }
 
 /// Returns the words that follow each record of a service.

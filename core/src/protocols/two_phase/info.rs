@@ -46,6 +46,14 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
             name: "2PC, abort alone (a mistake)",
             set: &[("mistake", Mistake::AbortsInDoubt.choice())],
         },
+        Variant {
+            id: "xa",
+            name: "XA without a recovery scan",
+            set: &[
+                ("presumption", Presumption::Abort as u8),
+                ("termination", Termination::Nobody as u8),
+            ],
+        },
     ],
     small_search: &[],
     timers: Wait::TABLE,

@@ -9,6 +9,7 @@ use alloc::format;
 
 use super::{
     is_other_family, outages,
+    progress::is_saga,
     triggers::{self, renamed_fault},
 };
 use crate::{
@@ -40,6 +41,14 @@ pub(super) fn translated(origin: &Trace, place: usize, target: &Trace) -> Result
         {
             fault.try_map_message(|named| {
                 same_call(origin, *named, target)
+                    .ok_or_else(|| triggers::no_counterpart(origin, *named))
+            })?
+        }
+        Fault::Drop(_) | Fault::Duplicate(_) | Fault::Delay { .. }
+            if matches_requests(origin, target) =>
+        {
+            fault.try_map_message(|named| {
+                same_request(origin, *named, target)
                     .ok_or_else(|| triggers::no_counterpart(origin, *named))
             })?
         }
@@ -76,6 +85,42 @@ fn calls(trace: &Trace, worker: ProcessId, is_reply: bool) -> impl Iterator<Item
             matches!(message.phase, Phase::Voting | Phase::Forward) || message.vote.is_some();
         let is_between = far == worker && trace.setup.share_host(near, leader?);
         (is_call && is_between && message.copy == 0).then_some(MessageId(id))
+    })
+}
+
+/// Returns whether one run's commands stand for the other's events. They do if an orchestration and
+/// a choreography make the same mistake, so that the fault exposes it in both. Stored comparisons
+/// of other sagas must keep their runs.
+pub(super) fn matches_requests(origin: &Trace, target: &Trace) -> bool {
+    let mistake = |trace: &Trace| {
+        let run = &trace.scenario;
+        run.protocol.mistakes(run.options).next().filter(|_| is_saga(trace)).map(|it| it.id)
+    };
+    origin.scenario.protocol != target.scenario.protocol
+        && mistake(origin).is_some_and(|id| mistake(target) == Some(id))
+}
+
+/// Matches a command with the event that starts the same work, and its reply with the receipt for
+/// that event, or the reverse. No event starts the first step, so its service has no match.
+fn same_request(origin: &Trace, named: MessageRef, target: &Trace) -> Option<MessageRef> {
+    let own = origin.message(MessageRef { copy: 0, ..named })?;
+    let mut services = origin.setup.workers().into_iter().zip(target.setup.workers()).skip(1);
+
+    let found = services.find_map(|(here, there)| {
+        let is_reply = named.from == here;
+        let place = requests(origin, here, is_reply).position(|id| id == own)?;
+        requests(target, there, is_reply).nth(place)
+    })?;
+    Some(MessageRef { copy: named.copy, ..target.labelled(found) })
+}
+
+/// Returns the commands or events that a saga's service is sent, or its replies or receipts.
+fn requests(trace: &Trace, service: ProcessId, is_reply: bool) -> impl Iterator<Item = MessageId> {
+    let leader = coordinator(&trace.setup);
+    (0..).zip(&trace.messages).filter_map(move |(id, message)| {
+        let answers = message.phase == Phase::Receipt || Some(message.to) == leader;
+        let end = if is_reply { message.from } else { message.to };
+        (answers == is_reply && end == service && message.copy == 0).then_some(MessageId(id))
     })
 }
 

@@ -119,7 +119,7 @@ fn affected(trace: &Trace, fault: Fault) -> ProcessSet {
     if setup.workers().without(far).is_empty() { near } else { far }
 }
 
-fn is_saga(trace: &Trace) -> bool {
+pub(super) fn is_saga(trace: &Trace) -> bool {
     trace.scenario.info().family == ProtocolFamily::Saga
 }
 

@@ -7,10 +7,10 @@ fn of_kind(kind: Kind) -> impl Iterator<Item = &'static (Page, Body)> {
 }
 
 #[test]
-fn four_comparisons_fold_their_table_and_runs_below_a_recommendation() {
+fn five_comparisons_fold_their_table_and_runs_below_a_recommendation() {
     let html = &rendered(|page| page.slug == "comparison")["reference/comparison.html"];
     let folds: Vec<&str> = html.split(r#"<details class="folded comparison">"#).skip(1).collect();
-    assert_eq!(folds.len(), 4);
+    assert_eq!(folds.len(), 5);
 
     for fold in folds {
         let (fold, _) = fold.split_once("</details>").expect("a fold ends");

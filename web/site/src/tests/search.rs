@@ -131,3 +131,27 @@ fn the_words_of_bug_reports_find_a_lost_record_and_a_last_resource() {
         assert!(found.entries.iter().take(5).any(|entry| is_run(&entry.address)), "{query}");
     }
 }
+
+#[test]
+fn the_label_of_a_control_finds_the_manual() {
+    for (query, page) in [
+        ("many runs", "manual/playground.html#"),
+        ("edit transactions", "manual/scripts.html#"),
+        ("remove needless faults", "manual/playground.html#faults-and-counters"),
+        ("export all my work", "manual/playground.html#export-and-import"),
+    ] {
+        assert!(first(query).contains(page), "{query}: {}", first(query));
+    }
+    for query in ["common mistakes", "comparison mode", "interview prep", "block", "safe"] {
+        assert!(!first(query).contains("manual/"), "{query}: {}", first(query));
+    }
+}
+
+#[test]
+fn a_choice_between_xa_a_saga_and_an_outbox_finds_their_comparison() {
+    for query in ["XA or saga or outbox", "saga vs outbox", "outbox or XA", "XA vs saga"] {
+        assert!(first(query).contains("reference/comparison"), "{query}: {}", first(query));
+    }
+    assert_eq!(first("outbox"), "learn/concepts/outbox.html");
+    assert_eq!(first("XA"), "learn/concepts/xa.html");
+}

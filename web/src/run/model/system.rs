@@ -2,7 +2,7 @@
 //! participants.
 
 use coordinator_core::{
-    protocol::{Level, Variant, WorkOutcome},
+    protocol::{Level, ProtocolFamily, Variant, WorkOutcome},
     protocols::ProtocolId,
     rule_sheet::RuleSheet,
     scenario::{Draft, Fault, Scenario, entry},
@@ -237,15 +237,29 @@ fn without_idle_heals(mut edited: Edited) -> Edited {
 }
 
 /// Converts a run to a variant with that variant's own options, so that it costs the same however
-/// it was reached.
+/// it was reached. A saga keeps its mistake in the other style, if that can make it too.
 fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
-    Some(Draft { options: protocol.info().options_of(variant), ..scenario.carried_to(protocol) })
+    let info = protocol.info();
+    let mut options = info.options_of(variant);
+
+    if info.family == ProtocolFamily::Saga
+        && protocol != scenario.protocol
+        && let Some(made) = scenario.protocol.mistakes(scenario.options).next()
+        && let Some((choice, _)) = (1..).zip(info.mistakes).find(|(_, known)| known.id == made.id)
+    {
+        options.set(info.option("mistake")?, choice);
+    }
+    Some(Draft { options, ..scenario.carried_to(protocol) })
 }
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::LIBRARY, story::Ending};
+    use coordinator_core::{
+        analysis::verdict::{Ruling, Verdict},
+        scenario::LIBRARY,
+        story::Ending,
+    };
 
     use super::*;
 
@@ -327,6 +341,40 @@ mod tests {
     fn a_heal_leaves_with_its_partition() {
         let saga = after(&library("2pc-partition"), Change::Variant("saga-choreographed"));
         assert!(saga.scenario().is_undisturbed());
+    }
+
+    #[test]
+    fn a_saga_without_keys_repeats_its_work_in_both_styles() {
+        let lost_reply = "protocol: checkout\nmistake: m14\n\
+            once the 1st message from s2 to O is in flight: drop the 1st message from s2 to O";
+        let lost_reply = Run::of(&Scenario::from_text(lost_reply).expect("it is valid"));
+        let repeats = |run: &Run| {
+            let verdict = Verdict::at(&run.trace, run.trace.len());
+            verdict.property("S2").is_some_and(|it| it.ruling == Ruling::Violated)
+        };
+
+        for run in [lost_reply, library("x13-charged-twice"), library("m14-refunded-twice")] {
+            for variant in ["saga-choreographed", "saga-choreographed-bus"] {
+                let events = after(&run, Change::Variant(variant));
+                assert!(repeats(&events), "{}", events.scenario().to_text());
+                assert!(repeats(&after(&events, Change::Variant("saga-orchestrated"))));
+            }
+        }
+
+        for (id, variant) in [("m14-no-inbox", "saga-choreographed"), ("m18", "saga-choreographed")]
+        {
+            let run = after(&library(id), Change::Variant(variant));
+            assert!(!run.scenario().protocol.makes_mistake(run.scenario().options), "{id}");
+        }
+    }
+
+    #[test]
+    fn xa_is_a_variant_of_two_phase_commit() {
+        let variants = Variants::of(&library("2pc-xa-orphan"), Family::TwoPhase);
+        assert_eq!(
+            variants.entries[variants.chosen],
+            ("XA without a recovery scan".into(), Some(Change::Variant("xa")))
+        );
     }
 
     #[test]

@@ -46,6 +46,7 @@ const VARIANTS: &[(&str, &str)] = &[
     ("2pc-pc", "presumed-commit"),
     ("2pc-unilateral", "unilateral-abort"),
     ("2pc", "2pc"),
+    ("xa", "xa"),
     ("3pc", "3pc"),
     ("q3pc", "q3pc"),
     ("e3pc", "e3pc"),

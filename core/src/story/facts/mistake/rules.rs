@@ -250,12 +250,20 @@ const ORCHESTRATED: &[Rules] = &[
     },
 ];
 
-const CHOREOGRAPHED: &[Rules] = &[Rules {
-    id: "M21",
-    right: "Log the event with its step (an outbox), and publish it from there",
-    safeguard: "Services log each event with its change (an outbox), and publish it until it is received.",
-    question: "What if there were no outbox?",
-}];
+const CHOREOGRAPHED: &[Rules] = &[
+    Rules {
+        id: "M21",
+        right: "Log the event with its step (an outbox), and publish it from there",
+        safeguard: "Services log each event with its change (an outbox), and publish it until it is received.",
+        question: "What if there were no outbox?",
+    },
+    Rules {
+        id: "M14",
+        right: "Log each handled event (an inbox), and skip a repeat",
+        safeguard: "Services log each event that they handle (an inbox), so a repeated event has no second effect.",
+        question: "What if there were no inbox?",
+    },
+];
 
 const STORE: &[Rules] = &[
     Rules {

@@ -388,5 +388,5 @@ fn subject(scenario: &Scenario) -> String {
 
 /// Returns the name of a variant without its qualifier, such as `3PC` for `3PC, simple timeouts`.
 fn short_name(name: &str) -> &str {
-    &name[..name.find(',').or_else(|| name.find(" with")).unwrap_or(name.len())]
+    &name[..name.find(',').or_else(|| name.find(" with ")).unwrap_or(name.len())]
 }

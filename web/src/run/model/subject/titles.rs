@@ -11,6 +11,7 @@ pub(super) const FIXES: &[(&str, &[Title])] = &[
     ("3pc", THREE_PHASE),
     ("paxos-commit", PAXOS),
     ("saga-orchestrated", SAGAS),
+    ("saga-choreographed", CHOREOGRAPHIES),
     ("kv", STORES),
 ];
 
@@ -53,6 +54,8 @@ const SAGAS: &[Title] = &[
     ("m29-undone-says-done", "A compensated step is refused"),
     ("checkout-lost-update", "Two items and a lock"),
 ];
+
+const CHOREOGRAPHIES: &[Title] = &[("m14-no-inbox", "A repeated event is skipped")];
 
 const STORES: &[Title] = &[
     ("kv-m7-locks-lost", "A shard reacquires its locks after a restart"),

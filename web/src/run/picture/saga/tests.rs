@@ -71,6 +71,7 @@ fn the_last_picture_shows_what_went_wrong() {
             2,
             "Forgot its event | Heard ItemReserved | Card $30 charged | Published nothing",
         ),
+        ("m14-no-inbox", 2, "Card $30 + $30"),
         ("m21-no-outbox", 3, "Waits forever | Heard nothing"),
         ("saga-events-outbox", 2, "Published CardCharged | Outbox empty"),
         ("checkout-lost-update", 2, "In stock 2 → 1 → 0 → 2 | Should be 1"),
