@@ -193,3 +193,6 @@ fn said(counts: &Counts, caveats: &[Option<String>]) -> String {
         _ => String::new(),
     }
 }
+
+#[cfg(test)]
+mod walk_tests;
