@@ -56,6 +56,7 @@ impl Setup {
             self.name(*id).eq_ignore_ascii_case(word)
                 || self.display_name(*id).eq_ignore_ascii_case(word)
                 || self.shop_role(*id).is_some_and(|role| role.name.eq_ignore_ascii_case(word))
+                || self.general_store_name(*id).is_some_and(|name| name.eq_ignore_ascii_case(word))
                 || self.role_name(*id) == word
         });
         match (meant.next(), meant.next()) {

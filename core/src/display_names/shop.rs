@@ -83,7 +83,8 @@ impl Setup {
 
     fn shop_role_of_name(&self, short: &str, role: Role) -> Option<StoryRole> {
         if !self.script.transactions.is_empty() {
-            return self.store_name(short, role).map(|name| StoryRole::new("", name, ("", "")));
+            let name = self.store_name(short, role, self.is_checkout_script())?;
+            return Some(StoryRole::new("", name, ("", "")));
         }
         let most = if role == Role::Acceptor { ACCEPTORS } else { DATABASES.len() };
         if self.with_role(role).len() as usize > most {
@@ -111,16 +112,28 @@ impl Setup {
         role == Role::Bus && self.is_built_in() && self.options.get(DELIVERY) == 0
     }
 
-    /// Returns the display name of a store's client, shard or timestamp service.
-    fn store_name(&self, short: &str, role: Role) -> Option<&'static str> {
-        let place = |prefix| short.strip_prefix(prefix)?.parse::<usize>().ok()?.checked_sub(1);
+    /// Returns whether a store's script is a checkout, whose shards are the shop's databases.
+    fn is_checkout_script(&self) -> bool {
         let shards = self.workers().len() as usize;
         let keys = self.script.transactions.iter().flatten().map(|it| it.object);
-        let is_checkout = shards == CHECKOUT_KEYS.len()
+        shards == CHECKOUT_KEYS.len()
             && keys
                 .clone()
                 .all(|key| self.key_name(key) == CHECKOUT_KEYS[usize::from(key) % shards])
-            && CHECKOUT_KEYS.iter().all(|name| keys.clone().any(|key| self.key_name(key) == *name));
+            && CHECKOUT_KEYS.iter().all(|name| keys.clone().any(|key| self.key_name(key) == *name))
+    }
+
+    /// Returns the name that a store's process has under any script, such as `Shard 1`.
+    pub(super) fn general_store_name(&self, id: ProcessId) -> Option<&'static str> {
+        let is_store = !self.script.transactions.is_empty();
+        let role = self.processes.get(id.index()).filter(|_| is_store)?.role;
+        self.store_name(self.name(id), role, false)
+    }
+
+    /// Returns the display name of a store's client, shard or timestamp service.
+    fn store_name(&self, short: &str, role: Role, is_checkout: bool) -> Option<&'static str> {
+        let place = |prefix| short.strip_prefix(prefix)?.parse::<usize>().ok()?.checked_sub(1);
+        let shards = self.workers().len() as usize;
         if let Some(original) = place('T').and_then(|own| self.workload()?.original_of(own)) {
             let names = if is_checkout { CUSTOMER_RETRIES } else { CLIENT_RETRIES };
             return names.get(original).copied();
