@@ -10,6 +10,7 @@ use coordinator_core::{
     report::{Comparison, NOT_RECORDED, Played},
     scenario::{Draft, Scenario},
     simulate::{is_recorded, simulate},
+    story::with_faults,
     trace::Trace,
 };
 use serde::Serialize;
@@ -70,13 +71,35 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     };
     let runs: Vec<_> = operands.into_iter().zip(&args.runs).map(run).collect::<Result<_, _>>()?;
 
-    let (additions, runs) = Additions::apply(&args.faults.with, runs, &args.runs)?;
+    let (settings, events) = additions::split(&args.faults.with, &runs);
+    let model = with_faults(&model, &settings).unwrap_or(model);
+    let set = |(place, (run, name)): (usize, (Under, &String))| {
+        let run = additions::with_lines(run, &settings).map_err(|why| in_run(name, &why))?;
+        let is_model = faults_of.is_none() && first_run == Some(place);
+        if settings.is_empty() || is_model || !sharing.contains(&place) {
+            return Ok(run);
+        }
+        // A setting can give a shared fault the place that it lacked.
+        Under::new(&model, &run.scenario).map_err(|why| in_run(name, &Problem::new(why)))
+    };
+    let runs = runs.into_iter().zip(&args.runs).enumerate().map(set).collect::<Result<_, _>>()?;
+
+    let (additions, runs) = Additions::apply(&events, runs, &args.runs)?;
     if !runs.iter().all(|under| is_recorded(&under.scenario)) {
         return Err(Problem::new(NOT_RECORDED));
     }
     let runs: Vec<_> = runs.into_iter().map(simulated).collect();
     let differences = differences(model, &additions, &runs, &sharing);
-    let mut report = Comparison::new(&runs, args.convention);
+    Ok(answer(&runs, differences, args, base))
+}
+
+fn answer(
+    runs: &[(Under, Trace)],
+    differences: Vec<Option<String>>,
+    args: &args::Compare,
+    base: &BaseUrl,
+) -> Answer {
+    let mut report = Comparison::new(runs, args.convention);
     base.apply(report.runs.iter_mut().map(|run| &mut run.link));
 
     let violated =
@@ -91,7 +114,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
             + &sizes(&traces)
             + &initiators(&traces)
     };
-    Ok(Answer { text, note: None, status: Status::failed_if(violated) })
+    Answer { text, note: None, status: Status::failed_if(violated) }
 }
 
 /// Names the run that a problem concerns.
@@ -171,7 +194,7 @@ pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
 }
 
 fn read(text: &str) -> Result<Scenario, Problem> {
-    let link = input::read(text).map_err(|why| input::template_named(text).unwrap_or(why))?;
+    let link = input::run_or_protocol(text)?.link;
     link.scenario.capabilities().can_compare().map_err(Problem::new)?;
     Ok(input::play(&link, Played::whole)?.trace.scenario)
 }

@@ -33,7 +33,6 @@ pub(crate) use decoded::{Decoded, preview};
 pub(crate) use file::{bytes, warn_of_ignored_lines};
 pub(crate) use link::{instead_of_file, refuse_settings};
 pub(crate) use pasted::Pasted;
-pub(crate) use protocols::template_named;
 
 /// The prefix of the code in a link.
 pub(crate) const ROUTE: &str = "#/play/";

@@ -15,69 +15,75 @@ use coordinator_core::{
 use super::in_run;
 use crate::{answer::Problem, input};
 
-/// The meaning of the lines of `--with`.
-pub(super) struct Additions {
-    settings: Vec<String>,
-    events: Option<Events>,
-}
+/// The faults and votes of `--with`, if it has any.
+pub(super) struct Additions(Option<Events>);
 
 /// The faults and votes that were added to the origin.
 struct Events {
     /// The index of the origin among the runs.
     place: usize,
-    before: Scenario,
-    after: Scenario,
+    /// The origin after the change.
+    run: Scenario,
+    /// The index of the first added intervention.
+    first: usize,
+    /// The indexes of the votes that were given.
+    votes: Vec<usize>,
+}
+
+/// Divides the lines of `--with` into settings and events.
+pub(super) fn split(lines: &[String], runs: &[Under]) -> (Vec<String>, Vec<String>) {
+    let lines = lines.iter().flat_map(|text| text.lines()).map(String::from);
+    lines.partition(|line| runs.iter().any(|run| run.scenario.is_setting(line)))
 }
 
 impl Additions {
-    /// Reads the lines, and returns them with the changed runs. `names` has one name for each run.
+    /// Reads the events, and returns them with the changed runs. `names` has one name for each run.
     pub(super) fn apply(
         lines: &[String],
-        runs: Vec<Under>,
+        mut runs: Vec<Under>,
         names: &[String],
     ) -> Result<(Self, Vec<Under>), Problem> {
-        let lines = lines.iter().flat_map(|text| text.lines()).map(String::from);
-        let (settings, events): (Vec<_>, Vec<_>) =
-            lines.partition(|line| runs.iter().any(|run| run.scenario.is_setting(line)));
-
-        let set = |(run, name): (Under, &String)| {
-            with_lines(run, &settings).map_err(|why| in_run(name, &why))
-        };
-        let mut runs: Vec<_> = runs.into_iter().zip(names).map(set).collect::<Result<_, _>>()?;
-        if events.is_empty() {
-            return Ok((Self { settings, events: None }, runs));
+        if lines.is_empty() {
+            return Ok((Self(None), runs));
         }
 
-        let place = origin(&runs, &events);
-        let before = runs[place].scenario.clone();
+        let place = origin(&runs, lines);
+        let before = &runs[place].scenario;
         let changed =
-            with_lines(runs[place].clone(), &events).map_err(|why| in_run(&names[place], &why))?;
-        let events = Events { place, before, after: changed.scenario.clone() };
+            with_lines(runs[place].clone(), lines).map_err(|why| in_run(&names[place], &why))?;
+        let events = Events {
+            place,
+            run: changed.scenario.clone(),
+            first: before.interventions.len(),
+            votes: given_votes(before, &changed.scenario, lines),
+        };
 
         for (_, (run, name)) in runs.iter_mut().zip(names).enumerate().filter(|it| it.0 != place) {
             *run = events.translated_to(run).map_err(|why| in_run(name, &Problem::new(why)))?;
         }
         runs[place] = changed;
-        Ok((Self { settings, events: Some(events) }, runs))
+        Ok((Self(Some(events)), runs))
     }
 
-    /// Changes the run that supplies the shared faults. It may not be compared, so the lines need
+    /// Changes the run that supplies the shared faults. It may not be compared, so the events need
     /// not apply to it.
     pub(super) fn applied_to_model(&self, model: Scenario) -> Under {
-        let model = Under::its_own(with_faults(&model, &self.settings).unwrap_or(model));
-        self.events.as_ref().and_then(|it| it.translated_to(&model).ok()).unwrap_or(model)
+        let model = Under::its_own(model);
+        self.0.as_ref().and_then(|it| it.translated_to(&model).ok()).unwrap_or(model)
     }
 
-    /// Returns, for each run, the reason why it lacks an added fault or a vote of the origin.
+    /// Returns, for each run, the reason why it lacks an added fault or a given vote.
     pub(super) fn differences(&self, runs: &[(Under, Trace)]) -> Vec<Option<String>> {
         let difference = |place: usize| {
-            let events = self.events.as_ref()?;
-            let count = events.after.interventions.len() - events.before.interventions.len();
+            let events = self.0.as_ref()?;
+            let count = events.run.interventions.len() - events.first;
             let [own, origin] = [place, events.place].map(|place| {
                 let (Under { faults, .. }, trace) = &runs[place];
                 Side { trace, faults: &faults[faults.len() - count..] }
             });
-            own.difference_from(origin)
+            let mut votes = events.votes.iter();
+            own.lacking_fault(origin)
+                .or_else(|| votes.find_map(|nth| own.lacking_vote(origin, *nth)))
         };
         (0..runs.len()).map(difference).collect()
     }
@@ -87,19 +93,32 @@ impl Events {
     /// Returns a run with the votes and faults that fit it.
     fn translated_to(&self, run: &Under) -> Result<Under, String> {
         let mut run = run.clone();
-        for (nth, (old, new)) in self.before.votes.iter().zip(&self.after.votes).enumerate() {
-            if let Some(voted) = (old != new).then(|| with_vote(&run.scenario, nth, *new)).flatten()
-            {
+        for &nth in &self.votes {
+            if let Some(voted) = with_vote(&run.scenario, nth, self.run.votes[nth]) {
                 run.scenario = voted;
             }
         }
 
-        let first = self.before.interventions.len();
-        if self.after.interventions.len() == first {
+        if self.run.interventions.len() == self.first {
             return Ok(run);
         }
-        run.with_added(&self.after, first)
+        run.with_added(&self.run, self.first)
     }
+}
+
+/// Returns the indexes of the votes that the lines give. A line may give a vote that the run
+/// already has, which shows only if it is read again in a run with another vote.
+fn given_votes(before: &Scenario, after: &Scenario, lines: &[String]) -> Vec<usize> {
+    let is_restored = |nth: usize, vote: WorkOutcome| {
+        let other =
+            if vote == WorkOutcome::Done { WorkOutcome::Refused } else { WorkOutcome::Done };
+        let Some(run) = with_vote(before, nth, other) else { return false };
+        let mut changed = lines.iter().filter_map(|line| with_faults(&run, &[line]).ok());
+        changed.any(|run| run.votes.get(nth) == Some(&vote))
+    };
+    let votes = before.votes.iter().zip(&after.votes).enumerate();
+    let given = votes.filter(|(nth, (old, new))| old != new || is_restored(*nth, **new));
+    given.map(|(nth, _)| nth).collect()
 }
 
 fn with_vote(run: &Scenario, nth: usize, vote: WorkOutcome) -> Option<Scenario> {
@@ -120,7 +139,7 @@ fn origin(runs: &[Under], events: &[String]) -> usize {
 }
 
 /// Reads lines in one run, and lists the faults that they add.
-fn with_lines(mut under: Under, lines: &[String]) -> Result<Under, Problem> {
+pub(super) fn with_lines(mut under: Under, lines: &[String]) -> Result<Under, Problem> {
     if lines.is_empty() {
         return Ok(under);
     }

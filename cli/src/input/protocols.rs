@@ -48,7 +48,7 @@ pub(super) fn unknown_name(text: &str) -> Option<Problem> {
 }
 
 /// Returns the error for the id of a template that is not also a built-in protocol.
-pub(crate) fn template_named(text: &str) -> Option<Problem> {
+fn template_named(text: &str) -> Option<Problem> {
     let template = TEMPLATES.iter().find(|it| it.id.eq_ignore_ascii_case(text))?;
     ProtocolId::variant(template.id).is_none().then(|| only_in_lab(template))
 }

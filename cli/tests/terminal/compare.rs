@@ -188,6 +188,47 @@ fn compare_adds_a_repair_to_the_shared_faults_and_marks_a_run_that_lacks_an_adde
 }
 
 #[test]
+fn compare_gives_every_run_the_votes_that_are_named_and_no_others() {
+    for (runs, line, outcomes) in [
+        (["2pc-commit", "2pc-abort"], "p3 votes yes", ["committed", "committed"]),
+        (["2pc-abort", "2pc-commit"], "p3 votes no", ["aborted", "aborted"]),
+        (["2pc-abort", "2pc-commit"], "p1 crashes at tick 900", ["aborted", "committed"]),
+    ] {
+        let report = say(&["compare", runs[0], runs[1], "--with", line, "--json"]).json();
+        assert_eq!(texts(&report, "outcome"), outcomes, "{line}");
+        assert!([0, 1].iter().all(|run| report["runs"][run]["not_same_test"].is_null()), "{line}");
+    }
+}
+
+#[test]
+fn compare_translates_the_shared_faults_to_the_settings_that_are_given() {
+    let runs = ["compare", "x13-charged-twice", "saga-choreographed", "--json"];
+    let report = say(&[&runs[..], &["--with", "mistake: m14"]].concat()).json();
+    assert!(report["runs"][1]["not_same_test"].is_null());
+    assert!(texts(&report, "verdict").iter().all(|violated| violated != "nothing"));
+}
+
+#[test]
+fn compare_marks_the_time_of_a_run_that_is_blocked_at_its_last_tick_as_growing() {
+    let report = say(&["compare", "2pc-xa-orphan", "2pc-pa", "--json"]).json();
+    assert_eq!(texts(&report, "blocked_ticks"), ["0+", "0"]);
+}
+
+#[test]
+fn compare_suggests_protocols_for_a_name_that_it_does_not_know() {
+    say(&["compare", "xa", "saga"]).is_refused_with(&["`saga-orchestrated`"]);
+}
+
+#[test]
+fn a_shard_can_be_named_by_its_number_although_it_is_shown_as_a_database() {
+    let crashed = |name| {
+        let line = format!("at tick 10: crash {name}");
+        say(&["run", "checkout-2pc-one-request", "--with", &line, "--json"]).exits(0).out
+    };
+    assert_eq!(crashed("Shard 1"), crashed("Inventory"));
+}
+
+#[test]
 fn compare_gives_a_protocol_the_nearest_size_that_it_allows() {
     let runs = ["compare", "2pc-xa-orphan", "checkout"];
     assert!(say(&runs).out.contains("Run 2 has N = 3, not 2"));

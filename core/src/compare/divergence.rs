@@ -130,7 +130,13 @@ fn presence(trace: &Trace, process: ProcessId, peers: ProcessSet, turned: Turned
     let (cursor, who) = fullest.unwrap_or_else(|| (since, ProcessSet::one(process)));
 
     let info = trace.scenario.info();
-    let steps = if times == 1 { "a step".into() } else { format!("{times} steps") };
+    // Only in a workflow can a service have several steps.
+    let steps = match times {
+        1 => "a step".into(),
+        _ if trace.setup.workflow().is_some() => format!("{times} steps"),
+        2 => "a step twice".into(),
+        _ => format!("a step {times} times"),
+    };
     let (verb, rest) = match turn {
         Turn::Blocked => (IS, "blocked".into()),
         Turn::Decided(decision) if info.family.info().has_steps => {
@@ -155,12 +161,14 @@ fn absence(trace: &Trace, process: ProcessId, peers: ProcessSet, at: Tick) -> Pa
         [&now, &end].iter().all(|views| views[id.index()].status.outcome_status.is_open())
             && !turns_of(trace, id).iter().any(decides)
     };
+    let can_decide = trace.scenario.info().family.info().participants_decide
+        || trace.setup.leaders().contains(process);
     let is_settled = |id| settled(id) <= cursor;
 
     let (holds, verb, rest): (&dyn Fn(ProcessId) -> bool, _, _) =
         if is_down(process) && !end[process.index()].up {
             (&is_down, IS, "down")
-        } else if stays_open(process) {
+        } else if can_decide && stays_open(process) {
             (&stays_open, DOES, "not decide")
         } else {
             (&is_settled, DOES, "nothing more")

@@ -161,7 +161,10 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         rows.push(row(
             "semantic_lock_ticks",
             "Time during which steps can be undone (ticks)",
-            &|run| run.ticks(run.total.semantic_lock_ticks, |run| !run.has_ended()),
+            &|run| {
+                let count = run.total.semantic_lock_ticks;
+                run.ticks(count, |run| count > 0 && !run.has_ended())
+            },
         ));
     }
 
@@ -283,6 +286,6 @@ impl<'a> Run<'a> {
     }
 
     fn ticks(&self, count: u32, goes_on: impl Fn(&Self) -> bool) -> Value {
-        Value::Ticks { count, unended: count > 0 && goes_on(self) }
+        Value::Ticks { count, unended: goes_on(self) }
     }
 }

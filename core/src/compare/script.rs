@@ -189,8 +189,14 @@ impl Side<'_> {
     /// step that `other` has. Both runs must have the same fault list. [`unequal_tests`] also
     /// compares the order of the faults.
     pub fn difference_from(self, other: Side<'_>) -> Option<String> {
+        let mut places = 0..other.trace.scenario.votes.len();
+        self.lacking_fault(other).or_else(|| places.find_map(|nth| self.lacking_vote(other, nth)))
+    }
+
+    /// Returns a clause that says why this run lacks a fault or a repair that `other` has.
+    pub fn lacking_fault(self, other: Side<'_>) -> Option<String> {
         let mut faults = self.faults.iter().zip(other.faults);
-        let lacking = faults.find_map(|(own, theirs)| {
+        faults.find_map(|(own, theirs)| {
             let FaultFate::Happens(step) = other.fate(theirs) else { return None };
             let theirs = other.fault_in(step).filter(is_part_of_test)?;
             match self.fate(own) {
@@ -200,8 +206,7 @@ impl Side<'_> {
                     (other.trace, theirs),
                 ),
             }
-        });
-        lacking.or_else(|| self.lacking_vote(other.trace))
+        })
     }
 
     fn fault_in(self, step: u32) -> Option<Fault> {
@@ -209,20 +214,17 @@ impl Side<'_> {
         Some(self.trace.scenario.interventions.get(usize::from(place))?.fault)
     }
 
-    fn lacking_vote(self, other: &Trace) -> Option<String> {
-        let run = &self.trace.scenario;
-        let votes = other.setup.workers().into_iter().zip(&other.scenario.votes);
-
-        votes.enumerate().find_map(|(nth, (id, vote))| {
-            let verb = match vote {
-                WorkOutcome::Refused => "refuse",
-                WorkOutcome::Failed => "fail",
-                WorkOutcome::Done | WorkOutcome::ReadOnly => return None,
-            };
-            let name = other.setup.name(id);
-            (run.votes.get(nth) != Some(vote))
-                .then(|| format!("{name} does not {verb} in {}", absence::name(run)))
-        })
+    /// Returns a clause that says that the nth participant refuses or fails only in `other`.
+    pub fn lacking_vote(self, other: Side<'_>, nth: usize) -> Option<String> {
+        let (run, Trace { setup, scenario, .. }) = (&self.trace.scenario, other.trace);
+        let (id, vote) = setup.workers().into_iter().zip(&scenario.votes).nth(nth)?;
+        let verb = match vote {
+            WorkOutcome::Refused => "refuse",
+            WorkOutcome::Failed => "fail",
+            WorkOutcome::Done | WorkOutcome::ReadOnly => return None,
+        };
+        (run.votes.get(nth) != Some(vote))
+            .then(|| format!("{} does not {verb} in {}", setup.name(id), absence::name(run)))
     }
 
     /// Returns the moment of each listed fault that happens and is part of the test.

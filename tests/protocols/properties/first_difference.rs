@@ -7,7 +7,7 @@ use coordinator_core::{
     compare::{Parting, Under, as_variant, divergence},
     event::Event,
     protocol::{Convention, Decision, Note, OutcomeStatus, ProcessId, WorkOutcome},
-    scenario::Scenario,
+    scenario::{Scenario, entry},
     simulate::simulate,
     trace::Trace,
 };
@@ -36,6 +36,15 @@ enum Claim {
     NothingMore,
 }
 
+fn times(words: &[&str]) -> usize {
+    match words {
+        [] => 1,
+        ["twice"] => 2,
+        [count, "times"] => count.parse().expect(count),
+        _ => panic!("unknown frequency: {words:?}"),
+    }
+}
+
 fn read(sentence: &str) -> (Vec<&str>, Claim) {
     let verbs = ["is", "are", "has", "have", "does", "do", "considers", "consider"];
     let words: Vec<&str> =
@@ -48,8 +57,8 @@ fn read(sentence: &str) -> (Vec<&str>, Claim) {
         ["down"] => Claim::Down,
         ["committed"] | ["the", "saga", "completed"] => Claim::Decided(Decision::Commit),
         ["aborted"] | ["the", "saga", "compensated"] => Claim::Decided(Decision::Abort),
-        ["executed", count, _] => Claim::Executed(count.parse().unwrap_or(1)),
-        ["compensated", count, _] => Claim::Compensated(count.parse().unwrap_or(1)),
+        ["executed", "a", "step", ref often @ ..] => Claim::Executed(times(often)),
+        ["compensated", "a", "step", ref often @ ..] => Claim::Compensated(times(often)),
         ["not", "decide"] => Claim::NeverDecides,
         ["nothing", "more"] => Claim::NothingMore,
         _ => panic!("unknown sentence: {sentence}"),
@@ -63,10 +72,10 @@ fn steps(trace: &Trace, cursor: u32, id: ProcessId) -> [usize; 2] {
     for event in trace.events_until(cursor) {
         match event {
             Event::Noted { process, note: Note::Applied { .. } } if *process == id => {
-                counts[0] += 1
+                counts[0] += 1;
             }
             Event::Noted { process, note: Note::Compensated { .. } } if *process == id => {
-                counts[1] += 1
+                counts[1] += 1;
             }
             _ => {}
         }
@@ -123,6 +132,9 @@ fn check(traces: &[Trace]) -> Vec<Claim> {
             .collect();
 
         assert!(*cursor <= trace.len());
+        let can_decide =
+            kind == setup.leaders() || trace.scenario.info().family.info().participants_decide;
+        assert!(can_decide || claim != Claim::NeverDecides, "always true: {sentence}");
         assert_eq!(names, expected, "step {cursor}: {sentence}\n{}", trace.scenario.to_text());
         claim
     };
@@ -162,6 +174,13 @@ fn the_first_difference_of_200_seeded_comparisons_is_true_and_complete_at_its_st
 
     let kinds: BTreeSet<_> = differing.into_iter().flatten().collect();
     assert!(kinds.len() >= 7, "{kinds:?}");
+}
+
+#[test]
+fn a_repeated_step_is_told_as_one_step() {
+    let runs = ["x13-charged-twice", "m14-no-inbox"];
+    let traces = runs.map(|id| simulate(&entry(id).expect("it is in the library").scenario()));
+    assert_eq!(check(&traces), [Claim::NothingMore, Claim::Executed(2)]);
 }
 
 #[test]
