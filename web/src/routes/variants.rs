@@ -1,6 +1,9 @@
 //! The variants that the site offers.
 
-use coordinator_core::protocol::{ProtocolInfo, Variant};
+use coordinator_core::{
+    protocol::{ProtocolFamily, ProtocolInfo, Variant},
+    scenario::{Draft, Scenario},
+};
 
 /// The variant that the site means by Paxos Commit.
 pub(crate) const PAXOS_COMMIT: &str = "paxos-commit-replicated";
@@ -20,4 +23,18 @@ pub(crate) fn offered_for(id: &str) -> &str {
 /// Returns the variants of a protocol that menus list, the default first.
 pub(crate) fn offered(info: &ProtocolInfo) -> impl Iterator<Item = &'static Variant> + use<> {
     info.variants.iter().filter(|variant| offered_for(variant.id) == variant.id)
+}
+
+/// Gives a saga the mistake of the saga in the other style that it replaces, if both can make it.
+pub(crate) fn with_mistake_of(replaced: &Scenario, mut draft: Draft) -> Draft {
+    let info = draft.protocol.info();
+    if info.family == ProtocolFamily::Saga
+        && draft.protocol != replaced.protocol
+        && let Some(made) = replaced.protocol.mistakes(replaced.options).next()
+        && let Some((choice, _)) = (1..).zip(info.mistakes).find(|(_, known)| known.id == made.id)
+        && let Some(option) = info.option("mistake")
+    {
+        draft.options.set(option, choice);
+    }
+    draft
 }

@@ -15,7 +15,7 @@ use coordinator_core::{
 use super::origins::{self, MAX_ORIGINS};
 use crate::{
     routes::lab::is_recording,
-    routes::variants::{offered, offered_for},
+    routes::variants::{offered, offered_for, with_mistake_of},
 };
 
 /// Up to four runs that share a list of faults. There are at least two, unless [`Self::new`]
@@ -212,6 +212,7 @@ impl Lineup {
     pub fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
         let source = &self.runs[self.source];
         let Some(choices) = as_variant(source, variant) else { return Ok(vec![]) };
+        let choices = with_mistake_of(&self.runs[place], choices);
 
         self.runs[place] = self.edited(self.source, |draft| *draft = choices)?;
         Ok(self.update())

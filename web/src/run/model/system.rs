@@ -2,7 +2,7 @@
 //! participants.
 
 use coordinator_core::{
-    protocol::{Level, ProtocolFamily, Variant, WorkOutcome},
+    protocol::{Level, Variant, WorkOutcome},
     protocols::ProtocolId,
     rule_sheet::RuleSheet,
     scenario::{Draft, Fault, Scenario, entry},
@@ -11,7 +11,7 @@ use coordinator_core::{
 };
 
 use super::{labels, run::Run};
-use crate::routes::variants::offered;
+use crate::routes::variants::{offered, with_mistake_of};
 
 /// The library run whose transactions a new store starts with.
 const FIRST_STORE: &str = "kv-lost-update";
@@ -240,17 +240,8 @@ fn without_idle_heals(mut edited: Edited) -> Edited {
 /// it was reached. A saga keeps its mistake in the other style, if that can make it too.
 fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
-    let info = protocol.info();
-    let mut options = info.options_of(variant);
-
-    if info.family == ProtocolFamily::Saga
-        && protocol != scenario.protocol
-        && let Some(made) = scenario.protocol.mistakes(scenario.options).next()
-        && let Some((choice, _)) = (1..).zip(info.mistakes).find(|(_, known)| known.id == made.id)
-    {
-        options.set(info.option("mistake")?, choice);
-    }
-    Some(Draft { options, ..scenario.carried_to(protocol) })
+    let options = protocol.info().options_of(variant);
+    Some(with_mistake_of(scenario, Draft { options, ..scenario.carried_to(protocol) }))
 }
 
 #[cfg(test)]

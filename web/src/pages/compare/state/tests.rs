@@ -173,7 +173,7 @@ fn without_an_author_it_is_called_by_its_faults_that_happen_in_the_names_of_the_
     // C receives three votes, never a 99th.
     let never = Trigger::AfterVote { process: ProcessId(0), nth: 99 };
     let refused = Intervention { trigger: never, fault: CRASH };
-    let both = [&crashed.interventions[..], &[refused.clone()]].concat();
+    let both = [&crashed.interventions[..], std::slice::from_ref(&refused)].concat();
     for (interventions, is_named) in [(vec![refused], false), (both, true)] {
         let draft = Draft { interventions, ..crashed.draft() };
         let state = of_code(&Link::new(draft.build().expect("it is valid")).code());
@@ -233,6 +233,17 @@ fn a_process_of_a_replaced_run_is_ignored() {
     let state = open("#/compare/2pc-commit,3pc");
     let past = RunAction::ShowPast(Some(ProcessId(6)));
     assert!(state.clone().reduce(Action::In(0, past)) == state);
+}
+
+#[test]
+fn a_saga_that_changes_its_style_keeps_its_mistake_and_its_link_says_so() {
+    let state = open("#/compare/x13-charged-twice,2pc");
+    let mistakes = |place| {
+        let changed = state.clone().reduce(Action::Choose(place, "saga-choreographed"));
+        let run = open(&changed.address().to_string()).panes[place].under.scenario.clone();
+        run.protocol.mistakes(run.options).count()
+    };
+    assert_eq!([0, 1].map(mistakes), [1, 0]);
 }
 
 #[test]
