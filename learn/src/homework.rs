@@ -40,14 +40,11 @@ impl TaskLink {
         Ok(task.with_delays(false))
     }
 
-    /// Adds the [`DELAYS`] to the listed actions if they are allowed. Otherwise, a task that counts
-    /// faults and lists no actions gets all the others.
+    /// Unless the [`DELAYS`] are allowed, gives all other actions to a task that counts faults and
+    /// lists no actions.
     #[must_use]
     pub fn with_delays(mut self, are_allowed: bool) -> Self {
-        if are_allowed && !self.may.is_empty() {
-            self.may.retain(|id| !DELAYS.contains(&id.as_str()));
-            self.may.extend(DELAYS.map(String::from));
-        } else if !are_allowed && self.may.is_empty() && self.counts_faults() {
+        if !are_allowed && self.may.is_empty() && self.counts_faults() {
             self.may = actions().filter(|id| !DELAYS.contains(id)).map(String::from).collect();
         }
         self
@@ -108,6 +105,7 @@ fn needs_doubt(goal: &Expression) -> bool {
 
 /// Returns conditions that suit a goal for this run.
 pub fn suggestions(start: &Scenario) -> Vec<String> {
+    let is_workflow = start.user_program().is_some_and(|program| program.workflow().is_some());
     let (of_worker, of_leader): (&[&str], &[&str]) = match start.info().family {
         ProtocolFamily::AtomicCommit => (
             &["blocked(?)", "in_doubt(?)", "decided(commit) by ?", "decided(abort) by ?"],
@@ -118,7 +116,7 @@ pub fn suggestions(start: &Scenario) -> Vec<String> {
             &["decided(commit) by ?", "decided(abort) by ?", "down(?)", "up(?)"],
         ),
         // The service of a workflow shows only whether its work is in effect.
-        ProtocolFamily::Saga if start.info().states.contains(&"APPLIED".into()) => (
+        ProtocolFamily::Saga if is_workflow => (
             &["state(?) = APPLIED", "not state(?) = APPLIED", "down(?)"],
             &["ever state(?) = COMPENSATING", "decided(commit) by ?", "decided(abort) by ?"],
         ),

@@ -7,7 +7,7 @@ mod paste;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 use coordinator_core::{
     scenario::{Draft, Link, LinkError, Notes, Scenario, entry_of},
@@ -121,7 +121,7 @@ impl Row {
 /// Adds a remark to the rows that have the same run. Their results stay, because a simple task has
 /// few solutions.
 pub fn remark_on_identical(rows: &mut [Row]) {
-    let mut groups = HashMap::<String, Vec<&mut Row>>::new();
+    let mut groups = BTreeMap::<String, Vec<&mut Row>>::new();
     for row in rows {
         if let Some(run) = row.run.as_ref().and_then(without_notes) {
             groups.entry(Link::new(run).code()).or_default().push(row);

@@ -117,7 +117,10 @@ fn a_new_task_that_counts_faults_forbids_delays_unless_they_are_allowed() {
     assert!(!passes(&new, late_vote) && !passes(&listed, late_vote));
     assert!(passes(&stored, late_vote));
     assert!(passes(&stored.with_delays(true), late_vote));
-    assert!(passes(&listed.with_delays(true), late_vote));
+    assert!(passes(
+        &TaskLink { may: vec!["delay".into()], ..listed }.with_delays(false),
+        late_vote
+    ));
     assert!(passes(&task("2pc-commit", "decided(abort) by p1"), late_vote));
     assert_eq!(
         new.block().unwrap().0.offers().unwrap(),

@@ -230,7 +230,8 @@ fn allowed_actions(form: &Form) -> Html {
     };
 
     let Draft { task, allows_delays, .. } = &form.draft;
-    let is_limited = !task.may.is_empty() || task.counts_faults();
+    // A list of actions says itself whether it has the delays.
+    let is_limited = task.may.is_empty() && task.counts_faults();
     let on_delays = form.on(|draft, _: Event| draft.allows_delays = !draft.allows_delays);
     let count = match task.may.len() {
         0 if is_limited && !allows_delays => "all but delays and fired timers".into(),
