@@ -67,7 +67,7 @@ pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};
 pub(crate) use random_runs::RandomRuns;
 pub(crate) use schedules::MAX_SPLIT_MACHINES;
-pub use schedules::{Envelope, ScheduleStep};
+pub use schedules::{Envelope, MAX_PROCESSES, ScheduleStep};
 pub(crate) use search_settings::with_refusals;
 pub use search_settings::{Scope, SearchSettings, SettingsError, WrongSetting};
 pub use shrink::{Symptom, shrink};

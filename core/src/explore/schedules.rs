@@ -78,6 +78,8 @@ const FIRST: usize = 2;
 /// The last slot of a row is not stored. It is set if the step to this state depends on a guess
 /// about the copies of a message.
 const INEXACT: usize = 32;
+/// The maximum number of processes in a search.
+pub const MAX_PROCESSES: usize = Packed::<INEXACT>::PROCESSES;
 
 /// The longest log that a search extends. Each reaction copies the log, so an endless one would
 /// take hours to fill memory.
@@ -373,7 +375,7 @@ fn node(state: &Row, id: ProcessId) -> u32 {
 impl Schedules {
     /// Checks that a run is small enough to be searched.
     pub(super) fn check_size(setup: &Setup, budget: &Budget) -> Result<(), QueryError> {
-        let (found, greatest) = (setup.processes.len(), Packed::<INEXACT>::PROCESSES);
+        let (found, greatest) = (setup.processes.len(), MAX_PROCESSES);
         if found > greatest {
             return Err(QueryError::Processes { greatest, found });
         }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{
-    explore::{Budget, Condition, Goal, SearchSettings, Timing},
+    explore::{Budget, Condition, Goal, MAX_PROCESSES, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
     protocol::ProtocolFamily,
@@ -21,8 +21,6 @@ use crate::{
 
 /// The maximum number of faults of each kind.
 const MAX_FAULTS: u8 = 3;
-/// The maximum number of processes in a search.
-const MAX_PROCESSES: usize = 30;
 /// The timing models and their labels.
 const TIMINGS: [(Timing, &str); 2] =
     [(Timing::Synchronous, "synchronous"), (Timing::Asynchronous, "asynchronous")];

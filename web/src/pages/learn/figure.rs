@@ -52,7 +52,7 @@ pub(super) fn LiveFigure(props: &LiveFigureProps) -> Html {
 
     // The button plays the whole run. Without motion, the player keeps the picture's step instead.
     let at = at.filter(|_| starts_live || reduced_motion());
-    let at = at.or((props.is_player && !props.is_opening).then_some(END));
+    let at = at.or_else(|| (props.is_player && !props.is_opening).then_some(END));
     // On a page with a Fix it exercise, a figure must not name the fix.
     let offer = if focus::stops(".block.fix").is_empty() { Offer::Fix } else { Offer::Nothing };
     let one =

@@ -137,7 +137,7 @@ fn on_file(state: &Store, worker: &WorkerHandle) -> Callback<Event> {
                 }
             }
             Err(why) => {
-                dispatch.emit(Command::Say(format!("Could not open {name}. {why}").into()).into())
+                dispatch.emit(Command::Say(format!("Could not open {name}. {why}").into()).into());
             }
         };
         files::read(file, Callback::from(done));

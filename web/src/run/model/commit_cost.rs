@@ -18,7 +18,7 @@ use coordinator_core::{
     },
     compare::{CustomerWait, LockTimes},
     num::bounded,
-    protocol::{Described, Role, WorkOutcome},
+    protocol::{Described, Role, Variant, WorkOutcome},
     protocols::ProtocolId,
     scenario::{Draft, Environment, Latency, Link, View},
     simulate::simulate,
@@ -58,8 +58,12 @@ impl Contender {
         OPTIONAL.contains(&self.variant)
     }
 
+    fn protocol(&self) -> (ProtocolId, &'static Variant) {
+        ProtocolId::variant(offered_for(self.variant)).expect("it is built in")
+    }
+
     pub(crate) fn is_paxos_commit(&self) -> bool {
-        self.variant.ends_with("paxos-commit")
+        self.protocol().0.info().id == "paxos-commit"
     }
 
     /// Returns whether the variant sends everything that is counted. Paxos Commit is
@@ -70,8 +74,7 @@ impl Contender {
 
     /// Simulates the run without faults that the settings describe.
     fn simulate(&self, settings: CostSettings) -> Trace {
-        let (protocol, variant) =
-            ProtocolId::variant(offered_for(self.variant)).expect("it is built in");
+        let (protocol, variant) = self.protocol();
         let mut draft = Draft::new(protocol, settings.participants);
 
         let described = Described { convention: settings.convention(), colocated: false };

@@ -304,7 +304,8 @@ mod tests {
     fn unmarked_arrows(trace: &Trace) -> [usize; 3] {
         let diagram = Diagram::new(trace, 1_000, 300, 100);
         let svg = diagram.svg(&(0..diagram.width()));
-        let classes = svg.split("<g class=\"st-arrow ").skip(1).flat_map(|it| it.split('"').next());
+        let classes =
+            svg.split("<g class=\"st-arrow ").skip(1).filter_map(|it| it.split('"').next());
         let solid = |format: Format, solid: &str, dotted: &str| {
             let text = format.write(trace);
             text.matches(solid).count() - text.matches(dotted).count()

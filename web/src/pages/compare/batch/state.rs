@@ -257,13 +257,13 @@ mod tests {
         use crate::pages::compare::state::{Action, State};
 
         let state = Rc::new(State::of("#/compare/2pc-commit,3pc?runs=1000&slow=3x10"));
-        let stale = state.batch_settings();
-        assert!(stale.slow.is_some());
+        let earlier = state.batch_settings();
+        assert!(earlier.slow.is_some());
 
         let smaller = state.reduce(Action::Resize(2));
         assert_eq!(State::of(&smaller.address().to_string()).notice, None);
-        assert_eq!(smaller.clone().reduce(Action::Batch(stale)).batch_settings().slow, None);
-        let counted = Counted::new(&stale, smaller.lineup.under(0).scenario);
+        assert_eq!(smaller.clone().reduce(Action::Batch(earlier)).batch_settings().slow, None);
+        let counted = Counted::new(&earlier, smaller.lineup.under(0).scenario);
         assert_eq!(counted.runs.batch.statistics(0..2).tally.runs, 2);
 
         // The second run has two participants.

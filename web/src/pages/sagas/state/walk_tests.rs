@@ -30,13 +30,13 @@ steps:
 /// Returns an action on a finding, a question or an assumption of the shown result.
 fn on_result(state: &State, random: &mut Random) -> Option<Action> {
     let machine = state.check.machine()?;
-    let finding = random.pick(&Vec::from_iter(0..machine.findings().count()));
+    let finding = random.pick(&(0..machine.findings().count()).collect::<Vec<_>>());
     Some(match random.below(8) {
         0 => Action::SelectFinding(finding?),
         1 => Action::Watch(finding),
         2 => Action::ApplyFix(finding?),
         3 => Action::Accept(finding?, "It is rare.".into()),
-        4 => Action::WatchRow(random.pick(&Vec::from_iter(0..machine.rows().len()))?),
+        4 => Action::WatchRow(random.pick(&(0..machine.rows().len()).collect::<Vec<_>>())?),
         5 => {
             let answer = random.one([None, Some(false), Some(true)]);
             Action::Answer(random.pick(&machine.review.questions)?.claim, answer)
