@@ -264,6 +264,8 @@ suite('a run with faults', (test) => {
     await button(page, 'Open in Play').waitFor();
     const order = page.locator('summary', { hasText: /^Order of events \(\d+\)$/ });
     assert.deepEqual([await faults(page).count(), await order.count()], [1, 1]);
+    await answer(page).getByRole('table').getByText(/^Inventory decided commit .* but Checkout/).waitFor();
+    assert.doesNotMatch(await answer(page).locator('.found-words').textContent(), /\bp[12]\b/);
     await button(page, 'Open in Play').click();
     await eventually(async () => assert.match(await library(page).getAttribute('aria-label'), /, 1 fault\. Other examples$/));
     await showPanel(page, 'Setup');

@@ -19,7 +19,6 @@ mod player;
 mod predict;
 mod print_button;
 mod progress_bar;
-mod proof_names;
 mod proof_trial;
 mod prove;
 mod search;

@@ -4,6 +4,7 @@
 pub mod at_cursor;
 pub mod branches;
 pub(crate) mod caption;
+pub(crate) mod check_names;
 pub(crate) mod commit_cost;
 pub mod cost_curves;
 pub(crate) mod fault_label;

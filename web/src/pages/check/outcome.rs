@@ -16,7 +16,7 @@ use crate::{
     hooks::{use_address, use_search::SearchHandle},
     run::{
         model::{
-            labels,
+            check_names, labels,
             run::Run,
             search_state::{SearchState, Stage, differences},
         },
@@ -81,7 +81,7 @@ pub(crate) fn outcome(
         },
         Stage::Done(checked) => html! {
             <>
-                { done(search, run, checked, is_current, smaller, dispatch) }
+                { done(search, run, &named(&search.state, checked), is_current, smaller, dispatch) }
                 { figures(&checked.figures) }
             </>
         },
@@ -142,6 +142,12 @@ pub(super) fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
             <span class={long}>{ sentence.to_owned() }</span>
         </h2>
     }
+}
+
+/// Returns a result with the names that the picture of the searched run shows.
+fn named(search: &SearchState, checked: &Checked) -> Checked {
+    let link = search.searched.as_ref().and_then(|(code, _)| crate::routes::link::parse(code).ok());
+    link.map_or_else(|| checked.clone(), |link| check_names::of_scenario(checked, &link.scenario))
 }
 
 fn done(

@@ -14,7 +14,10 @@ use crate::{
     platform::focus,
     routes::{self, Screen},
     run::{
-        model::{at_cursor::AtCursor, panel::Column, run::Run, safety::Report, system::Family},
+        model::{
+            at_cursor::AtCursor, check_names, panel::Column, run::Run, safety::Report,
+            system::Family,
+        },
         opening,
         store::{Action, Detour, Dispatch, State},
     },
@@ -89,7 +92,8 @@ struct AnswersProps {
 /// Asks both questions, and renders their progress, their answers and the searches behind them.
 #[component]
 fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
-    let safety = use_safety(detour.as_ref().map_or(run, |detour| &detour.origin));
+    let asked = detour.as_ref().map_or(run, |detour| &detour.origin);
+    let safety = use_safety(asked);
     let watch = watcher(Start::Beginning, dispatch.clone());
 
     let play = watcher(Start::Cursor, dispatch.clone());
@@ -120,7 +124,7 @@ fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
                 }
                 { for rows }
             </div>
-            { evidence(&safety.report, watch) }
+            { evidence(&safety.report, asked, watch) }
         </>
     }
 }
@@ -155,16 +159,19 @@ fn watcher(start: Start, dispatch: Dispatch) -> Callback<String> {
 }
 
 /// Renders the properties and the bounds of each search that a final answer rests on.
-fn evidence(report: &Report, play: Callback<String>) -> Html {
+fn evidence(report: &Report, asked: &Run, play: Callback<String>) -> Html {
     let runs = Counterexamples { url: use_address::of_link, play };
     let answers = report.rows.iter().filter_map(|row| row.answer.as_ref());
-    let searches: Vec<_> = answers.flat_map(|answer| &answer.evidence).collect();
+    let searches: Vec<_> = answers
+        .flat_map(|answer| &answer.evidence)
+        .map(|checked| check_names::with_display_names(checked, &asked.trace.setup))
+        .collect();
 
     html! {
         if !searches.is_empty() {
             <details class="safety-evidence">
                 <summary>{ "What was searched" }</summary>
-                for checked in searches {
+                for checked in &searches {
                     <p><b>{ checked.headline() }</b>{ " " }{ &checked.report.covered }</p>
                     { verdict_table(checked, &runs) }
                 }

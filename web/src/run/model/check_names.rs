@@ -1,23 +1,31 @@
-//! Rewrites a search report with the names that the lesson uses, such as Inventory for `p1`.
+//! Rewrites the result of a built-in protocol's check with the names of its picture, such as
+//! Inventory for `p1`.
 
-use coordinator_core::{protocol::Setup, simulate::simulate};
-use coordinator_learn::run;
+use coordinator_core::{explore::Goal, protocol::Setup, scenario::Scenario, simulate::simulate};
 use coordinator_worker::messages::Checked;
 
-/// Returns the report of a search from `run`, with display names in its sentences.
-pub(super) fn with_display_names(checked: &Checked, run: &str) -> Checked {
-    let mut checked = checked.clone();
-    let Ok(scenario) = run::read(run) else { return checked };
-    let trace = simulate(&scenario).with_shop_names();
+/// Returns the result of a search from `scenario`, with display names in its sentences.
+pub(crate) fn of_scenario(checked: &Checked, scenario: &Scenario) -> Checked {
+    with_display_names(checked, &simulate(scenario).with_shop_names().setup)
+}
 
-    let Checked { report, properties, bounds, .. } = &mut checked;
-    let texts = [&mut report.sentence, &mut report.covered]
-        .into_iter()
+/// Returns the result with the display names of `setup` in its sentences. The answer to an
+/// expression keeps the names that the user typed.
+pub(crate) fn with_display_names(checked: &Checked, setup: &Setup) -> Checked {
+    let quotes_user =
+        matches!(checked.report.goal, Goal::Expression(_)) && checked.deciding_caveat().is_none();
+    let mut checked = checked.clone();
+
+    let Checked { report, properties, bounds, notes, .. } = &mut checked;
+    let texts = ((!quotes_user).then_some(&mut report.sentence).into_iter())
+        .chain([&mut report.covered])
         .chain(&mut report.why)
+        .chain(report.faults.iter_mut().chain(&mut report.ordering))
         .chain(properties.iter_mut().filter_map(|property| property.why.as_mut()))
-        .chain(bounds.iter_mut().map(|bound| &mut bound.value));
+        .chain(bounds.iter_mut().map(|bound| &mut bound.value))
+        .chain(notes.iter_mut().map(|note| &mut note.sentence));
     for text in texts {
-        *text = renamed(text, &trace.setup);
+        *text = renamed(text, setup);
     }
 
     checked
@@ -39,6 +47,8 @@ fn renamed(text: &str, setup: &Setup) -> String {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_learn::run;
+
     use super::*;
 
     #[test]
