@@ -180,12 +180,19 @@ suite('runs beside each other', (test) => {
   test('can be broken while it is presented', async ({ page, open }) => {
     await open(`${CALM}?at=20&screen=present`);
     await button(page, 'Break it').waitFor();
+    await page.locator('.shown-run').first().getByText(/^[1-9]\d* messages$/).waitFor();
     await process(page, 1, 'C').click();
     await menu(page).getByRole('menuitem', { name: 'Crash here' }).click();
     await page.getByRole('heading', { level: 1, name: 'Checkout crashes' }).waitFor();
     for (const nth of [0, 1]) await card(page.locator('.shown-run').nth(nth), 'C', 'Crashed').waitFor();
     await assertAccessible(page);
   });
+
+  test('shows display names to an audience, even in four runs', async ({ page, open }) => {
+    await open('compare.html#/compare/2pc-commit,3pc,paxos-commit-replicated,saga-orchestrated?screen=present');
+    const names = page.locator('.shown-run .node-name', { hasText: 'Inventory' });
+    await eventually(async () => assert.equal(await names.count(), 4));
+  }, { viewport: { width: 1280, height: 720 } });
 
   test('cuts off no card of 32 participants', async ({ page, open }) => {
     await open('compare.html#/compare/1rKL23AEBIA,paxos-commit-replicated,saga-orchestrated?at=0');

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_core::{compare::Parting, num::bounded, protocol::Level};
+use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 
 use super::{caveat, is_order_in_store, state::State, toolbar::fault_controls};
@@ -96,8 +97,8 @@ struct ShownRunProps {
     on_run: Option<OnRun>,
 }
 
-/// Renders one run, which only a presenter can break. Once reached, the first difference remains visible, unless the run lacks a
-/// fault and has to say that instead.
+/// Renders one run, which only a presenter can break. Once reached, the first difference remains
+/// visible, unless the run lacks a fault and has to say that instead.
 #[component]
 fn ShownRun(props: &ShownRunProps) -> Html {
     let ShownRunProps { run: state, note, parting, .. } = props;
@@ -127,10 +128,16 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     // The names of the other stores include their levels.
     let is_serialisable = Level::of(&run.trace.setup) == Some(Level::Serialisable);
     let level = (is_serialisable && !is_order_in_store(run)).then_some(" (serialisable)");
+    let messages = at.costs(CONVENTION).total.messages;
 
     html! {
         <section class={classes!("shown-run", crowded)} aria-label={name.clone()}>
-            <h2>{ name }{ level }</h2>
+            <div class="shown-head">
+                <h2>{ name }{ level }</h2>
+                if state.screen == Screen::Present {
+                    <p class="shown-count"><b>{ messages }</b>{ if messages == 1 { " message" } else { " messages" } }</p>
+                }
+            </div>
             <div class="present-stage stage-slot">
                 <div>
                     <Stage at={at.clone()} playing={state.is_playing()} speed_percent={state.speed_percent()}
