@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { editor, setSource } from './harness/editor.mjs';
 import { live, predict, record } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button } from './harness/play.mjs';
+import { button, card, choose, link } from './harness/play.mjs';
 import { STILL, checkSolution, download, file, showsSource, taskSource } from './harness/programs.mjs';
 import { DEFECTS, SAGA, paste, pick, template, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
@@ -143,6 +143,49 @@ suite('the backup', (test) => {
           assert.equal(await other.getByLabel('Title', { exact: true }).inputValue(), 'Week 3'),
         );
       }
+    },
+    STILL,
+  );
+
+  test(
+    'an imported answer and draft wait behind those of the user, until one is deleted',
+    async ({ page, url, browserContext }) => {
+      const other = await (await browserContext(STILL)).newPage();
+      const title = page.getByLabel('Title', { exact: true });
+      const hasFocus = () => eventually(async () => assert.equal(await page.locator(':focus').count(), 1));
+      let task;
+      for (const [user, name] of [
+        [other, 'p1'],
+        [page, 'C'],
+      ]) {
+        await visit(user, url + BUILDER);
+        await user.getByLabel('Starting run').fill('2pc-commit');
+        await user.getByLabel('Goal', { exact: true }).fill('down(C)');
+        task ??= await link(user, 'Open the task').getAttribute('href');
+        await user.getByLabel('Title', { exact: true }).fill(`Crash ${name}`);
+        await visit(user, task);
+        await choose(user, user.getByRole('button', { name: new RegExp(`^Process ${name}, `) }), 'Crash here');
+        await user.waitForURL(/~/);
+      }
+      await visit(other, `${url}lab.html#/lab/2pc`);
+      await button(other, 'Files').click();
+      const { text } = await download(other, other.getByRole('button', { name: /^Export all my work/ }));
+      await importFile(page, url, text, /Switch to another answer/);
+
+      page.on('dialog', (dialog) => dialog.accept());
+      await visit(page, task);
+      await button(page, 'Switch to another answer').click();
+      await card(page, 'p1', 'Crashed').waitFor();
+      await button(page, 'Delete this answer').click();
+      await card(page, 'C', 'Crashed').waitFor();
+      await hasFocus();
+
+      await visit(page, url + BUILDER);
+      await button(page, 'Switch to another draft').click();
+      await eventually(async () => assert.equal(await title.inputValue(), 'Crash p1'));
+      await button(page, 'Delete this draft').click();
+      await eventually(async () => assert.equal(await title.inputValue(), 'Crash C'));
+      await hasFocus();
     },
     STILL,
   );

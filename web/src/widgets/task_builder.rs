@@ -99,7 +99,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     let is_saved = use_state_eq(|| true);
     let result = use_node_ref();
     let for_students = draft.for_students();
-    use_focus_rescued(&result, for_students.run.clone());
+    use_focus_rescued(&result, (for_students.run.clone(), Draft::has_other()));
     let start =
         use_memo(for_students.run.clone(), |link| Some(Rc::new(Run::of(&run::read(link).ok()?))));
 

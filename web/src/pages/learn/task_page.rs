@@ -20,6 +20,12 @@ fn fragment() -> String {
 pub(super) fn TaskPage() -> Html {
     // Each switch to another answer starts the exercise afresh.
     let switches = use_state(|| 0_usize);
+    // The buttons disappear with the last other answer.
+    use_effect_with(*switches, |switches| {
+        if *switches > 0 && focus::is_lost() {
+            focus::give_first("main");
+        }
+    });
     let fragment = fragment();
     let (code, answer) = routes::learn::split_answer(&fragment);
     let answer = answer.filter(|_| *switches == 0);
@@ -87,11 +93,11 @@ fn other_answers(task: &str, switches: &UseStateHandle<usize>) -> Html {
         })
     };
     html! {
-        <p class="player-row">
+        <div class="player-row">
             <span>{ "You have more than one answer to this task." }</span>
             <button type="button" onclick={on_click(false)}>{ "Switch to another answer" }</button>
             <button type="button" onclick={on_click(true)}>{ "Delete this answer" }</button>
-        </p>
+        </div>
     }
 }
 

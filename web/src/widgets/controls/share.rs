@@ -145,7 +145,7 @@ fn homework_link(url: Option<String>) -> Html {
                 <CopyButton {label} {text} about="Send this link to your students." />
             } else {
                 <button type="button" class="primary" disabled=true>{ label }</button>
-                <p class="about">{ "Set a goal below to get the link." }</p>
+                <p class="about">{ "Set a valid goal below to get the link." }</p>
             }
         </div>
     }
