@@ -146,6 +146,21 @@ suite('a library run at its end', (test) => {
     SIZES.laptop,
   );
 
+  test(
+    'the three counters of Paxos Commit fit beside a wide panel',
+    async ({ page, open }) => {
+      await open('#/play/paxos-commit-happy@4294967295/5');
+      await page.locator('.stage-counters').waitFor();
+      await page.addStyleTag({ content: ':root { --font: "DejaVu Sans"; }' });
+      for (const width of [1024, 1280, 1440]) {
+        await page.setViewportSize({ width, height: 768 });
+        await settled(page);
+        assert.deepEqual(await clipped(page.locator('.cost-row')), [], `at ${width} px`);
+      }
+    },
+    SIZES.laptop,
+  );
+
   // Several tests, so that a sweep prints its progress.
   for (let first = 0; first < RUNS.length; first += SAMPLE.length) {
     const runs = RUNS.slice(first, first + SAMPLE.length);

@@ -217,6 +217,27 @@ suite('a run that is shown to others', (test) => {
     assert.equal((await downloadAs(page, 'PNG image of this step')).name, '2pc-commit-step.png');
   });
 
+  test('has all of a long note in the picture of its step', async ({ page, open, browserContext }) => {
+    await open('#/play/2pc-commit');
+    await showPanel(page, 'Notes');
+    await write(page, 7, 'Very long. '.repeat(27).trim());
+    // The PNG is drawn from an SVG, whose layout can be measured.
+    await page.evaluate(() => {
+      HTMLImageElement.prototype.decode = new Proxy(HTMLImageElement.prototype.decode, {
+        apply(decode, image) {
+          window.drawn = image.src;
+          return Reflect.apply(decode, image, []);
+        },
+      });
+    });
+    await downloadAs(page, 'PNG image of this step');
+
+    const picture = await (await browserContext({ viewport: page.viewportSize() })).newPage();
+    await picture.goto(await page.evaluate(() => window.drawn));
+    const bottom = (selector) => picture.evaluate((it) => document.querySelector(it).getBoundingClientRect().bottom, selector);
+    assert.ok((await bottom('.caption')) <= (await bottom('foreignObject')));
+  }, { viewport: { width: 1280, height: 720 } });
+
   test('is one HTML file, which plays from disk', async ({ page, open, browserContext, expectProblem }) => {
     expectProblem(/request to another origin: file:/);
     await open('#/play/2pc-coordinator-crash@7');

@@ -123,7 +123,7 @@ fn list(
                     }
                 }
                 <small>
-                    { usual.map(|usual| format!("Normally {}{condition}", usual.with_formula())) }
+                    <span class="baseline">{ usual.map(|usual| format!("Normally {}{condition}", usual.with_formula())) }</span>
                     if let (Measure::Hops, Some(name)) = (measure, initiator::database(&at.run)) {
                         { format!(" ({name} starts)") }
                     }
@@ -131,7 +131,10 @@ fn list(
                         { usual.zip(words).and_then(|(usual, words)| comparable(&at.run, words, measure, usual.closing)) }
                     </span>
                     if measure == Measure::Messages && let Some(words) = left_out(&at.run.trace, convention) {
-                        <span class="left-out">{ if usual.is_some() { "; excludes " } else { "Excludes " } }{ words }</span>
+                        <span class="left-out">
+                            if usual.is_some() { <span class="baseline">{ "; " }</span>{ "excludes " } } else { { "Excludes " } }
+                            { words }
+                        </span>
                     }
                 </small>
             </li>

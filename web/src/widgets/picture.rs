@@ -44,7 +44,7 @@ pub fn of_stage(title: &str) -> Option<String> {
     let html = format!(
         r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none}}
 .stage-slot{{height:{picture}px;overflow:hidden}} .narration{{min-height:0}} .scene{{grid-template-rows:auto auto minmax(0,1fr)}}</style>
-<h2 style="padding:10px 12px;font-size:18px">{title}</h2><div style="display:grid;height:{height}px;--caption:{font}">{scene}</div>"#
+<h2 style="padding:10px 12px;font-size:18px">{title}</h2><div class="exported" style="display:grid;height:{height}px;--caption:{font}">{scene}</div>"#
     );
 
     // Use the window's width, because the styles depend on it.
