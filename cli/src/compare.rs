@@ -8,7 +8,7 @@ use coordinator_core::{
     protocol::WorkOutcome,
     protocols::ProtocolId,
     report::{Comparison, NOT_RECORDED, Played},
-    scenario::{Draft, Scenario},
+    scenario::{Draft, Link, Scenario},
     simulate::{is_recorded, simulate},
     story::with_faults,
     trace::Trace,
@@ -41,6 +41,7 @@ pub(crate) fn compare(args: &args::Compare, base: &BaseUrl) -> Result<Answer, Pr
     }
 
     let operands = args.runs.iter().map(|it| operand(it)).collect::<Result<Vec<_>, _>>()?;
+    let read = |text| comparable(&input::read(text)?);
     let faults_of = args.faults_of.as_deref().map(read).transpose()?;
 
     let first = operands.iter().find_map(|operand| match operand {
@@ -181,7 +182,7 @@ fn initiators(traces: &[&Trace]) -> String {
 fn operand(text: &str) -> Result<Operand<'_>, Problem> {
     match ProtocolId::variant(text) {
         Some(_) => Ok(Operand::Variant(text)),
-        None => read(text).map(Operand::Run),
+        None => comparable(&input::run_or_protocol(text)?.link).map(Operand::Run),
     }
 }
 
@@ -193,10 +194,9 @@ pub(crate) fn run_or_variant(text: &str) -> Result<Scenario, Problem> {
     }
 }
 
-fn read(text: &str) -> Result<Scenario, Problem> {
-    let link = input::run_or_protocol(text)?.link;
+fn comparable(link: &Link) -> Result<Scenario, Problem> {
     link.scenario.capabilities().can_compare().map_err(Problem::new)?;
-    Ok(input::play(&link, Played::whole)?.trace.scenario)
+    Ok(input::play(link, Played::whole)?.trace.scenario)
 }
 
 /// Returns the JSON of a report, with the reason why each run is not the same test, or null.
