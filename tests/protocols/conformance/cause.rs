@@ -342,7 +342,10 @@ fn the_cause_of_a_mistake_omits_the_correct_action_acks_of_saga_events_and_initi
         if trace.scenario.to_text().contains("\nmistake:") {
             let cause = cause_of(&trace);
             assert!(!cause.contains("instead of"), "{}\n{cause}", entry.id);
-            assert!(!cause.contains("receipt") && !cause.contains("started in state"), "{cause}");
+            assert!(!cause.contains("started in state"), "{cause}");
+            // The loss of a receipt is a fault, and so belongs in the cause.
+            let mut about_receipts = cause.lines().filter(|line| line.contains("receipt"));
+            assert!(about_receipts.all(|line| line.starts_with("The network lost")), "{cause}");
         }
     }
 }

@@ -68,10 +68,13 @@ fn a_message_that_is_lost_after_the_coordinator_has_aborted_is_no_cause_of_the_a
         let coordinator = ProcessId(0);
         let has_aborted =
             |step: u32| Verdict::at(&trace, step).decisions[coordinator.index()].is_some();
+        // A loss does explain why its receiver never learns the outcome.
+        let decisions = Verdict::at(&trace, trace.len()).decisions;
         let is_late_loss = |step: u32| {
             let place = trace.steps[step as usize].intervention;
             let fault = place.map(|place| trace.scenario.interventions[usize::from(place)].fault);
-            matches!(fault, Some(Fault::Drop(_))) && has_aborted(step)
+            matches!(fault, Some(Fault::Drop(lost)) if decisions[lost.to.index()].is_some())
+                && has_aborted(step)
         };
         if trace.setup.leaders().len() != 1 || !(0..trace.len()).any(is_late_loss) {
             continue;
