@@ -204,7 +204,7 @@ suite('programs in the Lab', (test) => {
       const input = page.getByLabel('Open a program or a recorded run');
       await input.setInputFiles(file('main.py', 'pass'));
       await page.getByText(/^main.py is Python code/).waitFor();
-      await input.setInputFiles(file('big.mjs', ' '.repeat(65_537)));
+      await input.setInputFiles(file('big.mjs', '/'.repeat(65_537)));
       await page.getByText(/^big.mjs is larger than 64 KiB/).waitFor();
       await input.setInputFiles(file('other.mjs', '// other\r\n'));
       await showsSource(page, '// other\n');
