@@ -173,8 +173,11 @@ impl Fact<'_> {
                 job.done(trace)
             ),
             Self::Repeated(who, job) => {
-                let proof =
-                    if has_events { "no record of it" } else { "no key for the repeated request" };
+                let proof = if has_events {
+                    "no record of the event"
+                } else {
+                    "no key for the repeated request"
+                };
                 format!("{} found {proof}, and {} again", actor(who), job.done(trace))
             }
             Self::FalseReplies(who) => format!(
