@@ -45,7 +45,9 @@ suite('isolation levels and their anomalies', (test) => {
     async ({ page, open }) => {
       await open('#/check/kv-lost-update');
       await page.getByRole('button', { name: /^Is it safe\?/ }).click();
-      await heading(page, 'Only in part. Read committed allows lost updates, read skew and write skew.').waitFor();
+      await heading(page, 'No. This store can go wrong even without a fault.').waitFor();
+      const allowed = page.getByRole('group', { name: 'Allowed anomalies' });
+      await allowed.getByText(/but allows lost updates, read skew and write skew\.$/).waitFor();
       await button(page, 'Search for a lost update').click();
       await heading(page, 'A lost update (LOST-UPDATE) can occur without faults.').waitFor();
       await button(page, 'Search for write skew').click();

@@ -57,6 +57,12 @@ pub(crate) fn variant(id: &str) -> Scenario {
     draft(id).build().unwrap()
 }
 
+#[test]
+fn a_run_with_an_anomaly_that_its_level_allows_is_not_said_to_stall() {
+    let answer = ask(Question::Safety, entry("kv-lost-update").unwrap().scenario());
+    assert_eq!(answer.headline(), "No. This store can go wrong even without a fault.");
+}
+
 pub(crate) fn with_size(id: &str, participants: usize) -> Scenario {
     Draft { votes: vec![WorkOutcome::Done; participants], ..draft(id) }.build().unwrap()
 }

@@ -100,9 +100,7 @@ fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool) -> Answer {
 
     let note = |kind| checked.notes.iter().find(|note| note.kind == kind);
     let causes = causes(&found, note(NoteKind::FalseSuspicion).is_some());
-    let broken = Monitor::at(&found, found.len()).broken(&found.setup);
-    let mut answer =
-        problem(scenario, Some(&causes), broken.map_or(Harm::NeverFinishes, Harm::Violates));
+    let mut answer = problem(scenario, Some(&causes), harm(&found));
 
     if is_healthy && !scenario.is_undisturbed() {
         answer.remarks.push("The current run itself violates no property.".into());
@@ -112,6 +110,20 @@ fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool) -> Answer {
     }
     answer.remarks.extend(note(NoteKind::Assumption).map(|note| note.sentence.clone()));
     Answer { link: checked.report.link.clone(), ..answer }
+}
+
+/// Returns what is wrong with a run that has failed the full check.
+fn harm(run: &Trace) -> Harm<'static> {
+    let end = run.len();
+    match Monitor::at(run, end).broken(&run.setup) {
+        Some(property) => Harm::Violates(property),
+        None if Verdict::at(run, end).violated().is_none()
+            && !Occurrence::allowed(run, end).is_empty() =>
+        {
+            Harm::Anomaly
+        }
+        None => Harm::NeverFinishes,
+    }
 }
 
 fn smaller_example(size: &str) -> String {
@@ -225,6 +237,8 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
 /// The problem that a run shows.
 #[derive(Clone, Copy)]
 enum Harm<'a> {
+    /// An anomaly that the store's isolation level allows.
+    Anomaly,
     /// It violates the safety property with this id.
     Violates(&'a str),
     NeverFinishes,
@@ -235,7 +249,7 @@ enum Harm<'a> {
 fn problem(scenario: &Scenario, causes: Option<&[String]>, harm: Harm<'_>) -> Answer {
     let (short, verb, outcome) = match harm {
         Harm::Violates("AC1") => (ShortAnswer::No, "split", "split"),
-        Harm::Violates(_) => (ShortAnswer::No, "break", "go wrong"),
+        Harm::Violates(_) | Harm::Anomaly => (ShortAnswer::No, "break", "go wrong"),
         Harm::NeverFinishes => (ShortAnswer::Unfinished, "stall", "stall"),
         Harm::Blocks => (ShortAnswer::Yes, "block", "block"),
     };
