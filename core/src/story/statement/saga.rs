@@ -173,11 +173,7 @@ impl Fact<'_> {
                 job.done(trace)
             ),
             Self::Repeated(who, job) => {
-                let proof = if has_events {
-                    "no record of the event"
-                } else {
-                    "no key for the repeated request"
-                };
+                let proof = missing_proof(has_events);
                 format!("{} found {proof}, and {} again", actor(who), job.done(trace))
             }
             Self::FalseReplies(who) => format!(
@@ -360,4 +356,9 @@ fn ended(trace: &Trace, decision: Decision, event: Option<&str>) -> String {
             format!("Events drove the rollback, and {event} ended the saga")
         }
     }
+}
+
+/// Names what would have told a service that it had already done its work.
+const fn missing_proof(has_events: bool) -> &'static str {
+    if has_events { "no record of the event" } else { "no key for the repeated request" }
 }
