@@ -24,7 +24,7 @@ const VARIANTS: [&str; 8] = [
     "kv",
 ];
 
-/// What a sentence says of each process that it names.
+/// The claim that a sentence makes about each named process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
     Blocked,

@@ -1,4 +1,4 @@
-//! A seeded random walk over the controls of the view for programs. A recorded run stands in for the
+//! A seeded random walk over the controls of the page for programs. A recorded run supplies the
 //! runner's replies, which may come late.
 
 use super::*;
