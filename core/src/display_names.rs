@@ -36,9 +36,6 @@ impl Setup {
 
     /// Returns the name of a process's role, such as `participant` or `timestamp service`.
     pub fn role_name(&self, id: ProcessId) -> &'static str {
-        if self.timestamp_service() == Some(id) {
-            return "timestamp service";
-        }
         let name = |role| {
             if self.is_shop() && self.is_order_log(role) { "order log" } else { role.name() }
         };

@@ -153,7 +153,7 @@ impl StoredVotes {
             informant: None,
         };
         let mut votes = Self {
-            acceptors: setup.with_role(Role::Acceptor).into_iter().map(acceptor).collect(),
+            acceptors: setup.acceptors().into_iter().map(acceptor).collect(),
             leaders: setup.leaders().into_iter().map(leader).collect(),
             acceptances: Vec::new(),
             cast: Values::default(),

@@ -25,7 +25,7 @@ fn no_process(origin: &Setup, id: ProcessId, run: &Scenario) -> String {
     let leaders = setup.with_role(Role::Coordinator).union(setup.with_role(Role::Orchestrator));
 
     let missing = match origin.processes[id.index()].role {
-        _ if origin.acceptors().contains(id) && setup.acceptors().is_empty() => "acceptors".into(),
+        Role::Acceptor if setup.acceptors().is_empty() => "acceptors".into(),
         Role::Coordinator | Role::Orchestrator if leaders.is_empty() => origin.role_name(id).into(),
         Role::Coordinator | Role::Orchestrator if leaders.len() == 1 => {
             format!("second {}", origin.role_name(id))

@@ -142,7 +142,7 @@ impl Setup {
         match role {
             Role::Client if is_checkout => CUSTOMERS.get(place('T')?).copied(),
             Role::Client => CLIENTS.get(place('T')?).copied(),
-            _ if !role.works() => self.is_built_in().then_some("Timestamps"),
+            Role::TimestampService => Some("Timestamps"),
             _ if is_checkout => Some(DATABASES.get(place('s')?)?.0),
             _ if shards == 1 => place('s').map(|_| "Database"),
             _ if shards > SHARDS.len() => None,

@@ -17,7 +17,7 @@ use core::fmt;
 use thiserror::Error;
 
 use crate::{
-    protocol::{Assumption, ProcessId, Program, RefusalsLeft, Role, WorkOutcome},
+    protocol::{Assumption, ProcessId, Program, RefusalsLeft, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -177,7 +177,7 @@ fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule>
         ("Losses", "0".into()),
         ("Synchronous", "TRUE".into()),
     ];
-    let acceptors = scenario.setup().with_role(Role::Acceptor).len();
+    let acceptors = scenario.setup().acceptors().len();
     if acceptors > 0 {
         constants.push(("A", acceptors.to_string()));
     }

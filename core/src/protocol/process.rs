@@ -30,6 +30,8 @@ pub enum Role {
     Bus,
     /// Runs a transaction and coordinates its commit.
     Client,
+    /// Issues the timestamps of a store's snapshots and commits.
+    TimestampService,
 }
 
 impl Role {
@@ -43,6 +45,7 @@ impl Role {
             Self::Service => "service",
             Self::Bus => "event bus",
             Self::Client => "client",
+            Self::TimestampService => "timestamp service",
         }
     }
 

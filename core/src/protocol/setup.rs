@@ -45,16 +45,14 @@ impl Setup {
         self.ids().filter(|id| self.processes[id.index()].role.leads()).collect()
     }
 
-    /// Returns the acceptors of a consensus protocol. A store's timestamp service only borrows
-    /// their role.
+    /// Returns the acceptors of a consensus protocol.
     pub fn acceptors(&self) -> ProcessSet {
-        self.with_role(Role::Acceptor).without(self.timestamp_service().into_iter().collect())
+        self.with_role(Role::Acceptor)
     }
 
-    /// Returns the process that issues timestamps, if the run is one of a built-in store that has
-    /// one.
+    /// Returns the process that issues timestamps, if the run has one.
     pub fn timestamp_service(&self) -> Option<ProcessId> {
-        Level::of(self).and_then(|_| self.with_role(Role::Acceptor).into_iter().next())
+        self.with_role(Role::TimestampService).into_iter().next()
     }
 
     /// Returns the process with this name.

@@ -166,7 +166,7 @@ impl Context<'_, PaxosCommit> {
     }
 
     fn acceptors(self) -> ProcessSet {
-        self.setup.with_role(Role::Acceptor)
+        self.setup.acceptors()
     }
 
     /// Returns the F+1 acceptors used in the normal case.

@@ -95,7 +95,7 @@ fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<Str
 fn has_numbered_names(setup: &Setup, set: ProcessSet) -> bool {
     let is_named = |id| setup.story_role(id).is_some();
     setup.is_built_in()
-        && set.without(setup.with_role(Role::Acceptor)).is_empty()
+        && set.without(setup.acceptors()).is_empty()
         && set.into_iter().all(is_named)
 }
 

@@ -82,7 +82,7 @@ impl Coverage {
             let Event::Recovered { process } = event else { return None };
             Some(match trace.setup.processes[process.index()].role {
                 Role::Client => "client restarts",
-                Role::Acceptor => "service restarts",
+                Role::TimestampService => "service restarts",
                 _ => "shard restarts",
             })
         });

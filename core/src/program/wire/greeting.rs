@@ -279,6 +279,7 @@ impl Declarations {
                 Role::Coordinator => ("C", None),
                 Role::Orchestrator => ("O", None),
                 Role::Bus => ("bus", None),
+                Role::TimestampService => ("ts", None),
                 Role::Client => ("T", Some(transactions)),
                 Role::Acceptor => ("a", Some(ACCEPTORS)),
                 _ if self.family == ProtocolFamily::AtomicCommit => ("p", Some(participants)),

@@ -73,8 +73,7 @@ pub(crate) const fn role_states(role: Role) -> Option<&'static [&'static str]> {
     Some(match role {
         Role::Client => &["RUNNING", "WAIT", "COMMIT", "COMMITTED", "ABORTED"],
         Role::Participant => &["ACTIVE", "READY"],
-        // The timestamp service of the multiversion store has no state of its own.
-        Role::Acceptor => &[],
+        Role::TimestampService => &[],
         _ => return None,
     })
 }

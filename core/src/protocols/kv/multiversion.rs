@@ -66,7 +66,7 @@ impl Machine for Multiversion {
 
     fn boot(cx: Context<'_, Self>, log: &[Entry], out: &mut Out) -> Node {
         match cx.process().role {
-            Role::Acceptor => Node::Timestamps(Timestamps::boot(log)),
+            Role::TimestampService => Node::Timestamps(Timestamps::boot(log)),
             _ => Node::Store(super::Node::boot(cx.into(), log, out)),
         }
     }
@@ -112,8 +112,7 @@ impl Protocol for Multiversion {
     fn processes(config: &Config, participants: u8) -> Vec<Process> {
         let mut processes = super::shards(participants);
         if config.isolation.level() == Level::Snapshot {
-            // An acceptor is the only role that neither leads nor holds data.
-            let role = Role::Acceptor;
+            let role = Role::TimestampService;
             processes.push(Process { name: "ts".into(), role, host: participants + 1 });
         }
         processes

@@ -163,11 +163,7 @@ impl<'a> Counterparts<'a> {
     pub(super) fn get(self, id: ProcessId) -> Option<ProcessId> {
         let Self { from, to, is_other_family } = self;
         if !is_other_family {
-            // A timestamp service only borrows the role of an acceptor.
-            let is_clock = from.timestamp_service() == Some(id);
-            let other = from.counterpart(id, to)?;
-            let is_other_clock = to.timestamp_service() == Some(other);
-            return if is_clock == is_other_clock { Some(other) } else { None };
+            return from.counterpart(id, to);
         }
 
         if coordinator(from) == Some(id) {

@@ -115,6 +115,7 @@ fn an_invalid_list_of_processes_is_rejected() {
     rejects!(|it| it[0].name = "a: b".into(), "needs a name");
     rejects!(|it| it[0].name = "P1".into(), "two processes");
     rejects!(|it| it[0].role = Role::Bus, "must be a coordinator");
+    rejects!(|it| it[0].role = Role::TimestampService, "must be a coordinator");
     rejects!(|it| it[0].host = u8::MAX, "below 128");
     rejects!(|it| it[0].host = 1, "of its own");
 }

@@ -26,7 +26,11 @@ impl Wait {
         let answerer = match cost.answerer {
             Role::Participant | Role::Service => "the first database",
             Role::Bus => "the order log",
-            Role::Coordinator | Role::Orchestrator | Role::Acceptor | Role::Client => "Checkout",
+            Role::Coordinator
+            | Role::Orchestrator
+            | Role::Acceptor
+            | Role::Client
+            | Role::TimestampService => "Checkout",
         };
         Some(Self { contender: row.contender, answerer, time: cost.time, hops: cost.awaited_hops })
     }

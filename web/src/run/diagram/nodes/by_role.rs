@@ -81,17 +81,18 @@ struct Rows {
 
 impl Rows {
     fn new(setup: &Setup) -> Self {
-        let acceptors = usize::from(!setup.with_role(Role::Acceptor).is_empty());
+        let is_between = |role| matches!(role, Role::Acceptor | Role::TimestampService);
+        let between = usize::from(setup.processes.iter().any(|process| is_between(process.role)));
         let leaders = usize::from(!setup.leaders().is_empty());
         let row = |role: Role| match role {
             _ if role.leads() => 0,
-            Role::Acceptor => leaders,
-            _ => leaders + acceptors,
+            _ if is_between(role) => leaders,
+            _ => leaders + between,
         };
         let row_of: Vec<_> = setup.processes.iter().map(|process| row(process.role)).collect();
 
         let mut shared = Vec::new();
-        let mut alone = vec![vec![]; leaders + acceptors + 1];
+        let mut alone = vec![vec![]; leaders + between + 1];
         for id in setup.ids() {
             let machine = setup.on_host_of(id);
             if machine.len() == 1 {

@@ -38,7 +38,10 @@ impl Plan {
         for (place, machine) in machines.iter().enumerate() {
             if machine.iter().any(|id| role(id).leads()) {
                 hubs.push(place);
-            } else if machine.iter().all(|id| role(id) == Role::Acceptor) {
+            } else if machine
+                .iter()
+                .all(|id| matches!(role(id), Role::Acceptor | Role::TimestampService))
+            {
                 acceptors.push(place);
             } else {
                 around.push(place);
