@@ -3,7 +3,7 @@
 #[cfg(feature = "course")]
 mod lab;
 pub mod later;
-pub mod unseen;
+pub(crate) mod unseen;
 
 use std::rc::Rc;
 

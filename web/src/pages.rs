@@ -1,17 +1,17 @@
 //! One module per page. Pages never import each other; shared views belong in [`crate::widgets`],
 //! or in `editor` if only the pages with a code editor use them.
 
-pub mod check;
+pub(crate) mod check;
 pub mod compare;
 #[cfg(feature = "course")]
 pub(crate) mod designs;
-pub mod embed;
+pub(crate) mod embed;
 #[cfg(feature = "course")]
-pub mod lab;
+pub(crate) mod lab;
 #[cfg(feature = "course")]
 pub mod learn;
 pub mod play;
-pub mod present;
+pub(crate) mod present;
 #[cfg(feature = "course")]
 pub(crate) mod programs;
 #[cfg(feature = "course")]

@@ -1,16 +1,16 @@
 //! Browser APIs that Yew does not cover: focus, dialogs, clipboard, files, storage and workers.
 
 pub mod chunks;
-pub mod clipboard;
+pub(crate) mod clipboard;
 pub(crate) mod code_editor;
-pub mod dialog;
-pub mod files;
-pub mod focus;
-pub mod fullscreen;
+pub(crate) mod dialog;
+pub(crate) mod files;
+pub(crate) mod focus;
+pub(crate) mod fullscreen;
 pub(crate) mod handover;
-pub mod keys;
+pub(crate) mod keys;
 pub mod media;
-pub mod one_file;
+pub(crate) mod one_file;
 pub mod outside_press;
 pub mod page;
 pub mod panic_banner;
@@ -19,6 +19,6 @@ pub(crate) mod progress;
 pub(crate) mod runner;
 pub(crate) mod set_aside;
 pub(crate) mod solutions;
-pub mod storage;
+pub(crate) mod storage;
 pub(crate) mod tasks;
 pub mod worker;

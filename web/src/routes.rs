@@ -5,16 +5,16 @@
 //!
 //! In `#/check/NAME`, a name that is both a protocol and a library run means the run.
 
-pub mod compare;
-pub mod design;
-pub mod embed;
-pub mod lab;
+pub(crate) mod compare;
+pub(crate) mod design;
+pub(crate) mod embed;
+pub(crate) mod lab;
 pub(crate) mod learn;
 pub mod link;
-pub mod program;
+pub(crate) mod program;
 #[cfg(test)]
 mod run_kinds;
-pub mod saga;
+pub(crate) mod saga;
 pub mod theme;
 pub(crate) mod twin;
 pub(crate) mod variants;
@@ -30,35 +30,35 @@ use coordinator_input::{is_link, repair_link};
 /// The playground.
 pub(crate) const PLAY_PAGE: &str = "index.html";
 /// The Compare page, relative to the site root.
-pub const COMPARE_PAGE: &str = "compare.html";
+pub(crate) const COMPARE_PAGE: &str = "compare.html";
 /// The fragment prefix of a comparison.
-pub const COMPARE_ROUTE: &str = "#/compare/";
+pub(crate) const COMPARE_ROUTE: &str = "#/compare/";
 /// The home page of Learn.
-pub const LEARN_PAGE: &str = "learn/index.html";
+pub(crate) const LEARN_PAGE: &str = "learn/index.html";
 /// The search page.
 pub(crate) const SEARCH_PAGE: &str = "learn/search.html";
 /// The fragment that reopens the run that this tab showed last.
-pub const RESUME_ROUTE: &str = "#/resume";
+pub(crate) const RESUME_ROUTE: &str = "#/resume";
 /// The Lab page.
-pub const LAB_PAGE: &str = "lab.html";
+pub(crate) const LAB_PAGE: &str = "lab.html";
 /// The fragment prefix of a Lab program.
-pub const LAB_ROUTE: &str = "#/lab/";
+pub(crate) const LAB_ROUTE: &str = "#/lab/";
 /// The fragment prefix of a Lab stage.
-pub const STAGE_ROUTE: &str = "#/stage/";
+pub(crate) const STAGE_ROUTE: &str = "#/stage/";
 
 /// The fragment prefix of a Python or JavaScript program in the Lab.
-pub const PROGRAM_ROUTE: &str = "#/program/";
+pub(crate) const PROGRAM_ROUTE: &str = "#/program/";
 /// The fragment of the Lab's saga view. A slash and the id of a template may follow.
-pub const SAGA_ROUTE: &str = "#/saga";
+pub(crate) const SAGA_ROUTE: &str = "#/saga";
 /// The fragment of the Lab's design view. A slash and the id of a pattern may follow.
 const DESIGN_ROUTE: &str = "#/design";
 /// The fragment prefix of a custom task, which redirects to the task's own page.
 const TASK_ROUTE: &str = "#/task/";
 
 /// The embed page, relative to the site root.
-pub const EMBED_PAGE: &str = "embed.html";
+pub(crate) const EMBED_PAGE: &str = "embed.html";
 /// The fragment prefix of an embedded run.
-pub const EMBED_ROUTE: &str = "#/embed/";
+pub(crate) const EMBED_ROUTE: &str = "#/embed/";
 
 /// The query of a new check, which searches every combination of votes.
 const ALL_VOTES: &str = "votes=all";
@@ -67,12 +67,12 @@ const ALL_VOTES: &str = "votes=all";
 pub(crate) const AUTOPLAY: &str = "?autoplay";
 
 /// Returns the URL that compares the run `code` with another protocol.
-pub fn comparison(code: &str) -> String {
+pub(crate) fn comparison(code: &str) -> String {
     format!("{COMPARE_PAGE}{COMPARE_ROUTE}{code}")
 }
 
 /// Returns the URL that opens a screen from another page. Play reopens the tab's last run.
-pub fn entry_url(screen: Screen) -> String {
+pub(crate) fn entry_url(screen: Screen) -> String {
     let fragment = if screen == Screen::Play { RESUME_ROUTE.into() } else { screen.url(FIRST.id) };
     format!("{PLAY_PAGE}{fragment}")
 }
@@ -83,7 +83,7 @@ pub(crate) fn run_url(screen: Screen, code: &str) -> String {
 }
 
 /// Returns whether a fragment asks for the tab's last run.
-pub fn is_resume(fragment: &str) -> bool {
+pub(crate) fn is_resume(fragment: &str) -> bool {
     fragment == RESUME_ROUTE
 }
 
@@ -150,10 +150,10 @@ pub enum Screen {
 
 impl Screen {
     /// All screens, in navigation order.
-    pub const ALL: [Self; 4] = [Self::Play, Self::Check, Self::Table, Self::Present];
+    pub(crate) const ALL: [Self; 4] = [Self::Play, Self::Check, Self::Table, Self::Present];
 
     /// Returns the screen's fragment prefix.
-    pub const fn route(self) -> &'static str {
+    pub(crate) const fn route(self) -> &'static str {
         match self {
             Self::Play => "#/play/",
             Self::Check => "#/check/",
@@ -164,13 +164,13 @@ impl Screen {
 
     /// Returns the URL fragment that opens a run, given by name or code, on this screen. On Check
     /// that is a new check.
-    pub fn url(self, run: &str) -> String {
+    pub(crate) fn url(self, run: &str) -> String {
         let url = format!("{}{run}", self.route());
         if self.has_query() { format!("{url}?{ALL_VOTES}") } else { url }
     }
 
     /// Returns the screen's link label.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Play => "Play",
             Self::Check => "Check",
@@ -180,7 +180,7 @@ impl Screen {
     }
 
     /// Describes the content of a copied link to this screen.
-    pub const fn subject(self) -> &'static str {
+    pub(crate) const fn subject(self) -> &'static str {
         match self {
             Self::Play | Self::Present => "this run and step",
             Self::Check => "this check",
@@ -190,7 +190,7 @@ impl Screen {
 
     /// Returns the main screen of this screen's group, which may be the screen itself.
     #[must_use]
-    pub const fn section(self) -> Self {
+    pub(crate) const fn section(self) -> Self {
         match self {
             Self::Play | Self::Present => Self::Play,
             Self::Check | Self::Table => Self::Check,
@@ -198,30 +198,30 @@ impl Screen {
     }
 
     /// Returns whether the screen plays a run.
-    pub const fn plays(self) -> bool {
+    pub(crate) const fn plays(self) -> bool {
         matches!(self.section(), Self::Play)
     }
 
     /// Returns whether the screen's URL has a query with search settings.
-    pub const fn has_query(self) -> bool {
+    pub(crate) const fn has_query(self) -> bool {
         matches!(self.section(), Self::Check)
     }
 }
 
 /// A parsed URL.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Route {
+pub(crate) struct Route {
     /// The screen.
-    pub screen: Screen,
+    pub(crate) screen: Screen,
     /// The run, as [`Link::parse`] reads it.
-    pub run: String,
+    pub(crate) run: String,
     /// The text after the `?`: the settings of a search, or the choice of a twin.
-    pub query: String,
+    pub(crate) query: String,
 }
 
 impl Route {
     /// Parses a fragment or full URL. The screen defaults to Play.
-    pub fn parse(address: &str) -> Self {
+    pub(crate) fn parse(address: &str) -> Self {
         Screen::ALL.into_iter().find_map(|screen| Self::of(screen, address)).unwrap_or_else(|| {
             let address = address.strip_suffix(AUTOPLAY).unwrap_or(address);
             let (run, query) = address.split_at(address.find(twin::MARK).unwrap_or(address.len()));
@@ -231,7 +231,7 @@ impl Route {
     }
 
     /// Returns the settings in the query, or `None` if the screen has no query.
-    pub fn settings(&self) -> Option<SearchSettings> {
+    pub(crate) fn settings(&self) -> Option<SearchSettings> {
         self.screen.has_query().then(|| SearchSettings::of_query(&self.query))
     }
 
@@ -242,7 +242,7 @@ impl Route {
 
     /// Returns the same route with a query that searches every combination of votes.
     #[must_use]
-    pub fn with_all_votes(self) -> Self {
+    pub(crate) fn with_all_votes(self) -> Self {
         let separator = if self.query.is_empty() { "" } else { "&" };
         Self { query: format!("{ALL_VOTES}{separator}{}", self.query), ..self }
     }
@@ -280,7 +280,7 @@ impl Display for Route {
 
 /// Returns the URL to redirect to if the fragment belongs to another page: a custom task
 /// (`#/task/`), a comparison (`#/compare/`), an embedded run (`#/embed/`) or a Lab program.
-pub fn other_page(address: &str) -> Option<String> {
+pub(crate) fn other_page(address: &str) -> Option<String> {
     if compare::names_overview(address) {
         return Some(format!("{COMPARE_PAGE}{address}"));
     }

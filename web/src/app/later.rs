@@ -44,11 +44,11 @@ use crate::{
 /// The entry points of the chunk.
 pub struct Later {
     /// Renders the Check page.
-    pub check: fn(CheckProps) -> Html,
+    pub(crate) check: fn(CheckProps) -> Html,
     /// Renders the Present page.
-    pub present: fn(PresentProps) -> Html,
+    pub(crate) present: fn(PresentProps) -> Html,
     /// Mounts the background work: updating the URL, saving runs and importing files.
-    pub unseen: fn(CheckProps, AttrValue) -> Html,
+    pub(crate) unseen: fn(CheckProps, AttrValue) -> Html,
     pub(super) widget: fn(Lazy) -> Html,
     /// Loads any further code that the background work needs. The future returns `false` if that
     /// fails.
@@ -144,7 +144,7 @@ impl PartialEq for Arrival {
 /// Loads the views after the first render, unless they are already loaded. The code for a fault
 /// comes first, so that it has the connection to itself.
 #[hook]
-pub fn use_later(source: Source, before: Arrival, dispatch: Dispatch) -> Arrival {
+pub(crate) fn use_later(source: Source, before: Arrival, dispatch: Dispatch) -> Arrival {
     let arrival = use_state_eq(|| before);
     let setter = arrival.setter();
     use_effect_with((), move |()| {

@@ -25,16 +25,16 @@ const RUNNING: &str = r#"a[data-screen="Check"]::after { content: " (running)"; 
 
 /// The properties of [`Unseen`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct UnseenProps {
+pub(crate) struct UnseenProps {
     /// Check's properties, reused so that the first load needs only one properties type.
-    pub page: CheckProps,
+    pub(crate) page: CheckProps,
     /// The initial URL fragment, including the `#`.
-    pub opened_by: AttrValue,
+    pub(crate) opened_by: AttrValue,
 }
 
 /// Renders nothing, except during a drag over the page or a background search.
 #[component]
-pub fn Unseen(props: &UnseenProps) -> Html {
+pub(crate) fn Unseen(props: &UnseenProps) -> Html {
     let CheckProps { state, check, table, worker, .. } = &props.page;
     let dispatch = Dispatch::from(state.dispatcher());
     {

@@ -7,7 +7,7 @@ use crate::routes::Screen;
 
 /// A part of the page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Part {
+pub(crate) enum Part {
     /// The source editor.
     #[default]
     Editor,
@@ -19,7 +19,7 @@ pub enum Part {
 
 impl Part {
     /// All panes, in display order.
-    pub const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
+    pub(crate) const ALL: [Self; 3] = [Self::Editor, Self::Run, Self::Check];
 
     /// Returns the pane that corresponds to Play or Check.
     pub(crate) fn of(screen: Screen) -> Self {
@@ -27,7 +27,7 @@ impl Part {
     }
 
     /// Returns the pane's label.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Editor => "Editor",
             Self::Run => "Run",

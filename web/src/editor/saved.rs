@@ -79,7 +79,7 @@ pub(crate) struct SavedDocument {
 
 /// A change of the backups that every view supports.
 #[derive(Clone, Debug)]
-pub enum BackupChange {
+pub(crate) enum BackupChange {
     /// Keeps the current text, which an edit is about to replace.
     Keep,
     /// Deletes the backup that has this text.

@@ -11,15 +11,15 @@ const MAX_SNAPSHOTS: usize = 10;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Version {
     /// The text.
-    pub text: String,
+    pub(crate) text: String,
     /// The time at which it was added, in milliseconds since the Unix epoch.
-    pub at: f64,
+    pub(crate) at: f64,
     /// Whether the text was saved automatically, and not because it was replaced.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub automatic: bool,
+    pub(crate) automatic: bool,
     /// The storage keys of the tasks and stages whose last passing solution this is.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub passes: BTreeSet<String>,
+    pub(crate) passes: BTreeSet<String>,
 }
 
 impl Version {

@@ -12,13 +12,13 @@ use web_sys::{Element, Event};
 use crate::run::store::{MenuRequest, Selection};
 
 /// The attribute that holds a target.
-pub const ATTRIBUTE: &str = "data-target";
+pub(crate) const ATTRIBUTE: &str = "data-target";
 
 /// The attribute in which the label of several messages lists them.
 pub(crate) const SHARED: &str = "data-shared";
 
 /// Encodes a selection as a value of [`ATTRIBUTE`].
-pub fn code(target: Selection) -> String {
+pub(crate) fn code(target: Selection) -> String {
     match target {
         Selection::None => String::new(),
         Selection::Process(process) => format!("p{}", process.0),
@@ -44,7 +44,7 @@ pub(crate) fn request(target: Selection, element: &Element, x: i32, y: i32) -> M
 }
 
 /// Parses a value of [`ATTRIBUTE`].
-pub fn parse(code: &str) -> Option<Selection> {
+pub(crate) fn parse(code: &str) -> Option<Selection> {
     let rest = code.get(1..)?;
     match code.get(..1)? {
         "p" => rest.parse().ok().map(|id| Selection::Process(ProcessId(id))),
@@ -58,7 +58,7 @@ pub fn parse(code: &str) -> Option<Selection> {
 }
 
 /// Returns the target that an event hit, and its element.
-pub fn of(event: &Event) -> Option<(Selection, Element)> {
+pub(crate) fn of(event: &Event) -> Option<(Selection, Element)> {
     let hit: Element = event.target()?.dyn_into().ok()?;
     let element = hit.closest(&format!("[{ATTRIBUTE}]")).ok()??;
     let target = parse(&element.get_attribute(ATTRIBUTE)?)?;
@@ -66,7 +66,7 @@ pub fn of(event: &Event) -> Option<(Selection, Element)> {
 }
 
 /// Returns the display name of a target, with its name in files and goals if that differs.
-pub fn name(trace: &Trace, target: Selection) -> String {
+pub(crate) fn name(trace: &Trace, target: Selection) -> String {
     let setup: &Setup = &trace.setup;
     match target {
         Selection::None => String::new(),

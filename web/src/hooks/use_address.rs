@@ -39,12 +39,12 @@ pub fn whole_address(state: &State) -> String {
 }
 
 /// Returns the absolute URL of a run's link.
-pub fn of_link(link: &str) -> String {
+pub(crate) fn of_link(link: &str) -> String {
     format!("{}{link}", place().unwrap_or_default())
 }
 
 /// Returns the absolute URL of a sibling page.
-pub fn beside(address: &str) -> String {
+pub(crate) fn beside(address: &str) -> String {
     let here = place().unwrap_or_default();
     let folder = here.rfind('/').map_or("", |end| &here[..=end]);
     format!("{folder}{address}")
@@ -53,7 +53,7 @@ pub fn beside(address: &str) -> String {
 /// Synchronises the URL and the state in both directions. `opened` is the URL that produced the
 /// initial state.
 #[hook]
-pub fn use_address(state: &UseReducerHandle<State>, opened: &str) {
+pub(crate) fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     let dispatcher = state.dispatcher();
     let writer = use_memo((), |()| Writer::new(opened));
 
@@ -277,7 +277,7 @@ fn write(state: &State, now: &Written, before: Option<&Written>) {
 }
 
 /// Returns the decoded URL fragment, or an empty string if there is none.
-pub fn received() -> String {
+pub(crate) fn received() -> String {
     let text = page::decoded_fragment();
     if routes::is_resume(&text) {
         return storage::read_in_tab(LAST_RUN)

@@ -10,7 +10,7 @@ const READ_MS: u32 = 8_000;
 
 /// Dismisses a temporary notice after a delay.
 #[hook]
-pub fn use_auto_dismiss(notice: Option<&Notice>, dispatch: &Dispatch) {
+pub(crate) fn use_auto_dismiss(notice: Option<&Notice>, dispatch: &Dispatch) {
     let temporary = notice.filter(|notice| !notice.stays).map(|notice| notice.words.clone());
     let dispatch = dispatch.clone();
     use_effect_with(temporary, move |words| {

@@ -17,7 +17,7 @@ thread_local! {
 
 /// Returns the search index or an error message, or `None` until the fetch completes.
 #[hook]
-pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>> {
+pub(crate) fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>> {
     let directory = use_state(|| FETCHED.with_borrow(Clone::clone).map(Ok));
     {
         let directory = directory.clone();
@@ -33,7 +33,7 @@ pub fn use_directory(is_wanted: bool) -> Option<Result<Rc<Directory>, AttrValue>
 /// Returns the handler of Enter in a search field. It calls `open` at once if the results are shown,
 /// and otherwise as soon as they are, unless the query changes first.
 #[hook]
-pub fn use_first_result(query: &str, is_loading: bool, open: fn()) -> Callback<()> {
+pub(crate) fn use_first_result(query: &str, is_loading: bool, open: fn()) -> Callback<()> {
     let entered = use_mut_ref(|| None::<String>);
     {
         let entered = entered.clone();

@@ -8,7 +8,7 @@ use crate::run::diagram::Size;
 
 /// Tracks the size of an element. Uses `at_first` until the element is measured.
 #[hook]
-pub fn use_element_size(node: &NodeRef, at_first: impl FnOnce() -> Size) -> Size {
+pub(crate) fn use_element_size(node: &NodeRef, at_first: impl FnOnce() -> Size) -> Size {
     let size = use_state_eq(at_first);
     let setter = size.setter();
     use_effect_with(node.clone(), move |node| {

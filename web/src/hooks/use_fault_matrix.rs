@@ -16,9 +16,9 @@ const MEMORY_OF_A_CELL: u32 = 512;
 
 /// A handle for reading, starting and stopping the fault matrix computation.
 #[derive(Clone)]
-pub struct FaultMatrixHandle {
+pub(crate) struct FaultMatrixHandle {
     /// The current results.
-    pub table: UseReducerHandle<FaultMatrix>,
+    pub(crate) table: UseReducerHandle<FaultMatrix>,
     pool: PoolHandle,
 }
 
@@ -31,7 +31,7 @@ impl PartialEq for FaultMatrixHandle {
 
 /// Creates the page's fault matrix handle.
 #[hook]
-pub fn use_fault_matrix() -> FaultMatrixHandle {
+pub(crate) fn use_fault_matrix() -> FaultMatrixHandle {
     let table = use_reducer(FaultMatrix::default);
     let pool = (*use_memo((), |()| PoolHandle::default())).clone();
     FaultMatrixHandle { table, pool }
@@ -39,7 +39,7 @@ pub fn use_fault_matrix() -> FaultMatrixHandle {
 
 impl FaultMatrixHandle {
     /// Checks the cells that have not been checked in this tab, or all cells if there are none.
-    pub fn start(&self) {
+    pub(crate) fn start(&self) {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
         let is_left = |place: &usize| is_full || !matches!(cells[*place], Filled::Done(_));
@@ -53,7 +53,7 @@ impl FaultMatrixHandle {
     }
 
     /// Checks one cell.
-    pub fn start_one(&self, place: usize) {
+    pub(crate) fn start_one(&self, place: usize) {
         self.fill(VecDeque::from([request(place)]));
     }
 
@@ -70,7 +70,7 @@ impl FaultMatrixHandle {
     }
 
     /// Stops the workers, keeping the finished cells.
-    pub fn stop(&self) {
+    pub(crate) fn stop(&self) {
         self.pool.stop();
         self.table.dispatch(News::Ended);
     }

@@ -7,7 +7,7 @@ use crate::{platform::focus, run::store::State};
 /// Focuses a new screen or an import error once it is rendered. Retries when `loaded` changes,
 /// since both may be loaded lazily.
 #[hook]
-pub fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 'static) {
+pub(crate) fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 'static) {
     use_focus_on_screen(state.screen, loaded);
     use_effect_with((state.problem.is_some(), loaded), |(is_there, _)| {
         if *is_there {
@@ -18,7 +18,7 @@ pub fn use_focus_on_navigation(state: &State, loaded: impl Copy + PartialEq + 's
 
 /// Focuses a new screen once it is rendered.
 #[hook]
-pub fn use_focus_on_screen<T: Copy + PartialEq + 'static>(
+pub(crate) fn use_focus_on_screen<T: Copy + PartialEq + 'static>(
     screen: T,
     loaded: impl Copy + PartialEq + 'static,
 ) {

@@ -8,7 +8,7 @@ use crate::platform::focus;
 /// Focuses `home` if a change removed or disabled the focused element. Does nothing on the first
 /// render or if another element has the focus.
 #[hook]
-pub fn use_focus_rescued<T: PartialEq + 'static>(home: &NodeRef, changed: T) {
+pub(crate) fn use_focus_rescued<T: PartialEq + 'static>(home: &NodeRef, changed: T) {
     let begun = use_mut_ref(|| false);
     let home = home.clone();
     use_effect_with(changed, move |_| {

@@ -19,15 +19,15 @@ const MAX_DRIFT: i32 = 9;
 
 /// The event handlers that open menus on a drawing's elements.
 #[derive(Clone)]
-pub struct Gestures {
+pub(crate) struct Gestures {
     /// For `oncontextmenu`.
-    pub context_menu: Callback<MouseEvent>,
+    pub(crate) context_menu: Callback<MouseEvent>,
     /// For `onpointerdown`.
-    pub down: Callback<PointerEvent>,
+    pub(crate) down: Callback<PointerEvent>,
     /// For `onpointermove`.
-    pub moved: Callback<PointerEvent>,
+    pub(crate) moved: Callback<PointerEvent>,
     /// For `onpointerup` and `onpointercancel`.
-    pub up: Callback<PointerEvent>,
+    pub(crate) up: Callback<PointerEvent>,
     press: Rc<RefCell<Press>>,
 }
 
@@ -41,14 +41,14 @@ struct Press {
 
 impl Gestures {
     /// Returns whether the current click ends a long press and should be ignored.
-    pub fn swallows_click(&self) -> bool {
+    pub(crate) fn swallows_click(&self) -> bool {
         core::mem::take(&mut self.press.borrow_mut().done)
     }
 }
 
 /// Returns handlers that open a menu on right click or long press.
 #[hook]
-pub fn use_gestures(dispatch: &Dispatch) -> Gestures {
+pub(crate) fn use_gestures(dispatch: &Dispatch) -> Gestures {
     let press = use_mut_ref(Press::default);
 
     let context_menu = {
@@ -118,7 +118,7 @@ fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Pre
 }
 
 /// Positions a menu next to an element, for keyboard events, which have no coordinates.
-pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
+pub(crate) fn at_element(hit: Selection, element: &Element) -> MenuRequest {
     let bounds = element.get_bounding_client_rect();
     let pixels = crate::run::diagram::round;
     let x = pixels(bounds.left() + bounds.width() / 2.0);
@@ -127,7 +127,7 @@ pub fn at_element(hit: Selection, element: &Element) -> MenuRequest {
 }
 
 /// Focuses a target's element in a drawing. Returns whether it exists.
-pub fn focus(drawing: &Element, hit: Selection) -> bool {
+pub(crate) fn focus(drawing: &Element, hit: Selection) -> bool {
     let found =
         drawing.query_selector(&format!("[{}=\"{}\"]", target::ATTRIBUTE, target::code(hit)));
     let Ok(Some(element)) = found else {

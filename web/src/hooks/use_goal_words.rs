@@ -7,12 +7,12 @@ use yew::prelude::*;
 use crate::platform::worker::{Answer, WorkerHandle};
 
 /// A description of a goal expression, or an error message.
-pub type GoalWords = Result<AttrValue, AttrValue>;
+pub(crate) type GoalWords = Result<AttrValue, AttrValue>;
 
 /// Returns the description of a goal expression, or `None` for a named goal or until the worker
 /// replies.
 #[hook]
-pub fn use_goal_words(
+pub(crate) fn use_goal_words(
     worker: &WorkerHandle,
     link: &str,
     settings: &SearchSettings,

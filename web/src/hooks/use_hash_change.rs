@@ -16,7 +16,7 @@ use crate::platform::page;
 ///
 /// The page must make its own changes to the URL through the returned writer.
 #[hook]
-pub fn use_hash_change(changed: impl Fn(String) + 'static) -> UrlWriter {
+pub(crate) fn use_hash_change(changed: impl Fn(String) + 'static) -> UrlWriter {
     let seen = use_memo((), |()| Seen { fragment: page::fragment().into(), navigations: 0.into() });
     let changed = use_callback(seen.clone(), move |(): (), seen| {
         seen.fragment.replace(page::fragment());
@@ -57,7 +57,7 @@ impl Seen {
 /// The browser changes the URL before it fires `hashchange`, and Yew renders later still. An effect
 /// or timer that runs in between would overwrite the new URL with the old state.
 #[derive(Clone)]
-pub struct UrlWriter {
+pub(crate) struct UrlWriter {
     seen: Rc<Seen>,
     /// The number of navigations handled before the render.
     navigations: u32,
@@ -65,7 +65,7 @@ pub struct UrlWriter {
 
 impl UrlWriter {
     /// Replaces the URL of the current history entry.
-    pub fn replace(&self, url: &str) {
+    pub(crate) fn replace(&self, url: &str) {
         self.write(page::write_address, url);
     }
 
@@ -75,7 +75,7 @@ impl UrlWriter {
     }
 
     /// Adds a history entry.
-    pub fn push(&self, url: &str) {
+    pub(crate) fn push(&self, url: &str) {
         self.write(page::push_address, url);
     }
 

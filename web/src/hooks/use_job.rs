@@ -20,7 +20,7 @@ type WorkerSlot = RefCell<Option<(WorkerHandle, Ticket)>>;
 /// A runner for one job at a time. Each job gets a new worker, because workers never release
 /// memory.
 #[derive(Clone, Default)]
-pub struct LongJob(Rc<WorkerSlot>);
+pub(crate) struct LongJob(Rc<WorkerSlot>);
 
 /// Each handle has only one runner.
 impl PartialEq for LongJob {
@@ -31,7 +31,7 @@ impl PartialEq for LongJob {
 
 impl LongJob {
     /// Starts a job, cancelling any job in progress.
-    pub fn start(&self, request: &Request, answered: Callback<Answer>) {
+    pub(crate) fn start(&self, request: &Request, answered: Callback<Answer>) {
         let slot = Rc::downgrade(&self.0);
         let on_answer = Callback::from(move |answer: Answer| {
             answered.emit(answer);
@@ -53,7 +53,7 @@ impl LongJob {
 
     /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if
     /// it has not started.
-    pub fn stop(&self) -> bool {
+    pub(crate) fn stop(&self) -> bool {
         let has_started =
             self.0.borrow().as_ref().is_none_or(|(worker, ticket)| worker.stop(*ticket));
         if !has_started {
@@ -74,15 +74,15 @@ fn terminate_if_idle(slot: &Weak<WorkerSlot>) {
 
 /// A handle for starting, stopping and observing a long job.
 #[derive(Clone, PartialEq)]
-pub struct JobHandle {
+pub(crate) struct JobHandle {
     /// The state of the job.
-    pub job: UseReducerHandle<Job>,
+    pub(crate) job: UseReducerHandle<Job>,
     runner: LongJob,
 }
 
 /// Creates a job handle.
 #[hook]
-pub fn use_job() -> JobHandle {
+pub(crate) fn use_job() -> JobHandle {
     let job = use_reducer(Job::default);
     let runner = (*use_memo((), |()| LongJob::default())).clone();
     JobHandle { job, runner }
@@ -90,7 +90,7 @@ pub fn use_job() -> JobHandle {
 
 impl JobHandle {
     /// Starts a job, cancelling any job in progress.
-    pub fn start(&self, request: &Request) {
+    pub(crate) fn start(&self, request: &Request) {
         let dispatcher = self.job.dispatcher();
         dispatcher.dispatch(News::Asked(request.clone()));
 
@@ -99,12 +99,12 @@ impl JobHandle {
     }
 
     /// Discards the result.
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         self.job.dispatch(News::Withdrawn);
     }
 
     /// Stops the job, which replies with its partial result.
-    pub fn stop(&self) {
+    pub(crate) fn stop(&self) {
         if !self.runner.stop() {
             self.job.dispatch(News::Withdrawn);
         }

@@ -34,7 +34,7 @@ pub(crate) async fn load_code_for_history() -> bool {
 /// Saves the undo history and branches, and restores them after a reload. Returns whether restoring
 /// has finished.
 #[hook]
-pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
+pub(crate) fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
     let is_restored = use_state_eq(|| false);
     let shown = (state.history.clone(), state.run.clone(), state.lineage.clone(), *is_restored);
     let now = state.clone();
@@ -57,7 +57,7 @@ pub fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
 /// Saves the finished cells and restores them after a reload, unless the worker's build has
 /// changed.
 #[hook]
-pub fn use_kept_matrix(matrix: &FaultMatrixHandle) {
+pub(crate) fn use_kept_matrix(matrix: &FaultMatrixHandle) {
     let is_restored = use_mut_ref(|| false);
     let matrix = matrix.table.clone();
     use_effect_with(matrix.done(), move |_| {

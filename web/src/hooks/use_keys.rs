@@ -12,11 +12,11 @@ use crate::{
 };
 
 /// The id of the dialog that lists the keys.
-pub const HELP_DIALOG: &str = "help";
+pub(crate) const HELP_DIALOG: &str = "help";
 
 /// Installs the page's keyboard shortcuts.
 #[hook]
-pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
+pub(crate) fn use_keys(screen: Screen, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     let on_key = use_callback(screen, move |event: Event, screen| {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else {
@@ -45,7 +45,7 @@ pub fn use_keys(screen: Screen, dispatch: &Dispatch) {
 
 /// Installs page-wide playback shortcuts, which are active while `heeded` is true.
 #[hook]
-pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
+pub(crate) fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
     let dependencies = (heeded, dispatch.clone());
     let on_key = use_callback(dependencies, |event: Event, (heeded, dispatch)| {
         if *heeded
@@ -60,13 +60,13 @@ pub fn use_run_keys(heeded: bool, dispatch: &Dispatch) {
 }
 
 /// Returns the action for a key, unless the focused element handles that key.
-pub fn action_of(event: &KeyboardEvent) -> Option<Action> {
+pub(crate) fn action_of(event: &KeyboardEvent) -> Option<Action> {
     let focus = Focus::of(event);
     if is_ours(event, focus) { action(event, focus) } else { None }
 }
 
 /// Returns whether the page, rather than the focused element, should handle a key.
-pub fn is_for_the_page(event: &KeyboardEvent) -> bool {
+pub(crate) fn is_for_the_page(event: &KeyboardEvent) -> bool {
     is_ours(event, Focus::of(event))
 }
 
@@ -81,7 +81,7 @@ fn is_ours(event: &KeyboardEvent, focus: Focus) -> bool {
 }
 
 /// Returns whether a command modifier key is held.
-pub fn is_command(event: &KeyboardEvent) -> bool {
+pub(crate) fn is_command(event: &KeyboardEvent) -> bool {
     event.ctrl_key() || event.meta_key()
 }
 

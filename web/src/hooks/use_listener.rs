@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 /// Listens for an event on a target while the component is mounted.
 #[hook]
-pub fn use_listener(
+pub(crate) fn use_listener(
     target: impl Fn() -> Option<EventTarget> + 'static,
     name: &'static str,
     on_event: Callback<Event>,

@@ -10,7 +10,7 @@ const RESUME_MS: u32 = 200;
 
 /// Dispatches [`Action::Tick`] while the run is playing.
 #[hook]
-pub fn use_playback(state: &State, dispatch: &Dispatch) {
+pub(crate) fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     let paused_at = use_mut_ref(|| None);
     let watched = (state.playback, state.cursor, state.speed_percent(), state.run.clone());

@@ -9,7 +9,7 @@ use crate::run::store::{Action, Dispatch};
 /// Returns whether the popover `id` is open. The caller must include the popover in its first
 /// render, or opening it is never detected.
 #[hook]
-pub fn use_popover_open(id: &'static str) -> bool {
+pub(crate) fn use_popover_open(id: &'static str) -> bool {
     let opened = use_state_eq(|| false);
     let popover = move || web_sys::window()?.document()?.get_element_by_id(id);
     let setter = opened.setter();

@@ -15,19 +15,19 @@ use crate::{
 };
 
 /// Loads the recent runs, or returns an empty list if storage is unavailable.
-pub fn stored() -> RecentRuns {
+pub(crate) fn stored() -> RecentRuns {
     storage::read(keys::RECENT_RUNS).map(|text| RecentRuns::from_text(&text)).unwrap_or_default()
 }
 
 /// Saves the recent runs, if storage is available.
-pub fn keep(runs: &RecentRuns) {
+pub(crate) fn keep(runs: &RecentRuns) {
     storage::keep(keys::RECENT_RUNS, &runs.to_text());
 }
 
 /// Saves the open run, unless it is a library run. `line` identifies a series of edits, of which
 /// only the latest is kept. Nothing is saved while `line` is `None`.
 #[hook]
-pub fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
+pub(crate) fn use_recent_runs(run: &Rc<Run>, line: Option<(u32, u32)>) {
     // The series of edits and the link code of the last run that this hook saved.
     let last = use_mut_ref(|| None::<((u32, u32), String)>);
     use_effect_with((run.clone(), line.is_some()), move |(run, _)| {

@@ -8,7 +8,7 @@ use crate::platform::media::{motion_query, reduced_motion};
 
 /// Returns the reduced-motion preference, and re-renders when it changes.
 #[hook]
-pub fn use_reduced_motion() -> bool {
+pub(crate) fn use_reduced_motion() -> bool {
     let reduced = use_state_eq(reduced_motion);
     let changed = use_callback(reduced.setter(), |_: Event, reduced| reduced.set(reduced_motion()));
     use_listener(|| motion_query().map(EventTarget::from), "change", changed);

@@ -9,15 +9,15 @@ use crate::run::model::search_state::{News, Preset, SearchState};
 
 /// A handle for starting, stopping and observing a search.
 #[derive(Clone, PartialEq)]
-pub struct SearchHandle {
+pub(crate) struct SearchHandle {
     /// The state of the search.
-    pub state: UseReducerHandle<SearchState>,
+    pub(crate) state: UseReducerHandle<SearchState>,
     job: LongJob,
 }
 
 /// Creates a search handle.
 #[hook]
-pub fn use_search() -> SearchHandle {
+pub(crate) fn use_search() -> SearchHandle {
     let state = use_reducer(SearchState::default);
     let job = (*use_memo((), |()| LongJob::default())).clone();
     SearchHandle { state, job }
@@ -25,7 +25,7 @@ pub fn use_search() -> SearchHandle {
 
 impl SearchHandle {
     /// Starts a search, cancelling any search in progress.
-    pub fn start(&self, link: String, settings: SearchSettings) {
+    pub(crate) fn start(&self, link: String, settings: SearchSettings) {
         let request = Request::Check { link: link.clone(), settings: settings.clone() };
         self.begin(News::Asked(link, settings), &request);
     }
@@ -43,7 +43,7 @@ impl SearchHandle {
     }
 
     /// Replaces the current search with a smaller case.
-    pub fn reduce(&self, case: SmallerCase) {
+    pub(crate) fn reduce(&self, case: SmallerCase) {
         if let Some((_, settings)) = self.state.searched.clone() {
             let SmallerCase { link, grain, changes } = case;
             self.start_reduced(link, SearchSettings { grain, skip: 0, ..settings }, changes);
@@ -63,7 +63,7 @@ impl SearchHandle {
     }
 
     /// Searches for a run whose last fault occurs at a different point than in those found so far.
-    pub fn another(&self) {
+    pub(crate) fn another(&self) {
         let Some((link, settings)) = self.state.searched.clone() else {
             return;
         };
@@ -78,7 +78,7 @@ impl SearchHandle {
     }
 
     /// Stops the search, which replies with its partial result.
-    pub fn stop(&self) {
+    pub(crate) fn stop(&self) {
         if !self.job.stop() {
             self.state.dispatch(News::Withdrawn);
         }

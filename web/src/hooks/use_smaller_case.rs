@@ -12,7 +12,7 @@ use crate::{
 /// Returns a smaller case, or `None` if the search is not too large, no smaller case exists, or the
 /// worker has not replied yet.
 #[hook]
-pub fn use_smaller_case(worker: &WorkerHandle, search: &SearchState) -> Option<SmallerCase> {
+pub(crate) fn use_smaller_case(worker: &WorkerHandle, search: &SearchState) -> Option<SmallerCase> {
     let latest = use_state(|| None::<((String, SearchSettings), SmallerCase)>);
     let searched = if search.is_too_large() { search.searched.clone() } else { None };
 

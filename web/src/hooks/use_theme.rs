@@ -3,12 +3,12 @@
 use yew::prelude::*;
 
 use crate::platform::{keys, storage};
-pub use crate::routes::theme::Theme;
+pub(crate) use crate::routes::theme::Theme;
 
 /// Returns the theme and a callback that selects the next one. The choice is saved if storage is
 /// available.
 #[hook]
-pub fn use_theme() -> (Theme, Callback<()>) {
+pub(crate) fn use_theme() -> (Theme, Callback<()>) {
     let theme = use_state_eq(stored);
     use_effect_with(*theme, |theme| {
         apply(*theme);
@@ -27,7 +27,7 @@ pub fn apply_stored() {
 }
 
 /// Applies a theme to the page.
-pub fn apply(theme: Theme) {
+pub(crate) fn apply(theme: Theme) {
     let document = web_sys::window().and_then(|window| window.document());
     if let Some(root) = document.and_then(|document| document.document_element()) {
         // If this fails, the page uses the system theme.

@@ -8,7 +8,7 @@ use crate::{routes::Screen, run::model::run::Run};
 
 /// Keeps the document title up to date.
 #[hook]
-pub fn use_title(run: &Rc<Run>, screen: Screen) {
+pub(crate) fn use_title(run: &Rc<Run>, screen: Screen) {
     use_effect_with((run.clone(), screen), |(run, screen)| {
         let title = screen.title(run);
         if let Some(document) = web_sys::window().and_then(|window| window.document()) {
@@ -19,7 +19,7 @@ pub fn use_title(run: &Rc<Run>, screen: Screen) {
 
 impl Screen {
     /// Returns the document title, as shown in tabs, bookmarks and history.
-    pub fn title(self, run: &Run) -> String {
+    pub(crate) fn title(self, run: &Run) -> String {
         let about = match self {
             Self::Play => format!("{} · {}", run.title(), run.protocol()),
             Self::Check | Self::Present => format!("{} {}", self.name(), run.protocol()),

@@ -6,6 +6,6 @@ use crate::platform::worker::WorkerHandle;
 
 /// Returns a worker handle that lives as long as the component.
 #[hook]
-pub fn use_worker() -> WorkerHandle {
+pub(crate) fn use_worker() -> WorkerHandle {
     (*use_memo((), |()| WorkerHandle::default())).clone()
 }

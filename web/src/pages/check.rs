@@ -52,19 +52,19 @@ const STYLE: &str = concat!(include_str!("check/screen.css"), include_str!("chec
 
 /// The properties of [`Check`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct CheckProps {
+pub(crate) struct CheckProps {
     /// The application state.
-    pub state: UseReducerHandle<State>,
+    pub(crate) state: UseReducerHandle<State>,
     /// The colour theme.
-    pub theme: Theme,
+    pub(crate) theme: Theme,
     /// Selects the next theme.
-    pub on_theme: Callback<()>,
+    pub(crate) on_theme: Callback<()>,
     /// Reads and writes files, and shrinks runs.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
     /// The search.
-    pub check: SearchHandle,
+    pub(crate) check: SearchHandle,
     /// The fault matrix.
-    pub table: FaultMatrixHandle,
+    pub(crate) table: FaultMatrixHandle,
 }
 
 /// Renders the Check screen, or the way to the Lab if the run is a design's.
@@ -87,7 +87,7 @@ pub(crate) fn view(props: CheckProps) -> Html {
 
 /// Renders the Check screen.
 #[component]
-pub fn Check(props: &CheckProps) -> Html {
+pub(crate) fn Check(props: &CheckProps) -> Html {
     let CheckProps { state, theme, on_theme, worker, check, table } = props;
     let dispatch = Dispatch::from(state.dispatcher());
     let is_table = state.screen == Screen::Table;

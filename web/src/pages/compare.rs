@@ -1,14 +1,14 @@
 //! The Compare page: tables of failures, costs and isolation levels, and a view that plays several
 //! protocols under one fault list. Only this page loads its chunk.
 
-pub mod action;
-pub mod batch;
+pub(crate) mod action;
+pub(crate) mod batch;
 mod chips;
 mod controls;
 mod cost;
 mod details;
 mod examples;
-pub mod frame;
+pub(crate) mod frame;
 mod headline;
 mod hooks;
 mod isolation;
@@ -19,7 +19,7 @@ mod pane;
 mod rows;
 mod showing;
 mod shown;
-pub mod state;
+pub(crate) mod state;
 mod table;
 mod toolbar;
 mod views;

@@ -1,7 +1,7 @@
 //! A read-only run for embedding in another page. It is a separate module with no worker, storage
 //! or menus.
 
-pub mod state;
+pub(crate) mod state;
 
 use coordinator_core::scenario::query::decoded;
 use js_sys::{Object, Reflect};

@@ -20,14 +20,14 @@ use crate::{
 
 /// The properties of [`Present`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct PresentProps {
+pub(crate) struct PresentProps {
     /// The application state.
-    pub state: UseReducerHandle<State>,
+    pub(crate) state: UseReducerHandle<State>,
 }
 
 /// Renders the presentation screen.
 #[component]
-pub fn Present(props: &PresentProps) -> Html {
+pub(crate) fn Present(props: &PresentProps) -> Html {
     let state = &props.state;
     let dispatch = Dispatch::from(state.dispatcher());
     let (run, cursor) = (&state.run, state.cursor);

@@ -5,7 +5,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::Callback;
 
 /// Copies text to the clipboard, then calls `done` with whether it succeeded.
-pub fn copy(text: &str, done: Callback<bool>) {
+pub(crate) fn copy(text: &str, done: Callback<bool>) {
     // `navigator.clipboard` is undefined on an insecure origin.
     let clipboard = web_sys::window().map(|window| window.navigator().clipboard());
     let Some(clipboard) = clipboard.filter(|clipboard| !JsValue::from(clipboard).is_undefined())

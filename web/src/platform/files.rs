@@ -11,12 +11,12 @@ use yew::Callback;
 const MOST_MEGABYTES: u16 = 4;
 
 /// Downloads text as a file. Returns whether the browser accepted it.
-pub fn download(name: &str, mime: &str, text: &str) -> bool {
+pub(crate) fn download(name: &str, mime: &str, text: &str) -> bool {
     blob(mime, text).is_some_and(|blob| save(name, &blob))
 }
 
 /// Downloads a blob as a file. Returns whether the browser accepted it.
-pub fn save(name: &str, blob: &Blob) -> bool {
+pub(crate) fn save(name: &str, blob: &Blob) -> bool {
     offer(name, blob).is_some()
 }
 
@@ -38,14 +38,14 @@ fn offer(name: &str, blob: &Blob) -> Option<()> {
 }
 
 /// Fetches the text at a relative URL. Returns `None` on failure.
-pub async fn fetch(address: &str) -> Option<String> {
+pub(crate) async fn fetch(address: &str) -> Option<String> {
     let answer = JsFuture::from(web_sys::window()?.fetch_with_str(address)).await.ok()?;
     let answer: Response = answer.dyn_into().ok().filter(Response::ok)?;
     JsFuture::from(answer.text().ok()?).await.ok()?.as_string()
 }
 
 /// Reads a file, then calls `done` with its text, whose lines end in LF, or an error message.
-pub fn read(file: File, done: Callback<Result<String, String>>) {
+pub(crate) fn read(file: File, done: Callback<Result<String, String>>) {
     let done = Callback::from(move |text: Result<String, String>| {
         done.emit(text.and_then(|text| checked(&text)));
     });
@@ -53,7 +53,7 @@ pub fn read(file: File, done: Callback<Result<String, String>>) {
 }
 
 /// Like [`read`], for a file of up to `megabytes` whose text must arrive unchanged.
-pub fn read_exactly(file: File, megabytes: u16, done: Callback<Result<String, String>>) {
+pub(crate) fn read_exactly(file: File, megabytes: u16, done: Callback<Result<String, String>>) {
     if file.size() > f64::from(megabytes) * 1e6 {
         let why =
             format!("The file is larger than {megabytes} MB, the maximum size for an import.");

@@ -7,19 +7,19 @@ use web_sys::{
 };
 
 /// Returns the focused element.
-pub fn active() -> Option<Element> {
+pub(crate) fn active() -> Option<Element> {
     document()?.active_element()
 }
 
 /// Returns whether nothing is focused or the focused element is no longer focusable.
-pub fn is_lost() -> bool {
+pub(crate) fn is_lost() -> bool {
     active().is_none_or(|element| {
         element.tag_name() == "BODY" || element.matches(":disabled").unwrap_or(false)
     })
 }
 
 /// Focuses an element and returns whether it succeeded. On failure the focus is unchanged.
-pub fn give(element: &Element) -> bool {
+pub(crate) fn give(element: &Element) -> bool {
     if let Some(element) = element.dyn_ref::<HtmlElement>() {
         return element.focus().is_ok();
     }
@@ -27,12 +27,12 @@ pub fn give(element: &Element) -> bool {
 }
 
 /// Focuses the first element that matches `selector`, and returns whether it succeeded.
-pub fn give_first(selector: &str) -> bool {
+pub(crate) fn give_first(selector: &str) -> bool {
     first(selector).is_some_and(|element| give(&element))
 }
 
 /// Scrolls just enough to reveal the first element that matches `selector`.
-pub fn show_first(selector: &str) {
+pub(crate) fn show_first(selector: &str) {
     if let Some(element) = first(selector) {
         let options = ScrollIntoViewOptions::new();
         options.set_block(ScrollLogicalPosition::Nearest);
@@ -54,13 +54,13 @@ pub(crate) fn first(selector: &str) -> Option<Element> {
 }
 
 /// Returns the elements that match `selector`, in document order.
-pub fn stops(selector: &str) -> Vec<Element> {
+pub(crate) fn stops(selector: &str) -> Vec<Element> {
     let found = document().and_then(|document| document.query_selector_all(selector).ok());
     found.as_ref().map(elements).unwrap_or_default()
 }
 
 /// Collects the elements of a node list.
-pub fn elements(list: &NodeList) -> Vec<Element> {
+pub(crate) fn elements(list: &NodeList) -> Vec<Element> {
     (0..list.length()).filter_map(|nth| list.get(nth)?.dyn_into().ok()).collect()
 }
 

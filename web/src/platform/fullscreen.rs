@@ -4,20 +4,20 @@ use web_sys::{Document, Element};
 
 /// Requests full-screen mode, which requires a user gesture. If refused, the page stays in its
 /// window.
-pub fn enter() {
+pub(crate) fn enter() {
     let root = document().and_then(|document| document.document_element());
     let _ = root.as_ref().map(Element::request_fullscreen);
 }
 
 /// Leaves full-screen mode.
-pub fn leave() {
+pub(crate) fn leave() {
     if is_on() {
         let _ = document().as_ref().map(Document::exit_fullscreen);
     }
 }
 
 /// Returns whether the page is in full-screen mode.
-pub fn is_on() -> bool {
+pub(crate) fn is_on() -> bool {
     document().is_some_and(|document| document.fullscreen_element().is_some())
 }
 

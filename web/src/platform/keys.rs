@@ -3,15 +3,15 @@
 
 /// The maximum number of tasks under [`TASK_ATTEMPTS`]. The attempt that was saved longest ago makes
 /// room.
-pub const MAX_ATTEMPTS: usize = 100;
+pub(crate) const MAX_ATTEMPTS: usize = 100;
 
 /// A key of local storage that is in the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Key<'a>(&'a str);
+pub(crate) struct Key<'a>(&'a str);
 
 /// The kind of data under a key, which decides how an import merges it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Content {
+pub(crate) enum Content {
     /// The learner's progress record.
     Progress,
     /// The learner's place in the course.
@@ -35,7 +35,7 @@ pub enum Content {
 /// Declares a constant for each key, and the table of all of them.
 macro_rules! table {
     ($($constant:ident = $name:literal: $content:ident,)*) => {
-        $(#[doc = concat!("`", $name, "`")] pub const $constant: Key<'static> = Key($name);)*
+        $(#[doc = concat!("`", $name, "`")] pub(crate) const $constant: Key<'static> = Key($name);)*
         const TABLE: &[(Key<'static>, Content)] = &[$(($constant, Content::$content),)*];
     };
 }
@@ -77,19 +77,19 @@ table! {
 
 impl<'a> Key<'a> {
     /// Returns the key with this name, if the table has it.
-    pub fn parse(name: &'a str) -> Option<Self> {
+    pub(crate) fn parse(name: &'a str) -> Option<Self> {
         Content::of(name).map(|_| Self(name))
     }
 
     /// Returns the name under which the browser stores the value.
-    pub const fn name(self) -> &'a str {
+    pub(crate) const fn name(self) -> &'a str {
         self.0
     }
 }
 
 impl Content {
     /// Returns what the key with this name holds, if the table has it.
-    pub fn of(name: &str) -> Option<Self> {
+    pub(crate) fn of(name: &str) -> Option<Self> {
         let is_match = |key: &str| key == name || key.ends_with('-') && name.starts_with(key);
         TABLE.iter().find(|(key, _)| is_match(key.0)).map(|(_, content)| *content)
     }

@@ -8,7 +8,7 @@ pub fn reduced_motion() -> bool {
 }
 
 /// Returns the media query used by [`reduced_motion`].
-pub fn motion_query() -> Option<MediaQueryList> {
+pub(crate) fn motion_query() -> Option<MediaQueryList> {
     // Prerendering runs without a browser.
     if cfg!(not(target_arch = "wasm32")) {
         return None;

@@ -10,7 +10,7 @@ use web_sys::{CssStyleSheet, Response};
 const DESIGNS: &str = "split_designs-";
 
 /// The parts of a standalone page that are the same for every run. Code is held as `data:` URLs.
-pub struct Player {
+pub(crate) struct Player {
     script: String,
     program: String,
     designs: String,
@@ -19,7 +19,7 @@ pub struct Player {
 
 impl Player {
     /// Downloads the player. Returns `None` if an asset cannot be fetched.
-    pub async fn load() -> Option<Self> {
+    pub(crate) async fn load() -> Option<Self> {
         Some(Self {
             script: data_url("embed.js", "text/javascript").await?,
             program: data_url("embed_bg.wasm", "application/wasm").await?,
@@ -29,7 +29,7 @@ impl Player {
     }
 
     /// Returns the size of the page for `address`, rounded up to a tenth of a megabyte.
-    pub fn size(&self, address: &str) -> String {
+    pub(crate) fn size(&self, address: &str) -> String {
         let parts = [&self.script, &self.program, &self.designs, &self.style];
         let bytes = parts.map(String::len).iter().sum::<usize>() + address.len();
         let tenths = bytes.div_ceil(100_000);
@@ -39,7 +39,7 @@ impl Player {
 
 /// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at
 /// `folder`.
-pub fn one_file(player: &Player, address: &str, title: &str, folder: &str) -> String {
+pub(crate) fn one_file(player: &Player, address: &str, title: &str, folder: &str) -> String {
     let Player { script, program, designs, style } = player;
     let [address, title, folder] = [address, title, folder].map(escaped);
     format!(
@@ -95,7 +95,7 @@ async fn data_url(name: &str, kind: &str) -> Option<String> {
 }
 
 /// Returns all CSS rules of this page.
-pub fn style() -> Option<String> {
+pub(crate) fn style() -> Option<String> {
     let sheets = web_sys::window()?.document()?.style_sheets();
     let mut style = String::new();
     for place in 0..sheets.length() {
@@ -109,6 +109,6 @@ pub fn style() -> Option<String> {
 }
 
 /// Escapes text for an HTML attribute.
-pub fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;")
 }

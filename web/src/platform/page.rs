@@ -11,7 +11,7 @@ const BEFORE_EDITS: &str = "before-edits";
 
 /// Returns the relative path to the site root. Learn pages declare it, with a trailing `/`, on
 /// their root element. The playground is already at the root.
-pub fn root() -> String {
+pub(crate) fn root() -> String {
     root_attribute("data-root").unwrap_or_else(|| "./".into())
 }
 
@@ -40,7 +40,7 @@ fn root_attribute(attribute: &str) -> Option<String> {
 
 /// Returns the URL fragment including the `#`, or an empty string if there is none. Every page
 /// reads its URL here, so this also removes the additions of chat and mail programs.
-pub fn fragment() -> String {
+pub(crate) fn fragment() -> String {
     repair_link(&raw_fragment()).into_owned()
 }
 
@@ -50,7 +50,7 @@ pub fn raw_fragment() -> String {
 }
 
 /// Returns the percent-decoded URL fragment.
-pub fn decoded_fragment() -> String {
+pub(crate) fn decoded_fragment() -> String {
     let hash = fragment();
     js_sys::decode_uri(&hash).ok().and_then(|text| text.as_string()).unwrap_or(hash)
 }
@@ -62,7 +62,7 @@ pub fn go_on_to(address: &str) {
 }
 
 /// Navigates to a URL and adds it to the browser's history.
-pub fn navigate(url: &str) {
+pub(crate) fn navigate(url: &str) {
     // If the browser refuses, the current page remains usable.
     let _ = web_sys::window().map(|window| window.location().assign(url));
 }
@@ -103,7 +103,7 @@ fn entry_state() -> Option<JsValue> {
 }
 
 /// Adds a history entry for a URL without loading it.
-pub fn push_address(address: &str) {
+pub(crate) fn push_address(address: &str) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     // If the browser refuses, the old URL remains; nothing else depends on it.
     let _ = history.map(|it| it.push_state_with_url(&JsValue::NULL, "", Some(address)));
@@ -145,6 +145,6 @@ pub(crate) fn confirm_leaving() -> Option<EventListener> {
 }
 
 /// Returns the hash of this build's worker. Only the main page has it.
-pub fn worker_build() -> String {
+pub(crate) fn worker_build() -> String {
     root_attribute("data-worker").unwrap_or_default()
 }

@@ -22,7 +22,7 @@ pub(super) fn has_panicked() -> bool {
 }
 
 /// Shows the banner without using Yew, which may be the cause of the panic.
-pub fn show() {
+pub(crate) fn show() {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     let (Some(body), Ok(told)) = (document.body(), document.create_element("p")) else { return };
     told.set_class_name("broken");

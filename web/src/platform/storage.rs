@@ -13,7 +13,7 @@ fn storage() -> Option<Storage> {
 }
 
 /// Reads a value from local storage.
-pub fn read(key: Key<'_>) -> Option<String> {
+pub(crate) fn read(key: Key<'_>) -> Option<String> {
     read_in(storage(), key.name())
 }
 
@@ -22,7 +22,7 @@ fn read_in(storage: Option<Storage>, key: &str) -> Option<String> {
 }
 
 /// Writes a value immediately, since the page may close at any time. Returns whether it succeeded.
-pub fn keep(key: Key<'_>, text: &str) -> bool {
+pub(crate) fn keep(key: Key<'_>, text: &str) -> bool {
     keep_in(storage(), key.name(), text)
 }
 
@@ -40,7 +40,7 @@ fn keep_in(storage: Option<Storage>, key: &str, text: &str) -> bool {
 }
 
 /// Removes a value from local storage.
-pub fn forget(key: Key<'_>) {
+pub(crate) fn forget(key: Key<'_>) {
     if let Some(storage) = storage() {
         // Removal fails only if storage is unavailable, and then it holds nothing.
         let _ = storage.remove_item(key.name());
@@ -83,11 +83,11 @@ fn tab_storage() -> Option<Storage> {
 }
 
 /// Reads a value from session storage.
-pub fn read_in_tab(key: &str) -> Option<String> {
+pub(crate) fn read_in_tab(key: &str) -> Option<String> {
     read_in(tab_storage(), key)
 }
 
 /// Writes a value to session storage. On failure, the previous value remains.
-pub fn keep_in_tab(key: &str, text: &str) {
+pub(crate) fn keep_in_tab(key: &str, text: &str) {
     keep_in(tab_storage(), key, text);
 }

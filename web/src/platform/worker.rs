@@ -6,7 +6,7 @@
 
 mod download;
 mod indicator;
-pub mod pool;
+pub(crate) mod pool;
 
 use std::{
     cell::RefCell,
@@ -31,7 +31,7 @@ const STOPPED: &str =
     "the background worker stopped. Try again or reload the page; your run is saved in the URL";
 
 /// The worker's reply, or an error message.
-pub type Answer = Result<Reply, String>;
+pub(crate) type Answer = Result<Reply, String>;
 
 /// A shared handle to a worker.
 #[derive(Clone, Default)]
@@ -74,7 +74,7 @@ impl WorkerHandle {
     /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns
     /// a ticket for [`WorkerHandle::stop`]. The first request selects the worker, so the check of a
     /// saga cannot share a handle with other requests.
-    pub fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
+    pub(crate) fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
         let ticket;
         {
             let mut requests = self.0.borrow_mut();
@@ -95,7 +95,7 @@ impl WorkerHandle {
 
     /// Stops a search, which replies with its partial result. Returns `false` if the worker is not
     /// ready, in which case the search has not started.
-    pub fn stop(&self, ticket: Ticket) -> bool {
+    pub(crate) fn stop(&self, ticket: Ticket) -> bool {
         let mut requests = self.0.borrow_mut();
         let is_ready = requests.connection.as_ref().is_some_and(|connection| connection.ready);
         if is_ready && requests.asked.iter().any(|(asked, _)| *asked == ticket) {
@@ -105,7 +105,7 @@ impl WorkerHandle {
     }
 
     /// Returns whether all requests have been answered.
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.0.borrow().asked.is_empty()
     }
 }

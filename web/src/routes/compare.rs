@@ -13,9 +13,9 @@
 
 mod address;
 pub(crate) mod cost;
-pub mod lineup;
+pub(crate) mod lineup;
 mod origins;
-pub mod settings;
+pub(crate) mod settings;
 pub(crate) mod unfollowed;
 
 use coordinator_core::{
@@ -27,7 +27,7 @@ use super::{
     COMPARE_PAGE, COMPARE_ROUTE, PLAY_PAGE, Screen, check, comparison, is_blank, run_url,
     theme::Theme,
 };
-pub use address::Address;
+pub(crate) use address::Address;
 use settings::Settings;
 
 /// The fragment of the overview.
@@ -105,7 +105,7 @@ pub(crate) fn isolation_table() -> String {
 
 /// Returns the URL of the costs of a commit with 2 to 32 participants in one data centre, relative
 /// to the site's root.
-pub fn cost_url(participants: usize) -> String {
+pub(crate) fn cost_url(participants: usize) -> String {
     format!(
         "{COMPARE_PAGE}{OVERVIEW}?table=cost&n={}&network=centre&count=outcome",
         participants.clamp(cost::FEWEST.into(), cost::MOST.into())

@@ -9,7 +9,7 @@ use super::{DESIGN_ROUTE, LAB_PAGE, LAB_ROUTE};
 
 /// The content of a design URL.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Content {
+pub(crate) enum Content {
     /// The user's own design.
     Saved,
     /// The pattern or bug with this id, which may not exist.

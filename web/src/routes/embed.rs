@@ -8,22 +8,22 @@ use crate::routes::{EMBED_PAGE, EMBED_ROUTE, Screen, theme::Theme};
 
 /// The content and options of an embedded run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Embedding {
+pub(crate) struct Embedding {
     /// The run and its initial cursor.
-    pub link: Link,
+    pub(crate) link: Link,
     /// The first accessible cursor.
-    pub from: u32,
+    pub(crate) from: u32,
     /// The last accessible cursor. Defaults to the end of the run.
-    pub to: Option<u32>,
+    pub(crate) to: Option<u32>,
     /// The drawings to show.
-    pub show: Show,
+    pub(crate) show: Show,
     /// The colour theme.
-    pub theme: Theme,
+    pub(crate) theme: Theme,
 }
 
 /// The drawings that an embedded run shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Show {
+pub(crate) enum Show {
     /// The network view.
     #[default]
     Stage,
@@ -35,10 +35,10 @@ pub enum Show {
 
 impl Show {
     /// Every choice.
-    pub const ALL: [Self; 3] = [Self::Stage, Self::Diagram, Self::Both];
+    pub(crate) const ALL: [Self; 3] = [Self::Stage, Self::Diagram, Self::Both];
 
     /// Returns the value used in URLs.
-    pub const fn id(self) -> &'static str {
+    pub(crate) const fn id(self) -> &'static str {
         match self {
             Self::Stage => "stage",
             Self::Diagram => "diagram",
@@ -49,12 +49,12 @@ impl Show {
 
 impl Embedding {
     /// Creates an embedding that shows the whole run in the network view.
-    pub const fn new(link: Link) -> Self {
+    pub(crate) const fn new(link: Link) -> Self {
         Self { link, from: 0, to: None, show: Show::Stage, theme: Theme::System }
     }
 
     /// Parses a URL, or returns an error message.
-    pub fn parse(address: &str) -> Result<Self, String> {
+    pub(crate) fn parse(address: &str) -> Result<Self, String> {
         let rest = address.split_once(EMBED_ROUTE).map_or("", |(_, rest)| rest);
         let (run, query) = rest.split_once('?').unwrap_or((rest, ""));
         let link = super::lab::without_lab_program(&format!("{}{run}", Screen::Play.route()));
@@ -124,7 +124,7 @@ impl Display for Embedding {
 
 /// The message that reports the height in CSS pixels to the parent:
 /// `{ type: "coordinator:height", height: 480 }`.
-pub const HEIGHT_MESSAGE: &str = "coordinator:height";
+pub(crate) const HEIGHT_MESSAGE: &str = "coordinator:height";
 
 /// Returns the URL that embeds the run or comparison in `fragment`.
 pub(crate) fn url(fragment: &str) -> String {

@@ -18,8 +18,8 @@ use crate::routes::{
     COMPARE_ROUTE, LAB_PAGE, LAB_ROUTE, PROGRAM_ROUTE, Route, STAGE_ROUTE, Screen, design, link,
     other_page, program::Shared, saga,
 };
-pub use setup::CheckSetup;
-pub use source::SourceKind;
+pub(crate) use setup::CheckSetup;
+pub(crate) use source::SourceKind;
 
 /// The reserved names that may follow the Lab's route in place of a template or a run.
 const CHOICE: &str = "new";
@@ -27,7 +27,7 @@ const OWN: &str = "own";
 
 /// The content of a Lab URL.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Opened {
+pub(crate) enum Opened {
     /// Nothing, so the source that was open last is shown.
     Nothing,
     /// The screen on which the user chooses what to write.
@@ -53,7 +53,7 @@ pub enum Opened {
 }
 
 /// Parses a URL fragment. Runs may also use the playground's format.
-pub fn parse(fragment: &str) -> Opened {
+pub(crate) fn parse(fragment: &str) -> Opened {
     if let Some(name) = fragment.strip_prefix(STAGE_ROUTE) {
         return stage(name);
     }
@@ -140,7 +140,7 @@ fn shared_source(kind: SourceKind, code: &str, setup: CheckSetup) -> Opened {
 ///
 /// # Errors
 /// Returns a clause that explains the problem.
-pub fn playable(text: &str) -> Result<Link, String> {
+pub(crate) fn playable(text: &str) -> Result<Link, String> {
     Link::parse(text).map_err(|why| why.to_string()).and_then(if_recorded)
 }
 
@@ -166,12 +166,12 @@ pub(super) fn without_lab_program(text: &str) -> Result<Link, String> {
 }
 
 /// Returns whether a run belongs to a program in another language.
-pub fn is_recording(run: &Scenario) -> bool {
+pub(crate) fn is_recording(run: &Scenario) -> bool {
     run.program.as_ref().is_some_and(Program::is_external)
 }
 
 /// Returns whether a run belongs to the model of a saga definition.
-pub fn is_workflow(run: &Scenario) -> bool {
+pub(crate) fn is_workflow(run: &Scenario) -> bool {
     run.program.as_ref().is_some_and(|program| program.workflow().is_some())
 }
 
@@ -204,23 +204,23 @@ fn stage(name: &str) -> Opened {
 }
 
 /// Returns the root-relative URL of a run and its program, or `None` if it would be too long.
-pub fn of(link: &Link) -> Option<String> {
+pub(crate) fn of(link: &Link) -> Option<String> {
     link.shareable().as_deref().map(of_play_link)
 }
 
 /// Like [`of`], with the setup of the program's check.
-pub fn of_checked_run(link: &Link, setup: &CheckSetup) -> Option<String> {
+pub(crate) fn of_checked_run(link: &Link, setup: &CheckSetup) -> Option<String> {
     Some(setup.append_to(of(link)?, &CheckSetup::of_run(&link.scenario)))
 }
 
 /// Returns the root-relative URL of a source without a run, or `None` if the source is too long.
-pub fn of_source(kind: SourceKind, text: &str, setup: &CheckSetup) -> Option<String> {
+pub(crate) fn of_source(kind: SourceKind, text: &str, setup: &CheckSetup) -> Option<String> {
     let url = format!("{}{}/{}", home(), kind.id(), source::encode(text)?);
     Some(setup.append_to(url, &CheckSetup::default()))
 }
 
 /// Returns the Lab's URL for a `#/play/` link, the form that reports use.
-pub fn of_play_link(link: &str) -> String {
+pub(crate) fn of_play_link(link: &str) -> String {
     format!("{LAB_PAGE}{LAB_ROUTE}{}", link.trim_start_matches(Screen::Play.route()))
 }
 

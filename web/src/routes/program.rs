@@ -16,7 +16,7 @@ pub(crate) const RUNNER: &str = "runner/client.js";
 
 /// A program from a link. Its code does not run until the user makes a copy of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shared {
+pub(crate) enum Shared {
     /// A recorded run, which may include the source.
     Recording(Rc<Link>),
     /// A source without a run.
@@ -24,7 +24,7 @@ pub enum Shared {
 }
 
 /// Returns the root-relative URL that opens a saved program.
-pub fn url(slot: Slot) -> String {
+pub(crate) fn url(slot: Slot) -> String {
     format!("{LAB_PAGE}{PROGRAM_ROUTE}{}", slot.name())
 }
 

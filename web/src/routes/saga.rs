@@ -13,7 +13,7 @@ const ATTACHMENT: &str = "?review=";
 
 /// The content of a saga URL.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Content {
+pub(crate) enum Content {
     /// The user's own file.
     Saved,
     /// The template with this id, which may not exist.
@@ -24,13 +24,8 @@ pub enum Content {
 }
 
 /// Returns the root-relative URL that opens the user's own file.
-pub fn home() -> String {
+pub(crate) fn home() -> String {
     format!("{LAB_PAGE}{SAGA_ROUTE}")
-}
-
-/// Returns the root-relative URL that opens a template.
-pub fn of_template(id: &str) -> String {
-    format!("{}/{id}", home())
 }
 
 /// Returns the root-relative URL of a run and its encoded attachment, or `None` if the run is too
@@ -68,7 +63,7 @@ mod tests {
     fn a_url_opens_the_saved_file_or_a_template() {
         let parsed = |url: &str| parse(url.trim_start_matches(LAB_PAGE));
         assert_eq!(parsed(&home()), Some(Content::Saved));
-        assert_eq!(parsed(&of_template("Order")), Some(Content::Template("order".into())));
+        assert_eq!(parsed("#/saga/Order"), Some(Content::Template("order".into())));
         assert_eq!(["#/saga-orchestrated", "#/lab/saga"].map(parse), [None, None]);
     }
 }

@@ -2,26 +2,26 @@
 //!
 //! All coordinates are whole pixels, so that layouts can be compared and cached.
 
-pub mod chart;
-pub mod columns;
-pub mod free_space;
-pub mod links;
+pub(crate) mod chart;
+pub(crate) mod columns;
+pub(crate) mod free_space;
+pub(crate) mod links;
 pub mod nodes;
 pub(crate) mod route;
-pub mod space_time;
+pub(crate) mod space_time;
 pub(crate) mod stroke;
-pub mod thumbnail;
+pub(crate) mod thumbnail;
 pub(crate) mod wall;
 
 use coordinator_core::num::bounded;
 
 /// A point in a drawing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Point {
+pub(crate) struct Point {
     /// The distance from the left edge.
-    pub x: i32,
+    pub(crate) x: i32,
     /// The distance from the top edge.
-    pub y: i32,
+    pub(crate) y: i32,
 }
 
 /// A width and a height.
@@ -47,7 +47,7 @@ pub struct Rect {
 impl Point {
     /// Returns the point `percent` of the way to `other`.
     #[must_use]
-    pub const fn towards(self, other: Self, percent: i32) -> Self {
+    pub(crate) const fn towards(self, other: Self, percent: i32) -> Self {
         Self {
             x: self.x + (other.x - self.x) * percent / 100,
             y: self.y + (other.y - self.y) * percent / 100,
@@ -57,27 +57,27 @@ impl Point {
 
 impl Rect {
     /// Creates a rectangle centred on a point.
-    pub const fn around(center: Point, size: Size) -> Self {
+    pub(crate) const fn around(center: Point, size: Size) -> Self {
         Self { x: center.x - size.width / 2, y: center.y - size.height / 2, size }
     }
 
     /// Returns the centre.
-    pub const fn center(self) -> Point {
+    pub(crate) const fn center(self) -> Point {
         Point { x: self.x + self.size.width / 2, y: self.y + self.size.height / 2 }
     }
 
     /// Returns the right edge.
-    pub const fn right(self) -> i32 {
+    pub(crate) const fn right(self) -> i32 {
         self.x + self.size.width
     }
 
     /// Returns the bottom edge.
-    pub const fn bottom(self) -> i32 {
+    pub(crate) const fn bottom(self) -> i32 {
         self.y + self.size.height
     }
 
     /// Returns whether two boxes come closer to each other than `gap`.
-    pub const fn closer_than(self, other: Self, gap: i32) -> bool {
+    pub(crate) const fn closer_than(self, other: Self, gap: i32) -> bool {
         self.x < other.right() + gap
             && other.x < self.right() + gap
             && self.y < other.bottom() + gap
@@ -86,7 +86,7 @@ impl Rect {
 
     /// Returns the point where a line from the centre to `target` leaves the rectangle.
     #[must_use]
-    pub fn edge_towards(self, target: Point) -> Point {
+    pub(crate) fn edge_towards(self, target: Point) -> Point {
         let center = self.center();
         let (dx, dy) = (target.x - center.x, target.y - center.y);
         if dx == 0 && dy == 0 {
@@ -111,7 +111,7 @@ pub(crate) fn round(pixels: f64) -> i32 {
 }
 
 /// Estimates the width of text at a font size, in pixels.
-pub fn text_width(text: &str, font: i32) -> i32 {
+pub(crate) fn text_width(text: &str, font: i32) -> i32 {
     let percent = |letter| match letter {
         'i' | 'j' | 'l' | 'I' | ' ' | ',' | '.' => 32,
         'f' | 'r' | 't' | '-' | '(' | ')' => 42,

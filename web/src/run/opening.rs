@@ -26,7 +26,7 @@ const PARTICIPANTS: u8 = 3;
 
 /// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all
 /// votes searched.
-pub fn route(received: &str) -> Route {
+pub(crate) fn route(received: &str) -> Route {
     let route = Route::parse(received);
     let name = routes::played_run(&route.run).unwrap_or(&route.run);
     // Some variants share their name with a library run, and links to those runs must keep their
@@ -87,7 +87,7 @@ pub fn open(address: &str, received: &str) -> Opening {
 }
 
 /// Returns the actions to dispatch, in order, when the URL changes to `received`.
-pub fn actions(received: &str) -> Vec<Action> {
+pub(crate) fn actions(received: &str) -> Vec<Action> {
     let route = route(received);
     let opened = action(received, false);
     let problem = match &opened {
@@ -117,7 +117,7 @@ pub fn actions(received: &str) -> Vec<Action> {
 }
 
 /// Returns the action that opens a pasted link. A link with a cursor does not start playback.
-pub fn action(received: &str, play: bool) -> Action {
+pub(crate) fn action(received: &str, play: bool) -> Action {
     match routes::link::parse(&route(received).run) {
         Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
         Err(error) => Action::CannotOpen(unreadable_link(received, &error)),

@@ -31,16 +31,18 @@ use yew::{Callback, MouseEvent, UseReducerDispatcher};
 pub use action::Action;
 pub use acts::Acts;
 pub(crate) use acts::without_faults;
-pub use detour::Detour;
-pub use fault_button::FaultButton;
+pub(crate) use detour::Detour;
+pub(crate) use fault_button::FaultButton;
 pub(crate) use fault_button::MessageFault;
 pub(crate) use kind::{Kind, Move, Transport};
-pub use lineage::Lineage;
-pub use notice::Notice;
-pub use playback::{Playback, Rewind};
+pub(crate) use lineage::Lineage;
+pub(crate) use notice::Notice;
+pub use playback::Playback;
+pub(crate) use playback::Rewind;
 pub(crate) use rule_report::RuleReport;
-pub use rules::Rules;
-pub use state::{Dialog, MenuRequest, Problem, Selection, Speed, State};
+pub(crate) use rules::Rules;
+pub(crate) use state::{Dialog, MenuRequest, Problem, Speed};
+pub use state::{Selection, State};
 pub(crate) use trail::Trail;
 
 /// A dispatcher for actions. It compares by pointer, so it never causes a render.
@@ -60,7 +62,7 @@ impl Dispatch {
     }
 
     /// Dispatches an action.
-    pub fn dispatch(&self, action: Action) {
+    pub(crate) fn dispatch(&self, action: Action) {
         match self {
             Self::Page(state) => state.dispatch(action),
             Self::Pane(run) => run.emit(action),

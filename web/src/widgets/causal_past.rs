@@ -24,18 +24,18 @@ const STYLE: &str = include_str!("causal_past.css");
 
 /// The process and cursor that define a causal past.
 #[derive(Clone, PartialEq)]
-pub struct PastOf {
+pub(crate) struct PastOf {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The number of steps shown.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
     /// The process.
-    pub process: ProcessId,
+    pub(crate) process: ProcessId,
 }
 
 impl PastOf {
     /// Returns the causal past currently shown, if any.
-    pub fn shown(state: &State) -> Option<Self> {
+    pub(crate) fn shown(state: &State) -> Option<Self> {
         let State { run, cursor, past_of, .. } = state;
         past_of.map(|process| Self { run: run.clone(), cursor: *cursor, process })
     }
@@ -46,7 +46,7 @@ impl PastOf {
 }
 
 /// Renders the description above the diagram.
-pub fn words(of: &PastOf, dispatch: &Dispatch) -> Html {
+pub(crate) fn words(of: &PastOf, dispatch: &Dispatch) -> Html {
     html! { <Words of={of.clone()} dispatch={dispatch.clone()} /> }
 }
 
@@ -80,14 +80,14 @@ fn Words(props: &WordsProps) -> Html {
 }
 
 /// Returns the overlay callback, for modules that do not load this view lazily.
-pub fn over(of: &PastOf) -> Callback<Sheet, Html> {
+pub(crate) fn over(of: &PastOf) -> Callback<Sheet, Html> {
     let of = of.clone();
     Callback::from(move |sheet: Sheet| layer(&of, &sheet))
 }
 
 /// Renders the overlay. It dims what the process cannot know, and highlights the messages that
 /// inform it.
-pub fn layer(of: &PastOf, sheet: &Sheet) -> Html {
+pub(crate) fn layer(of: &PastOf, sheet: &Sheet) -> Html {
     let diagram = &sheet.picture.diagram;
     let trace = &of.run.trace;
     let past = of.past();

@@ -29,19 +29,19 @@ type Simulate = fn(&Scenario) -> Option<Trace>;
 
 /// The properties of [`Counters`].
 #[derive(Clone, PartialEq, Eq, Properties)]
-pub struct CountersProps {
+pub(crate) struct CountersProps {
     /// The run at the current step.
-    pub at: Rc<AtCursor>,
+    pub(crate) at: Rc<AtCursor>,
     /// The counting convention.
-    pub convention: Convention,
+    pub(crate) convention: Convention,
     /// Whether to omit the hops and the forced writes.
     #[prop_or_default]
-    pub only_messages: bool,
+    pub(crate) only_messages: bool,
 }
 
 /// Shows the counters of a player other than Play's, with their explanation.
 #[component]
-pub fn Counters(CountersProps { at, convention, only_messages }: &CountersProps) -> Html {
+pub(crate) fn Counters(CountersProps { at, convention, only_messages }: &CountersProps) -> Html {
     let usual = use_baseline(&at.run, *convention, without_faults);
 
     html! {

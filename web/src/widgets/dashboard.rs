@@ -29,7 +29,7 @@ const LIST: &str = "fault-list";
 const OPENER: &str = ".fault-buttons > [popovertarget]";
 
 /// Renders the fault buttons, and a chip for each fault and changed rule of the run.
-pub fn dashboard(at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
+pub(crate) fn dashboard(at: &Rc<AtCursor>, dispatch: &Dispatch) -> Html {
     html! {
         <>
             <Dashboard run={at.run.clone()} dispatch={dispatch.clone()} />

@@ -19,7 +19,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use backdrop::Backdrop;
-pub use entries::{Act, Entry, Group, Page, groups, on_page, only};
+pub(crate) use entries::{Act, Entry, Group, Page, groups, on_page, only};
 use message_menu::MessageMenu;
 
 use crate::{

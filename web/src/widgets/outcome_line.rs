@@ -17,7 +17,7 @@ use crate::run::model::{at_cursor::AtCursor, labels, run::Run, words::listed};
 const MAX_CONSEQUENCES: usize = 2;
 
 /// Renders the state of the run as a line of tags.
-pub fn outcome(at: &AtCursor) -> Html {
+pub(crate) fn outcome(at: &AtCursor) -> Html {
     let AtCursor { run, cursor, snapshot, .. } = at;
     let cursor = *cursor;
     let setup = &run.trace.setup;

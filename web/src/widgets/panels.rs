@@ -1,15 +1,15 @@
 //! The side panels.
 
-pub mod cost_chart;
-pub mod cost_table;
-pub mod event_list;
-pub mod event_terms;
-pub mod inspector;
-pub mod node_cards;
-pub mod notes;
+pub(crate) mod cost_chart;
+pub(crate) mod cost_table;
+pub(crate) mod event_list;
+pub(crate) mod event_terms;
+pub(crate) mod inspector;
+pub(crate) mod node_cards;
+pub(crate) mod notes;
 pub(crate) mod rules;
 mod safety;
-pub mod saga;
-pub mod selection;
-pub mod setup;
-pub mod verdict;
+pub(crate) mod saga;
+pub(crate) mod selection;
+pub(crate) mod setup;
+pub(crate) mod verdict;

@@ -5,11 +5,16 @@ use yew::prelude::*;
 use super::controls::icon::{Icon, icon};
 
 /// The styles, bundled with this code to keep them out of the first load.
-pub const STYLE: &str = include_str!("parting.css");
+pub(crate) const STYLE: &str = include_str!("parting.css");
 
 /// Renders the button, with `more` as secondary text. It is highlighted once the difference is
 /// reached.
-pub fn button(what: Html, more: String, is_seen: bool, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn button(
+    what: Html,
+    more: String,
+    is_seen: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     html! {
         <button type="button" class={classes!("parting", is_seen.then_some("is-seen"))} {onclick}>
             { icon(Icon::Branch) }

@@ -20,7 +20,7 @@ const GREATEST: f64 = 16_777_216.0;
 const NOT_DRAWN: &str = ":is(.notice,.problem)";
 
 /// Returns the network view as a standalone SVG with a title, or `None` if it is hidden.
-pub fn of_stage(title: &str) -> Option<String> {
+pub(crate) fn of_stage(title: &str) -> Option<String> {
     /// The height of the title, in pixels.
     const TITLE: i32 = 44;
 
@@ -53,7 +53,7 @@ pub fn of_stage(title: &str) -> Option<String> {
 }
 
 /// Returns an element as a standalone SVG with an accessible name and a link back.
-pub fn of_element(element: &Element, title: &str, link: &str) -> Option<String> {
+pub(crate) fn of_element(element: &Element, title: &str, link: &str) -> Option<String> {
     let (title, link) = (escaped(title), escaped(link));
     let about = format!("<title>{title}</title><desc>{link}</desc>");
     let size = size_of(element);
@@ -85,7 +85,7 @@ fn alone(html: &str, Size { width, height }: Size, wide: i32, about: &str) -> Op
 
 /// Converts a standalone SVG to a PNG, or returns `None` on failure. Very long images use a lower
 /// resolution.
-pub async fn png(svg: &str) -> Option<Blob> {
+pub(crate) async fn png(svg: &str) -> Option<Blob> {
     let image = HtmlImageElement::new().ok()?;
     // The content security policy allows `data:` images, and they do not taint the canvas.
     let root = web_sys::window()?.document()?.document_element()?;

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
-pub const STYLE: &str = include_str!("presentation.css");
+pub(crate) const STYLE: &str = include_str!("presentation.css");
 
 /// Selects the parts in which a click has a meaning of its own.
 const CONTROLS: &str = "button, a, :is(.scene, .shown) .stage-slot, .quorum-help, .conclusion, .twins, \
@@ -40,22 +40,22 @@ const fn keys(has_notes: bool) -> [(&'static str, &'static str); 5] {
 
 /// The playback state of a presentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Progress {
+pub(crate) struct Progress {
     /// The number of steps shown.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
     /// The total number of steps.
-    pub end: u32,
+    pub(crate) end: u32,
     /// Whether playback is running.
-    pub playing: bool,
+    pub(crate) playing: bool,
     /// The selected speed.
-    pub speed: Speed,
+    pub(crate) speed: Speed,
     /// Whether any step has a note.
-    pub has_notes: bool,
+    pub(crate) has_notes: bool,
 }
 
 impl Progress {
     /// Returns the playback state of a run.
-    pub fn of(state: &State) -> Self {
+    pub(crate) fn of(state: &State) -> Self {
         let State { cursor, speed, .. } = *state;
         let end = state.run.end();
         let has_notes = !state.run.notes.is_empty();
@@ -65,23 +65,23 @@ impl Progress {
 
 /// The properties of a [`Presentation`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct PresentationProps {
+pub(crate) struct PresentationProps {
     /// The title.
-    pub title: AttrValue,
+    pub(crate) title: AttrValue,
     /// The playback state.
-    pub progress: Progress,
+    pub(crate) progress: Progress,
     /// The dispatcher for navigation. Going to [`Screen::Play`] ends the presentation.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
     /// The controls beside the title.
     #[prop_or_default]
-    pub tools: Html,
+    pub(crate) tools: Html,
     /// The content below the title.
-    pub children: Html,
+    pub(crate) children: Html,
 }
 
 /// Renders the presentation frame.
 #[component]
-pub fn Presentation(props: &PresentationProps) -> Html {
+pub(crate) fn Presentation(props: &PresentationProps) -> Html {
     let PresentationProps { title, progress, dispatch, tools, children } = props;
     let knows_controls = use_state_eq(|| false);
     let document = || web_sys::window()?.document().map(EventTarget::from);

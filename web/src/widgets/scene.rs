@@ -31,7 +31,7 @@ const FULL_CAPTION: usize = 180;
 
 /// The context in which a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub(crate) enum Place {
     /// The run is the page's main content, so its network view is a landmark.
     Page,
     /// The run is embedded in text.
@@ -39,7 +39,7 @@ pub enum Place {
 }
 
 /// Renders the network view with its caption and overlays.
-pub fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
+pub(crate) fn scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, place: Place) -> Html {
     let caption = twin_caption(state).unwrap_or_else(|| {
         let mut caption = Caption::of(at, state.playback);
         // Between stops, the remark is the step count, which an audience does not need.

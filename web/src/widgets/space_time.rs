@@ -54,9 +54,9 @@ pub struct SpaceTimeProps {
 #[derive(Clone)]
 pub struct Sheet {
     /// The complete layout.
-    pub picture: Rc<Picture>,
+    pub(crate) picture: Rc<Picture>,
     /// The chunks that are drawn.
-    pub chunks: Range<i32>,
+    pub(crate) chunks: Range<i32>,
 }
 
 /// The attribute that holds the cursor just after a mark.

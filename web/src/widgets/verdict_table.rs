@@ -23,12 +23,12 @@ const ORDER: [PropertyResult; 3] =
     [PropertyResult::Violated, PropertyResult::NotChecked, PropertyResult::Holds];
 
 /// The CSS class and the icon of a headline that reports no defect.
-pub const PASSED: (&str, Icon) = ("none", Icon::Check);
+pub(crate) const PASSED: (&str, Icon) = ("none", Icon::Check);
 /// The CSS class and the icon of a headline that is neither a pass nor a failure.
-pub const UNSETTLED: (&str, Icon) = ("limit", Icon::Open);
+pub(crate) const UNSETTLED: (&str, Icon) = ("limit", Icon::Open);
 
 /// Returns the CSS class and the icon of a result's headline.
-pub fn headline_style(checked: &Checked) -> (&'static str, Icon) {
+pub(crate) fn headline_style(checked: &Checked) -> (&'static str, Icon) {
     let report = &checked.report;
     // A reachable decision is not a defect, and only its author knows what an expression means.
     let is_harmless = matches!(
@@ -69,15 +69,15 @@ fn is_qualified(checked: &Checked) -> bool {
 }
 
 /// How a screen opens a counterexample. Both fields take the link from the report.
-pub struct Counterexamples {
+pub(crate) struct Counterexamples {
     /// Returns the run's URL, for copying it or opening it in another tab.
-    pub url: fn(&str) -> String,
+    pub(crate) url: fn(&str) -> String,
     /// Plays the run without leaving the page.
-    pub play: Callback<String>,
+    pub(crate) play: Callback<String>,
 }
 
 /// Renders the properties and the bounds, or only the bounds if the goal is not about properties.
-pub fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
+pub(crate) fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
     let Checked { properties, bounds, .. } = checked;
     let with_result = |result| properties.iter().filter(move |property| property.result == result);
     let mut order = ORDER;
@@ -112,7 +112,7 @@ pub fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
 }
 
 /// Returns the explanation of the run that was found, unless the table already shows it.
-pub fn explanation(checked: &Checked) -> Option<&String> {
+pub(crate) fn explanation(checked: &Checked) -> Option<&String> {
     let why = &checked.report.why;
     let is_in_table = checked.properties.iter().any(|property| property.why == *why);
     if is_in_table { None } else { why.as_ref() }

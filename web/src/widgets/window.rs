@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Estimates the space that the style sheets give the network view.
-pub fn stage_room() -> Size {
+pub(crate) fn stage_room() -> Size {
     let Size { width, height } = size();
     if is_wide() {
         let side = ((width * 31 + 50) / 100).clamp(320, 480);
@@ -25,7 +25,7 @@ pub fn stage_room() -> Size {
 }
 
 /// Returns whether the window uses the wide layout, as defined by `narrow.css`.
-pub fn is_wide() -> bool {
+pub(crate) fn is_wide() -> bool {
     !narrow_query().is_some_and(|query| query.matches())
 }
 

@@ -49,17 +49,17 @@ fn in_first_variant(draft: &Draft, protocol: ProtocolId) -> Draft {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct CheckFormProps {
     /// The run that supplies the protocol, options and votes.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The settings.
-    pub settings: SearchSettings,
+    pub(crate) settings: SearchSettings,
     /// Whether the advanced settings are shown.
-    pub advanced_open: UseStateHandle<bool>,
+    pub(crate) advanced_open: UseStateHandle<bool>,
     /// The run's link code, without interventions.
-    pub code: Rc<String>,
+    pub(crate) code: Rc<String>,
     /// Parses goals that are expressions.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the search form.

@@ -26,9 +26,9 @@ use detail::detail;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct TruthTableProps {
     /// The table.
-    pub matrix: FaultMatrixHandle,
+    pub(crate) matrix: FaultMatrixHandle,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the fault matrix, the details of the selected cell and the legend.

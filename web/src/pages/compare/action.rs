@@ -6,7 +6,7 @@ use crate::{routes::compare::settings::Settings, run::store::Action as RunAction
 
 /// An action on the Compare page.
 #[derive(Clone, Debug)]
-pub enum Action {
+pub(crate) enum Action {
     /// Applies an action to one run. Edits propagate to all runs.
     In(usize, RunAction),
     /// Applies a navigation, playback or undo action to all runs. Seeking selects a row of cursors.

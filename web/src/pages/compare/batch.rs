@@ -2,11 +2,11 @@
 
 mod answer;
 mod form;
-pub mod histogram;
+pub(crate) mod histogram;
 mod hooks;
 mod results;
 mod search;
-pub mod state;
+pub(crate) mod state;
 
 use std::rc::Rc;
 

@@ -58,14 +58,14 @@ impl Reducible for Played {
 
 /// The properties of a [`Frame`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct FrameProps {
+pub(crate) struct FrameProps {
     /// The URL of the comparison.
-    pub address: String,
+    pub(crate) address: String,
 }
 
 /// Renders an embedded comparison.
 #[component]
-pub fn Frame(props: &FrameProps) -> Html {
+pub(crate) fn Frame(props: &FrameProps) -> Html {
     let played = use_reducer(|| Played::of(&props.address));
     let state = &played.0;
 

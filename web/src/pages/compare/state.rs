@@ -14,7 +14,7 @@ use coordinator_core::{
 };
 use yew::Reducible;
 
-pub use super::action::Action;
+pub(crate) use super::action::Action;
 use super::{headline, measures::measures, name_of};
 use crate::{
     routes::{
@@ -30,31 +30,31 @@ use crate::{
 
 /// The state of the Compare page.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// The compared scenarios.
-    pub lineup: Rc<Lineup>,
+    pub(crate) lineup: Rc<Lineup>,
     /// The runs, in order.
-    pub panes: Vec<Pane>,
+    pub(crate) panes: Vec<Pane>,
     /// The outcomes and costs of the runs.
-    pub measures: Rc<Vec<Measure>>,
+    pub(crate) measures: Rc<Vec<Measure>>,
     /// Each run's behaviour at the first difference.
-    pub parted: Option<Rc<Vec<Parting>>>,
+    pub(crate) parted: Option<Rc<Vec<Parting>>>,
     /// The rows of corresponding cursors, in order.
-    pub rows: Rc<Vec<Cursors>>,
+    pub(crate) rows: Rc<Vec<Cursors>>,
     /// The index of the current row.
-    pub row: usize,
+    pub(crate) row: usize,
     /// The rule by which cursors are synchronised.
-    pub lock: Lock,
+    pub(crate) lock: Lock,
     /// The state of playback, whose positions are rows.
-    pub playback: Playback,
+    pub(crate) playback: Playback,
     /// Whether sequence diagrams are shown instead of network views.
-    pub diagram: bool,
+    pub(crate) diagram: bool,
     /// The batch settings, if a batch was requested.
-    pub batch: Option<Settings>,
+    pub(crate) batch: Option<Settings>,
     /// The index of the run last acted on, which is the visible one on narrow screens.
-    pub front: usize,
+    pub(crate) front: usize,
     /// The current notice.
-    pub notice: Option<Notice>,
+    pub(crate) notice: Option<Notice>,
     /// The notice about a run of the URL that only the Lab can show, and the Lab's URL for that
     /// run.
     skipped: Option<(Notice, String)>,
@@ -64,13 +64,13 @@ pub struct State {
 
 /// A run of the comparison.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Pane {
+pub(crate) struct Pane {
     /// The run with its cursor and selection.
-    pub state: Rc<RunState>,
+    pub(crate) state: Rc<RunState>,
     /// The run with its faults from the list.
-    pub under: Rc<Under>,
+    pub(crate) under: Rc<Under>,
     /// The effect of each shared fault in this run.
-    pub fates: Rc<[FaultFate]>,
+    pub(crate) fates: Rc<[FaultFate]>,
     /// Each shared fault in the words of the picture.
     pub(crate) fault_words: Rc<[String]>,
     /// The reason why this run is not the same test, such as `2PC has no acceptors`.
@@ -87,7 +87,7 @@ impl Pane {
 
 impl State {
     /// Builds the state from a URL, reporting any errors in a notice.
-    pub fn of(address: &str) -> Self {
+    pub(crate) fn of(address: &str) -> Self {
         let (Address { lineup, row, lock, diagram, presented, batch }, complaints) =
             Address::parse(address);
         let notice = (!complaints.is_empty()).then(|| Notice::that_stays(complaints.join(" ")));
@@ -128,24 +128,24 @@ impl State {
     }
 
     /// Returns whether the runs play.
-    pub const fn is_playing(&self) -> bool {
+    pub(crate) const fn is_playing(&self) -> bool {
         self.playback.is_playing()
     }
 
     /// Converts the state to a URL.
-    pub fn address(&self) -> Address {
+    pub(crate) fn address(&self) -> Address {
         let lineup = (*self.lineup).clone();
         let Self { row, lock, diagram, batch, .. } = *self;
         Address { lineup, row, lock, diagram, presented: self.is_presented(), batch }
     }
 
     /// Returns the names of the protocols.
-    pub fn names(&self) -> String {
+    pub(crate) fn names(&self) -> String {
         self.panes.iter().map(name_of).collect::<Vec<_>>().join(" · ")
     }
 
     /// Returns the author's title, or else describes the shared faults.
-    pub fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         match self.lineup.title() {
             "" => headline::scenario(self),
             title => title.into(),
@@ -153,33 +153,33 @@ impl State {
     }
 
     /// Returns the settings of the requested batch, or else of a new one. They fit every run.
-    pub fn batch_settings(&self) -> Settings {
+    pub(crate) fn batch_settings(&self) -> Settings {
         let new = || Settings::of(self.lineup.faults_of()).fitted(self.lineup.runs());
         self.batch.unwrap_or_else(new)
     }
 
     /// Returns whether the comparison is in presentation mode.
-    pub fn is_presented(&self) -> bool {
+    pub(crate) fn is_presented(&self) -> bool {
         self.panes.iter().all(|pane| pane.state.screen == Screen::Present)
     }
 
     /// Returns the index of the last row.
-    pub fn end(&self) -> usize {
+    pub(crate) fn end(&self) -> usize {
         self.rows.len().saturating_sub(1)
     }
 
     /// Returns whether something can be undone.
-    pub const fn can_undo(&self) -> bool {
+    pub(crate) const fn can_undo(&self) -> bool {
         !self.past.is_empty()
     }
 
     /// Returns the greatest simulated time among the runs.
-    pub fn at(&self) -> Tick {
+    pub(crate) fn at(&self) -> Tick {
         self.time_of(self.row)
     }
 
     /// Returns the delay before the next row, in milliseconds.
-    pub fn next_ms(&self) -> u32 {
+    pub(crate) fn next_ms(&self) -> u32 {
         match self.playback {
             Playback::Rewound(_) => Rewind::SHOWN_MS * 100 / self.panes[0].state.speed_percent(),
             _ => self.wait_at(self.row),
@@ -208,14 +208,14 @@ impl State {
     }
 
     /// Returns the first row at which the runs differ.
-    pub fn parting_row(&self) -> Option<usize> {
+    pub(crate) fn parting_row(&self) -> Option<usize> {
         let parted = self.parted.as_ref()?;
         let rows = parted.iter().enumerate().map(|(run, it)| self.row_of(run, it.cursor));
         rows.min()
     }
 
     /// Returns the first row at which `run` reaches `cursor`.
-    pub fn row_of(&self, run: usize, cursor: u32) -> usize {
+    pub(crate) fn row_of(&self, run: usize, cursor: u32) -> usize {
         self.rows.partition_point(|cursors| cursors[run] < cursor).min(self.end())
     }
 

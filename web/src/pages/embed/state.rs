@@ -11,16 +11,16 @@ use crate::{
 
 /// A run with a restricted cursor range.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReadOnly {
+pub(crate) struct ReadOnly {
     /// The run and the cursor.
-    pub state: Rc<State>,
+    pub(crate) state: Rc<State>,
     /// The first and the last cursor.
-    pub track: (u32, u32),
+    pub(crate) track: (u32, u32),
 }
 
 impl ReadOnly {
     /// Builds the state for an embed URL, clamping steps to the end of the run.
-    pub fn of(embedding: &Embedding) -> Self {
+    pub(crate) fn of(embedding: &Embedding) -> Self {
         let mut state = State { rules: Rules::read_only(), ..State::new(&embedding.link) };
         let end = state.run.end();
         let last = embedding.to.unwrap_or(end).min(end);

@@ -9,15 +9,15 @@ use crate::editor::{saved::SavedDocument, versions::Versions};
 
 /// The text in the editor.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Document {
+pub(crate) struct Document {
     /// The source, with Unix line endings.
-    pub text: Rc<str>,
+    pub(crate) text: Rc<str>,
     /// The errors or, if there are none, the warnings, in source order.
-    pub problems: Rc<[Diagnostic]>,
+    pub(crate) problems: Rc<[Diagnostic]>,
     /// The parsed program, or `None` if the source has errors.
-    pub program: Option<Program>,
+    pub(crate) program: Option<Program>,
     /// The user's own source, set aside while the editor shows a read-only program from a link.
-    pub own: Option<Rc<str>>,
+    pub(crate) own: Option<Rc<str>>,
     /// The earlier versions.
     pub(crate) versions: Rc<Versions>,
     /// The user's own source and its backups. Change it only through [`Self::update`].
@@ -58,23 +58,23 @@ impl Document {
     }
 
     /// Returns whether the document is read-only.
-    pub const fn is_read_only(&self) -> bool {
+    pub(crate) const fn is_read_only(&self) -> bool {
         self.own.is_some()
     }
 
     /// Applies an edit made at `now`, in milliseconds. A large deletion saves a version first.
-    pub fn type_in(&mut self, text: &str, now: f64) {
+    pub(crate) fn type_in(&mut self, text: &str, now: f64) {
         self.update(|saved| saved.edit(&unix(text), now));
     }
 
     /// Shows a program from a link, setting the user's own source aside.
-    pub fn read(&mut self, text: &str) {
+    pub(crate) fn read(&mut self, text: &str) {
         self.own.get_or_insert_with(|| self.text.clone());
         self.show(unix(text));
     }
 
     /// Makes the linked program editable, unless the user's previous source cannot be kept.
-    pub fn adopt(&mut self, now: f64) {
+    pub(crate) fn adopt(&mut self, now: f64) {
         if self.is_read_only() {
             let text = self.text.clone();
             self.update(|saved| _ = saved.replace(&text, now));
@@ -85,15 +85,10 @@ impl Document {
     }
 
     /// Closes the linked program and restores the user's own source.
-    pub fn put_away(&mut self) {
+    pub(crate) fn put_away(&mut self) {
         if let Some(own) = self.own.take() {
             self.show(own);
         }
-    }
-
-    /// Returns the user's own source, which is restored on the next visit.
-    pub fn to_save(&self) -> &Rc<str> {
-        self.own.as_ref().unwrap_or(&self.text)
     }
 
     fn show(&mut self, text: Rc<str>) {
@@ -173,7 +168,7 @@ mod tests {
         document.read(TEMPLATES[1].source);
         document.read(TEMPLATES[2].source);
         assert!(document.is_read_only());
-        assert_eq!(document.to_save(), &own);
+        assert_eq!(document.own.as_ref(), Some(&own));
         let mut back = document.clone();
         back.put_away();
         assert_eq!((&back.text, back.is_read_only(), kept(&back).len()), (&own, false, 0));

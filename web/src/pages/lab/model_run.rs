@@ -15,28 +15,28 @@ use crate::run::model::run::Run;
 
 /// A reference solution for the user's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Model<'a> {
+pub(crate) struct Model<'a> {
     /// The display name.
-    pub name: &'static str,
+    pub(crate) name: &'static str,
     /// The source, which is not shown.
-    pub text: &'a str,
+    pub(crate) text: &'a str,
 }
 
 /// The run of a model answer.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ModelRun {
+pub(crate) struct ModelRun {
     /// The name of the model.
-    pub name: &'static str,
+    pub(crate) name: &'static str,
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The cursors of the user's run and of this run.
-    pub cursors: [u32; 2],
+    pub(crate) cursors: [u32; 2],
     /// The faults and repairs that do not occur in this run, each with the reason as a clause.
-    pub absent: Vec<(String, String)>,
+    pub(crate) absent: Vec<(String, String)>,
     /// The first difference in behaviour, as seen in each run.
-    pub parted: Option<[Parting; 2]>,
+    pub(crate) parted: Option<[Parting; 2]>,
     /// The difference in outcome, as seen in each run.
-    pub came_to: Option<[Parting; 2]>,
+    pub(crate) came_to: Option<[Parting; 2]>,
     /// The user's run.
     own: Rc<Run>,
     /// The rows of corresponding cursors.
@@ -45,7 +45,7 @@ pub struct ModelRun {
 
 impl ModelRun {
     /// Runs `model` under the conditions of `own`. Returns `None` if the model cannot be run.
-    pub fn new(own: &Rc<Run>, model: Model<'_>) -> Option<Self> {
+    pub(crate) fn new(own: &Rc<Run>, model: Model<'_>) -> Option<Self> {
         let program = Program::parse(model.text).ok()?;
         let mut choices = own.scenario().draft();
         with_votes_of(&mut choices, &program);
@@ -78,19 +78,19 @@ impl ModelRun {
     }
 
     /// Returns whether this run was derived from `own`.
-    pub fn is_beside(&self, own: &Rc<Run>) -> bool {
+    pub(crate) fn is_beside(&self, own: &Rc<Run>) -> bool {
         self.own == *own
     }
 
     /// Moves to the first difference, or to the end if there is none.
-    pub fn go_to_parting(&mut self) {
+    pub(crate) fn go_to_parting(&mut self) {
         let ends = [self.own.end(), self.run.end()];
         self.cursors =
             self.parted.as_ref().map_or(ends, |both| both.each_ref().map(|parting| parting.cursor));
     }
 
     /// Moves run `place` to `cursor`, and the other run to the corresponding cursor.
-    pub fn follow(&mut self, place: usize, cursor: u32) {
+    pub(crate) fn follow(&mut self, place: usize, cursor: u32) {
         // A click can come from the diagram of a longer run that this one has replaced.
         let cursor = cursor.min([&self.own, &self.run][place].end());
 

@@ -17,23 +17,23 @@ use crate::{
 
 /// The available worker requests. There are none if the source has errors.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Requests {
+pub(crate) struct Requests {
     /// The full check.
-    pub check: Option<Request>,
+    pub(crate) check: Option<Request>,
     /// The single search that the user has configured.
-    pub search: Option<Request>,
+    pub(crate) search: Option<Request>,
     /// The last of those two, if the text, size and settings are unchanged. The run may have other
     /// faults and votes by now.
-    pub checked: Option<Request>,
+    pub(crate) checked: Option<Request>,
     /// The check against the open stage.
-    pub stage: Option<Request>,
+    pub(crate) stage: Option<Request>,
     /// The analysis of unnecessary log writes.
-    pub writes: Option<Request>,
+    pub(crate) writes: Option<Request>,
 }
 
 impl Requests {
     /// Builds the requests for the current state.
-    pub fn new(state: &State, last_check: Option<&Request>) -> Self {
+    pub(crate) fn new(state: &State, last_check: Option<&Request>) -> Self {
         let Some(program) = &state.document.program else { return Self::default() };
         if !state.is_followed() {
             return Self::default();
@@ -55,7 +55,7 @@ impl Requests {
     }
 
     /// Returns the remarks from the latest replies that match the current source.
-    pub fn remarks(&self, check: &Job, stage: &Job, writes: &Job) -> Vec<Remark> {
+    pub(crate) fn remarks(&self, check: &Job, stage: &Job, writes: &Job) -> Vec<Remark> {
         let answers = [
             check.answer(self.checked.as_ref()),
             stage.answer(self.stage.as_ref()),

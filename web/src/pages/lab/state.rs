@@ -29,7 +29,7 @@ use crate::{
     },
 };
 
-pub use crate::editor::{part::Part, saved::BackupChange};
+pub(crate) use crate::editor::{part::Part, saved::BackupChange};
 
 const WITH_RUN: &str = "The link opens this program and its run. It contains the source, and the size and \
                         settings of the check.";
@@ -38,46 +38,46 @@ const WITHOUT_RUN: &str = "The link opens this program without a run. It contain
 
 /// The state of the Lab.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// The source and its earlier versions.
-    pub document: Document,
+    pub(crate) document: Document,
     /// Whether the last change of the source was a replacement, which the editor can undo.
-    pub is_replaced: bool,
+    pub(crate) is_replaced: bool,
     /// The run of the last valid source, with its cursor.
-    pub run: Rc<RunState>,
+    pub(crate) run: Rc<RunState>,
     /// The run that a counterexample has replaced, without its faults. Checks continue from it,
     /// because a counterexample may have fewer participants, or a fault that is assumed away later.
-    pub origin: Option<Scenario>,
+    pub(crate) origin: Option<Scenario>,
     /// The settings of the single search.
-    pub settings: SearchSettings,
+    pub(crate) settings: SearchSettings,
     /// The stage that the user is working on.
-    pub stage: Option<OpenStage>,
+    pub(crate) stage: Option<OpenStage>,
     /// The visible pane on narrow screens.
-    pub front: Part,
+    pub(crate) front: Part,
     /// The selected diagram.
-    pub drawing: Drawing,
+    pub(crate) drawing: Drawing,
     /// A sentence about the last action.
-    pub notice: Option<Rc<str>>,
+    pub(crate) notice: Option<Rc<str>>,
     /// The storage of the size and the settings, or `None` if they are not stored.
     storage: Option<&'static dyn Storage>,
 }
 
 /// A stage of Learn that is open.
 #[derive(Clone, Debug, PartialEq)]
-pub struct OpenStage {
+pub(crate) struct OpenStage {
     /// The file name of its page.
-    pub name: Rc<str>,
+    pub(crate) name: Rc<str>,
     /// The stage's definition, once loaded.
-    pub stage: Option<Rc<Stage>>,
+    pub(crate) stage: Option<Rc<Stage>>,
     /// Whether the starter code has yet to replace the user's source.
-    pub begins: bool,
+    pub(crate) begins: bool,
     /// The source that the starter code replaced.
-    pub before: Option<Rc<str>>,
+    pub(crate) before: Option<Rc<str>>,
 }
 
 /// A diagram of the run.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub enum Drawing {
+pub(crate) enum Drawing {
     /// The story, or the messages between processes.
     #[default]
     Messages,
@@ -89,7 +89,7 @@ pub enum Drawing {
 
 /// An action in the Lab. Timestamps are milliseconds since the Unix epoch.
 #[derive(Clone, Debug)]
-pub enum Action {
+pub(crate) enum Action {
     /// Updates the source after an edit.
     Type(String, f64),
     /// Keeps the source as a version, and replaces it.
@@ -154,7 +154,7 @@ impl From<Command> for Action {
 impl State {
     /// Creates the state. If the source has errors, the run uses a valid earlier version or the
     /// first template.
-    pub fn new(document: Document) -> Self {
+    pub(crate) fn new(document: Document) -> Self {
         let mut versions = document.versions.all().iter();
         let program = document
             .program
@@ -177,18 +177,18 @@ impl State {
     }
 
     /// Returns whether the run matches the current source.
-    pub fn is_followed(&self) -> bool {
+    pub(crate) fn is_followed(&self) -> bool {
         let played = &self.run.run.scenario().program;
         self.document.program.is_some() && *played == self.document.program
     }
 
     /// Returns the run to send with a check.
-    pub fn checked_run(&self) -> &Scenario {
+    pub(crate) fn checked_run(&self) -> &Scenario {
         self.origin.as_ref().unwrap_or_else(|| self.run.run.scenario())
     }
 
     /// Returns the definition of the stage that the current source belongs to.
-    pub fn open_stage(&self) -> Option<&Rc<Stage>> {
+    pub(crate) fn open_stage(&self) -> Option<&Rc<Stage>> {
         if self.document.is_read_only() {
             return None;
         }
@@ -196,7 +196,7 @@ impl State {
     }
 
     /// Returns the one-based line last executed before the cursor.
-    pub fn acting_line(&self) -> Option<u32> {
+    pub(crate) fn acting_line(&self) -> Option<u32> {
         if !self.is_followed() {
             return None;
         }
@@ -209,7 +209,7 @@ impl State {
     ///
     /// # Errors
     /// If the source is too long.
-    pub fn share(&self) -> Result<(String, &'static str), &'static str> {
+    pub(crate) fn share(&self) -> Result<(String, &'static str), &'static str> {
         let mut now = self.clone();
         now.replay();
         let setup = now.setup();

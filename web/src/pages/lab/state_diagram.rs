@@ -12,41 +12,41 @@ use crate::run::model::at_cursor::AtCursor;
 
 /// The state diagram of a role at a cursor.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StateDiagram {
+pub(crate) struct StateDiagram {
     /// The name of the role.
-    pub role: &'static str,
+    pub(crate) role: &'static str,
     /// The states, starting with the initial one.
-    pub states: Vec<StateColumn>,
+    pub(crate) states: Vec<StateColumn>,
     /// The transitions, in source order.
-    pub transitions: Vec<Arrow>,
+    pub(crate) transitions: Vec<Arrow>,
 }
 
 /// A state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StateColumn {
+pub(crate) struct StateColumn {
     /// The declared name.
-    pub name: String,
+    pub(crate) name: String,
     /// The names of the processes in this state, excluding crashed ones.
-    pub processes: Vec<String>,
+    pub(crate) processes: Vec<String>,
 }
 
 /// A transition, from one state to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Arrow {
+pub(crate) struct Arrow {
     /// The index of the source state, or `None` for a restart.
-    pub from: Option<usize>,
+    pub(crate) from: Option<usize>,
     /// The index of the target state.
-    pub to: usize,
+    pub(crate) to: usize,
     /// The triggering inputs.
-    pub inputs: Vec<String>,
+    pub(crate) inputs: Vec<String>,
     /// The line of the first handler, counted from 1.
-    pub line: u32,
+    pub(crate) line: u32,
     /// Whether a process took this transition in the last step.
-    pub is_taken: bool,
+    pub(crate) is_taken: bool,
 }
 
 /// Returns the state diagrams of the run's program, in source order. Built-in protocols have none.
-pub fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
+pub(crate) fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
     let Some(program) = &at.run.scenario().program else { return vec![] };
     let program = program.checked();
     let before = at.cursor.checked_sub(1).map(|step| at.run.trace.snapshot(step));

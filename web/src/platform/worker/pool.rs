@@ -17,7 +17,7 @@ const MOST_WORKERS: u8 = 4;
 
 /// A shared handle to a pool. Workers exist only while there is work.
 #[derive(Clone, Default)]
-pub struct PoolHandle(Rc<RefCell<Option<Rc<Pool>>>>);
+pub(crate) struct PoolHandle(Rc<RefCell<Option<Rc<Pool>>>>);
 
 /// An event from the pool. Requests are identified by their caller-supplied numbers.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct PoolHandle(Rc<RefCell<Option<Rc<Pool>>>>);
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
-pub enum PoolNews {
+pub(crate) enum PoolNews {
     /// A worker started a request.
     Taken(usize),
     /// A worker replies to a request.
@@ -47,7 +47,7 @@ struct Pool {
 
 impl PoolHandle {
     /// Starts the requests in order, discarding any that are still pending.
-    pub fn start(&self, requests: VecDeque<(usize, Request)>, heard: Callback<PoolNews>) {
+    pub(crate) fn start(&self, requests: VecDeque<(usize, Request)>, heard: Callback<PoolNews>) {
         let count = usize::from(cores()).min(requests.len());
         let pool = Rc::new(Pool {
             workers: (0..count).map(|_| WorkerHandle::default()).collect(),
@@ -64,7 +64,7 @@ impl PoolHandle {
     }
 
     /// Terminates the workers immediately. No further events are delivered.
-    pub fn stop(&self) {
+    pub(crate) fn stop(&self) {
         drop(self.0.borrow_mut().take());
     }
 }

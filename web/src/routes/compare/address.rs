@@ -24,19 +24,19 @@ const PARTICIPANTS: u8 = 3;
 
 /// A parsed comparison URL.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Address {
+pub(crate) struct Address {
     /// The runs.
-    pub lineup: Lineup,
+    pub(crate) lineup: Lineup,
     /// The index of the current row.
-    pub row: usize,
+    pub(crate) row: usize,
     /// The rule by which cursors are synchronised.
-    pub lock: Lock,
+    pub(crate) lock: Lock,
     /// Whether sequence diagrams are shown instead of network views.
-    pub diagram: bool,
+    pub(crate) diagram: bool,
     /// Whether presentation mode is on.
-    pub presented: bool,
+    pub(crate) presented: bool,
     /// The batch settings, if a batch is requested.
-    pub batch: Option<Settings>,
+    pub(crate) batch: Option<Settings>,
 }
 
 impl Address {
@@ -47,7 +47,7 @@ impl Address {
 
     /// Parses a percent-encoded URL or fragment. Invalid parts are skipped, and a message is
     /// returned for each.
-    pub fn parse(text: &str) -> (Self, Vec<String>) {
+    pub(crate) fn parse(text: &str) -> (Self, Vec<String>) {
         let text = text.split_once(COMPARE_ROUTE).map_or("", |(_, rest)| rest);
         let (runs, query) = text.split_once('?').unwrap_or((text, ""));
         let value = |key: &str| {

@@ -23,7 +23,7 @@ use crate::{
 ///
 /// An edit drops the faults that no longer fit any run, and returns their descriptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lineup {
+pub(crate) struct Lineup {
     title: String,
     /// The settings of each run, without faults.
     runs: Vec<Scenario>,
@@ -41,7 +41,7 @@ const FEWEST_RUNS: usize = 2;
 impl Lineup {
     /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`.
     /// Returns `None` if `source` is out of range.
-    pub fn new(runs: Vec<Scenario>, source: usize) -> Option<Self> {
+    pub(crate) fn new(runs: Vec<Scenario>, source: usize) -> Option<Self> {
         let faults = FaultList::of(runs.get(source)?);
         Self::with_faults(runs, source, faults)
     }
@@ -83,7 +83,7 @@ impl Lineup {
     }
 
     /// Returns the title, which may be empty.
-    pub fn title(&self) -> &str {
+    pub(crate) fn title(&self) -> &str {
         &self.title
     }
 
@@ -91,28 +91,28 @@ impl Lineup {
     ///
     /// # Errors
     /// If it exceeds the length limit for a run's title.
-    pub fn set_title(&mut self, title: &str) -> Result<(), InvalidNotes> {
+    pub(crate) fn set_title(&mut self, title: &str) -> Result<(), InvalidNotes> {
         self.title = scenario::title(title)?;
         Ok(())
     }
 
     /// Returns whether two lineups are equal apart from their titles.
-    pub fn plays_as(&self, other: &Self) -> bool {
+    pub(crate) fn plays_as(&self, other: &Self) -> bool {
         (&self.translated, self.source) == (&other.translated, other.source)
     }
 
     /// Returns the runs, without faults.
-    pub fn runs(&self) -> &[Scenario] {
+    pub(crate) fn runs(&self) -> &[Scenario] {
         &self.runs
     }
 
     /// Returns the index of the run that supplies the notes, and the settings of new runs.
-    pub const fn source(&self) -> usize {
+    pub(crate) const fn source(&self) -> usize {
         self.source
     }
 
     /// Returns the run at [`Self::source`], with the faults that fit it.
-    pub fn faults_of(&self) -> &Scenario {
+    pub(crate) fn faults_of(&self) -> &Scenario {
         &self.translated[self.source].scenario
     }
 
@@ -121,7 +121,7 @@ impl Lineup {
     }
 
     /// Returns run `place` with the shared faults applied.
-    pub fn under(&self, place: usize) -> Under {
+    pub(crate) fn under(&self, place: usize) -> Under {
         self.translated[place].clone()
     }
 
@@ -156,32 +156,32 @@ impl Lineup {
     }
 
     /// Returns whether any run is a recording.
-    pub fn has_recording(&self) -> bool {
+    pub(crate) fn has_recording(&self) -> bool {
         self.runs.iter().any(is_recording)
     }
 
     /// Returns whether every recording covers the shared faults.
-    pub fn is_recorded(&self) -> bool {
+    pub(crate) fn is_recorded(&self) -> bool {
         !self.has_recording() || self.translated.iter().all(|run| is_recorded(&run.scenario))
     }
 
     /// Returns whether there is only one run.
-    pub const fn is_alone(&self) -> bool {
+    pub(crate) const fn is_alone(&self) -> bool {
         self.runs.len() < FEWEST_RUNS
     }
 
     /// Returns whether a run can be added.
-    pub const fn can_grow(&self) -> bool {
+    pub(crate) const fn can_grow(&self) -> bool {
         self.runs.len() < MOST_RUNS
     }
 
     /// Returns whether a run can be removed.
-    pub const fn can_shrink(&self) -> bool {
+    pub(crate) const fn can_shrink(&self) -> bool {
         self.runs.len() > FEWEST_RUNS
     }
 
     /// Adds an unused protocol of the same family or, failing that, a variant.
-    pub fn add(&mut self) {
+    pub(crate) fn add(&mut self) {
         let first = &self.runs[self.source];
         let family = first.info().family;
         let protocols: Vec<ProtocolId> =
@@ -209,7 +209,7 @@ impl Lineup {
     ///
     /// # Errors
     /// If the variant does not support the participants and votes.
-    pub fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
+    pub(crate) fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
         let source = &self.runs[self.source];
         let Some(choices) = as_variant(source, variant) else { return Ok(vec![]) };
         let choices = with_mistake_of(&self.runs[place], choices);
@@ -229,7 +229,7 @@ impl Lineup {
     }
 
     /// Removes a run. The faults that were made in it stay, if they fit another.
-    pub fn remove(&mut self, place: usize) -> Vec<String> {
+    pub(crate) fn remove(&mut self, place: usize) -> Vec<String> {
         if !self.can_shrink() || place >= self.runs.len() {
             return vec![];
         }
@@ -278,7 +278,7 @@ impl Lineup {
     ///
     /// # Errors
     /// Returns the reason if the comparison has no room for another fault.
-    pub fn act(
+    pub(crate) fn act(
         &mut self,
         place: usize,
         before: &Trace,

@@ -12,25 +12,26 @@ use coordinator_core::{
 };
 
 /// The available batch sizes and their labels.
-pub const RUNS: [(u32, &str); 3] = [(1_000, "1,000"), (10_000, "10,000"), (100_000, "100,000")];
+pub(crate) const RUNS: [(u32, &str); 3] =
+    [(1_000, "1,000"), (10_000, "10,000"), (100_000, "100,000")];
 /// The default crash rate, per thousand machines or processes.
 const CRASHED: u16 = 50;
 /// The partition rate of a new batch, per thousand runs.
 const PARTITIONED: u16 = 250;
 /// The maximum rate, in thousandths.
-pub const ALL: u16 = 1_000;
+pub(crate) const ALL: u16 = 1_000;
 
 /// The settings shared by all runs in a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Settings {
+pub(crate) struct Settings {
     /// The number of runs per protocol, with seeds starting at 0.
-    pub runs: u32,
+    pub(crate) runs: u32,
     /// The message latency.
-    pub latency: Latency,
+    pub(crate) latency: Latency,
     /// The participant that is slower than the others.
-    pub slow: Option<Slow>,
+    pub(crate) slow: Option<Slow>,
     /// The rates of random faults.
-    pub rates: FaultRates,
+    pub(crate) rates: FaultRates,
     /// The faults that are drawn by machine.
     pub(crate) machine_faults: MachineFaults,
     /// Whether every run also has the faults that the comparison lists.
@@ -39,7 +40,7 @@ pub struct Settings {
 
 impl Settings {
     /// Returns the settings of a new batch of `run`, with random latency of the same mean.
-    pub fn of(run: &Scenario) -> Self {
+    pub(crate) fn of(run: &Scenario) -> Self {
         let latency = match run.environment.latency {
             Latency::Constant(ticks) => Latency::Exponential(ticks),
             random => random,
@@ -56,7 +57,7 @@ impl Settings {
 
     /// Parses a URL query, or returns `None` if it requests no batch. Missing or out-of-range
     /// values use their defaults or the nearest valid value.
-    pub fn of_query(query: &str, run: &Scenario) -> Option<Self> {
+    pub(crate) fn of_query(query: &str, run: &Scenario) -> Option<Self> {
         let value = |key: &str| {
             query.split('&').find_map(|pair| Some(pair.split_once('=').filter(|it| it.0 == key)?.1))
         };
@@ -97,7 +98,7 @@ impl Settings {
     /// Returns settings that [apply](Self::apply) to all of `runs`. If these do not, they lose
     /// their slow participant and, if that is not enough, their latency.
     #[must_use]
-    pub fn fitted(self, runs: &[Scenario]) -> Self {
+    pub(crate) fn fitted(self, runs: &[Scenario]) -> Self {
         let even = Self { slow: None, ..self };
         let fits = |settings: &Self| runs.iter().all(|run| settings.apply(run).is_ok());
         let plain = Self { latency: Environment::default().latency, ..even };
@@ -105,7 +106,7 @@ impl Settings {
     }
 
     /// Returns `run` with the batch's latency, and without its faults unless they are included.
-    pub fn apply(&self, run: &Scenario) -> Result<Scenario, Invalid> {
+    pub(crate) fn apply(&self, run: &Scenario) -> Result<Scenario, Invalid> {
         let mut draft: Draft = run.draft();
         draft.environment.latency = self.latency;
         draft.environment.slow = self.slow;

@@ -12,11 +12,11 @@ const SIZE: &str = "n=";
 
 /// The content of the Lab's check form.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CheckSetup {
+pub(crate) struct CheckSetup {
     /// The number of participants, which the page limits to those that its form allows.
-    pub size: u8,
+    pub(crate) size: u8,
     /// The settings of the single search.
-    pub settings: SearchSettings,
+    pub(crate) settings: SearchSettings,
 }
 
 impl Default for CheckSetup {
@@ -30,19 +30,19 @@ impl Default for CheckSetup {
 
 impl CheckSetup {
     /// Returns the setup of a link that has this run and no query.
-    pub fn of_run(run: &Scenario) -> Self {
+    pub(crate) fn of_run(run: &Scenario) -> Self {
         Self { size: bounded(run.votes.len()), ..Self::default() }
     }
 
     /// Formats the size, followed by the [settings](SearchSettings::query).
-    pub fn query(&self) -> String {
+    pub(crate) fn query(&self) -> String {
         format!("{SIZE}{}&{}", self.size, self.settings.query())
     }
 
     /// Applies a [query](Self::query), which may be empty. Invalid settings are ignored, and so are
     /// those that the form has no field for, because the user could neither see nor undo them.
     #[must_use]
-    pub fn with_query(self, query: &str) -> Self {
+    pub(crate) fn with_query(self, query: &str) -> Self {
         if query.is_empty() {
             return self;
         }

@@ -14,7 +14,7 @@ const COMPRESSION_LEVEL: u8 = 9;
 
 /// The language of a source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SourceKind {
+pub(crate) enum SourceKind {
     /// A protocol in the Lab's language.
     Protocol,
     /// A service design.

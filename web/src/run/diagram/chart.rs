@@ -3,28 +3,26 @@
 use super::{Point, Rect, Size};
 
 /// The size of the drawing.
-pub const SIZE: Size = Size { width: 720, height: 460 };
+pub(crate) const SIZE: Size = Size { width: 720, height: 460 };
 /// The plot area, excluding the margins for axis and line labels.
-pub const PLOT: Rect = Rect { x: 72, y: 20, size: Size { width: 412, height: 380 } };
-/// The height reserved for a line label.
-const LABEL: i32 = 24;
+pub(crate) const PLOT: Rect = Rect { x: 72, y: 20, size: Size { width: 412, height: 380 } };
 /// The maximum number of intervals on an axis.
 const MAX_TICKS: u32 = 5;
 
 /// Two axes that begin at zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Axes {
+pub(crate) struct Axes {
     /// The maximum of the x axis.
-    pub across: u32,
+    pub(crate) across: u32,
     /// The maximum of the y axis.
-    pub up: u32,
+    pub(crate) up: u32,
     /// The tick interval of the y axis.
     step: u32,
 }
 
 impl Axes {
     /// Creates axes that contain all `points`, with the y axis rounded up to a tick.
-    pub fn holding(points: impl IntoIterator<Item = (u32, u32)>) -> Self {
+    pub(crate) fn holding(points: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let (mut across, mut up) = (1, 1);
         for point in points {
             across = across.max(point.0);
@@ -34,12 +32,7 @@ impl Axes {
         Self { across, up: up.div_ceil(step).saturating_mul(step), step }
     }
 
-    /// Converts a data point to pixel coordinates.
-    pub fn at(self, point: (u32, u32)) -> Point {
-        self.within(PLOT, point)
-    }
-
-    /// Converts a data point to pixel coordinates in any plot area.
+    /// Converts a data point to pixel coordinates in `plot`.
     pub(crate) fn within(self, plot: Rect, (x, y): (u32, u32)) -> Point {
         let part = |value: u32, greatest: u32, pixels: i32| {
             let pixels = i64::from(value) * i64::from(pixels) / i64::from(greatest.max(1));
@@ -53,16 +46,11 @@ impl Axes {
     }
 
     /// Returns the tick values of the y axis.
-    pub fn ticks(self) -> impl Iterator<Item = u32> {
+    pub(crate) fn ticks(self) -> impl Iterator<Item = u32> {
         (0..=self.up).step_by(self.step as usize)
     }
 
-    /// Returns an SVG path through `points`, with gaps for missing values.
-    pub fn path(self, points: impl IntoIterator<Item = (u32, Option<u32>)>) -> String {
-        self.path_within(PLOT, points)
-    }
-
-    /// Returns that path in any plot area.
+    /// Returns an SVG path through `points` in `plot`, with gaps for missing values.
     pub(crate) fn path_within(
         self,
         plot: Rect,
@@ -93,11 +81,6 @@ fn tick(greatest: u32) -> u32 {
         }
         decade = decade.saturating_mul(10);
     }
-}
-
-/// Spreads labels vertically so that they do not overlap but stay next to the plot.
-pub fn spread(heights: &[i32]) -> Vec<i32> {
-    spread_above(heights, PLOT.bottom(), LABEL)
 }
 
 /// Spreads labels at least `gap` apart, with none below `bottom`.
@@ -151,7 +134,7 @@ mod tests {
         let axes = Axes::holding(points);
         assert_eq!(axes, Axes { across: 64, up: 300, step: 50 });
         for point in points {
-            let Point { x, y } = axes.at(point);
+            let Point { x, y } = axes.within(PLOT, point);
             assert!((PLOT.x..=PLOT.right()).contains(&x), "{point:?}");
             assert!((PLOT.y..=PLOT.bottom()).contains(&y), "{point:?}");
         }
@@ -161,13 +144,13 @@ mod tests {
     #[test]
     fn a_line_is_broken_where_there_is_no_value() {
         let axes = Axes { across: 4, up: 4, step: 1 };
-        let path = axes.path([(0, Some(0)), (1, Some(4)), (2, None), (4, Some(0))]);
+        let path = axes.path_within(PLOT, [(0, Some(0)), (1, Some(4)), (2, None), (4, Some(0))]);
         assert_eq!(path, "M72 400L175 20M484 400");
     }
 
     #[test]
     fn labels_do_not_cover_each_other() {
-        let spread = spread(&[398, 50, 52, 399, 50]);
+        let spread = spread_above(&[398, 50, 52, 399, 50], 400, 24);
         assert_eq!(spread, [376, 50, 98, 400, 74]);
     }
 }

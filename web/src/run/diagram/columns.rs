@@ -5,17 +5,17 @@ use std::rc::Rc;
 use coordinator_core::export::Diagram;
 
 /// The zoom levels, in percent.
-pub const ZOOMS: [u16; 7] = [50, 70, 100, 140, 200, 280, 400];
+pub(crate) const ZOOMS: [u16; 7] = [50, 70, 100, 140, 200, 280, 400];
 /// The index of the default zoom level, at which the whole run is visible unless it is too long.
-pub const NORMAL_ZOOM: usize = 2;
+pub(crate) const NORMAL_ZOOM: usize = 2;
 
 /// The positions of the cursors, for overlays.
 #[derive(Clone, Debug)]
-pub struct Columns(pub(super) Rc<Diagram>);
+pub(crate) struct Columns(pub(super) Rc<Diagram>);
 
 impl Columns {
     /// Returns the x coordinate of a cursor, clamped to the end of the run.
-    pub fn x(&self, cursor: u32) -> i32 {
+    pub(crate) fn x(&self, cursor: u32) -> i32 {
         self.0.x(cursor)
     }
 }

@@ -9,19 +9,19 @@ const REACH: i32 = 12;
 
 /// The occupied parts of the network view.
 #[derive(Debug)]
-pub struct FreeSpace {
+pub(crate) struct FreeSpace {
     size: Size,
     taken: Vec<Rect>,
 }
 
 impl FreeSpace {
     /// Starts with only the cards occupied.
-    pub fn new(layout: &StageLayout) -> Self {
+    pub(crate) fn new(layout: &StageLayout) -> Self {
         Self { size: layout.size, taken: layout.cards.clone() }
     }
 
     /// Reserves a box near `wanted`, on `way` if possible, and returns its centre.
-    pub fn reserve(&mut self, size: Size, wanted: Point, way: Way) -> Option<Point> {
+    pub(crate) fn reserve(&mut self, size: Size, wanted: Point, way: Way) -> Option<Point> {
         let is_free = |at: &Point| self.is_free(Rect::around(*at, size));
         let nearest = |spots: &mut dyn Iterator<Item = Point>, to: Point| {
             spots.filter(is_free).min_by_key(|at| (at.x - to.x).abs() + (at.y - to.y).abs())
@@ -61,7 +61,7 @@ impl FreeSpace {
     }
 
     /// Marks a box as occupied.
-    pub fn take(&mut self, spot: Rect) {
+    pub(crate) fn take(&mut self, spot: Rect) {
         self.taken.push(spot);
     }
 

@@ -11,18 +11,18 @@ use super::{Point, Rect, Size, round};
 
 /// A link between two processes, the lower one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Pair(pub ProcessId, pub ProcessId);
+pub(crate) struct Pair(pub(crate) ProcessId, pub(crate) ProcessId);
 
 impl Pair {
     /// Returns the link between two processes, given in either order.
-    pub fn of(a: ProcessId, b: ProcessId) -> Self {
+    pub(crate) fn of(a: ProcessId, b: ProcessId) -> Self {
         Self(a.min(b), a.max(b))
     }
 }
 
 /// The directions in which a link is cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Severed {
+pub(crate) enum Severed {
     /// The link is intact.
     No,
     /// Nothing gets from the first to the second.
@@ -35,7 +35,7 @@ pub enum Severed {
 
 impl Severed {
     /// Returns the state of a link in a snapshot.
-    pub fn of(snapshot: &Snapshot, pair: Pair) -> Self {
+    pub(crate) fn of(snapshot: &Snapshot, pair: Pair) -> Self {
         let forth = snapshot.connected(pair.0, pair.1);
         let back = snapshot.connected(pair.1, pair.0);
         match (forth, back) {
@@ -52,7 +52,7 @@ const MESH: usize = 12;
 
 /// Returns the links to draw: from leaders to all processes, and between processes that
 /// communicate. In large runs, standby leaders get no links of their own.
-pub fn links(trace: &Trace) -> Vec<Pair> {
+pub(crate) fn links(trace: &Trace) -> Vec<Pair> {
     let setup = &trace.setup;
     let leaders = setup.leaders();
     let few = setup.processes.len() <= MESH;
@@ -81,22 +81,22 @@ pub fn links(trace: &Trace) -> Vec<Pair> {
 
 /// A line segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Way {
+pub(crate) struct Way {
     /// The start point.
-    pub from: Point,
+    pub(crate) from: Point,
     /// The end point.
-    pub to: Point,
+    pub(crate) to: Point,
 }
 
 impl Way {
     /// Returns the segment between the edges of two cards.
-    pub fn between(from: Rect, to: Rect) -> Self {
+    pub(crate) fn between(from: Rect, to: Rect) -> Self {
         Self { from: from.edge_towards(to.center()), to: to.edge_towards(from.center()) }
     }
 
     /// Returns the segment shifted to the right of its direction of travel.
     #[must_use]
-    pub fn aside(self, pixels: i32) -> Self {
+    pub(crate) fn aside(self, pixels: i32) -> Self {
         let (dx, dy) = (f64::from(self.to.x - self.from.x), f64::from(self.to.y - self.from.y));
         let length = f64::hypot(dx, dy).max(1.0);
         let shift = |part: f64| round(part / length * f64::from(pixels));
@@ -106,7 +106,7 @@ impl Way {
 
     /// Returns the control point of a curve around `card` if the segment crosses it. A straight
     /// line would look like two links to that card.
-    pub fn around(self, card: Rect) -> Option<Point> {
+    pub(crate) fn around(self, card: Rect) -> Option<Point> {
         /// The clearance between the curve and the card, in pixels.
         const MARGIN: f64 = 10.0;
         /// A curve reaches only halfway to its control point, and less away from its midpoint.
@@ -146,13 +146,13 @@ impl Way {
     }
 
     /// Returns the midpoint.
-    pub const fn middle(self) -> Point {
+    pub(crate) const fn middle(self) -> Point {
         self.from.towards(self.to, 50)
     }
 }
 
 /// Returns the percentage of its path that a message travels.
-pub const fn reach(fate: Fate) -> i32 {
+pub(crate) const fn reach(fate: Fate) -> i32 {
     match fate {
         Fate::Received(_) => 100,
         Fate::Lost(_, Loss::ReceiverDown | Loss::Dropped) => 55,

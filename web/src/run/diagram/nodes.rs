@@ -30,7 +30,7 @@ impl Density {
     const SMALL: [Self; 3] = [Self::Compact, Self::Dense, Self::Micro];
 
     /// Returns the size of a card in a ring or a grid.
-    pub const fn card(self) -> Size {
+    pub(crate) const fn card(self) -> Size {
         let (width, height) = match self {
             Self::Full => (148, 108),
             Self::Compact => (104, 58),
@@ -45,7 +45,7 @@ impl Density {
     }
 
     /// Returns the CSS class.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Full => "full",
             Self::Compact => "compact",
@@ -69,7 +69,7 @@ impl Density {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StageLayout {
     /// The total size, which is at least the requested size.
-    pub size: Size,
+    pub(crate) size: Size,
     /// The level of detail of the cards.
     pub density: Density,
     /// The font size of the cards, from which the style sheet derives their other sizes.
@@ -77,7 +77,7 @@ pub struct StageLayout {
     /// The card of each process, in the order of the setup.
     pub cards: Vec<Rect>,
     /// The machines that several processes share.
-    pub machines: Vec<Rect>,
+    pub(crate) machines: Vec<Rect>,
 }
 
 /// The candidate heights of the network view.
@@ -117,7 +117,7 @@ impl StageLayout {
     }
 
     /// Returns the minimum legible height at the given width.
-    pub fn least_height(setup: &Setup, width: i32) -> i32 {
+    pub(crate) fn least_height(setup: &Setup, width: i32) -> i32 {
         let enough = match setup.processes.len() {
             0..=5 => Density::Compact,
             6..=13 => Density::Dense,
@@ -138,7 +138,7 @@ impl StageLayout {
     /// Returns the minimum legible height within `room`. If the frame is too low to grow, or
     /// `whole` forbids scrolling, returns the frame's height instead, provided that smaller cards
     /// fit in it.
-    pub fn least_height_in(setup: &Setup, room: Size, whole: bool) -> i32 {
+    pub(crate) fn least_height_in(setup: &Setup, room: Size, whole: bool) -> i32 {
         let legible = Self::least_height(setup, room.width);
         let is_low = room.height < legible.min(LOW);
         if (whole || is_low) && Self::new(setup, room).size.height <= room.height {
@@ -156,7 +156,7 @@ impl StageLayout {
     }
 
     /// Returns the rectangle of a process's card.
-    pub fn card(&self, process: ProcessId) -> Rect {
+    pub(crate) fn card(&self, process: ProcessId) -> Rect {
         self.cards.get(process.index()).copied().unwrap_or_default()
     }
 }

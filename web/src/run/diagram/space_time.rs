@@ -9,15 +9,15 @@ use coordinator_core::{export::Diagram, trace::Trace};
 use super::{Size, columns::Columns};
 
 /// The width of a chunk.
-pub const CHUNK: i32 = 1_000;
+pub(crate) const CHUNK: i32 = 1_000;
 
 /// The layout of a sequence diagram.
 #[derive(Debug)]
-pub struct Picture {
+pub(crate) struct Picture {
     /// The layout and its markup.
-    pub diagram: Rc<Diagram>,
+    pub(crate) diagram: Rc<Diagram>,
     /// The positions of the cursors.
-    pub columns: Columns,
+    pub(crate) columns: Columns,
 }
 
 /// Pictures are shared through an `Rc`, so comparing their addresses is enough.
@@ -29,13 +29,13 @@ impl PartialEq for Picture {
 
 impl Picture {
     /// Lays out a run to fill `room`.
-    pub fn new(trace: &Trace, room: Size, zoom_percent: u16) -> Self {
+    pub(crate) fn new(trace: &Trace, room: Size, zoom_percent: u16) -> Self {
         let diagram = Rc::new(Diagram::new(trace, room.width, room.height, zoom_percent));
         Self { columns: Columns(diagram.clone()), diagram }
     }
 
     /// Returns the chunks that overlap `seen`, plus one on each side.
-    pub fn chunks(&self, seen: &Range<i32>) -> Range<i32> {
+    pub(crate) fn chunks(&self, seen: &Range<i32>) -> Range<i32> {
         let last = self.diagram.width() / CHUNK;
         let first = (seen.start / CHUNK - 1).clamp(0, last);
         first..(seen.end / CHUNK + 1).clamp(first, last) + 1

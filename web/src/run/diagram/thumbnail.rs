@@ -11,7 +11,7 @@ const KINDS: [&str; 9] =
     ["lane", "doubt", "blocked", "down", "message", "lost", "crash", "commit", "abort"];
 
 /// Returns the CSS class and SVG path of each kind of stroke.
-pub fn thumbnail(trace: &Trace, size: Size) -> Vec<(&'static str, String)> {
+pub(crate) fn thumbnail(trace: &Trace, size: Size) -> Vec<(&'static str, String)> {
     let diagram = Diagram::new(trace, 0, 0, 100);
     let strokes = diagram.strokes();
 

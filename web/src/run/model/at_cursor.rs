@@ -29,11 +29,11 @@ use super::{markers::MarkerKind, run::Run};
 #[derive(Debug)]
 pub struct AtCursor {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The number of steps shown.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
     /// Every process, message and link.
-    pub snapshot: Snapshot,
+    pub(crate) snapshot: Snapshot,
     sentence: OnceCell<String>,
     verdict: OnceCell<Verdict>,
     consequences: OnceCell<Vec<Consequence>>,
@@ -204,7 +204,7 @@ impl AtCursor {
     }
 
     /// Describes the last step before the cursor.
-    pub fn sentence(&self) -> &str {
+    pub(crate) fn sentence(&self) -> &str {
         self.sentence.get_or_init(|| match self.cursor.checked_sub(1) {
             None => "Nothing has happened yet.".into(),
             Some(step) => narrate::step(&self.run.trace, step),
@@ -212,12 +212,12 @@ impl AtCursor {
     }
 
     /// Returns the ruling on each property at the cursor.
-    pub fn verdict(&self) -> &Verdict {
+    pub(crate) fn verdict(&self) -> &Verdict {
         self.verdict.get_or_init(|| Verdict::at(&self.run.trace, self.cursor))
     }
 
     /// Returns the verdict if a property has been violated, without computing it otherwise.
-    pub fn failed_verdict(&self) -> Option<&Verdict> {
+    pub(crate) fn failed_verdict(&self) -> Option<&Verdict> {
         let first = self.run.markers.iter().find(|marker| marker.kind == MarkerKind::Violated)?;
         if self.cursor <= first.step {
             return None;
@@ -228,19 +228,19 @@ impl AtCursor {
     }
 
     /// Returns the effects of the violations so far, such as a double charge.
-    pub fn consequences(&self) -> &[Consequence] {
+    pub(crate) fn consequences(&self) -> &[Consequence] {
         let Some((verdict, judge)) = self.failed_verdict().zip(self.run.judge) else { return &[] };
         self.consequences
             .get_or_init(|| (judge.consequences)(&self.run.trace, self.cursor, verdict))
     }
 
     /// Returns the progress of each saga, if the run has any.
-    pub fn sagas(&self) -> &[SagaProgress] {
+    pub(crate) fn sagas(&self) -> &[SagaProgress] {
         self.sagas.get_or_init(|| saga_progress::at(&self.run.trace, self.cursor))
     }
 
     /// Returns the costs up to the cursor.
-    pub fn costs(&self, convention: Convention) -> Rc<MeasuredCosts> {
+    pub(crate) fn costs(&self, convention: Convention) -> Rc<MeasuredCosts> {
         let mut known = self.costs.borrow_mut();
         match &*known {
             Some((counted, costs)) if *counted == convention => costs.clone(),
@@ -252,12 +252,12 @@ impl AtCursor {
     }
 
     /// Returns the repairs that would unblock the blocked processes.
-    pub fn repairs(&self) -> &[Repair] {
+    pub(crate) fn repairs(&self) -> &[Repair] {
         self.repairs.get_or_init(|| repairs(&self.run.trace, self.cursor))
     }
 
     /// Returns the blocked processes.
-    pub fn blocked(&self) -> ProcessSet {
+    pub(crate) fn blocked(&self) -> ProcessSet {
         self.run.trace.blocked_at(self.cursor)
     }
 

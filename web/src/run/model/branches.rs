@@ -11,17 +11,17 @@ use super::labels;
 
 /// The label of a run in the branch list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BranchName {
+pub(crate) struct BranchName {
     /// The protocol, and the title if there is one.
-    pub title: String,
+    pub(crate) title: String,
     /// The faults and the votes other than YES. Empty for a library run, whose title describes
     /// them.
-    pub choices: Vec<String>,
+    pub(crate) choices: Vec<String>,
 }
 
 impl BranchName {
     /// Names a run.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn of(scenario: &Scenario) -> Self {
         let info = scenario.info();
         let setup = scenario.setup();
         let protocol = info.variant_of(&scenario.options).name;

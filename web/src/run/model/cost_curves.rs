@@ -13,14 +13,14 @@ use coordinator_core::{
 use crate::routes::variants::offered;
 
 /// The greatest number of participants.
-pub const MOST: u8 = 64;
+pub(crate) const MOST: u8 = 64;
 /// The numbers of participants at which runs are simulated, whatever run is open.
-pub const SIMULATED: [u8; 9] = [1, 2, 3, 5, 8, 13, 21, 34, 64];
+pub(crate) const SIMULATED: [u8; 9] = [1, 2, 3, 5, 8, 13, 21, 34, 64];
 /// The option that sets the number of tolerated faults.
 const FAULTS: &str = "faults";
 
 /// Returns the participant counts to simulate, including that of the open run.
-pub fn simulated_with(own: Option<u8>) -> Vec<u8> {
+pub(crate) fn simulated_with(own: Option<u8>) -> Vec<u8> {
     let mut numbers = SIMULATED.to_vec();
     if let Some(own) = own.filter(|own| (1..=MOST).contains(own))
         && let Err(place) = numbers.binary_search(&own)
@@ -32,7 +32,7 @@ pub fn simulated_with(own: Option<u8>) -> Vec<u8> {
 
 /// A quantity for which there are formulas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Quantity {
+pub(crate) enum Quantity {
     /// Messages between machines.
     Messages,
     /// Messages on the longest causal chain.
@@ -43,10 +43,10 @@ pub enum Quantity {
 
 impl Quantity {
     /// Every quantity.
-    pub const ALL: [Self; 3] = [Self::Messages, Self::Delays, Self::ForcedWrites];
+    pub(crate) const ALL: [Self; 3] = [Self::Messages, Self::Delays, Self::ForcedWrites];
 
     /// Returns the display name.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Messages => "messages",
             Self::Delays => "hops in a row",
@@ -57,34 +57,34 @@ impl Quantity {
 
 /// The settings of the cost chart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Question {
+pub(crate) struct Question {
     /// Commit protocols, or sagas.
-    pub family: ProtocolFamily,
+    pub(crate) family: ProtocolFamily,
     /// The quantity to plot.
-    pub quantity: Quantity,
+    pub(crate) quantity: Quantity,
     /// The counting convention.
-    pub convention: Convention,
+    pub(crate) convention: Convention,
     /// Whether processes share machines where the convention allows it.
-    pub colocated: bool,
+    pub(crate) colocated: bool,
     /// The number of tolerated faults, for protocols with that option.
-    pub faults: u8,
+    pub(crate) faults: u8,
 }
 
 /// The cost curve of a protocol variant.
 #[derive(Clone, Debug)]
-pub struct Curve {
+pub(crate) struct Curve {
     /// The protocol.
-    pub protocol: ProtocolId,
+    pub(crate) protocol: ProtocolId,
     /// The variant.
-    pub variant: &'static Variant,
+    pub(crate) variant: &'static Variant,
     /// The options of the run that the convention describes.
-    pub options: Options,
+    pub(crate) options: Options,
     /// The formula; absent if the convention gives none.
-    pub expression: Option<&'static str>,
+    pub(crate) expression: Option<&'static str>,
     /// The formula's values for 1, 2, … participants.
-    pub published: Vec<Option<u32>>,
+    pub(crate) published: Vec<Option<u32>>,
     /// The index of the curve's line. Variants of equal cost share a line.
-    pub line: usize,
+    pub(crate) line: usize,
 }
 
 /// The maximum length of a line label.
@@ -93,7 +93,7 @@ const LONGEST_NAME: usize = 20;
 /// Returns a short label for each line, based on its first variant. The protocol's name alone can
 /// be ambiguous: 2PC has several lines, and two protocols are called "Saga". Labels that would be
 /// too long are empty.
-pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
+pub(crate) fn line_names(curves: &[Curve]) -> Vec<&'static str> {
     let begins = |curve: &Curve| curve.variant.name.split(", ").next().unwrap_or_default();
     let mut names = vec![];
     for curve in curves {
@@ -115,7 +115,7 @@ pub fn line_names(curves: &[Curve]) -> Vec<&'static str> {
 
 impl Question {
     /// Returns a curve for each built-in variant with a formula.
-    pub fn curves(self) -> Vec<Curve> {
+    pub(crate) fn curves(self) -> Vec<Curve> {
         let mut curves: Vec<Curve> = Vec::new();
         let protocols = ProtocolId::all().filter(|id| id.info().family == self.family);
         for (protocol, variant) in
@@ -140,14 +140,14 @@ impl Question {
     }
 
     /// Returns a numeric key that is equal for equal settings.
-    pub fn number(self) -> u64 {
+    pub(crate) fn number(self) -> u64 {
         let Self { family, quantity, convention, colocated, faults } = self;
         let [family, quantity, convention] = [family as u8, quantity as u8, convention as u8];
         u64::from_be_bytes([0, 0, 0, family, quantity, convention, colocated.into(), faults])
     }
 
     /// Returns whether any protocol has an option for the number of tolerated faults.
-    pub fn asks_for_faults(self) -> bool {
+    pub(crate) fn asks_for_faults(self) -> bool {
         ProtocolId::all()
             .any(|id| id.info().family == self.family && id.info().option(FAULTS).is_some())
     }
@@ -191,7 +191,7 @@ impl Question {
     }
 
     /// Measures the quantity over a complete run.
-    pub fn measured(self, trace: &Trace) -> u32 {
+    pub(crate) fn measured(self, trace: &Trace) -> u32 {
         let costs = SplitCosts::of_run(trace, self.convention);
         match self.quantity {
             Quantity::Messages => costs.messages.leading,
@@ -202,7 +202,7 @@ impl Question {
 
     /// Simulates the failure-free run of a number of participants; `None` if the protocol does not
     /// take that many.
-    pub fn simulated(self, curve: &Curve, number: u8) -> Option<u32> {
+    pub(crate) fn simulated(self, curve: &Curve, number: u8) -> Option<u32> {
         let draft = Draft { options: curve.options, ..Draft::new(curve.protocol, number) };
         Some(self.measured(&simulate(&draft.build().ok()?)))
     }

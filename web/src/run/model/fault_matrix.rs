@@ -14,7 +14,7 @@ use crate::{platform::worker::Answer, routes::variants::PAXOS_COMMIT};
 
 /// The state of a cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Filled {
+pub(crate) enum Filled {
     /// The cell has not been searched in this tab.
     #[default]
     Not,
@@ -28,11 +28,11 @@ pub enum Filled {
 
 /// The fault matrix results so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FaultMatrix {
+pub(crate) struct FaultMatrix {
     /// The cells, row by row.
-    pub cells: Vec<Filled>,
+    pub(crate) cells: Vec<Filled>,
     /// Whether the workers are running.
-    pub running: bool,
+    pub(crate) running: bool,
 }
 
 impl Default for FaultMatrix {
@@ -43,7 +43,7 @@ impl Default for FaultMatrix {
 
 impl FaultMatrix {
     /// Returns the row and fault class of a cell.
-    pub fn place(number: usize) -> (&'static Row, FaultClass) {
+    pub(crate) fn place(number: usize) -> (&'static Row, FaultClass) {
         let classes = FaultClass::ALL.len();
         (&ROWS[number / classes], FaultClass::ALL[number % classes])
     }
@@ -60,12 +60,12 @@ impl FaultMatrix {
     }
 
     /// Returns the number of finished cells.
-    pub fn done(&self) -> usize {
+    pub(crate) fn done(&self) -> usize {
         self.cells.iter().filter(|cell| matches!(cell, Filled::Done(_))).count()
     }
 
     /// Returns the index and report of each finished cell.
-    pub fn reports(&self) -> Vec<(usize, &CellReport)> {
+    pub(crate) fn reports(&self) -> Vec<(usize, &CellReport)> {
         let cells = self.cells.iter().enumerate();
         cells
             .filter_map(|(place, cell)| match cell {
@@ -82,7 +82,7 @@ impl FaultMatrix {
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
-pub enum News {
+pub(crate) enum News {
     /// The workers started on the whole table. If every cell is finished, they are all cleared.
     Begun,
     /// A worker started a cell.

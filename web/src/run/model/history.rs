@@ -5,7 +5,7 @@ mod kept;
 use coordinator_core::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-pub use kept::Visit;
+pub(crate) use kept::Visit;
 
 /// The maximum undo depth.
 const MAX_ENTRIES: usize = 100;
@@ -14,33 +14,33 @@ const MAX_BRANCHES: usize = 40;
 
 /// A saved run and cursor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HistoryEntry {
+pub(crate) struct HistoryEntry {
     /// The run.
     #[serde(with = "kept::as_code")]
-    pub scenario: Scenario,
+    pub(crate) scenario: Scenario,
     /// The cursor.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
     /// The branch that was current.
-    pub branch: u32,
+    pub(crate) branch: u32,
 }
 
 /// A sequence of runs, each an edit of the previous one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Branch {
+pub(crate) struct Branch {
     /// The branch's id within the session.
-    pub id: u32,
+    pub(crate) id: u32,
     /// The parent branch and the step of the fork, or `None` for a run that was opened directly.
-    pub left: Option<(u32, u32)>,
+    pub(crate) left: Option<(u32, u32)>,
     /// The latest run.
     #[serde(with = "kept::as_code")]
-    pub scenario: Scenario,
+    pub(crate) scenario: Scenario,
     /// The cursor when the user left the branch.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
 }
 
 /// Undo, redo and the branches.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct History {
+pub(crate) struct History {
     past: Vec<HistoryEntry>,
     future: Vec<HistoryEntry>,
     branches: Vec<Branch>,
@@ -50,7 +50,7 @@ pub struct History {
 
 impl History {
     /// Creates the history for a newly opened run.
-    pub fn new(scenario: Scenario, cursor: u32) -> Self {
+    pub(crate) fn new(scenario: Scenario, cursor: u32) -> Self {
         Self {
             past: vec![],
             future: vec![],
@@ -61,17 +61,17 @@ impl History {
     }
 
     /// Returns the branches, oldest first.
-    pub fn branches(&self) -> &[Branch] {
+    pub(crate) fn branches(&self) -> &[Branch] {
         &self.branches
     }
 
     /// Returns the id of the current branch.
-    pub const fn current(&self) -> u32 {
+    pub(crate) const fn current(&self) -> u32 {
         self.current
     }
 
     /// Returns whether there is something to undo.
-    pub fn can_undo(&self) -> bool {
+    pub(crate) fn can_undo(&self) -> bool {
         !self.past.is_empty()
     }
 
@@ -100,12 +100,12 @@ impl History {
     }
 
     /// Returns whether there is something to redo.
-    pub fn can_redo(&self) -> bool {
+    pub(crate) fn can_redo(&self) -> bool {
         !self.future.is_empty()
     }
 
     /// Returns the depth of a branch in the tree, for indentation.
-    pub fn depth(&self, branch: &Branch) -> usize {
+    pub(crate) fn depth(&self, branch: &Branch) -> usize {
         let mut depth = 0;
         let mut left = branch.left;
         while let Some((parent, _)) = left
@@ -118,7 +118,7 @@ impl History {
     }
 
     /// Records the run and cursor before an edit.
-    pub fn remember(&mut self, scenario: &Scenario, cursor: u32) {
+    pub(crate) fn remember(&mut self, scenario: &Scenario, cursor: u32) {
         self.leave(scenario, cursor);
         if self.past.len() == MAX_ENTRIES {
             self.past.remove(0);
@@ -130,7 +130,7 @@ impl History {
     }
 
     /// Undoes the last edit, saving the current state for redo.
-    pub fn undo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
+    pub(crate) fn undo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
         let entry = self.past.pop()?;
         self.leave(scenario, cursor);
         self.future.push(self.entry(scenario, cursor));
@@ -139,7 +139,7 @@ impl History {
     }
 
     /// Redoes the last undone edit.
-    pub fn redo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
+    pub(crate) fn redo(&mut self, scenario: &Scenario, cursor: u32) -> Option<HistoryEntry> {
         let entry = self.future.pop()?;
         self.leave(scenario, cursor);
         self.past.push(self.entry(scenario, cursor));
@@ -159,7 +159,7 @@ impl History {
 
     /// Starts a branch that forks from the current one at cursor `left_at`, or a root branch if
     /// that is `None`.
-    pub fn branch(&mut self, left_at: Option<u32>, scenario: Scenario, cursor: u32) {
+    pub(crate) fn branch(&mut self, left_at: Option<u32>, scenario: Scenario, cursor: u32) {
         if self.branches.len() >= MAX_BRANCHES {
             let idle = self.branches.iter().position(|branch| !self.is_in_use(branch.id));
             if let Some(oldest) = idle {
@@ -178,7 +178,7 @@ impl History {
     }
 
     /// Switches to the branch that holds `scenario`, or starts a root branch.
-    pub fn open(&mut self, scenario: &Scenario, cursor: u32) {
+    pub(crate) fn open(&mut self, scenario: &Scenario, cursor: u32) {
         match self.branches.iter().find(|branch| branch.scenario == *scenario) {
             Some(branch) => self.current = branch.id,
             None => self.branch(None, scenario.clone(), cursor),
@@ -186,7 +186,7 @@ impl History {
     }
 
     /// Switches to an existing branch.
-    pub fn switch(&mut self, id: u32) -> Option<(Scenario, u32)> {
+    pub(crate) fn switch(&mut self, id: u32) -> Option<(Scenario, u32)> {
         let branch = self.find(id)?;
         let found = (branch.scenario.clone(), branch.cursor);
         self.current = id;
@@ -194,7 +194,7 @@ impl History {
     }
 
     /// Records the latest state of the current branch.
-    pub fn leave(&mut self, scenario: &Scenario, cursor: u32) {
+    pub(crate) fn leave(&mut self, scenario: &Scenario, cursor: u32) {
         let current = self.current;
         if let Some(branch) = self.branches.iter_mut().find(|branch| branch.id == current) {
             branch.cursor = cursor;

@@ -11,7 +11,7 @@ use crate::platform::worker::Answer;
 /// The status of a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "the page has some; large with 64-bit pointers only")]
-pub enum Progress {
+pub(crate) enum Progress {
     /// No job was requested.
     #[default]
     Idle,
@@ -25,20 +25,20 @@ pub enum Progress {
 
 /// The latest request and its status.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Job {
+pub(crate) struct Job {
     /// The latest request.
-    pub asked: Option<Request>,
+    pub(crate) asked: Option<Request>,
     /// The status of that request.
-    pub progress: Progress,
+    pub(crate) progress: Progress,
     /// The smaller cases that a check has answered, the smallest first. A conclusive result clears
     /// them.
-    pub cases: Vec<CaseReport>,
+    pub(crate) cases: Vec<CaseReport>,
 }
 
 /// An update to a [`Job`].
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "large with 64-bit pointers only")]
-pub enum News {
+pub(crate) enum News {
     /// The job started.
     Asked(Request),
     /// The worker replied.
@@ -75,12 +75,12 @@ impl Reducible for Job {
 
 impl Job {
     /// Returns whether the job is running.
-    pub const fn is_running(&self) -> bool {
+    pub(crate) const fn is_running(&self) -> bool {
         matches!(self.progress, Progress::Running(_))
     }
 
     /// Returns the link of the run that the job found, if any.
-    pub fn found(&self) -> Option<String> {
+    pub(crate) fn found(&self) -> Option<String> {
         match &self.progress {
             Progress::Done(Reply::Checked(checked)) => checked.report.link.clone(),
             Progress::Done(Reply::Judged(judged)) => judged.failure.as_ref()?.run.clone(),
@@ -89,7 +89,7 @@ impl Job {
     }
 
     /// Returns the reply, if `request` is the latest request.
-    pub fn answer(&self, request: Option<&Request>) -> Option<&Reply> {
+    pub(crate) fn answer(&self, request: Option<&Request>) -> Option<&Reply> {
         match &self.progress {
             Progress::Done(reply) if self.asked.as_ref() == request => Some(reply),
             _ => None,

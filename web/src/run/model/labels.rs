@@ -1,15 +1,13 @@
 //! Labels shared by several views.
 
-use std::borrow::Cow;
-
-pub use coordinator_core::report::grouped;
+pub(crate) use coordinator_core::report::grouped;
 use coordinator_core::{
     analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolFamily,
-        ProtocolInfo, Setup, Timer, Work, WorkOutcome,
+        ProtocolInfo, Setup, Timer, Work,
     },
     trace::Trace,
 };
@@ -17,7 +15,7 @@ use coordinator_core::{
 use super::fault_label::fault_label;
 
 /// Returns the names of the processes in `set`, or `none`.
-pub fn names(setup: &Setup, set: ProcessSet) -> String {
+pub(crate) fn names(setup: &Setup, set: ProcessSet) -> String {
     if set.is_empty() {
         return "none".into();
     }
@@ -61,7 +59,7 @@ pub(crate) fn both_names(setup: &Setup, id: ProcessId) -> String {
 }
 
 /// Formats the value of a fact.
-pub fn fact(setup: &Setup, value: &FactValue) -> String {
+pub(crate) fn fact(setup: &Setup, value: &FactValue) -> String {
     match value {
         FactValue::Processes(set) => names(setup, *set),
         FactValue::Number(number) => number.to_string(),
@@ -72,7 +70,7 @@ pub fn fact(setup: &Setup, value: &FactValue) -> String {
 
 /// Describes a process's knowledge of the outcome. Saga services have no such label, since they do
 /// not decide.
-pub fn outcome_status(
+pub(crate) fn outcome_status(
     setup: &Setup,
     id: ProcessId,
     outcome_status: OutcomeStatus,
@@ -94,7 +92,7 @@ pub fn outcome_status(
 }
 
 /// Returns the CSS class for an outcome status.
-pub const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str {
+pub(crate) const fn outcome_status_class(outcome_status: OutcomeStatus) -> &'static str {
     match outcome_status {
         OutcomeStatus::Undecided => "undecided",
         OutcomeStatus::InDoubt => "doubt",
@@ -112,7 +110,7 @@ pub(crate) fn message_with_name(setup: &Setup, name: &str) -> String {
 }
 
 /// Describes a pending effect.
-pub fn planned(setup: &Setup, effect: &Planned) -> String {
+pub(crate) fn planned(setup: &Setup, effect: &Planned) -> String {
     match effect {
         Planned::Send { to, name } => {
             format!("send {} to {}", setup.message_label(name), setup.display_name(*to))
@@ -128,7 +126,7 @@ pub fn planned(setup: &Setup, effect: &Planned) -> String {
 }
 
 /// Describes pending effects in order, merging sends of the same message.
-pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> String {
+pub(crate) fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> String {
     let mut words = String::new();
     let mut last: Option<&str> = None;
 
@@ -156,7 +154,7 @@ pub fn plan<'a>(setup: &Setup, effects: impl Iterator<Item = &'a Planned>) -> St
 }
 
 /// Describes local work.
-pub fn work(work: Work) -> String {
+pub(crate) fn work(work: Work) -> String {
     match work {
         Work::Prepare => "prepare".into(),
         Work::Step(step) => format!("execute step {}", step + 1),
@@ -165,7 +163,7 @@ pub fn work(work: Work) -> String {
 }
 
 /// Describes local work, by the name of its task if the run is of a workflow.
-pub fn work_in(setup: &Setup, local: Work) -> String {
+pub(crate) fn work_in(setup: &Setup, local: Work) -> String {
     let workflow = setup.program.as_ref().and_then(|program| program.workflow());
     let task = |step: u8| workflow?.definition().tasks.get(usize::from(step));
     // A program in another language counts its steps from 0.
@@ -180,23 +178,8 @@ pub fn work_in(setup: &Setup, local: Work) -> String {
     named.unwrap_or_else(|| work(local))
 }
 
-/// Returns the mark label for finished work: a vote or the result of a step.
-pub fn outcome(work: Work, outcome: WorkOutcome) -> Cow<'static, str> {
-    let (letter, step) = match work {
-        Work::Prepare => return Cow::Borrowed(outcome.vote()),
-        Work::Step(step) => ('T', step + 1),
-        Work::Compensate(step) => ('C', step + 1),
-    };
-    let suffix = match outcome {
-        WorkOutcome::Done | WorkOutcome::ReadOnly => "",
-        WorkOutcome::Refused => " refused",
-        WorkOutcome::Failed => " failed",
-    };
-    Cow::Owned(format!("{letter}{step}{suffix}"))
-}
-
 /// Describes an armed timer.
-pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
+pub(crate) fn timer(info: &ProtocolInfo, timer: Timer) -> String {
     let awaits = info.timers.get(usize::from(timer.kind)).map_or("an answer", |info| &info.awaits);
     match timer.attempt {
         0 => format!("waits for {awaits}"),
@@ -205,7 +188,7 @@ pub fn timer(info: &ProtocolInfo, timer: Timer) -> String {
 }
 
 /// Returns the heading for the less common faults, including how many the budget allows.
-pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
+pub(crate) fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
     let kinds = more.iter().filter(|info| budget.count(info.kind) > 0).count();
     match kinds + usize::from(budget.partial_cuts && !budget.unbounded) {
         0 => "More faults".into(),
@@ -214,18 +197,18 @@ pub fn more_faults(budget: &Budget, more: &[BudgetInfo]) -> String {
 }
 
 /// Formats a count with the singular or plural noun.
-pub fn count(number: usize, one: &str, many: &str) -> String {
+pub(crate) fn count(number: usize, one: &str, many: &str) -> String {
     if number == 1 { format!("1 {one}") } else { format!("{number} {many}") }
 }
 
 /// Capitalises `words` and adds a full stop.
-pub fn sentence(words: &str) -> String {
+pub(crate) fn sentence(words: &str) -> String {
     let stop = if words.ends_with(['.', '!', '?']) { "" } else { "." };
     capitalized(words) + stop
 }
 
 /// Capitalises the first letter, unless the text starts with a short name such as `p1`.
-pub fn capitalized(words: &str) -> String {
+pub(crate) fn capitalized(words: &str) -> String {
     if words.as_bytes().get(1).is_some_and(u8::is_ascii_digit) {
         return words.into();
     }

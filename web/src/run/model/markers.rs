@@ -4,22 +4,21 @@ use coordinator_core::{
     analysis::verdict::Verdict,
     event::Event,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
-    story::Beat,
     trace::Trace,
 };
 
 /// A step with a key event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Marker {
+pub(crate) struct Marker {
     /// The step; the cursor just after it shows what it did.
-    pub step: u32,
+    pub(crate) step: u32,
     /// The key event.
-    pub kind: MarkerKind,
+    pub(crate) kind: MarkerKind,
 }
 
 /// A kind of key event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MarkerKind {
+pub(crate) enum MarkerKind {
     /// A process knows the outcome.
     Decided(ProcessId, Decision),
     /// A process crashed.
@@ -40,41 +39,8 @@ pub enum MarkerKind {
     Noted,
 }
 
-impl MarkerKind {
-    /// Returns the legend label, which is also the marker's CSS class.
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Decided(_, Decision::Commit) => "commit",
-            Self::Decided(_, Decision::Abort) => "abort",
-            Self::Crashed(_) => "crash",
-            Self::Recovered(_) => "recovery",
-            Self::TimedOut(_) => "timeout",
-            Self::Cut => "cut",
-            Self::Healed => "healed",
-            Self::Lost => "lost",
-            Self::Violated => "violation",
-            Self::Noted => "note",
-        }
-    }
-
-    /// Returns the marker's SVG path, 14 units high and centred on its position.
-    pub const fn path(self) -> &'static str {
-        match self {
-            Self::Decided(..) => "M0 2l5 5-5 5-5-5z",
-            Self::Crashed(_) => "M-4 3l8 8M4 3l-8 8",
-            Self::Recovered(_) => "M0 12V3M-4 7l4-4 4 4",
-            Self::TimedOut(_) => "M-3 3h6l-6 9h6z",
-            Self::Cut => "M-4 7h3M1 7h3M-1 3v8M1 3v8",
-            Self::Healed => "M-4 7h8",
-            Self::Lost => "M0 4v5M0 11v1",
-            Self::Violated => "M-6 1h12l-6 11z",
-            Self::Noted => "M-5 4h3l2 -3 2 3h3v6h-10z",
-        }
-    }
-}
-
 /// Returns the key events in order. A note before the first step needs no marker.
-pub fn markers(trace: &Trace) -> Vec<Marker> {
+pub(crate) fn markers(trace: &Trace) -> Vec<Marker> {
     with_violation(trace, first_violation(trace))
 }
 
@@ -102,11 +68,6 @@ pub(super) fn with_violation(trace: &Trace, violation: Option<u32>) -> Vec<Marke
         found.insert(found.partition_point(|other| other.step <= marker.step), marker);
     }
     found
-}
-
-/// Returns the zero-based index of the last step of each beat.
-pub fn phases(beats: &[Beat]) -> Vec<u32> {
-    beats.iter().map(|beat| beat.last_step - 1).collect()
 }
 
 /// Returns the first step that violates a property. Violations are permanent.

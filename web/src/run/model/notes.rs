@@ -8,7 +8,7 @@ use super::run::Run;
 ///
 /// A new note is anchored to the latest event, so that it follows that event when the run is
 /// edited.
-pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
+pub(crate) fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
     let mut notes = run.scenario().notes.clone();
     let stands_here = |note: &Note| run.trace.cursor_of(&note.trigger) == Some(cursor);
     let place = notes.list.iter().position(stands_here);
@@ -26,7 +26,7 @@ pub fn with_text_at(run: &Run, cursor: u32, text: &str) -> Notes {
 
 /// Returns each note's index and the cursor at which it appears. Notes whose event never occurs
 /// come first.
-pub fn in_order(run: &Run) -> Vec<(usize, Option<u32>)> {
+pub(crate) fn in_order(run: &Run) -> Vec<(usize, Option<u32>)> {
     let list = run.scenario().notes.list.iter().enumerate();
     let mut notes: Vec<_> =
         list.map(|(place, note)| (place, run.trace.cursor_of(&note.trigger))).collect();

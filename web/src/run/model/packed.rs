@@ -7,13 +7,13 @@ use serde::{Serialize, de::DeserializeOwned};
 /// # Panics
 ///
 /// Never, because plain data always serialises.
-pub fn pack<T: Serialize>(value: &T) -> String {
+pub(crate) fn pack<T: Serialize>(value: &T) -> String {
     let bytes = postcard::to_allocvec(value).expect("plain data serialises");
     bytes.into_iter().map(char::from).collect()
 }
 
 /// Parses the output of [`pack`]. Returns `None` if it is invalid.
-pub fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
+pub(crate) fn unpack<T: DeserializeOwned>(text: &str) -> Option<T> {
     let bytes =
         text.chars().map(|character| u8::try_from(character).ok()).collect::<Option<Vec<u8>>>()?;
     postcard::from_bytes(&bytes).ok()

@@ -4,7 +4,7 @@ use coordinator_core::protocol::ProtocolFamily;
 
 /// A panel. The numbers are part of every link: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Panel {
+pub(crate) enum Panel {
     /// The event list.
     Events,
     /// One card per process.
@@ -27,7 +27,7 @@ pub enum Panel {
 
 impl Panel {
     /// Every panel, in the order of the tabs.
-    pub const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Diagram,
         Self::Events,
         Self::Saga,
@@ -40,19 +40,19 @@ impl Panel {
     ];
 
     /// Returns the panels for a protocol family, in tab order.
-    pub fn of(family: ProtocolFamily) -> impl Iterator<Item = Self> {
+    pub(crate) fn of(family: ProtocolFamily) -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().filter(move |panel| *panel != Self::Saga || family.info().has_steps)
     }
 
     /// Returns the panel with `number`, or the event list if it is unknown or unavailable for the
     /// family.
-    pub fn numbered(number: u8, family: ProtocolFamily) -> Self {
+    pub(crate) fn numbered(number: u8, family: ProtocolFamily) -> Self {
         let found = Self::of(family).find(|panel| panel.number() == number);
         found.unwrap_or(Self::Events)
     }
 
     /// Returns the number used in links.
-    pub const fn number(self) -> u8 {
+    pub(crate) const fn number(self) -> u8 {
         match self {
             Self::Events => 0,
             Self::Processes => 1,
@@ -85,7 +85,7 @@ impl Panel {
     }
 
     /// Returns the panel's label within its tab.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Events => "Events",
             Self::Processes => "Processes",
@@ -100,7 +100,7 @@ impl Panel {
     }
 
     /// Returns the name used in element ids and CSS.
-    pub const fn id(self) -> &'static str {
+    pub(crate) const fn id(self) -> &'static str {
         match self {
             Self::Events => "events",
             Self::Processes => "processes",

@@ -5,20 +5,20 @@ pub(crate) const MAX_RUNS: usize = 12;
 
 /// A saved run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RecentRun {
+pub(crate) struct RecentRun {
     /// The link code.
-    pub code: String,
+    pub(crate) code: String,
     /// The protocol and title.
-    pub title: String,
+    pub(crate) title: String,
 }
 
 /// The runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RecentRuns(pub Vec<RecentRun>);
+pub(crate) struct RecentRuns(pub(crate) Vec<RecentRun>);
 
 impl RecentRuns {
     /// Parses one run per line: a link code, a space and a title. Invalid lines are skipped.
-    pub fn from_text(text: &str) -> Self {
+    pub(crate) fn from_text(text: &str) -> Self {
         let run = |line: &str| {
             let (code, title) = line.split_once(' ')?;
             Some(RecentRun { code: code.into(), title: title.into() })
@@ -27,20 +27,20 @@ impl RecentRuns {
     }
 
     /// Serialises the list for [`RecentRuns::from_text`].
-    pub fn to_text(&self) -> String {
+    pub(crate) fn to_text(&self) -> String {
         let line = |run: &RecentRun| [&run.code, " ", &run.title.replace('\n', " "), "\n"].concat();
         self.0.iter().map(line).collect()
     }
 
     /// Adds a run at the front and removes `replaced`, the run that it supersedes.
-    pub fn add(&mut self, run: RecentRun, replaced: Option<&str>) {
+    pub(crate) fn add(&mut self, run: RecentRun, replaced: Option<&str>) {
         self.0.retain(|other| other.code != run.code && Some(&*other.code) != replaced);
         self.0.insert(0, run);
         self.0.truncate(MAX_RUNS);
     }
 
     /// Removes a run.
-    pub fn remove(&mut self, code: &str) {
+    pub(crate) fn remove(&mut self, code: &str) {
         self.0.retain(|run| run.code != code);
     }
 }

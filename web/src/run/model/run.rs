@@ -38,17 +38,17 @@ pub struct Run {
     /// Everything that happened; the scenario is `trace.scenario`.
     pub trace: Trace,
     /// The beats.
-    pub beats: Vec<Beat>,
+    pub(crate) beats: Vec<Beat>,
     /// The frames of playback.
-    pub timeline: Timeline,
+    pub(crate) timeline: Timeline,
     /// The key events.
-    pub markers: Vec<Marker>,
+    pub(crate) markers: Vec<Marker>,
     /// A hash of the run's events.
-    pub digest: u32,
+    pub(crate) digest: u32,
     /// The author's notes in order, each with the cursor at which it appears.
-    pub notes: Vec<(u32, String)>,
+    pub(crate) notes: Vec<(u32, String)>,
     /// The run's library entry, if any.
-    pub entry: Option<&'static Entry>,
+    pub(crate) entry: Option<&'static Entry>,
     /// The derived title and description, if neither the author nor the library names the run.
     pub(super) subject: Option<Subject>,
     /// Arranges the picture of the run's protocol, if it has one of its own.
@@ -79,7 +79,7 @@ impl Eq for Run {}
 
 impl Run {
     /// Simulates a scenario to its end.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn of(scenario: &Scenario) -> Self {
         Self::of_trace(simulate(scenario))
     }
 
@@ -105,7 +105,7 @@ impl Run {
 
     /// Returns the first run, without linking in other protocols, the library or the evaluation of
     /// properties.
-    pub fn first() -> Self {
+    pub(crate) fn first() -> Self {
         let trace = simulate_first_run().with_shop_names();
         let beats = Beat::of_correct_commit(&trace);
         let markers = with_violation(&trace, None);
@@ -120,7 +120,7 @@ impl Run {
         markers: Vec<Marker>,
     ) -> Self {
         Self {
-            timeline: Timeline::of_beats(&trace, &beats),
+            timeline: Timeline::of(&trace, &beats),
             beats,
             picture: None,
             judge: None,
@@ -216,19 +216,19 @@ impl Run {
     }
 
     /// Returns the name of the protocol and variant.
-    pub fn protocol(&self) -> &'static str {
+    pub(crate) fn protocol(&self) -> &'static str {
         let scenario = self.scenario();
         scenario.info().variant_of(&scenario.options).name
     }
 
     /// Returns the name that the run's program declares, or else that of its protocol and variant.
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         self.scenario().user_program().map_or_else(|| self.protocol(), |program| program.name())
     }
 
     /// Returns the author's title, the library title, the name of a variation or a script, or else
     /// a summary of the size and faults.
-    pub fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         let title = &self.scenario().notes.title;
         if !title.is_empty() {
             return title.clone();
@@ -265,30 +265,30 @@ impl Run {
     }
 
     /// Returns the note at `cursor`, or an empty string.
-    pub fn note_at(&self, cursor: u32) -> String {
+    pub(crate) fn note_at(&self, cursor: u32) -> String {
         let notes = self.notes.iter().filter(|(at, _)| *at == cursor);
         notes.map(|(_, text)| text.as_str()).collect::<Vec<_>>().join(" ")
     }
 
     /// Returns the next cursor with a note.
-    pub fn next_note(&self, cursor: u32) -> Option<u32> {
+    pub(crate) fn next_note(&self, cursor: u32) -> Option<u32> {
         self.notes.iter().map(|(at, _)| *at).find(|at| *at > cursor)
     }
 
     /// Returns the previous cursor with a note.
-    pub fn note_before(&self, cursor: u32) -> Option<u32> {
+    pub(crate) fn note_before(&self, cursor: u32) -> Option<u32> {
         self.notes.iter().map(|(at, _)| *at).rfind(|at| *at < cursor)
     }
 
     /// Returns the name for exported files, without an extension.
-    pub fn file_name(&self) -> &'static str {
+    pub(crate) fn file_name(&self) -> &'static str {
         let scenario = self.scenario();
         self.entry
             .map_or_else(|| scenario.info().variant_of(&scenario.options).id, |entry| entry.id)
     }
 
     /// Returns whether the run violates a property or leaves a process blocked.
-    pub fn goes_wrong(&self) -> bool {
+    pub(crate) fn goes_wrong(&self) -> bool {
         self.is_violated() || !self.trace.blocked_at(self.end()).is_empty()
     }
 
@@ -298,12 +298,12 @@ impl Run {
     }
 
     /// Returns the last cursor.
-    pub fn end(&self) -> u32 {
+    pub(crate) fn end(&self) -> u32 {
         self.trace.len()
     }
 
     /// Returns the step at which the intervention with this index took effect.
-    pub fn step_of(&self, intervention: usize) -> Option<u32> {
+    pub(crate) fn step_of(&self, intervention: usize) -> Option<u32> {
         let mut steps = self.trace.steps.iter();
         let step =
             steps.position(|step| step.intervention.map(usize::from) == Some(intervention))?;
@@ -319,7 +319,7 @@ impl Run {
 
     /// Returns the number of log writes by `process` up to `cursor`, as counted by
     /// [`coordinator_core::scenario::Trigger::AfterWrite`].
-    pub fn writes(&self, process: ProcessId, cursor: u32) -> u16 {
+    pub(crate) fn writes(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(
             cursor,
             |event| matches!(event, Event::Wrote { process: by, .. } if *by == process),
@@ -328,19 +328,19 @@ impl Run {
 
     /// Returns the number of messages sent by `process` up to `cursor`, as counted by
     /// [`coordinator_core::scenario::Trigger::AfterSend`].
-    pub fn sends(&self, process: ProcessId, cursor: u32) -> u16 {
+    pub(crate) fn sends(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(cursor, |event| matches!(event, Event::Sent { from, .. } if *from == process))
     }
 
     /// Returns whether `process` has yet to cast its vote at `cursor`.
-    pub fn may_change_vote(&self, process: ProcessId, cursor: u32) -> bool {
+    pub(crate) fn may_change_vote(&self, process: ProcessId, cursor: u32) -> bool {
         let voted =
             |event: &Event| matches!(event, Event::WorkEnded { process: by, .. } if *by == process);
         self.vote_place(process).is_some() && !self.trace.events_until(cursor).iter().any(voted)
     }
 
     /// Returns the index of a process's vote in the scenario, if it votes.
-    pub fn vote_place(&self, process: ProcessId) -> Option<usize> {
+    pub(crate) fn vote_place(&self, process: ProcessId) -> Option<usize> {
         self.trace.setup.workers().into_iter().position(|other| other == process)
     }
 

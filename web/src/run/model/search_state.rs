@@ -16,7 +16,7 @@ use crate::platform::worker::Answer;
 /// The status of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "the page has one; large with 64-bit pointers only")]
-pub enum Stage {
+pub(crate) enum Stage {
     /// No search has started.
     #[default]
     Idle,
@@ -30,7 +30,7 @@ pub enum Stage {
 
 /// A question that the checker answers with a yes or a no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Question {
+pub(crate) enum Question {
     /// "Is it safe?"
     Safety,
     /// "Can it block?"
@@ -48,36 +48,36 @@ impl Question {
 
 /// A preset question and its results so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Preset {
+pub(crate) struct Preset {
     /// The question.
-    pub question: Question,
+    pub(crate) question: Question,
     /// The run that the question is about.
-    pub scenario: Scenario,
+    pub(crate) scenario: Scenario,
     /// The searches of the smaller cases that the user has asked for.
     pub(crate) accepted: Vec<Search>,
     /// The result of each finished search, in order.
-    pub results: Vec<Checked>,
+    pub(crate) results: Vec<Checked>,
 }
 
 /// The page's view of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SearchState {
+pub(crate) struct SearchState {
     /// The status.
-    pub stage: Stage,
+    pub(crate) stage: Stage,
     /// The link code and settings that the user requested.
-    pub asked: Option<(String, SearchSettings)>,
+    pub(crate) asked: Option<(String, SearchSettings)>,
     /// The link code and settings actually searched, which may be a smaller case.
-    pub searched: Option<(String, SearchSettings)>,
+    pub(crate) searched: Option<(String, SearchSettings)>,
     /// The differences in the smaller case. Empty if there is none.
-    pub changes: Vec<Change>,
+    pub(crate) changes: Vec<Change>,
     /// The smaller cases that the check has answered by itself, the smallest first. A conclusive
     /// result clears them.
-    pub cases: Vec<CaseReport>,
+    pub(crate) cases: Vec<CaseReport>,
     /// The largest state count reported so far. The current count decreases whenever the check
     /// starts another search.
-    pub most_states: u32,
+    pub(crate) most_states: u32,
     /// The question that the search helps to answer, if any.
-    pub preset: Option<Preset>,
+    pub(crate) preset: Option<Preset>,
 }
 
 /// The state count at which a search is considered long: about a minute on a slow phone.
@@ -86,7 +86,7 @@ const LONG: u32 = 300_000;
 impl SearchState {
     /// Returns whether to offer a smaller case, because the search is long, was stopped or ran out
     /// of space.
-    pub fn is_too_large(&self) -> bool {
+    pub(crate) fn is_too_large(&self) -> bool {
         match &self.stage {
             Stage::Running(Some(_)) => self.most_states >= LONG,
             Stage::Done(checked) => {
@@ -99,7 +99,7 @@ impl SearchState {
 
     /// Describes the result, noting if it holds only for a smaller case. Returns `None` until the
     /// search ends.
-    pub fn result(&self) -> Option<String> {
+    pub(crate) fn result(&self) -> Option<String> {
         let Stage::Done(checked) = &self.stage else {
             return None;
         };
@@ -110,7 +110,7 @@ impl SearchState {
 
     /// Returns whether the result applies only to the smaller case. A run found with crashes
     /// between inputs is also valid for the original query.
-    pub fn holds_for_less(&self) -> bool {
+    pub(crate) fn holds_for_less(&self) -> bool {
         match &self.stage {
             Stage::Done(Checked { report, .. }) => match report.result {
                 SearchResult::Found => self.changes.iter().any(|change| *change != Change::Grain),
@@ -122,13 +122,13 @@ impl SearchState {
     }
 
     /// Describes how the smaller case differs, as a sentence fragment.
-    pub fn differences(&self) -> String {
+    pub(crate) fn differences(&self) -> String {
         differences(&self.changes)
     }
 }
 
 /// Describes `changes` as a sentence fragment.
-pub fn differences(changes: &[Change]) -> String {
+pub(crate) fn differences(changes: &[Change]) -> String {
     changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
 
@@ -151,7 +151,7 @@ pub(crate) fn supported(mut settings: SearchSettings) -> SearchSettings {
 
 /// Returns whether checks of two runs explore the same schedules, as those of a run and its
 /// counterexample do.
-pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
+pub(crate) fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> bool {
     let same_votes =
         if settings.budget.all_votes { a.votes.len() == b.votes.len() } else { a.votes == b.votes };
     same_votes
@@ -162,7 +162,7 @@ pub fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettings) -> 
 /// An update to a [`SearchState`].
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "consumed at once, never stored")]
-pub enum News {
+pub(crate) enum News {
     /// A search begins.
     Asked(String, SearchSettings),
     /// A preset question is asked.

@@ -31,7 +31,7 @@ const MAX_STOPS: usize = 4;
 
 /// The frames of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Timeline {
+pub(crate) struct Timeline {
     /// The cursor of each frame, and the time for which it is shown at normal speed.
     frames: Vec<(u32, u32)>,
     /// The stops that show only their last step, because of [`Self::watch`].
@@ -40,11 +40,7 @@ pub struct Timeline {
 
 impl Timeline {
     /// Computes the frames of a run.
-    pub fn of(trace: &Trace) -> Self {
-        Self::of_beats(trace, &Beat::all(trace))
-    }
-
-    pub(super) fn of_beats(trace: &Trace, beats: &[Beat]) -> Self {
+    pub(super) fn of(trace: &Trace, beats: &[Beat]) -> Self {
         let mut frames = vec![(0, START_MS)];
         // Whether a stop since the last fault or log write has shown that retries are lost.
         let mut has_retried = false;
@@ -137,7 +133,7 @@ impl Timeline {
     }
 
     /// Returns the cursor of the first frame after `cursor`.
-    pub fn next_frame(&self, cursor: u32) -> u32 {
+    pub(crate) fn next_frame(&self, cursor: u32) -> u32 {
         let next = self.frames.partition_point(|(at, _)| *at <= cursor);
         self.frames.get(next).map_or(cursor, |(at, _)| *at)
     }
@@ -148,7 +144,7 @@ impl Timeline {
     }
 
     /// Returns the time for which playback stays at `cursor`, which is 0 between frames.
-    pub fn step_ms(&self, cursor: u32, speed_percent: u32) -> u32 {
+    pub(crate) fn step_ms(&self, cursor: u32, speed_percent: u32) -> u32 {
         let frame = self.frames.binary_search_by_key(&cursor, |(at, _)| *at);
         frame.map_or(0, |place| self.frames[place].1) * 100 / speed_percent.max(1)
     }

@@ -151,7 +151,7 @@ pub enum Action {
     Faster,
     /// Plays slower.
     Slower,
-    /// Selects a speed by its index in [`Speed::PERCENT`](super::Speed::PERCENT).
+    /// Selects a speed by its index in `Speed::PERCENT`.
     SetSpeed(u8),
     /// Goes to the beginning, as an action that can be undone.
     Restart,
@@ -159,7 +159,7 @@ pub enum Action {
     Undo,
     /// Redoes the last undone action.
     Redo,
-    /// Restores the session saved by [`State::visit`](super::State::visit) before a reload.
+    /// Restores the session saved by `State::visit` before a reload.
     Resume(Rc<str>),
     /// Switches to a branch.
     Switch(u32),

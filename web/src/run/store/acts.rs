@@ -50,7 +50,7 @@ impl Acts {
     };
     /// Like [`Self::ALL`], for a page that checks edits itself because it can record the missing
     /// replies.
-    pub const UNGUARDED: &'static Self = &Self { apply: State::act, ..*Self::ALL };
+    pub(crate) const UNGUARDED: &'static Self = &Self { apply: State::act, ..*Self::ALL };
 }
 
 fn address(state: &State) -> String {

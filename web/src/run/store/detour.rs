@@ -17,7 +17,7 @@ use crate::{
 /// The run that the user has left to see a counterexample or a twin. Any other change of the run ends
 /// the detour.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Detour {
+pub(crate) struct Detour {
     pub(crate) origin: Rc<Run>,
     /// The pair that the current run belongs to, unless it is a counterexample.
     pub(crate) twins: Option<Rc<Twins>>,

@@ -13,7 +13,7 @@ const WAITING: &str = "Loading… The run waits here until your change can be ap
 
 /// A press on the picture, which is the only control that offers a change so early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct EarlyPress {
+pub(crate) struct EarlyPress {
     cursor: u32,
     change: Change,
 }

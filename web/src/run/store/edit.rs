@@ -12,7 +12,7 @@ use crate::run::model::{panel::Panel, run::Run, system::Family};
 
 impl State {
     /// The reason for refusing an edit that a recording does not cover.
-    pub const NOT_RECORDED: &str = "A recording does not cover that change. To play it, open the recorded run in the Lab and choose “Edit a copy”.";
+    pub(crate) const NOT_RECORDED: &str = "A recording does not cover that change. To play it, open the recorded run in the Lab and choose “Edit a copy”.";
 
     /// Like [`Self::act`], but refuses a run that would be cut off where its recording ends.
     pub(super) fn act_if_recorded(&mut self, action: Action) {

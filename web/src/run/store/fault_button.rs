@@ -27,11 +27,11 @@ pub enum FaultButton {
 
 impl FaultButton {
     /// All buttons, in display order.
-    pub const ALL: [Self; 6] =
+    pub(crate) const ALL: [Self; 6] =
         [Self::Crash, Self::Partition, Self::Drop, Self::Delay, Self::Duplicate, Self::Vote];
 
     /// Returns the button's label.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Crash => "Crash",
             Self::Drop => "Drop",
@@ -43,7 +43,7 @@ impl FaultButton {
     }
 
     /// Returns the title of the button's menu.
-    pub const fn title(self) -> &'static str {
+    pub(crate) const fn title(self) -> &'static str {
         match self {
             Self::Crash => "Crash a process",
             Self::Drop => MessageFault::Drop.title(),

@@ -12,7 +12,7 @@ const MAX_RUNS: usize = 8;
 
 /// A sequence of runs, each of which the user made by changing the one before.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Lineage(Vec<Rc<Run>>);
+pub(crate) struct Lineage(Vec<Rc<Run>>);
 
 impl Lineage {
     /// Returns the link codes of the runs, for [`Self::of_codes`].

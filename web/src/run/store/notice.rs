@@ -17,26 +17,26 @@ const MAX_NAMED: usize = 4;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     /// The sentence.
-    pub words: Rc<str>,
+    pub(crate) words: Rc<str>,
     /// Whether the notice persists until it is closed or another action occurs.
-    pub stays: bool,
+    pub(crate) stays: bool,
     /// Whether the notice has a button that undoes the action.
     pub(crate) offers_undo: bool,
 }
 
 impl Notice {
     /// Creates a persistent notice.
-    pub fn that_stays(words: impl Into<Rc<str>>) -> Self {
+    pub(crate) fn that_stays(words: impl Into<Rc<str>>) -> Self {
         Self { words: words.into(), stays: true, offers_undo: false }
     }
 
     /// Returns whether this is a temporary notice with the given text.
-    pub fn goes_with(&self, sentence: &str) -> bool {
+    pub(crate) fn goes_with(&self, sentence: &str) -> bool {
         !self.stays && *self.words == *sentence
     }
 
     /// Creates a temporary notice.
-    pub fn that_goes(words: impl Into<Rc<str>>) -> Self {
+    pub(crate) fn that_goes(words: impl Into<Rc<str>>) -> Self {
         Self { words: words.into(), stays: false, offers_undo: false }
     }
 }

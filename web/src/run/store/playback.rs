@@ -57,7 +57,7 @@ impl Playback {
     }
 
     /// Returns whether a timer advances the run.
-    pub const fn is_playing(self) -> bool {
+    pub(crate) const fn is_playing(self) -> bool {
         matches!(self, Self::Playing { .. } | Self::Rewound(Rewind { is_held: false, .. }))
     }
 

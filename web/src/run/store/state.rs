@@ -29,51 +29,51 @@ pub struct State {
     /// The current screen.
     pub screen: Screen,
     /// The settings of a model check.
-    pub settings: SearchSettings,
+    pub(crate) settings: SearchSettings,
     /// The run.
     pub run: Rc<Run>,
     /// The number of runs opened before this one. Each has a browser history entry.
-    pub opened: u32,
+    pub(crate) opened: u32,
     /// The cursor: how many steps are shown.
     pub cursor: u32,
     /// The furthest cursor viewed. Intervening before it creates a branch.
-    pub furthest: u32,
+    pub(crate) furthest: u32,
     /// The manual interventions since the run was opened or reconfigured.
-    pub by_hand: Rc<Vec<Intervention>>,
+    pub(crate) by_hand: Rc<Vec<Intervention>>,
     /// The runs from which the user made this one.
-    pub lineage: Lineage,
+    pub(crate) lineage: Lineage,
     /// The run that the user has left for a look at this one.
-    pub detour: Option<Detour>,
+    pub(crate) detour: Option<Detour>,
     /// The twin of the run that the URL has asked for, until its search ends.
-    pub asked_twin: Option<TwinPlace>,
+    pub(crate) asked_twin: Option<TwinPlace>,
     /// The state of playback.
     pub playback: Playback,
     /// The changes that the user may make.
-    pub rules: Rules,
+    pub(crate) rules: Rules,
     /// The playback speed.
     pub speed: Speed,
     /// The selection.
     pub selection: Selection,
     /// The process whose causal past the diagram shows.
-    pub past_of: Option<ProcessId>,
+    pub(crate) past_of: Option<ProcessId>,
     /// The open menu.
     pub menu: Option<MenuRequest>,
     /// The fault button that opened the menu, if any.
-    pub fault_button: Option<FaultButton>,
+    pub(crate) fault_button: Option<FaultButton>,
     /// The open dialog.
-    pub dialog: Option<Dialog>,
+    pub(crate) dialog: Option<Dialog>,
     /// The view settings, which are part of the URL.
-    pub view: View,
+    pub(crate) view: View,
     /// Undo, redo, branches.
-    pub history: Rc<History>,
+    pub(crate) history: Rc<History>,
     /// The error from opening a link or file, if any.
     pub problem: Option<Problem>,
     /// A sentence about the last action, such as why it was refused.
     pub notice: Option<Notice>,
     /// The functions that create new runs. Until they load, only the first run is available.
-    pub acts: Option<&'static Acts>,
+    pub(crate) acts: Option<&'static Acts>,
     /// The presses that wait for those functions.
-    pub early_presses: Rc<Vec<EarlyPress>>,
+    pub(crate) early_presses: Rc<Vec<EarlyPress>>,
 }
 
 impl State {
@@ -83,7 +83,7 @@ impl State {
     }
 
     /// Returns the playback speed, in percent.
-    pub const fn speed_percent(&self) -> u32 {
+    pub(crate) const fn speed_percent(&self) -> u32 {
         self.speed.percent()
     }
 
@@ -128,7 +128,7 @@ impl State {
     }
 
     /// Creates the state at the start of the first run.
-    pub fn first_run() -> Self {
+    pub(crate) fn first_run() -> Self {
         let run = Run::first();
         run.find_firings();
         Self { acts: Some(Acts::ALL), ..Self::at(run, 0) }
@@ -169,7 +169,7 @@ impl State {
     }
 
     /// Returns a link with the run, cursor and view settings.
-    pub fn link(&self) -> Link {
+    pub(crate) fn link(&self) -> Link {
         Link {
             cursor: Some(self.cursor),
             view: self.view,
@@ -179,7 +179,7 @@ impl State {
     }
 
     /// Returns the URL fragment of the state, including the screen and its query.
-    pub fn address(&self) -> String {
+    pub(crate) fn address(&self) -> String {
         match self.acts {
             Some(acts) => (acts.address)(self),
             None => routes::first_run(self.screen, self.cursor),
@@ -187,7 +187,7 @@ impl State {
     }
 
     /// Returns the run's library name, or else its link code.
-    pub fn code(&self) -> String {
+    pub(crate) fn code(&self) -> String {
         if let Some(entry) = self.run.entry {
             return entry.id.into();
         }
@@ -222,12 +222,12 @@ pub struct MenuRequest {
     /// The menu's target.
     pub target: Selection,
     /// The distance from the left edge of the window, in CSS pixels.
-    pub x: i32,
+    pub(crate) x: i32,
     /// The distance from the top edge of the window, in CSS pixels.
-    pub y: i32,
+    pub(crate) y: i32,
     /// The messages that the target's label stands for, if there are several, so that the menu has
     /// to ask which.
-    pub shared: Option<Vec<MessageId>>,
+    pub(crate) shared: Option<Vec<MessageId>>,
 }
 
 impl MenuRequest {
@@ -242,7 +242,7 @@ pub struct Speed(pub(super) u8);
 
 impl Speed {
     /// Every speed, in per cent.
-    pub const PERCENT: [u32; 7] = [25, 50, 100, 200, 400, 800, 1_600];
+    pub(crate) const PERCENT: [u32; 7] = [25, 50, 100, 200, 400, 800, 1_600];
 
     /// Returns the speed as a percentage of normal.
     pub const fn percent(self) -> u32 {
@@ -269,11 +269,11 @@ impl Default for Speed {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// The original input.
-    pub received: String,
+    pub(crate) received: String,
     /// The cause and a suggested fix.
-    pub why: String,
+    pub(crate) why: String,
     /// The run of the library that may have been meant.
-    pub suggestion: Option<&'static str>,
+    pub(crate) suggestion: Option<&'static str>,
     /// The place that opens the input, if it is not a run.
-    pub destination: Option<Destination>,
+    pub(crate) destination: Option<Destination>,
 }

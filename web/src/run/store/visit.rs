@@ -9,7 +9,7 @@ use crate::run::model::history::Visit;
 
 impl State {
     /// Serialises the session for [`Action::Resume`](super::Action::Resume).
-    pub fn visit(&self) -> String {
+    pub(crate) fn visit(&self) -> String {
         let Self { run, cursor, furthest, by_hand, history, .. } = self.kept();
         let mut history = Rc::unwrap_or_clone(history);
         history.leave(run.scenario(), cursor);
@@ -19,7 +19,7 @@ impl State {
             .filter(|(_, intervention)| by_hand.contains(intervention))
             .map(|(place, _)| bounded(place))
             .collect();
-        Visit { history, by_hand, furthest, lineage: self.lineage.codes() }.to_text()
+        Visit { history, by_hand, furthest, lineage: self.lineage.codes() }.into_text()
     }
 
     /// Restores a saved session. Invalid text is ignored.

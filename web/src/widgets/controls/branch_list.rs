@@ -18,7 +18,7 @@ const PICTURE: Size = Size { width: 112, height: 56 };
 const MOST_CHOICES: usize = 6;
 
 /// Renders the tree of branches.
-pub fn branch_list(props: &BranchesProps) -> Html {
+pub(crate) fn branch_list(props: &BranchesProps) -> Html {
     let BranchesProps { history, run, dispatch } = props;
     let item = |branch: &Branch| {
         let current = branch.id == history.current();

@@ -18,21 +18,21 @@ use crate::{
 
 /// The properties of [`Branches`] and its list.
 #[derive(Clone, PartialEq, Properties)]
-pub struct BranchesProps {
+pub(crate) struct BranchesProps {
     /// The session's history. Its copy of the open run dates from when that branch was last left.
-    pub history: Rc<History>,
+    pub(crate) history: Rc<History>,
     /// The open run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// The id of the list.
-pub const POPOVER: &str = "branches";
+pub(crate) const POPOVER: &str = "branches";
 
 /// Renders the Branches button and its list.
 #[component]
-pub fn Branches(props: &BranchesProps) -> Html {
+pub(crate) fn Branches(props: &BranchesProps) -> Html {
     let opened = use_popover_open(POPOVER);
     html! {
         <>

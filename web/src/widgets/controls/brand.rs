@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::routes::PLAY_PAGE;
 
 /// Renders the logo and the name, as a link to the home page.
-pub fn brand() -> Html {
+pub(crate) fn brand() -> Html {
     html! { <h1 class="brand"><a href={PLAY_PAGE}>{ logo() }</a></h1> }
 }
 

@@ -16,19 +16,19 @@ use crate::run::{
 
 /// A validation error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wrong {
+pub(crate) struct Wrong {
     /// The control.
-    pub control: AttrValue,
+    pub(crate) control: AttrValue,
     /// The error message.
-    pub why: AttrValue,
+    pub(crate) why: AttrValue,
 }
 
 /// The content of a form: a run and optional search settings.
-pub type Shown = (Rc<Run>, Option<SearchSettings>);
+pub(crate) type Shown = (Rc<Run>, Option<SearchSettings>);
 
 /// Returns a form's error and a callback that sets it. The error is cleared when `shown` changes.
 #[hook]
-pub fn use_wrong(shown: Shown) -> (Option<Wrong>, Callback<Option<Wrong>>) {
+pub(crate) fn use_wrong(shown: Shown) -> (Option<Wrong>, Callback<Option<Wrong>>) {
     let state = use_state(|| None::<(Shown, Wrong)>);
     let wrong = state.as_ref().filter(|(of, _)| *of == shown).map(|(_, wrong)| wrong.clone());
     let say = Callback::from(move |wrong: Option<Wrong>| {
@@ -38,30 +38,30 @@ pub fn use_wrong(shown: Shown) -> (Option<Wrong>, Callback<Option<Wrong>>) {
 }
 
 /// An edit by a control.
-pub struct Change {
+pub(crate) struct Change {
     /// The control.
-    pub control: AttrValue,
+    pub(crate) control: AttrValue,
     /// The edited run, or an error message.
-    pub edited: Result<Edited, String>,
+    pub(crate) edited: Result<Edited, String>,
     /// Called if the edit is valid.
-    pub on_applied: Callback<()>,
+    pub(crate) on_applied: Callback<()>,
 }
 
 /// The run that controls edit, and their errors.
-pub struct Choices {
+pub(crate) struct Choices {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The error, if there is one.
-    pub wrong: Option<Wrong>,
+    pub(crate) wrong: Option<Wrong>,
     /// Called with each change.
-    pub onchange: Callback<Change>,
+    pub(crate) onchange: Callback<Change>,
     /// Clears the error, once the input that caused it is discarded.
-    pub ondiscard: Callback<()>,
+    pub(crate) ondiscard: Callback<()>,
 }
 
 impl Choices {
     /// Creates the editing context for a run. Each change produces a new run or a validation error.
-    pub fn new(
+    pub(crate) fn new(
         run: &Rc<Run>,
         (wrong, say): (Option<Wrong>, Callback<Option<Wrong>>),
         dispatch: &Dispatch,
@@ -89,12 +89,12 @@ impl Choices {
     }
 
     /// Returns a control's error message, if any.
-    pub fn error_at(&self, control: &str) -> Option<AttrValue> {
+    pub(crate) fn error_at(&self, control: &str) -> Option<AttrValue> {
         self.wrong.as_ref().filter(|wrong| wrong.control == control).map(|wrong| wrong.why.clone())
     }
 
     /// Returns a callback that applies a control's value to a draft.
-    pub fn edit<T: 'static>(
+    pub(crate) fn edit<T: 'static>(
         &self,
         control: impl Into<AttrValue>,
         change: impl Fn(&mut Draft, T) + 'static,
@@ -103,7 +103,7 @@ impl Choices {
     }
 
     /// Like `edit`, but for a control that may produce an error instead of a value.
-    pub fn try_edit<T: 'static>(
+    pub(crate) fn try_edit<T: 'static>(
         &self,
         control: impl Into<AttrValue>,
         change: impl Fn(&mut Draft, T) + 'static,

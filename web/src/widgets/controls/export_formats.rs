@@ -22,13 +22,13 @@ use crate::{
 
 /// The properties of [`ExportFormats`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct ExportFormatsProps {
+pub(crate) struct ExportFormatsProps {
     /// The run to export.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The worker that generates the files.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
     /// Receives the success or failure notice.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// The formats that are visible at first, after the PNG images.
@@ -36,7 +36,7 @@ const COMMON: [Format; 4] = [Format::Svg, Format::Animation, Format::Mermaid, Fo
 
 /// Renders the Download tab of the Share dialog: the common formats, and the others folded.
 #[component]
-pub fn ExportFormats(props: &ExportFormatsProps) -> Html {
+pub(crate) fn ExportFormats(props: &ExportFormatsProps) -> Html {
     let button = |format: Format| (format.info().name, save(props, format));
     let images =
         [("PNG image", save_picture(props)), ("PNG image of this step", save_stage(props))];

@@ -17,39 +17,39 @@ use crate::{
 
 /// The properties of the [`Exports`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct ExportsProps {
+pub(crate) struct ExportsProps {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// Whether there are branches to go to.
-    pub branched: bool,
+    pub(crate) branched: bool,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
     /// Reads and writes the files.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
     /// The colour theme.
     #[prop_or(Theme::System)]
-    pub theme: Theme,
+    pub(crate) theme: Theme,
     /// Selects the next theme.
     #[prop_or_default]
-    pub on_theme: Callback<()>,
+    pub(crate) on_theme: Callback<()>,
     /// Whether the menu ends with the site's footer, because the page has none.
     #[prop_or_default]
-    pub has_footer: bool,
+    pub(crate) has_footer: bool,
 }
 
 /// The id of the menu.
-pub const POPOVER: &str = "exports";
+pub(crate) const POPOVER: &str = "exports";
 
 /// Renders the menu of Play and Check.
 #[component]
-pub fn Exports(props: &ExportsProps) -> Html {
+pub(crate) fn Exports(props: &ExportsProps) -> Html {
     let content =
         html! { <><ul>{ presenting(&props.dispatch) }</ul>{ lazy(Lazy::Files(props.clone())) }</> };
     files("Present, search, help, theme and more", content)
 }
 
 /// Renders a menu with `content`, summarised by `about`.
-pub fn files(about: &'static str, content: Html) -> Html {
+pub(crate) fn files(about: &'static str, content: Html) -> Html {
     html! {
         <>
             <button type="button" class="icon-button" popovertarget={POPOVER} aria-label="Menu" title={about}>
@@ -63,7 +63,7 @@ pub fn files(about: &'static str, content: Html) -> Html {
 }
 
 /// Renders a menu entry that closes the menu when clicked.
-pub fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! {
         <li key={name}>
             <button type="button" popovertarget={POPOVER} popovertargetaction="hide" {onclick}>{ name }</button>
@@ -72,12 +72,12 @@ pub fn entry(name: &'static str, onclick: Callback<MouseEvent>) -> Html {
 }
 
 /// Renders the menu entry that starts a presentation.
-pub fn presenting(dispatch: &Dispatch) -> Html {
+pub(crate) fn presenting(dispatch: &Dispatch) -> Html {
     entry("Present", present(dispatch))
 }
 
 /// Renders the Present button of a wide header.
-pub fn present_button(dispatch: &Dispatch) -> Html {
+pub(crate) fn present_button(dispatch: &Dispatch) -> Html {
     html! {
         <button type="button" class="present-button wide-only" title="Present in full screen" onclick={present(dispatch)}>
             { icon(Icon::Present) }{ "Present" }
@@ -96,7 +96,7 @@ pub(crate) fn present(dispatch: &Dispatch) -> Callback<MouseEvent> {
 }
 
 /// Renders the entry that selects the next theme. The menu stays open.
-pub fn colours(theme: Theme, on_theme: &Callback<()>) -> Html {
+pub(crate) fn colours(theme: Theme, on_theme: &Callback<()>) -> Html {
     html! {
         <li>
             <button type="button" onclick={on_theme.reform(|_| ())}>

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::term::{of_field, term};
 
 /// Renders a control whose label links to the glossary. `about` is its tooltip.
-pub fn field(
+pub(crate) fn field(
     (id, name): (&'static str, impl Into<AttrValue>),
     about: &'static str,
     error: Option<AttrValue>,
@@ -33,20 +33,20 @@ pub fn field(
 
 /// The properties of a [`SelectField`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct SelectFieldProps {
+pub(crate) struct SelectFieldProps {
     /// The element id.
-    pub id: AttrValue,
+    pub(crate) id: AttrValue,
     /// The option labels.
-    pub choices: Vec<AttrValue>,
+    pub(crate) choices: Vec<AttrValue>,
     /// The index of the selected option.
-    pub chosen: usize,
+    pub(crate) chosen: usize,
     /// Called with the index of the newly selected option.
-    pub onchange: Callback<usize>,
+    pub(crate) onchange: Callback<usize>,
 }
 
 /// Renders a drop-down list.
 #[component]
-pub fn SelectField(props: &SelectFieldProps) -> Html {
+pub(crate) fn SelectField(props: &SelectFieldProps) -> Html {
     let select = use_node_ref();
     {
         // Reset the element after each render, so that a choice that the store rejected does not
@@ -76,7 +76,7 @@ pub fn SelectField(props: &SelectFieldProps) -> Html {
 }
 
 /// Renders a field that yields a number within inclusive bounds, or an error.
-pub fn number_field(
+pub(crate) fn number_field(
     id: &'static str,
     value: u32,
     (least, greatest): (u32, u32),
@@ -129,7 +129,7 @@ fn NumberInput(props: &NumberInputProps) -> Html {
 }
 
 /// Renders a segmented control with a label and description for each option.
-pub fn segments<T: Copy + PartialEq + 'static>(
+pub(crate) fn segments<T: Copy + PartialEq + 'static>(
     (id, name): (&'static str, &'static str),
     choices: &[(T, &'static str, &'static str)],
     chosen: T,

@@ -20,7 +20,7 @@ use crate::{
 
 /// Renders the menu's entries.
 #[component]
-pub fn FilesMenu(props: &ExportsProps) -> Html {
+pub(crate) fn FilesMenu(props: &ExportsProps) -> Html {
     let ExportsProps { run, branched, dispatch, worker, theme, on_theme, has_footer } = props;
 
     let tools = (dispatch.clone(), worker.clone());

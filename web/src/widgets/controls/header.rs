@@ -17,7 +17,7 @@ use crate::{
 /// switch.
 ///
 /// The page must also render [`Help`].
-pub fn header(screens: Html, tools: Html, theme: Theme, on_theme: &Callback<()>) -> Html {
+pub(crate) fn header(screens: Html, tools: Html, theme: Theme, on_theme: &Callback<()>) -> Html {
     html! {
         <header class="top-bar">
             { brand() }
@@ -30,7 +30,7 @@ pub fn header(screens: Html, tools: Html, theme: Theme, on_theme: &Callback<()>)
 
 /// Search, Help and the theme switch, for mounting into the `.site-tools` element of a static page.
 #[component]
-pub fn SiteTools() -> Html {
+pub(crate) fn SiteTools() -> Html {
     let (theme, on_theme) = use_theme();
     let search = format!("{}{SEARCH_PAGE}", page::root());
     html! { <>{ site_tools(search.into(), theme, &on_theme) }<Help /></> }

@@ -36,7 +36,7 @@ const KEYS: [(&str, &str); 15] = [
 
 /// Renders the Help dialog.
 #[component]
-pub fn Help() -> Html {
+pub(crate) fn Help() -> Html {
     dialog(html! { <>{ protocol_guide() }{ lazy(Lazy::Legend) }</> })
 }
 

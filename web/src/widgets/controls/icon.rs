@@ -4,9 +4,7 @@ use yew::prelude::*;
 
 /// An icon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Icon {
-    /// To the previous key event.
-    Previous,
+pub(crate) enum Icon {
     /// One event back.
     Back,
     /// Play.
@@ -15,8 +13,6 @@ pub enum Icon {
     Pause,
     /// One event forward.
     On,
-    /// To the next key event.
-    Next,
     /// Undo.
     Undo,
     /// Redo.
@@ -55,14 +51,6 @@ pub enum Icon {
     Doubt,
     /// Blocked.
     Blocked,
-    /// Waits for a write.
-    Writing,
-    /// Local work in progress.
-    Working,
-    /// A timer.
-    Timer,
-    /// Another transaction.
-    Rival,
     /// Search.
     Search,
     /// Presentation mode.
@@ -72,12 +60,10 @@ pub enum Icon {
 impl Icon {
     const fn path(self) -> &'static str {
         match self {
-            Self::Previous => "M6 5v14M19 5l-9 7 9 7z",
             Self::Back => "M15 5l-8 7 8 7",
             Self::Play => "M8 5l11 7-11 7z",
             Self::Pause => "M8 5v14M16 5v14",
             Self::On => "M9 5l8 7-8 7",
-            Self::Next => "M18 5v14M5 5l9 7-9 7z",
             Self::Undo => "M9 14L4 9l5-5M4 9h10a6 6 0 010 12h-3",
             Self::Redo => "M15 14l5-5-5-5M20 9H10a6 6 0 000 12h3",
             Self::Link => {
@@ -101,22 +87,14 @@ impl Icon {
             Self::Down => "M6 9l6 6 6-6",
             Self::Doubt => "M7.5 8.4a4.5 4.5 0 1 1 6.6 4.1C12.6 13.4 12 14.1 12 15.8M12 19.8v.6",
             Self::Blocked => "M7.9 2.7h8.1l5.2 5.2v8.1l-5.2 5.2H7.9l-5.2-5.2V7.9zM6.9 12h10.2",
-            Self::Writing => "M3.8 20.2l1.2-4.8 11.4-11.4 3.6 3.6-11.4 11.4zM14.1 6.3l3.6 3.6",
-            Self::Working => {
-                "M12 2.7v3.6M12 17.7v3.6M2.7 12h3.6M17.7 12h3.6M5.4 5.4l2.5 2.5M16 16l2.5 2.5M18.6 5.4l-2.5 2.5M7.9 16l-2.5 2.5"
-            }
-            Self::Timer => {
-                "M12 5.2a7.5 7.5 0 1 1 0 15a7.5 7.5 0 1 1 0-15zM12 8.7v4.3l3 2M9.3 2.2h5.4"
-            }
             Self::Search => "M11 4a7 7 0 100 14 7 7 0 000-14zM16 16l5 5",
             Self::Present => "M3 5h18v11H3zM12 16v4M8 20h8",
-            Self::Rival => "M3 12h12M10.5 6.8L15.8 12 10.5 17.2M20.2 4.5v15",
         }
     }
 }
 
 /// Renders an icon that is hidden from screen readers.
-pub fn icon(which: Icon) -> Html {
+pub(crate) fn icon(which: Icon) -> Html {
     glyph(which.path())
 }
 
@@ -131,27 +109,27 @@ pub(crate) fn glyph(path: &'static str) -> Html {
 
 /// The properties of an [`IconButton`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct IconButtonProps {
+pub(crate) struct IconButtonProps {
     /// The icon.
-    pub icon: Icon,
+    pub(crate) icon: Icon,
     /// The accessible name and tooltip.
-    pub name: AttrValue,
+    pub(crate) name: AttrValue,
     /// Additional information, such as a keyboard shortcut.
     #[prop_or_default]
-    pub hint: AttrValue,
+    pub(crate) hint: AttrValue,
     /// Whether the button is disabled.
     #[prop_or_default]
-    pub disabled: bool,
+    pub(crate) disabled: bool,
     /// Additional CSS classes.
     #[prop_or_default]
-    pub class: Classes,
+    pub(crate) class: Classes,
     /// The click handler.
-    pub onclick: Callback<MouseEvent>,
+    pub(crate) onclick: Callback<MouseEvent>,
 }
 
 /// Renders an icon button with an accessible name.
 #[component]
-pub fn IconButton(props: &IconButtonProps) -> Html {
+pub(crate) fn IconButton(props: &IconButtonProps) -> Html {
     let hint = if props.hint.is_empty() {
         props.name.clone()
     } else {

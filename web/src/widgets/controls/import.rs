@@ -25,7 +25,7 @@ use crate::{
 const STYLE: &str = include_str!("import.css");
 
 /// Opens a file, or explains why it cannot be opened.
-pub fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
+pub(crate) fn open_file(file: File, dispatch: &Dispatch, worker: &WorkerHandle) {
     let name = file.name();
     let place = format!("In the file {name}");
     let (dispatch, worker) = (dispatch.clone(), worker.clone());
@@ -110,16 +110,16 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
 
 /// The properties of the [`DropTarget`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct DropTargetProps {
+pub(crate) struct DropTargetProps {
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
     /// Reads files.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
 }
 
 /// Opens files and links that are dropped on the page or pasted outside a text field.
 #[component]
-pub fn DropTarget(props: &DropTargetProps) -> Html {
+pub(crate) fn DropTarget(props: &DropTargetProps) -> Html {
     let is_over = use_state_eq(|| false);
     let window = || web_sys::window().map(EventTarget::from);
 

@@ -18,7 +18,7 @@ const ABOUT_SLOW: &str =
 
 /// Renders the latency fields. Given a field's id, `error_at` returns its error, and `edit` returns
 /// the callback that receives the new latency or an error.
-pub fn latency_fields(
+pub(crate) fn latency_fields(
     latency: Latency,
     error_at: &dyn Fn(&str) -> Option<AttrValue>,
     edit: &dyn Fn(&'static str) -> Callback<Result<Latency, String>>,
@@ -70,7 +70,7 @@ pub fn latency_fields(
 }
 
 /// Renders the fields for the slow participant. See [`latency_fields`] for the callbacks.
-pub fn slow_fields(
+pub(crate) fn slow_fields(
     slow: Option<Slow>,
     participants: impl Iterator<Item = AttrValue>,
     error_at: &dyn Fn(&str) -> Option<AttrValue>,

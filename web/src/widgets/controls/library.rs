@@ -32,18 +32,18 @@ const SEARCH_FIELD: &str = "#picker input";
 
 /// The properties of the [`Library`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct LibraryProps {
+pub(crate) struct LibraryProps {
     /// The name of the run that is open, if it has one.
-    pub here: Option<&'static str>,
+    pub(crate) here: Option<&'static str>,
     /// The view settings, whose panel carries over to the next run.
-    pub view: View,
+    pub(crate) view: View,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Lists the featured runs, all library runs, or those that match the query.
 #[component]
-pub fn Library(props: &LibraryProps) -> Html {
+pub(crate) fn Library(props: &LibraryProps) -> Html {
     let query = use_state_eq(String::new);
     let is_browsing = use_state_eq(|| false);
     use_effect_with((), |()| {

@@ -8,7 +8,7 @@ use crate::run::{
 };
 
 /// Renders the polite live region. It is not atomic, so that a notice is not repeated at each step.
-pub fn live_line(at: &AtCursor, playback: Playback, notice: Option<&str>) -> Html {
+pub(crate) fn live_line(at: &AtCursor, playback: Playback, notice: Option<&str>) -> Html {
     let notice = notice.map(|notice| format!("{notice} "));
     let authors_note = at.run.note_at(at.cursor);
     let said = if authors_note.is_empty() { None } else { Some(format!(" {authors_note}")) };

@@ -19,7 +19,7 @@ use crate::{
 const MAX_QUOTED: usize = 600;
 
 /// Renders an import error with the input, the cause and a suggested fix.
-pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
+pub(crate) fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
     let open = problem.suggestion.and_then(entry).map(|entry| {
         let link = Box::new(Link::new(entry.scenario()));
         let onclick = dispatch.on_click(Action::Open { link, play: false });
@@ -63,7 +63,7 @@ pub fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
 }
 
 /// Renders a sentence, formatting text between backticks as code.
-pub fn quoting(sentence: &str) -> Html {
+pub(crate) fn quoting(sentence: &str) -> Html {
     sentence
         .split('`')
         .enumerate()
@@ -75,7 +75,7 @@ pub fn quoting(sentence: &str) -> Html {
 }
 
 /// Renders a notice. Screen readers receive it through the live region.
-pub fn notice(message: &str, dispatch: &Dispatch) -> Html {
+pub(crate) fn notice(message: &str, dispatch: &Dispatch) -> Html {
     notice_with(message, html! {}, dispatch)
 }
 

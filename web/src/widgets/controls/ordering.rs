@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 /// Renders the collapsed list with its item count.
-pub fn ordering(count: usize, list: Html) -> Html {
+pub(crate) fn ordering(count: usize, list: Html) -> Html {
     html! {
         if count > 0 {
             <details class="ordering">

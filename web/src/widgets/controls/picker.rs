@@ -17,18 +17,18 @@ use crate::{
 
 /// The properties of the [`Picker`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct PickerProps {
+pub(crate) struct PickerProps {
     /// The run that is open.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The view settings, whose panel carries over to the next run.
-    pub view: View,
+    pub(crate) view: View,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders a button with the protocol and run title, which opens the library.
 #[component]
-pub fn Picker(props: &PickerProps) -> Html {
+pub(crate) fn Picker(props: &PickerProps) -> Html {
     let PickerProps { run, view, dispatch } = props;
     // The list is recreated each time the popover opens, which clears the previous search.
     let opened = use_popover_open(POPOVER);

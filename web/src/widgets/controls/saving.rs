@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Returns a callback that downloads text or reports an error.
-pub fn text(
+pub(crate) fn text(
     file: String,
     media_type: &'static str,
     dispatch: &Dispatch,
@@ -25,7 +25,7 @@ pub fn text(
 }
 
 /// Returns a callback that downloads an SVG as a PNG or reports an error.
-pub fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, String>> {
+pub(crate) fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<String, String>> {
     let (file, dispatch) = (Rc::<str>::from(file), dispatch.clone());
     Callback::from(move |answer: Result<String, String>| {
         let (file, dispatch) = (file.clone(), dispatch.clone());

@@ -6,11 +6,11 @@ use super::icon::{Icon, icon};
 use crate::routes::{LAB_PAGE, LEARN_PAGE, Screen, compare, entry_url};
 
 /// The id of the links.
-pub const MENU: &str = "screens";
+pub(crate) const MENU: &str = "screens";
 
 /// Renders the header's links. On narrow screens they collapse into a menu labelled with the
 /// current screen.
-pub fn in_bar(here: &'static str, links: Html) -> Html {
+pub(crate) fn in_bar(here: &'static str, links: Html) -> Html {
     html! {
         <>
             <button type="button" class="screens-button" popovertarget={MENU} aria-label={format!("Screen: {here}")}>
@@ -40,6 +40,6 @@ pub(crate) fn entries(here: &'static str, play: Html) -> Html {
 
 /// Renders the entries for a page outside the playground, named `here`. Play reopens the user's
 /// run.
-pub fn screens(here: &'static str) -> Html {
+pub(crate) fn screens(here: &'static str) -> Html {
     entries(here, html! { <a href={entry_url(Screen::Play)}>{ Screen::Play.name() }</a> })
 }

@@ -34,11 +34,6 @@ const COUNT_FONT: u32 = 11;
 /// The distance in pixels from which a press is a drag.
 const DRAG_DISTANCE: i32 = 4;
 
-/// Renders the bar for the cursors in `range`.
-pub fn scrubber(run: &Rc<Run>, cursor: u32, range: (u32, u32), dispatch: &Dispatch) -> Html {
-    html! { <Scrubber run={run.clone()} {cursor} {range} dispatch={dispatch.clone()} /> }
-}
-
 /// Returns the position of the pointer on a track that fills an element.
 pub(crate) fn position_of(event: &MouseEvent, node: &NodeRef) -> Option<u32> {
     let bounds = node.cast::<Element>()?.get_bounding_client_rect();

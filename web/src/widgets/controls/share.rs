@@ -66,7 +66,7 @@ pub(crate) struct ShareDialogProps {
     #[prop_or_default]
     pub(crate) embed: Option<Html>,
     #[prop_or_default]
-    pub(crate) homework: Option<Html>,
+    pub homework: Option<Html>,
     /// The link to the homework, once it has a goal. It replaces `link` while that tab is selected.
     #[prop_or_default]
     pub(crate) homework_url: Option<String>,

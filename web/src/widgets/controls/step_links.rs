@@ -13,7 +13,7 @@ enum Piece<'a> {
 }
 
 /// Renders a sentence with a button for each step that it mentions.
-pub fn with_steps(sentence: &str, dispatch: &Dispatch) -> Html {
+pub(crate) fn with_steps(sentence: &str, dispatch: &Dispatch) -> Html {
     let piece = |piece| match piece {
         Piece::Words(words) => html! { words },
         Piece::Step(words, step) => {

@@ -6,13 +6,13 @@ use yew::prelude::*;
 use crate::{platform::page, routes};
 
 /// Renders a link to the glossary page with the file name `concept`.
-pub fn term(concept: &str, words: impl Into<AttrValue>) -> Html {
+pub(crate) fn term(concept: &str, words: impl Into<AttrValue>) -> Html {
     let href = page::root() + &routes::learn::page("concepts", concept);
     html! { <a class="term" {href}>{ words.into() }</a> }
 }
 
 /// Returns the glossary page for a property.
-pub fn of_property(id: &str) -> String {
+pub(crate) fn of_property(id: &str) -> String {
     match id {
         "ISO" => "isolation".into(),
         "SER" => "serializability".into(),
@@ -34,7 +34,7 @@ pub(crate) const fn of_level(level: Level) -> &'static str {
 }
 
 /// Returns the glossary page for a variant, or else for its protocol.
-pub fn of_variant(id: &str) -> &'static str {
+pub(crate) fn of_variant(id: &str) -> &'static str {
     let own = VARIANTS.iter().find(|(begins, _)| id.starts_with(begins));
     own.map_or("variant", |(_, concept)| concept)
 }
@@ -59,7 +59,7 @@ const VARIANTS: &[(&str, &str)] = &[
 ];
 
 /// Returns the glossary page for a form field.
-pub fn of_field(id: &str) -> Option<&'static str> {
+pub(crate) fn of_field(id: &str) -> Option<&'static str> {
     FIELDS.iter().find(|(field, _)| *field == id).map(|(_, concept)| *concept)
 }
 

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Renders the header.
-pub fn top_bar(
+pub(crate) fn top_bar(
     state: &UseReducerHandle<State>,
     theme: Theme,
     on_theme: &Callback<()>,
@@ -81,7 +81,7 @@ fn branches(state: &State, dispatch: &Dispatch) -> Html {
 
 /// Renders a link to a screen. Following it preserves the current state; opening it in a new tab
 /// starts the run from the beginning.
-pub fn screen_link(
+pub(crate) fn screen_link(
     name: &'static str,
     here: bool,
     to: Screen,

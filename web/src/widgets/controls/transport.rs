@@ -11,7 +11,7 @@ use super::{
 use crate::run::store::{Action, Dispatch, Speed, State};
 
 /// Renders the playback bar for the cursors in `range`, with the controls for single steps.
-pub fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
+pub(crate) fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
     html! {
         <section class="transport" aria-label="Transport">
             { beat_controls(state, range, dispatch) }
@@ -118,7 +118,7 @@ pub(crate) fn step_controls(
 }
 
 /// Formats a speed as a multiplier.
-pub fn speed_word(percent: u32) -> String {
+pub(crate) fn speed_word(percent: u32) -> String {
     match percent {
         25 => "¼×".into(),
         50 => "½×".into(),

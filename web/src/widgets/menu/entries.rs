@@ -18,7 +18,7 @@ use crate::run::{
 
 /// A page of the menu.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Page {
+pub(crate) enum Page {
     /// The most common actions.
     #[default]
     Root,
@@ -51,7 +51,7 @@ impl Act {
 }
 
 /// Removes the entries whose kind is not in `may`.
-pub fn only(groups: Vec<Group>, may: &[String]) -> Vec<Group> {
+pub(crate) fn only(groups: Vec<Group>, may: &[String]) -> Vec<Group> {
     let is_offered =
         |entry: &Entry| entry.kind.is_none_or(|kind| may.iter().any(|allowed| allowed == kind));
     let remaining = groups.into_iter().map(|group| Group {
@@ -66,7 +66,7 @@ const MAX_ENTRIES: usize = 6;
 
 /// Returns the groups for `page`. If a menu has main entries, those come first and *More* leads to
 /// the others.
-pub fn on_page(mut groups: Vec<Group>, page: Page) -> Vec<Group> {
+pub(crate) fn on_page(mut groups: Vec<Group>, page: Page) -> Vec<Group> {
     let entries = || groups.iter().flat_map(|group| &group.entries);
     let main = entries().filter(|entry| entry.is_main && entry.act.is_some()).count();
     let is_short = entries().count() <= MAX_ENTRIES && !groups.iter().all(|group| group.rare);
@@ -98,28 +98,28 @@ pub fn on_page(mut groups: Vec<Group>, page: Page) -> Vec<Group> {
 
 /// A group of related entries.
 #[derive(Clone, Debug)]
-pub struct Group {
+pub(crate) struct Group {
     /// The heading.
-    pub title: Cow<'static, str>,
+    pub(crate) title: Cow<'static, str>,
     /// The entries.
-    pub entries: Vec<Entry>,
+    pub(crate) entries: Vec<Entry>,
     /// Whether all but its main entries are left to the page *More*.
-    pub rare: bool,
+    pub(crate) rare: bool,
 }
 
 /// One line of the menu.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub(crate) struct Entry {
     /// The id used in tests and CSS.
-    pub id: &'static str,
+    pub(crate) id: &'static str,
     /// The label.
-    pub label: String,
+    pub(crate) label: String,
     /// Additional information, or the reason that the entry is disabled.
-    pub note: Option<String>,
+    pub(crate) note: Option<String>,
     /// The checked state, or `None` if the entry is not checkable.
-    pub ticked: Option<bool>,
+    pub(crate) ticked: Option<bool>,
     /// The action, or `None` if the entry is disabled.
-    pub act: Option<Act>,
+    pub(crate) act: Option<Act>,
     /// The entry's fault kind, which is retained when it is disabled.
     kind: Option<&'static str>,
     /// Whether the entry is on the first page whenever it is enabled.
@@ -128,7 +128,7 @@ pub struct Entry {
 
 /// The action of a menu entry.
 #[derive(Clone, Debug)]
-pub enum Act {
+pub(crate) enum Act {
     /// Acts on the run, and closes the menu.
     Do(Box<Action>),
     /// Turns to a page.
@@ -137,24 +137,24 @@ pub enum Act {
 
 impl Group {
     /// Creates a group.
-    pub fn new(title: impl Into<Cow<'static, str>>, entries: Vec<Entry>) -> Self {
+    pub(crate) fn new(title: impl Into<Cow<'static, str>>, entries: Vec<Entry>) -> Self {
         Self { title: title.into(), entries, rare: false }
     }
 
     /// Creates a group of rarely used entries.
-    pub const fn rare(title: &'static str, entries: Vec<Entry>) -> Self {
+    pub(crate) const fn rare(title: &'static str, entries: Vec<Entry>) -> Self {
         Self { title: Cow::Borrowed(title), entries, rare: true }
     }
 }
 
 impl Entry {
     /// Creates an entry that injects a fault at the cursor.
-    pub fn now(id: &'static str, label: impl Into<String>, fault: Fault) -> Self {
+    pub(crate) fn now(id: &'static str, label: impl Into<String>, fault: Fault) -> Self {
         Self::act(id, label, Action::Intervene(fault))
     }
 
     /// Creates an entry that schedules a fault for a trigger.
-    pub fn plan(
+    pub(crate) fn plan(
         id: &'static str,
         label: impl Into<String>,
         trigger: Trigger,
@@ -164,12 +164,12 @@ impl Entry {
     }
 
     /// Creates an entry that dispatches an action.
-    pub fn act(id: &'static str, label: impl Into<String>, action: Action) -> Self {
+    pub(crate) fn act(id: &'static str, label: impl Into<String>, action: Action) -> Self {
         Self::new(id, label.into(), Act::Do(Box::new(action)))
     }
 
     /// Creates an entry that opens another page of the menu.
-    pub fn turn(id: &'static str, label: impl Into<String>, page: Page) -> Self {
+    pub(crate) fn turn(id: &'static str, label: impl Into<String>, page: Page) -> Self {
         Self::new(id, label.into(), Act::Turn(page))
     }
 
@@ -193,21 +193,21 @@ impl Entry {
 
     /// Sets the entry's note.
     #[must_use]
-    pub fn with_note(mut self, note: Option<String>) -> Self {
+    pub(crate) fn with_note(mut self, note: Option<String>) -> Self {
         self.note = note;
         self
     }
 
     /// Sets the entry's checked state.
     #[must_use]
-    pub fn with_tick(mut self, ticked: bool) -> Self {
+    pub(crate) fn with_tick(mut self, ticked: bool) -> Self {
         self.ticked = Some(ticked);
         self
     }
 
     /// Disables the entry if a reason is given.
     #[must_use]
-    pub fn unless(mut self, reason: Option<String>) -> Self {
+    pub(crate) fn unless(mut self, reason: Option<String>) -> Self {
         if reason.is_some() {
             self.act = None;
             self.note = reason;
@@ -273,7 +273,7 @@ impl Around<'_> {
 
 /// Returns all groups of a menu, which [`on_page`] then paginates. `past_of` is the process whose
 /// causal past is shown.
-pub fn groups(
+pub(crate) fn groups(
     run: &Run,
     cursor: u32,
     request: &MenuRequest,

@@ -27,13 +27,13 @@ use plot::Plot;
 
 /// The properties of [`CostChart`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct CostChartProps {
+pub(crate) struct CostChartProps {
     /// The run to mark on the chart.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The counting convention.
-    pub convention: Convention,
+    pub(crate) convention: Convention,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// The maximum selectable number of tolerated failures.
@@ -41,7 +41,7 @@ const MOST_FAULTS: u8 = 4;
 
 /// Renders the cost chart and its controls.
 #[component]
-pub fn CostChart(props: &CostChartProps) -> Html {
+pub(crate) fn CostChart(props: &CostChartProps) -> Html {
     let CostChartProps { run, convention, dispatch } = props;
     let own = run.scenario().info().family;
     let family = use_state_eq(|| own);

@@ -28,18 +28,18 @@ use crate::{
 
 /// The properties of a [`CostTable`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct CostTableProps {
+pub(crate) struct CostTableProps {
     /// The run at the cursor.
-    pub at: Rc<AtCursor>,
+    pub(crate) at: Rc<AtCursor>,
     /// The counting convention.
-    pub convention: Convention,
+    pub(crate) convention: Convention,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the run's costs in a counting convention.
 #[component]
-pub fn CostTable(props: &CostTableProps) -> Html {
+pub(crate) fn CostTable(props: &CostTableProps) -> Html {
     let CostTableProps { at, convention, .. } = props;
     let run = &at.run;
     let whole = use_memo((run.clone(), *convention), |(run, convention)| {

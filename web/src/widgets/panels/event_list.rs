@@ -32,18 +32,18 @@ const UNMEASURED: Size = Size { width: 300, height: 20 * ROW_HEIGHT };
 
 /// The properties of an [`EventList`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct EventListProps {
+pub(crate) struct EventListProps {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The cursor.
-    pub cursor: u32,
+    pub(crate) cursor: u32,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the event list.
 #[component]
-pub fn EventList(props: &EventListProps) -> Html {
+pub(crate) fn EventList(props: &EventListProps) -> Html {
     let list = use_node_ref();
     let height = use_element_size(&list, || UNMEASURED).height;
 

@@ -21,7 +21,7 @@ const COMPARISONS: [(&str, &str); 1] = [("2pc-presumed-abort", "2pc-abort")];
 
 /// Renders glossary links for the current event, or for the protocol before the first event. The
 /// line is rendered even when empty, so that the list's height is stable.
-pub fn event_terms(at: &AtCursor) -> Html {
+pub(crate) fn event_terms(at: &AtCursor) -> Html {
     let trace = &at.run.trace;
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
     let mut terms = Vec::new();

@@ -44,7 +44,7 @@ const OPENERS: [(&str, &str); 3] = [
 ];
 
 /// Renders the details that are open.
-pub fn inspector(
+pub(crate) fn inspector(
     state: &State,
     at: &Rc<AtCursor>,
     dispatch: &Dispatch,
@@ -164,7 +164,12 @@ pub(crate) fn diagram(state: &State, dispatch: &Dispatch) -> Html {
 }
 
 /// Renders the open panel.
-pub fn panel(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch, worker: &WorkerHandle) -> Html {
+pub(crate) fn panel(
+    state: &State,
+    at: &Rc<AtCursor>,
+    dispatch: &Dispatch,
+    worker: &WorkerHandle,
+) -> Html {
     let State { run, selection, view, .. } = state;
     match chosen(state).unwrap_or(Panel::Events) {
         Panel::Events | Panel::Diagram => html! {

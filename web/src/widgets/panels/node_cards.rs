@@ -24,7 +24,7 @@ use crate::{
 const STYLE: &str = include_str!("node_cards/card.css");
 
 /// Renders one card per process.
-pub fn node_cards(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
+pub(crate) fn node_cards(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
     let AtCursor { run, cursor, snapshot, .. } = at;
     let blocked = at.blocked();
     let views = run.trace.setup.ids().zip(&snapshot.processes);

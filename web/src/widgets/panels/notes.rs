@@ -26,16 +26,16 @@ const STYLE: &str = include_str!("notes.css");
 
 /// The properties of a [`NotesPanel`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct NotesPanelProps {
+pub(crate) struct NotesPanelProps {
     /// The run and the step.
-    pub at: Rc<AtCursor>,
+    pub(crate) at: Rc<AtCursor>,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the title field, the current step's note and the list of notes.
 #[component]
-pub fn NotesPanel(props: &NotesPanelProps) -> Html {
+pub(crate) fn NotesPanel(props: &NotesPanelProps) -> Html {
     let NotesPanelProps { at, dispatch } = props;
     let run = &at.run;
     let cursor = at.cursor;

@@ -18,7 +18,7 @@ use crate::{
 const STYLE: &str = include_str!("saga.css");
 
 /// Renders the run's sagas at the cursor, side by side.
-pub fn saga_panel(at: &AtCursor) -> Html {
+pub(crate) fn saga_panel(at: &AtCursor) -> Html {
     html! {
         <div class="panel sagas" tabindex="0" role="group" aria-label="Sagas">
             <style>{ STYLE }</style>

@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// Renders the selection and its menu button.
-pub fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
+pub(crate) fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Dispatch) -> Html {
     let Some(words) = describe(&at.run, &at.snapshot, selection) else {
         return html! {};
     };

@@ -40,18 +40,18 @@ use times::times;
 
 /// The properties of a [`SetupPanel`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct SetupPanelProps {
+pub(crate) struct SetupPanelProps {
     /// The run.
-    pub run: Rc<Run>,
+    pub(crate) run: Rc<Run>,
     /// The action dispatcher.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
     /// The worker that minimises the run.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
 }
 
 /// Renders the form for transactions, options, votes, timing and faults.
 #[component]
-pub fn SetupPanel(props: &SetupPanelProps) -> Html {
+pub(crate) fn SetupPanel(props: &SetupPanelProps) -> Html {
     let SetupPanelProps { run, dispatch, worker } = props;
     let wrong = use_wrong((run.clone(), None));
     let choices = Choices::new(run, wrong, dispatch);
@@ -100,7 +100,7 @@ fn protocol_choices(props: &Choices, dispatch: &Dispatch) -> Html {
 /// # Panics
 ///
 /// Never, because every set of options belongs to a variant of its protocol.
-pub fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Html {
+pub(crate) fn variant(props: &Choices, carried: fn(&Draft, ProtocolId) -> Draft) -> Html {
     let scenario = props.run.scenario();
     let info = scenario.info();
 
@@ -153,7 +153,7 @@ fn workflow(run: &Run) -> Html {
 }
 
 /// Renders the protocol's options and description.
-pub fn options(props: &Choices) -> Html {
+pub(crate) fn options(props: &Choices) -> Html {
     let info = props.run.scenario().info();
     html! {
         <>
@@ -223,7 +223,7 @@ fn participants_and_votes(props: &Choices) -> Html {
 }
 
 /// Renders the participant count field.
-pub fn participants(props: &Choices) -> Html {
+pub(crate) fn participants(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let (least, greatest) = scenario.info().participants;
     if least == greatest {
@@ -243,7 +243,7 @@ pub fn participants(props: &Choices) -> Html {
 }
 
 /// Renders each participant's vote field.
-pub fn votes(props: &Choices) -> Html {
+pub(crate) fn votes(props: &Choices) -> Html {
     let scenario = props.run.scenario();
     let outcomes = scenario.info().outcomes;
     let setup = &props.run.trace.setup;

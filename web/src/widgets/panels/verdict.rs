@@ -30,7 +30,7 @@ use crate::{
 const STYLE: &str = include_str!("verdict.css");
 
 /// Renders the verdict at the cursor.
-pub fn verdict_panel(at: &AtCursor, dispatch: &Dispatch) -> Html {
+pub(crate) fn verdict_panel(at: &AtCursor, dispatch: &Dispatch) -> Html {
     html! { <>{ rules(at).unwrap_or_else(|| rulings(at, dispatch)) }<style>{ STYLE }</style></> }
 }
 

@@ -10,19 +10,19 @@ const MOST_BARS: u32 = 16;
 
 /// Histograms of one cost, one per distribution.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Histograms {
+pub(crate) struct Histograms {
     /// The lower bound of the first bar.
     from: u32,
     /// The number of values per bar.
     width: u32,
     /// The runs of each bar, in the order of the distributions.
-    pub bars: Vec<Vec<Option<Group>>>,
+    pub(crate) bars: Vec<Vec<Option<Group>>>,
 }
 
 impl Histograms {
     /// Builds histograms with the narrowest bars that cover all distributions. A `None` entry has
     /// no runs.
-    pub fn of(distributions: &[Option<&Distribution>]) -> Option<Self> {
+    pub(crate) fn of(distributions: &[Option<&Distribution>]) -> Option<Self> {
         let known = || distributions.iter().copied().flatten();
         let least = known().map(|it| it.least.0).min()?;
         let greatest = known().map(|it| it.greatest.0).max()?;
@@ -49,7 +49,7 @@ impl Histograms {
     }
 
     /// Formats the range of a bar.
-    pub fn values(&self, bar: usize) -> String {
+    pub(crate) fn values(&self, bar: usize) -> String {
         let from = self.from + bounded::<u32>(bar) * self.width;
         match self.width {
             1 => from.to_string(),
@@ -58,7 +58,7 @@ impl Histograms {
     }
 
     /// Returns the number of runs in the tallest bar.
-    pub fn most_runs(&self) -> u32 {
+    pub(crate) fn most_runs(&self) -> u32 {
         self.bars.iter().flatten().flatten().map(|it| it.runs).max().unwrap_or(1)
     }
 }

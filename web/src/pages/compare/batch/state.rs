@@ -26,13 +26,13 @@ use crate::{
 
 /// The results of the latest batch.
 #[derive(Clone, Debug, Default)]
-pub struct Counts {
+pub(crate) struct Counts {
     /// The batch settings, or `None` if no batch was requested.
-    pub settings: Option<Settings>,
+    pub(crate) settings: Option<Settings>,
     /// The protocols, in the order in which they are compared.
-    pub protocols: Vec<Counted>,
+    pub(crate) protocols: Vec<Counted>,
     /// Whether the workers are running.
-    pub running: bool,
+    pub(crate) running: bool,
     /// The times of the start and of the latest reply, in milliseconds.
     begun: f64,
     heard: f64,
@@ -40,24 +40,24 @@ pub struct Counts {
 
 /// The runs of one protocol.
 #[derive(Clone, Debug)]
-pub struct Counted {
+pub(crate) struct Counted {
     /// The base run from the comparison.
-    pub like: Scenario,
+    pub(crate) like: Scenario,
     /// The link code of the base run with the batch's latency.
-    pub link: String,
+    pub(crate) link: String,
     /// The source of individual runs.
-    pub runs: Rc<Runs>,
+    pub(crate) runs: Rc<Runs>,
     /// The accumulated results.
     pub(super) statistics: Statistics,
     /// The sentence that says that a database starts the commit, if one does.
     pub(super) initiator: Option<String>,
     /// The error message, if some runs could not be simulated.
-    pub failed: Option<String>,
+    pub(crate) failed: Option<String>,
 }
 
 /// Runs by their seeds.
 #[derive(Debug)]
-pub struct Runs {
+pub(crate) struct Runs {
     pub(super) batch: Batch,
     /// The verdict of one run, which lists the properties of this protocol.
     verdict: OnceCell<Verdict>,
@@ -71,7 +71,7 @@ pub struct Runs {
     clippy::large_enum_variant,
     reason = "heard once and kept nowhere; large with 64-bit pointers only"
 )]
-pub enum News {
+pub(crate) enum News {
     /// A batch was requested.
     Asked(Settings, Vec<Counted>, f64),
     /// A worker replied about the protocol at an index.
@@ -88,7 +88,7 @@ impl Counted {
     /// # Panics
     ///
     /// If a rate is out of range. The form and the URL parser never produce such a rate.
-    pub fn new(settings: &Settings, like: Scenario) -> Self {
+    pub(crate) fn new(settings: &Settings, like: Scenario) -> Self {
         let settings = settings.fitted(std::slice::from_ref(&like));
         let run = settings.apply(&like).expect("the settings were fitted to the run");
         let batch = Batch::new(&run, settings.rates, CONVENTION)
@@ -101,7 +101,7 @@ impl Counted {
     }
 
     /// Returns the name of the variant.
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         self.like.info().variant_of(&self.like.options).name
     }
 }
@@ -117,7 +117,7 @@ impl Runs {
     }
 
     /// Returns the Play URL of the run with `seed`.
-    pub fn address(&self, seed: u32) -> AttrValue {
+    pub(crate) fn address(&self, seed: u32) -> AttrValue {
         let mut known = self.addresses.borrow_mut();
         let address = known.entry(seed).or_insert_with(|| {
             let trace = self.batch.run(seed);
@@ -145,18 +145,18 @@ impl Counts {
     }
 
     /// Returns the number of finished runs across all protocols.
-    pub fn done(&self) -> u32 {
+    pub(crate) fn done(&self) -> u32 {
         self.protocols.iter().map(|protocol| protocol.statistics.tally.runs).sum()
     }
 
     /// Returns the number of requested runs across all protocols.
-    pub fn all(&self) -> u32 {
+    pub(crate) fn all(&self) -> u32 {
         let each = self.settings.map_or(0, |it| it.runs);
         self.protocols.iter().map(|_| each).sum()
     }
 
     /// Returns the number of runs simulated per second.
-    pub fn per_second(&self) -> u64 {
+    pub(crate) fn per_second(&self) -> u64 {
         #[expect(
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,

@@ -11,7 +11,7 @@ use crate::{
 impl State {
     /// Returns the reference solution: the stage's answer, or else the template that the source is
     /// based on.
-    pub fn model(&self) -> Option<Model<'_>> {
+    pub(crate) fn model(&self) -> Option<Model<'_>> {
         let model = if let Some(stage) = self.open_stage() {
             Model { name: "the model answer", text: &stage.answer }
         } else {

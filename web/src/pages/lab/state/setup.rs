@@ -16,7 +16,7 @@ use crate::{
 
 impl State {
     /// Returns the content of the check form.
-    pub fn setup(&self) -> CheckSetup {
+    pub(crate) fn setup(&self) -> CheckSetup {
         CheckSetup {
             size: bounded(self.checked_run().votes.len()),
             settings: self.settings.clone(),

@@ -75,7 +75,7 @@ impl State {
 
     /// Returns the root-relative URL of the user's document, unless a link is open or a stage is
     /// still loading.
-    pub fn own_address(&self) -> Option<String> {
+    pub(crate) fn own_address(&self) -> Option<String> {
         match (&self.document.saved.location, &self.stage) {
             _ if self.document.is_read_only() => None,
             (Location::Stage(name), Some(open)) if open.name == *name => Some(lab::of_stage(name)),
@@ -85,7 +85,7 @@ impl State {
     }
 
     /// Returns the source that the starter code replaced, until the starter code is edited.
-    pub fn text_before_stage(&self) -> Option<&Rc<str>> {
+    pub(crate) fn text_before_stage(&self) -> Option<&Rc<str>> {
         let is_new = self.open_stage().is_some_and(|stage| *stage.start == *self.document.text);
         if is_new { self.stage.as_ref()?.before.as_ref() } else { None }
     }

@@ -11,17 +11,17 @@ const MAX_BYTES: usize = 500_000;
 
 /// The session state that accompanies the open run.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Visit {
+pub(crate) struct Visit {
     /// The undo history and branches. The current branch holds the open run.
-    pub history: History,
+    pub(crate) history: History,
     /// The indices of the manually added interventions.
-    pub by_hand: Vec<u16>,
+    pub(crate) by_hand: Vec<u16>,
     /// The furthest cursor viewed.
-    pub furthest: u32,
+    pub(crate) furthest: u32,
     /// The link codes of the runs that the user has made one from another. A stored session may end
     /// before this field.
     #[serde(deserialize_with = "or_empty")]
-    pub lineage: Vec<String>,
+    pub(crate) lineage: Vec<String>,
 }
 
 #[expect(clippy::unnecessary_wraps, reason = "serde requires this signature")]
@@ -32,7 +32,7 @@ fn or_empty<'a, D: Deserializer<'a>>(deserializer: D) -> Result<Vec<String>, D::
 impl Visit {
     /// Serialises the session for [`Self::of_text`], dropping the oldest history if it is too
     /// large.
-    pub fn to_text(mut self) -> String {
+    pub(crate) fn into_text(mut self) -> String {
         loop {
             let text = pack(&self);
             if text.len() <= MAX_BYTES || !self.history.forget_some() {
@@ -42,7 +42,7 @@ impl Visit {
     }
 
     /// Parses a saved session. Returns `None` if it is invalid.
-    pub fn of_text(text: &str) -> Option<Self> {
+    pub(crate) fn of_text(text: &str) -> Option<Self> {
         unpack(text)
     }
 }
@@ -50,7 +50,7 @@ impl Visit {
 impl History {
     /// Resumes with `scenario`, also returning whether it was the open run. Returns `None` if no
     /// run was open.
-    pub fn resumed(mut self, scenario: &Scenario, cursor: u32) -> Option<(Self, bool)> {
+    pub(crate) fn resumed(mut self, scenario: &Scenario, cursor: u32) -> Option<(Self, bool)> {
         let last = self.find(self.current)?.clone();
         let is_same = last.scenario == *scenario;
         if !is_same {
@@ -120,7 +120,8 @@ mod tests {
     }
 
     fn kept(history: &History) -> String {
-        Visit { history: history.clone(), by_hand: vec![], furthest: 0, lineage: vec![] }.to_text()
+        Visit { history: history.clone(), by_hand: vec![], furthest: 0, lineage: vec![] }
+            .into_text()
     }
 
     fn resumed(text: &str, scenario: &Scenario, cursor: u32) -> Option<(History, bool)> {

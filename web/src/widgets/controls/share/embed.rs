@@ -69,13 +69,13 @@ pub(crate) fn use_frame_height() -> u32 {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct EmbeddedProps {
     /// The title of the frame.
-    pub title: AttrValue,
+    pub(crate) title: AttrValue,
     /// The name of the downloaded file, without an extension.
-    pub file: AttrValue,
+    pub(crate) file: AttrValue,
     /// The frame's URL fragment, including the `#`.
-    pub address: String,
+    pub(crate) address: String,
     /// Receives the notice about the download.
-    pub dispatch: Dispatch,
+    pub(crate) dispatch: Dispatch,
 }
 
 /// Renders the snippet, download button and preview. This is separate from the options because it

@@ -15,9 +15,9 @@ use crate::{
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct DialogProps {
     /// The application state.
-    pub state: UseReducerHandle<State>,
+    pub(crate) state: UseReducerHandle<State>,
     /// The worker that generates the files.
-    pub worker: WorkerHandle,
+    pub(crate) worker: WorkerHandle,
 }
 
 /// Renders the Share dialog for the current screen. A check has only a link and its QR code.

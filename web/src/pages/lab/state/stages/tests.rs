@@ -67,7 +67,7 @@ fn a_link_stays_open_if_there_is_no_room_for_a_copy() {
     visit(&mut tab, "#/lab/3pc");
     act(&mut tab, Action::Adopt(0.0));
     assert!(tab.document.is_read_only() && tab.document.saved.has_refused);
-    assert_eq!(&**tab.document.to_save(), "mine");
+    assert_eq!(tab.document.own.as_deref(), Some("mine"));
 }
 
 /// Imports a backup whose protocol is `text`. Returns the text that the user had.
@@ -100,12 +100,12 @@ fn each_replaced_document_can_be_restored_after_any_sequence() {
             match below(12) {
                 0 => {
                     act(tab, Action::LeaveStage);
-                    replaced.push(tab.document.to_save().clone());
+                    replaced.push(tab.document.saved.text().clone());
                     act(tab, Action::Replace(TEMPLATES[below(3)].source.into(), 0.0));
                 }
                 1 => {
                     act(tab, Action::LeaveStage);
-                    replaced.push(tab.document.to_save().clone());
+                    replaced.push(tab.document.saved.text().clone());
                     Rc::make_mut(tab).document.read(&text);
                     act(tab, Action::Adopt(0.0));
                 }
