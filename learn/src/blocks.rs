@@ -70,6 +70,10 @@ pub struct Choice {
     /// The expression that holds if this choice is correct.
     #[serde(rename = "if")]
     pub holds: String,
+    /// The reason why this choice is wrong. The site generator converts it to HTML when it reads the
+    /// block, and appends what the run shows.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub why: String,
 }
 
 /// Returns the labels of a question's choices in the order in which a page lists them, each with
@@ -204,6 +208,13 @@ pub struct Prove {
     /// The explanation shown after the search.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
+    /// Whether the claim is shown instead of a question, because the page has already given the
+    /// answer.
+    #[serde(default)]
+    pub stated: bool,
+    /// Whether the proof is folded, and does not count towards finishing its task.
+    #[serde(default)]
+    pub optional: bool,
 }
 
 /// An exercise with several similar implementations, only one of which is correct.
@@ -293,7 +304,7 @@ pub struct WrongAnswer {
 
 impl Block {
     /// Applies `map` to all prose in the block, for example to convert Markdown to HTML. Runs,
-    /// expressions and queries are left unchanged.
+    /// expressions, queries and [`Choice::why`] are left unchanged.
     #[must_use]
     pub fn map_texts(mut self, mut map: impl FnMut(&str) -> String) -> Self {
         let mut texts: Vec<&mut String> = Vec::new();

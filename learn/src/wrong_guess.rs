@@ -209,7 +209,7 @@ mod tests {
                 Some("the order is recorded as compensated"),
             ),
         ] {
-            let choice = Choice { say: String::new(), holds: holds.into() };
+            let choice = Choice { say: String::new(), holds: holds.into(), why: String::new() };
             let expected = expected.map(|fact| format!("In this run, {fact}."));
             assert_eq!(choice.contradiction(&trace(run)).unwrap(), expected);
         }

@@ -14,9 +14,7 @@ use crate::{
     claims,
     complaint::Complaint,
     page::Page,
-    prediction::{self, Prediction},
-    proof::Proof,
-    quotations,
+    prediction, quotations,
     references::{References, playing_if_watched},
     review::Optional,
     static_block,
@@ -47,10 +45,6 @@ pub(crate) struct Body {
     pub(crate) words: String,
     /// The headings.
     pub(crate) sections: Vec<Section>,
-    /// The HTML that says why each choice of a prediction fails, by the line of its block.
-    pub(crate) reasons: BTreeMap<usize, Vec<String>>,
-    /// The lines of the proofs that show their claim instead of a question.
-    pub(crate) stated: Vec<usize>,
     /// The exercises that progress leaves out, by the lines of their blocks.
     pub(crate) optional: BTreeMap<usize, Optional>,
 }
@@ -68,7 +62,7 @@ pub(crate) struct Section {
 type Read = fn(&str) -> Result<Block, toml::de::Error>;
 const BLOCKS: [(&str, Read); 7] = [
     ("run", |text| read(text, Block::Run)),
-    ("predict", |text| read(text, |it: Prediction| Block::Predict(it.split().0))),
+    ("predict", |text| read(text, Block::Predict)),
     ("break", |text| read(text, Block::Break)),
     ("fix", |text| read(text, Block::Fix)),
     ("prove", |text| read(text, proof)),
@@ -87,8 +81,7 @@ fn read<T: DeserializeOwned>(text: &str, make: fn(T) -> Block) -> Result<Block, 
 
 /// Spells out the votes of a proof, so that the live page and its link to Check run the search that
 /// was verified.
-fn proof(proof: Proof) -> Block {
-    let prove = Prove::from(proof);
+fn proof(prove: Prove) -> Block {
     Block::Prove(Prove { query: prove.explicit_query(), ..prove })
 }
 
@@ -203,19 +196,19 @@ impl<'a> Reader<'a> {
 
         let block = BLOCKS.iter().find(|(name, _)| *name == &**language);
         match block.map(|(_, read)| read(text)) {
-            Some(Ok(block)) => {
+            Some(Ok(mut block)) => {
                 self.flush();
 
                 let line = self.line(range);
-                if let Ok(it) = toml::from_str::<Prediction>(text) {
-                    let (reasons, complaints) =
-                        prediction::reasons(&it.split(), self.page, line, self.references);
-                    self.body.reasons.insert(line, reasons);
-                    self.complaints.extend(complaints);
-                }
-                if let Ok(proof) = toml::from_str::<Proof>(text) {
-                    self.body.stated.extend(proof.stated.then_some(line));
-                    self.body.optional.extend(proof.optional.then_some((line, Optional::Extra)));
+                match &mut block {
+                    Block::Predict(predict) => {
+                        let errors = prediction::explain(predict, self.page, line, self.references);
+                        self.complaints.extend(errors);
+                    }
+                    Block::Prove(Prove { optional: true, .. }) => {
+                        self.body.optional.insert(line, Optional::Extra);
+                    }
+                    _ => {}
                 }
 
                 self.body.pieces.push(Piece::Block(Box::new(block), line));

@@ -33,7 +33,7 @@ pub(crate) fn complaints(page: &Page, body: &Body, runs: &Runs) -> Vec<Complaint
             Block::Predict(predict) if is_shown(&predict.run, &figures, runs) => Some(
                 "a figure above shows the run to predict; move it below, or ask about another run",
             ),
-            Block::Prove(_) if page.kind == Kind::Mistake && !body.stated.contains(line) => Some(
+            Block::Prove(prove) if page.kind == Kind::Mistake && !prove.stated => Some(
                 "the page of a mistake gives the result of the search away; add `stated = true`",
             ),
             _ => None,

@@ -159,7 +159,6 @@ pub(crate) fn page(
                 *place += 1;
                 let (place, figures) = (*place, &mut *figures);
                 let is_opening = is_lesson && index == 1 && !body.pieces[0].has_heading();
-                let reasons = body.reasons.get(line).map_or(&[][..], Vec::as_slice);
                 let optional = body.optional.get(line);
                 let writer = blocks::Writer {
                     page,
@@ -167,8 +166,6 @@ pub(crate) fn page(
                     place,
                     is_opening,
                     is_in_section: main.contains("<h2"),
-                    reasons,
-                    is_stated: body.stated.contains(line),
                     optional,
                     references,
                     figures,

@@ -23,7 +23,6 @@ mod page;
 mod paths;
 mod prediction;
 mod programs;
-mod proof;
 mod quotations;
 mod references;
 mod review;

@@ -152,8 +152,6 @@ fn mount_part<C: BaseComponent<Properties = ()>>(place: Option<Element>) {
 
 fn props_of(element: &Element) -> Option<BlockViewProps> {
     let block: Block = serde_json::from_str(&element.get_attribute(ATTRIBUTE)?).ok()?;
-    let reasons =
-        element.get_attribute("data-reasons").and_then(|it| serde_json::from_str(&it).ok());
 
     // The live block renders the heading itself, at the same level.
     let heading = element.query_selector(":scope > .exercise-title > *").ok().flatten();
@@ -171,9 +169,7 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
         title,
         is_opening: element.has_attribute("data-opening"),
         is_player: element.has_attribute("data-player"),
-        reasons: reasons.unwrap_or_default(),
         sheets: sheets.iter().map(|sheet| sheet.outer_html().into()).collect(),
-        is_stated: element.has_attribute("data-stated"),
         folds: element.has_attribute("data-folds"),
         as_it_came: element.inner_html().into(),
     })

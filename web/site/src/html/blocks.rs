@@ -31,10 +31,6 @@ pub(super) struct Writer<'a, 'b> {
     pub(super) is_opening: bool,
     /// Whether an `h2` precedes the block, so that its own heading is an `h3`.
     pub(super) is_in_section: bool,
-    /// For a prediction, the HTML that says why each choice fails.
-    pub(super) reasons: &'a [String],
-    /// For a proof, whether its claim is shown instead of a question.
-    pub(super) is_stated: bool,
     /// For an exercise, the reason why progress leaves it out, if it does.
     pub(super) optional: Option<&'a Optional>,
     pub(super) references: &'a References<'a>,
@@ -98,14 +94,9 @@ impl Writer<'_, '_> {
         let heading = title.map(|title| self.heading(&title)).unwrap_or_default();
         let is_player = matches!(block, Block::Run(figure) if self.opens_as_player(figure));
         let player = if is_player { " data-player" } else { "" };
-        let stated = if self.is_stated { " data-stated" } else { "" };
-        let reasons = match self.reasons {
-            [] => String::new(),
-            reasons => format!(r#" data-reasons="{}""#, json(&reasons)),
-        };
 
         format!(
-            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}{stated}{reasons}>{heading}{body}</section>\n"
+            "<section class=\"block {name}\" id=\"{name}-{place}\" data-block=\"{definition}\"{role}{player}>{heading}{body}</section>\n"
         )
     }
 
@@ -198,9 +189,9 @@ impl Writer<'_, '_> {
         };
 
         let why = self.paragraph("why", &predict.why);
-        let wrong = predict.choices.iter().zip(self.reasons).filter(|(_, why)| !why.is_empty());
+        let wrong = predict.choices.iter().filter(|choice| !choice.why.is_empty());
         let wrong: Vec<String> = wrong
-            .map(|(choice, why)| format!("<p>Not “{}”: {why}</p>", self.text(&choice.say)))
+            .map(|choice| format!("<p>Not “{}”: {}</p>", self.text(&choice.say), choice.why))
             .collect();
         let (wrong, picture) = (wrong.concat(), self.picture(&predict.run, None, None));
 
@@ -289,7 +280,7 @@ impl Writer<'_, '_> {
             r#"<p><a class="button" href="{address}">Search every schedule in Check</a></p>"#
         );
 
-        if self.is_stated {
+        if prove.stated {
             return format!("<ul>{assumptions}</ul>{claim}{after}{search}");
         }
 

@@ -22,8 +22,6 @@ use crate::{
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct PredictionProps {
     pub(super) predict: Predict,
-    /// The HTML that says why each choice fails.
-    pub(super) reasons: Vec<String>,
     pub(super) id: AttrValue,
 }
 
@@ -41,7 +39,7 @@ enum Phase {
 /// Renders a question about a run that the learner has not seen yet.
 #[component]
 pub(super) fn Prediction(props: &PredictionProps) -> Html {
-    let PredictionProps { predict, id, .. } = props;
+    let PredictionProps { predict, id } = props;
     let value = use_state_eq(|| progress::submitted(id).unwrap_or_default());
     let phase = use_state_eq(|| restored(predict, &value));
     let first_miss =
@@ -91,7 +89,7 @@ pub(super) fn Prediction(props: &PredictionProps) -> Html {
             if let Some((is_correct, text)) = guess.map(|guess| feedback(predict, guess, &simulate(&scenario))) {
                 <div class="answered">
                     <p ref={result} role="status" tabindex="-1"><strong>{ rich(&text) }</strong></p>
-                    if let Some(reason) = guess.and_then(|guess| reason(props, guess)) {
+                    if let Some(reason) = guess.and_then(|guess| reason(predict, guess)) {
                         <p class="unmet">{ reason }</p>
                     }
                     <p>{ rich(&predict.why) }</p>
@@ -132,7 +130,7 @@ fn fields(
     value: &UseStateHandle<String>,
     phase: &UseStateHandle<Phase>,
 ) -> Html {
-    let PredictionProps { predict, id, .. } = props;
+    let PredictionProps { predict, id } = props;
     let (set_phase, phase) = (phase.setter(), **phase);
     // The form may hold another answer by now, but the result is about the submitted one.
     let reveal = |guess: i64| {
@@ -165,7 +163,7 @@ fn fields(
             }
             <div role="status" data-verdict={id}>
                 if let Phase::Missed(guess) = phase {
-                    <p class="unmet"><strong>{ "Not quite. " }</strong>{ reason(props, guess) }</p>
+                    <p class="unmet"><strong>{ "Not quite. " }</strong>{ reason(predict, guess) }</p>
                 }
             </div>
             if let Phase::Missed(guess) = phase {
@@ -182,9 +180,9 @@ fn fields(
 }
 
 /// Returns the reason why a guess fails, or `None` if it is correct.
-fn reason(PredictionProps { predict, reasons, .. }: &PredictionProps, guess: i64) -> Option<Html> {
+fn reason(predict: &Predict, guess: i64) -> Option<Html> {
     if predict.answer.is_none() {
-        let reason = reasons.get(usize::try_from(guess).ok()?)?;
+        let reason = &predict.choices.get(usize::try_from(guess).ok()?)?.why;
         return (!reason.is_empty()).then(|| rich(reason));
     }
 

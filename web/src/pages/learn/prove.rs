@@ -36,8 +36,6 @@ use super::{block_view::broken, choices::choices, player::Player, proof_trial::t
 pub(super) struct ProveItProps {
     pub(super) prove: Prove,
     pub(super) id: AttrValue,
-    /// Whether the claim is shown instead of a question.
-    pub(super) is_stated: bool,
 }
 
 const fn is_correct(prove: &Prove, guess: usize) -> bool {
@@ -47,8 +45,8 @@ const fn is_correct(prove: &Prove, guess: usize) -> bool {
 /// Asks for a prediction, then searches every schedule.
 #[component]
 pub(super) fn ProveIt(props: &ProveItProps) -> Html {
-    let ProveItProps { prove, id, is_stated } = props;
-    let stated = is_stated.then_some(usize::from(!prove.finds));
+    let ProveItProps { prove, id } = props;
+    let stated = prove.stated.then_some(usize::from(!prove.finds));
     let graded = use_state_eq(|| {
         let saved = progress::submitted(id)?.parse::<usize>().ok()?;
         (saved < PREDICTIONS.len() && stated.is_none_or(|stated| stated == saved)).then_some(saved)
@@ -69,7 +67,7 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     let setter = guess.setter();
     let choose = Callback::from(move |index| setter.set(Some(index)));
     let on_proved = {
-        let ProveItProps { prove, id, .. } = props.clone();
+        let ProveItProps { prove, id } = props.clone();
         let (guess, graded) = (guess.setter(), graded.setter());
         Callback::from(move |checked: usize| {
             let grade = Grade::of(is_correct(&prove, checked));
@@ -89,7 +87,7 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     };
 
     let setter = wants_trial.setter();
-    let on_try = (!*wants_trial && graded.is_none() && !is_stated)
+    let on_try = (!*wants_trial && graded.is_none() && !prove.stated)
         .then(|| Callback::from(move |_: MouseEvent| setter.set(true)));
 
     let query = settings.clone().of(scenario);
@@ -97,7 +95,7 @@ pub(super) fn ProveIt(props: &ProveItProps) -> Html {
     html! {
         <div ref={home} tabindex="-1">
             { assumptions(&query) }
-            if *is_stated {
+            if prove.stated {
                 <p class="claim">{ rich(&prove.claim) }</p>
             } else {
                 <p class="ask" id={format!("{id}-ask")}>{ Prove::question(&query) }</p>
@@ -135,12 +133,12 @@ fn assumptions(query: &Query) -> Html {
 }
 
 fn conclusion(props: &ProveItProps, guess: usize, retry: Callback<MouseEvent>) -> Html {
-    let ProveItProps { prove, is_stated, .. } = props;
+    let ProveItProps { prove, .. } = props;
     let is_correct = is_correct(prove, guess);
     html! {
         <div class={if is_correct { "solved" } else { "unmet" }}>
             <p class="proof-conclusion">
-                if *is_stated {
+                if prove.stated {
                     <strong>{ "The search confirms the claim." }</strong>
                 } else {
                     <strong>{ if is_correct { "Correct. " } else { "Not quite. " } }</strong>{ rich(&prove.claim) }
@@ -182,7 +180,7 @@ struct ProofSearchProps {
 #[component]
 fn ProofSearch(props: &ProofSearchProps) -> Html {
     let ProofSearchProps {
-        block: ProveItProps { prove, id, is_stated },
+        block: ProveItProps { prove, id },
         code,
         settings,
         guess,
@@ -229,13 +227,13 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
                     <button type="button" onclick={stop}>{ "Stop" }</button>
                 } else if !proved {
                     <button type="button" class={classes!((!is_graded).then_some("primary"))} disabled={guess.is_none()} onclick={begin}>
-                        { if is_graded { "Search again" } else if is_stated { "Search every schedule" } else { CHECK } }
+                        { if is_graded { "Search again" } else if prove.stated { "Search every schedule" } else { CHECK } }
                     </button>
                 }
                 if let Some(onclick) = on_try {
                     <button type="button" {onclick}>{ "Try it by hand" }</button>
                 }
-                if is_graded || is_stated {
+                if is_graded || prove.stated {
                     <a href={in_check}>{ "Open in Check" }</a>
                 } else if guess.is_some() {
                     <span class="may">{ "The checker searches every schedule." }</span>
