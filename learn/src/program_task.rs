@@ -13,8 +13,10 @@ pub struct ProgramTask {
     pub page: String,
     /// The title of the exercise.
     pub title: String,
-    /// The specification, as HTML.
-    pub specification: String,
+    /// The reference of the API that the task introduces, as HTML. It may be empty.
+    pub api: String,
+    /// Whether any check crashes a process.
+    pub has_crashes: bool,
     /// The task whose solution can serve as the starter.
     pub continues: Option<u8>,
     /// The task whose solution the baseline checks run on.
@@ -25,30 +27,6 @@ pub struct ProgramTask {
     pub starter: Sources,
     /// The model answer.
     pub answer: Sources,
-}
-
-/// The parts of a task's specification, as HTML.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Specification<'a> {
-    /// The first paragraph, which states what the program must achieve.
-    pub goal: &'a str,
-    /// The rules that the program must follow.
-    pub rules: &'a str,
-    /// The API reference, which follows the only heading. It is empty if there is no heading.
-    pub api: &'a str,
-}
-
-impl ProgramTask {
-    /// Splits the specification into its goal, rules and API reference.
-    pub fn parts(&self) -> Specification<'_> {
-        const PARAGRAPH_END: &str = "</p>";
-        let html = self.specification.as_str();
-        let (text, heading) = html.split_once("<h2").unwrap_or((html, ""));
-        let api = heading.split_once("</h2>").map_or("", |(_, api)| api);
-        let goal_end = text.find(PARAGRAPH_END).map_or(0, |at| at + PARAGRAPH_END.len());
-        let (goal, rules) = text.split_at(goal_end);
-        Specification { goal, rules, api }
-    }
 }
 
 /// A check of a [`ProgramTask`].

@@ -253,23 +253,6 @@ suite('the checklist of a task', (test) => {
     },
     LAPTOP,
   );
-
-  test(
-    'a cached task file without a checklist still shows its rules and a failure',
-    async ({ page, open }) => {
-      await page.route('**/programs/1.json', async (route) => {
-        const file = await (await route.fetch()).json();
-        await route.fulfill({ json: { ...file, checklist: undefined } });
-      });
-      await open(task(1));
-      await check(page)
-        .getByText(/^The participant is supplied/)
-        .waitFor();
-      await button(page, 'Check my solution').click();
-      await button(reason(page), 'Watch it happen').waitFor();
-    },
-    LAPTOP,
-  );
 });
 
 suite('the required reactions in a checklist', (test) => {

@@ -3,7 +3,7 @@
 
 use coordinator_learn::{
     course::Lesson,
-    program_task::{ProgramTask, Sources, Specification, TaskCheck},
+    program_task::{ProgramTask, Sources, TaskCheck},
     solution::{Language, Slot},
 };
 use coordinator_program::{Language as Kit, Task};
@@ -23,6 +23,36 @@ const RECAP: &str = "recap";
 /// The ID of the instructions for Rust.
 const RUST: &str = "implement-it-in-rust";
 
+/// The parts of a task's specification, as HTML.
+pub(crate) struct Specification {
+    /// The first paragraph, which states what the program must achieve.
+    pub(crate) goal: String,
+    pub(crate) rules: String,
+    /// The API reference, which follows the only heading. It is empty if there is no heading.
+    pub(crate) api: String,
+}
+
+impl Specification {
+    pub(crate) fn read(
+        task: &Task,
+        page: &Page,
+        references: &References<'_>,
+    ) -> (Self, Vec<Complaint>) {
+        let markdown = Page { text: task.specification.clone(), ..page.clone() };
+        let (body, errors) = read_body(&markdown, references);
+        let html = body.pieces.iter().filter_map(|piece| match piece {
+            Piece::Html(html) => Some(html.as_str()),
+            Piece::Block(..) => None,
+        });
+        let html: String = html.collect();
+
+        let (text, heading) = html.split_once("<h2").unwrap_or((&html, ""));
+        let api = heading.split_once("</h2>").map_or("", |(_, api)| api);
+        let (goal, rules) = text.split_at(text.find("</p>").map_or(0, |at| at + "</p>".len()));
+        (Self { goal: goal.into(), rules: rules.into(), api: api.into() }, errors)
+    }
+}
+
 /// Returns the example programs that the Lab opens outside a task.
 pub(crate) fn examples() -> Sources {
     sources(Kit::example)
@@ -41,8 +71,7 @@ pub(crate) fn insert(
 ) -> Option<ProgramTask> {
     let task = Task::all().iter().find(|task| page.kind == Kind::Task && task.page == page.slug)?;
 
-    let markdown = Page { text: task.specification.clone(), ..page.clone() };
-    let (specification, errors) = read_body(&markdown, references);
+    let (specification, errors) = Specification::read(task, page, references);
     let file = format!("program/tasks/specifications/{:02}.toml", task.number);
     let in_file = |error: Complaint| format!("the specification in {file}: {}", error.what);
     complaints.extend(errors.into_iter().map(|error| page.complaint(1, in_file(error))));
@@ -64,17 +93,13 @@ pub(crate) fn insert(
         return None;
     };
 
-    html.insert_str(offset, &section(&task, rust_answer, references.pages));
+    html.insert_str(offset, &section(&task, &specification, rust_answer, references.pages));
     let index = body.sections.iter().take_while(|section| section.id != RECAP).count();
     body.sections.insert(index, Section { id: ID.into(), is_main: true, words: HEADING.into() });
     Some(task)
 }
 
-fn definition(task: &Task, specification: &Body) -> ProgramTask {
-    let html = specification.pieces.iter().filter_map(|piece| match piece {
-        Piece::Html(html) => Some(html.as_str()),
-        Piece::Block(..) => None,
-    });
+fn definition(task: &Task, specification: &Specification) -> ProgramTask {
     let checks = task.checks.iter().map(|check| TaskCheck {
         name: check.name.clone(),
         say: check.labelled(),
@@ -85,7 +110,8 @@ fn definition(task: &Task, specification: &Body) -> ProgramTask {
         number: task.number,
         page: task.page.clone(),
         title: task.title.clone(),
-        specification: html.collect(),
+        api: specification.api.clone(),
+        has_crashes: task.has_crashes(),
         continues: task.continues,
         baseline: task.baseline,
         checks: checks.collect(),
@@ -94,10 +120,10 @@ fn definition(task: &Task, specification: &Body) -> ProgramTask {
     }
 }
 
-/// Returns the file from which the Lab reads a task. It has two more fields than [`ProgramTask`].
+/// Returns the file from which the Lab reads a task. It includes the checklist, whose type
+/// `coordinator-learn` does not know.
 pub(crate) fn json(task: &ProgramTask) -> serde_json::Result<String> {
     let mut file = serde_json::to_value(task)?;
-    file["has_crashes"] = Task::numbered(task.number).is_ok_and(Task::has_crashes).into();
     if let Some(mut checklist) = Task::numbered(task.number).ok().and_then(Task::checklist) {
         checklist.goal = rendered(&checklist.goal);
         checklist.context = rendered(&checklist.context);
@@ -112,8 +138,13 @@ fn rendered(markdown: &str) -> String {
     html
 }
 
-fn section(task: &ProgramTask, rust_answer: &str, pages: &[Page]) -> String {
-    let (number, Specification { goal, rules, api }) = (task.number, task.parts());
+fn section(
+    task: &ProgramTask,
+    specification: &Specification,
+    rust_answer: &str,
+    pages: &[Page],
+) -> String {
+    let (number, Specification { goal, rules, api }) = (task.number, specification);
     let title = escaped(&task.title);
     let link = |number: u8| {
         let is_it = |it: &&Page| it.kind == Kind::Task && it.front.number == Some(number.into());

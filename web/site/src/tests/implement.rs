@@ -19,23 +19,24 @@ fn every_task_page_has_its_programming_task_before_the_recap() {
         assert!(ids.windows(2).any(|pair| pair == ["implement-it", "recap"]), "{ids:?}");
 
         let html = html::page(page, &body, None, &references, &mut Figures::default(), "");
-        let specification = task.parts();
+        let source = Task::numbered(task.number).unwrap();
+        let (specification, _) = crate::implement::Specification::read(source, page, &references);
         assert!(specification.goal.starts_with("<p><strong>Goal:"), "{}", page.path);
-        assert!(specification.api.contains("<code>"), "{} has no API reference", page.path);
+        assert!(task.api.contains("<code>"), "{} has no API reference", page.path);
         let parts = [
-            specification.goal.into(),
+            specification.goal.clone(),
             format!("lab.html#/program/task/{}/javascript", task.number),
             r##"href="#implement-it-in-rust">Write it in Rust"##.into(),
             r#"id="implement-it-in-rust""#.into(),
             format!("--task {0} --language rust --output task{0}\ncd task{0}", task.number),
             r#"data-live="mark""#.into(),
             "<details><summary>Specification and checks".into(),
-            specification.rules.into(),
-            specification.api.into(),
+            specification.rules.clone(),
+            task.api.clone(),
             format!("program check --task {0} -- python3 task{0}/main.py", task.number),
             body::escaped(&task.answer.python),
             body::escaped(&task.answer.javascript),
-            body::escaped(Task::numbered(task.number).unwrap().answer(Language::Rust)),
+            body::escaped(source.answer(Language::Rust)),
             r#"<h2 id="recap">"#.into(),
         ];
         let offsets = parts.map(|part| html.find(&part).unwrap_or_else(|| panic!("no `{part}`")));

@@ -18,7 +18,7 @@ use crate::{editor::task::fetch, routes::program};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Material {
     Example(Rc<Sources>),
-    Task { task: Rc<ProgramTask>, has_crashes: bool, checklist: Option<Rc<Checklist>> },
+    Task { task: Rc<ProgramTask>, checklist: Rc<Checklist> },
 }
 
 /// The file of a task, as the site generator writes it.
@@ -26,10 +26,8 @@ pub(super) enum Material {
 struct TaskFile {
     #[serde(flatten)]
     task: ProgramTask,
-    /// A cached file of an earlier build lacks this field.
-    has_crashes: Option<bool>,
-    /// Its goal and context are HTML. A cached file may lack this field too.
-    checklist: Option<Checklist>,
+    /// Its goal and context are HTML.
+    checklist: Checklist,
 }
 
 impl TaskFile {
@@ -37,21 +35,16 @@ impl TaskFile {
     fn material(&self, language: Language) -> Material {
         let (mut task, mut checklist) = (self.task.clone(), self.checklist.clone());
         if language == Language::JavaScript {
-            let of_checklist =
-                checklist.iter_mut().flat_map(|Checklist { context, lines, .. }| {
-                    let texts =
-                        lines.iter_mut().flat_map(|RuleLine { when, then, note, .. }| {
-                            [when, then].into_iter().chain(note)
-                        });
-                    texts.chain([context])
-                });
-            for text in of_checklist.chain([&mut task.specification]) {
+            let of_lines = checklist
+                .lines
+                .iter_mut()
+                .flat_map(|RuleLine { when, then, note, .. }| [when, then].into_iter().chain(note));
+            for text in of_lines.chain([&mut checklist.context, &mut task.api]) {
                 *text = coordinator_program::Language::JavaScript.respell(text);
             }
         }
 
-        let has_crashes = self.has_crashes.unwrap_or(true);
-        Material::Task { task: task.into(), has_crashes, checklist: checklist.map(Rc::new) }
+        Material::Task { task: task.into(), checklist: checklist.into() }
     }
 }
 

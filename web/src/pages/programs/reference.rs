@@ -104,12 +104,11 @@ pub(super) fn about(language: Language) -> Html {
 
 /// Renders the API that a task introduces, followed by the summary.
 pub(super) fn of_task(task: &ProgramTask, language: Language) -> Html {
-    let api = task.parts().api;
     html! {
         <>
-            if !api.is_empty() {
+            if !task.api.is_empty() {
                 <h2>{ "In this task" }</h2>
-                <div class="purpose">{ rich(api) }</div>
+                <div class="purpose">{ rich(&task.api) }</div>
             }
             <h2>{ "In every program" }</h2>
             { summary(language) }

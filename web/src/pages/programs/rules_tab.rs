@@ -65,8 +65,7 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
         let (state, jobs) = (state.clone(), jobs.clone());
         Callback::from(move |_| jobs.judge(&state, Checks::Thorough))
     };
-    let has_line =
-        state.checklist().is_some() && report.is_some_and(|it| it.first_line().is_some());
+    let has_line = report.is_some_and(|it| it.first_line().is_some());
 
     html! {
         <div class={classes!("checklist", state.has_stale_marks().then_some("is-stale"))}>
@@ -80,8 +79,6 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
                     <div class="purpose">{ rich(&checklist.context) }</div>
                 </details>
                 { checklist::lines(state, task.number, checklist, &folds, &hints) }
-            } else {
-                <div class="purpose">{ rich(task.parts().rules) }</div>
             }
             { task_result::whole_runs(state, task, hints) }
             if has_baseline && let Some(number) = task.baseline {

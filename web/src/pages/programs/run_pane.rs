@@ -9,7 +9,6 @@ use super::{
     Store,
     broken_rule::{self, show_line},
     jobs::Jobs,
-    material::Material,
     on,
     requests::Program,
     state::{Action, Played, State, Work},
@@ -42,8 +41,7 @@ pub(super) fn RunPane(props: &RunPaneProps) -> Html {
     let comparison = use_memo(player.as_ref().map(|it| it.at.run.clone()), |run| {
         run.as_ref().map(|it| routes::compare::of_scenarios(&[it.scenario()]))
     });
-    let is_calm_task =
-        matches!(state.material, Some(Ok(Material::Task { has_crashes: false, .. })));
+    let is_calm_task = state.task().is_some_and(|task| !task.has_crashes);
     let maps = match use_maps(state) {
         Some(source) if !is_calm_task => Maps::Runner(source),
         _ => Maps::None,

@@ -267,7 +267,7 @@ impl State {
 
     pub(super) fn checklist(&self) -> Option<&Checklist> {
         match &self.material {
-            Some(Ok(Material::Task { checklist, .. })) => checklist.as_deref(),
+            Some(Ok(Material::Task { checklist, .. })) => Some(checklist),
             _ => None,
         }
     }

@@ -31,7 +31,6 @@ pub(super) fn header(state: &Store, jobs: &Jobs, menu: Html) -> Html {
     let solution = state.document.as_ref();
     let lesson = state.task().and_then(|task| Lesson::numbered(task.number));
     let goal = state.checklist().map(|checklist| checklist.goal.as_str());
-    let goal = goal.or_else(|| Some(state.task()?.parts().goal));
 
     let onsubmit = on_submit(state, jobs, |jobs, state| jobs.judge(state, Checks::Usual));
     let label = if state.shows_answer { "Check the model answer" } else { "Check my solution" };
