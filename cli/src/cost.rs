@@ -21,7 +21,7 @@ use crate::{
     input,
 };
 
-/// The note on Paxos Commit. The text has it, and the JSON does not.
+/// The note on the costs that the model of Paxos Commit omits.
 const PAXOS_COMMIT_NOTE: &str = "The model of Paxos Commit leaves out the final ACKs and the participants' forced \
     records of the outcome. `--convention gl06` leaves them out of 2PC and 3PC too, which makes the costs comparable.";
 
@@ -33,6 +33,9 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
     let trace = simulate(&scenario);
     let measures = MeasuredCosts::of(&trace, trace.len(), args.convention);
     let costs = expected(&trace, args.convention);
+    let formula = Quantities::of(&costs, |formula| formula.value);
+    let is_derived =
+        are_derived(&scenario, args.convention) && formula.each().into_iter().any(Option::is_some);
 
     let view = View { convention: args.convention, ..View::default() };
     let check = Some(trace.digest());
@@ -47,15 +50,16 @@ pub(crate) fn cost(args: &Cost, base: &BaseUrl) -> Result<Answer, Problem> {
         colocated: args.colocated,
         convention: Counting::of(args.convention),
         measured: Quantities::measured(&measures.total),
-        formula: Quantities::of(&costs, |formula| formula.value),
+        formula,
         expression: Quantities::of(&costs, |formula| formula.expression),
         substituted: Quantities::of(&costs, |formula| formula.substituted.clone()),
-        is_derived: are_derived(&link.scenario, args.convention),
+        is_derived,
         remark: costs.remark,
+        note: (protocol.info().id == "paxos-commit").then_some(PAXOS_COMMIT_NOTE),
         link: base.join(&link.address()),
     };
 
-    Ok(Answer::fine(if args.json { json(&report) } else { report.text(protocol, variant) }))
+    Ok(Answer::fine(if args.json { json(&report) } else { report.text(variant) }))
 }
 
 fn unknown(found: &str) -> Problem {
@@ -185,10 +189,10 @@ struct Report {
     formula: Quantities<Option<u32>>,
     expression: Quantities<Option<&'static str>>,
     substituted: Quantities<Option<String>>,
-    /// Whether the formulas are ours. The text says so, and the JSON does not.
-    #[serde(skip)]
+    /// Whether there are formulas, and the convention's source does not give them.
     is_derived: bool,
     remark: Option<&'static str>,
+    note: Option<&'static str>,
     link: String,
 }
 
@@ -242,7 +246,7 @@ impl<T> Quantities<T> {
 }
 
 impl Report {
-    fn text(&self, protocol: ProtocolId, variant: &Variant) -> String {
+    fn text(&self, variant: &Variant) -> String {
         let Counting { id, name, about } = self.convention;
         let faults = self.faults.map(|faults| format!(", F = {faults}")).unwrap_or_default();
         let machines = if self.colocated { ", on shared machines" } else { "" };
@@ -250,8 +254,7 @@ impl Report {
             || format!("{} voting NO, {} read-only", self.no_votes, self.read_only),
             |fail_at| format!("participant {fail_at} refuses its work"),
         );
-        let is_ours = self.is_derived && self.formula.each().into_iter().any(Option::is_some);
-        let heading = if is_ours { "formula (ours)" } else { "formula" };
+        let heading = if self.is_derived { "formula (ours)" } else { "formula" };
 
         let mut lines = vec![
             format!(
@@ -283,17 +286,12 @@ impl Report {
             lines.push(format!("  {name:14}{measured:8}  {formula}"));
         }
 
-        if is_ours {
+        if self.is_derived {
             lines.push(
                 "\nWe derived these formulas; the convention's source does not give them.".into(),
             );
         }
-        if let Some(remark) = self.remark {
-            lines.push(format!("\n{remark}"));
-        }
-        if protocol.info().id == "paxos-commit" {
-            lines.push(format!("\n{PAXOS_COMMIT_NOTE}"));
-        }
+        lines.extend(self.remark.into_iter().chain(self.note).map(|text| format!("\n{text}")));
         lines.push(format!("\nLink: {}\n", self.link));
         lines.join("\n")
     }

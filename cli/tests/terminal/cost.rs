@@ -126,7 +126,7 @@ fn the_text_of_cost_lists_the_acks_and_writes_that_the_paxos_commit_model_omits(
     {
         let text = say(&["cost", variant]).out;
         assert_eq!(text.contains(note), has_note, "{text}");
-        assert!(!cost(variant).to_string().contains(note), "{variant}");
+        assert_eq!(cost(variant)["note"].to_string().contains(note), has_note, "{variant}");
     }
 }
 
@@ -143,8 +143,8 @@ fn cost_labels_formulas_that_are_derived_rather_than_published() {
     ] {
         let text = say(&line.split(' ').collect::<Vec<_>>()).out;
         assert_eq!(text.contains("formula (ours)"), is_ours, "{line}:\n{text}");
+        assert_eq!(cost(line.trim_start_matches("cost "))["is_derived"], is_ours, "{line}");
     }
-    assert_eq!(cost("3pc --convention gl06").get("is_derived"), None);
 }
 
 #[test]
