@@ -35,7 +35,7 @@ impl TaskLink {
             run: reference(&run::read(&exercise.start)?),
             goal: exercise.goal.clone(),
             may: exercise.may.clone().unwrap_or_default(),
-            text: String::new(),
+            ..Self::default()
         };
         Ok(task.with_delays(false))
     }
@@ -59,12 +59,12 @@ impl TaskLink {
     ///
     /// # Errors
     /// If the protocol can never reach the goal, and in the cases of [`Self::code`].
-    pub fn new_code(&self, title: &str) -> Result<String, TaskLinkError> {
+    pub fn new_code(&self) -> Result<String, TaskLinkError> {
         let (goal, start) = self.parsed_goal()?;
         if start.info().family == ProtocolFamily::Saga && needs_doubt(&goal) {
             return Err(TaskLinkError::NeverInDoubt);
         }
-        self.code_with_title(title)
+        self.code()
     }
 
     fn parsed_goal(&self) -> Result<(Expression, Scenario), TaskLinkError> {

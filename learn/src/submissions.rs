@@ -159,9 +159,9 @@ impl Assignment {
 
     /// Reads the link code of a task.
     pub(crate) fn of(code: &str) -> Result<Self, TaskLinkError> {
-        let (link, title) = TaskLink::parse_with_title(code)?;
+        let link = TaskLink::parse(code)?;
         let (task, start) = link.block()?;
-        Ok(Self { task, start, title, code: code.into() })
+        Ok(Self { task, start, title: link.title, code: code.into() })
     }
 
     /// Returns whether a link to this run would pass.

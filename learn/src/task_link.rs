@@ -33,6 +33,9 @@ pub struct TaskLink {
     pub may: Vec<String>,
     /// The instructions.
     pub text: String,
+    /// The title, which may be empty. In a link it follows the other fields, without a length.
+    #[serde(skip)]
+    pub title: String,
 }
 
 /// An error from encoding or decoding a task link. Each message suggests a fix.
@@ -114,21 +117,12 @@ impl TaskLink {
     ///
     /// # Errors
     /// If the task is invalid (see [`TaskLink::block`]) or too long.
-    pub fn code(&self) -> Result<String, TaskLinkError> {
-        self.code_with_title("")
-    }
-
-    /// Returns the link code of the task with a title. The title follows the other fields, where
-    /// older readers ignore it.
-    ///
-    /// # Errors
-    /// See [`TaskLink::code`].
     #[expect(clippy::missing_panics_doc, reason = "every field of a task serialises")]
-    pub fn code_with_title(&self, title: &str) -> Result<String, TaskLinkError> {
+    pub fn code(&self) -> Result<String, TaskLinkError> {
         self.block()?;
 
         let mut payload = postcard::to_allocvec(self).expect("every field of a task serialises");
-        payload.extend(truncated(title).bytes());
+        payload.extend(truncated(&self.title).bytes());
         let mut bytes = CRC.checksum(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);
 
@@ -138,11 +132,6 @@ impl TaskLink {
 
     /// Parses a URL fragment, without the `#`.
     pub fn parse(code: &str) -> Result<Self, TaskLinkError> {
-        Self::parse_with_title(code).map(|(task, _)| task)
-    }
-
-    /// Parses a link code into the task and its title, which may be empty.
-    pub fn parse_with_title(code: &str) -> Result<(Self, String), TaskLinkError> {
         let code = code.trim().trim_start_matches('#');
         let mut characters = code.chars();
         match characters.next() {
@@ -162,7 +151,7 @@ impl TaskLink {
         }
 
         let (task, title) = postcard::take_from_bytes(payload).map_err(|_| damaged())?;
-        Ok((task, truncated(&String::from_utf8_lossy(title))))
+        Ok(Self { title: truncated(&String::from_utf8_lossy(title)), ..task })
     }
 }
 
@@ -180,6 +169,7 @@ mod tests {
             goal: "blocked(p1) and faults <= 1".into(),
             may: vec!["crash".into()],
             text: "Hold up p1 with one crash.".into(),
+            title: String::new(),
         }
     }
 
@@ -208,8 +198,9 @@ mod tests {
     #[test]
     fn a_title_is_optional_and_bounded() {
         for (length, kept) in [(0, 0), (5, 5), (MAX_TITLE + 1, MAX_TITLE)] {
-            let code = task().code_with_title(&"é".repeat(length)).unwrap();
-            assert_eq!(TaskLink::parse_with_title(&code).unwrap(), (task(), "é".repeat(kept)));
+            let titled = |length| TaskLink { title: "é".repeat(length), ..task() };
+            let code = titled(length).code().unwrap();
+            assert_eq!(TaskLink::parse(&code).unwrap(), titled(kept));
         }
     }
 

@@ -79,7 +79,7 @@ fn a_run_that_the_grader_fails_is_no_key() {
         let task =
             TaskLink { may: vec!["crash".into()], ..task("protocol: 2pc\nparticipants: 1", goal) };
         assert_eq!(searched(&task), Outcome::NotFound, "{goal}");
-        assert!(task.new_code("").is_ok());
+        assert!(task.new_code().is_ok());
     }
 }
 
@@ -89,7 +89,7 @@ fn a_goal_that_cannot_be_searched_can_be_set() {
         let task = task("2pc-commit", goal);
         let outcome = searched(&task);
         assert!(matches!(&outcome, Outcome::NotSearchable(why) if why.contains(reason)), "{goal}");
-        assert!(task.new_code("").is_ok());
+        assert!(task.new_code().is_ok());
     }
 }
 
@@ -97,13 +97,13 @@ fn a_goal_that_cannot_be_searched_can_be_set() {
 fn only_a_goal_that_needs_a_saga_in_doubt_is_refused_and_its_old_link_opens() {
     for goal in ["blocked(s1)", "ever in_doubt and faults <= 1", "blocked or in_doubt(s2)"] {
         let task = task("checkout", goal);
-        assert!(matches!(task.new_code(""), Err(TaskLinkError::NeverInDoubt)), "{goal}");
+        assert!(matches!(task.new_code(), Err(TaskLinkError::NeverInDoubt)), "{goal}");
         assert!(Assignment::of(&task.code().unwrap()).is_ok());
     }
     for goal in ["blocked or down(s1)", "not blocked and down(s1)"] {
-        assert!(task("checkout", goal).new_code("").is_ok(), "{goal}");
+        assert!(task("checkout", goal).new_code().is_ok(), "{goal}");
     }
-    assert!(task("2pc-commit", "violated(AC1) and faults <= 1").new_code("").is_ok());
+    assert!(task("2pc-commit", "violated(AC1) and faults <= 1").new_code().is_ok());
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn every_exercise_of_the_course_can_be_set_and_graded() {
     assert!(exercises.len() > 20);
     for (page, exercise) in exercises {
         let task = TaskLink::of_exercise(&exercise).unwrap();
-        let grader = Assignment::of(&task.new_code("").expect(&page)).unwrap();
+        let grader = Assignment::of(&task.new_code().expect(&page)).unwrap();
         let passes = |answer: &str| grader.passes(&run::read(answer).unwrap());
         assert!(passes(exercise.solution.as_ref().unwrap()), "{page}");
         assert!(!exercise.wrong.iter().any(|wrong| passes(&wrong.run)), "{page}");

@@ -11,7 +11,7 @@ const SOLUTION: &str = "2pc-coordinator-crash";
 
 fn task() -> TaskLink {
     let (run, goal) = ("2pc-commit".into(), "blocked(p1) and faults <= 1".into());
-    TaskLink { run, goal, may: vec!["crash".into()], text: String::new() }
+    TaskLink { run, goal, may: vec!["crash".into()], ..TaskLink::default() }
 }
 
 fn answer(task: &TaskLink, run: &str) -> String {

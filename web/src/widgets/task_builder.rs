@@ -114,7 +114,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
     let form = Form { draft: (*draft).clone(), set };
     let Draft { title, task, .. } = &form.draft;
     let start = (*start).clone();
-    let code = for_students.new_code(title);
+    let code = for_students.new_code();
     let on_run = form.on(|draft, event: InputEvent| {
         draft.set_run(event.target_unchecked_into::<HtmlInputElement>().value().trim().into());
     });
@@ -176,7 +176,7 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     <p role="alert" class="against">{ "This draft could not be saved: it is too long, or browser storage is unavailable." }</p>
                 }
                 if let Some(start) = start {
-                    <Preview title={title.clone()} task={for_students} {start} />
+                    <Preview task={for_students} {start} />
                 }
             </div>
         </div>

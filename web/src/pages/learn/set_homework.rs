@@ -19,7 +19,8 @@ pub(super) fn SetHomework(SetHomeworkProps { exercise }: &SetHomeworkProps) -> H
         let (code, exercise) = (code.setter(), exercise.clone());
         move |_: Event| {
             let task = TaskLink::of_exercise(&exercise);
-            code.set(Some(task.and_then(|task| task.new_code(&heading().unwrap_or_default()))));
+            let title = heading().unwrap_or_default();
+            code.set(Some(task.and_then(|task| TaskLink { title, ..task }.new_code())));
         }
     };
 

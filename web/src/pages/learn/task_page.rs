@@ -30,14 +30,14 @@ pub(super) fn TaskPage() -> Html {
     let (code, answer) = routes::learn::split_answer(&fragment);
     let answer = answer.filter(|_| *switches == 0);
     let address = format!("#{code}");
-    let parsed = TaskLink::parse_with_title(code);
-    use_effect_with(parsed.as_ref().map(|(_, title)| title.clone()).unwrap_or_default(), |title| {
+    let parsed = TaskLink::parse(code);
+    use_effect_with(parsed.as_ref().map(|task| task.title.clone()).unwrap_or_default(), |title| {
         if !title.is_empty() {
             show_title(title);
         }
     });
 
-    let read = parsed.and_then(|(task, _)| Ok((task.block()?, task)));
+    let read = parsed.and_then(|task| Ok((task.block()?, task)));
     // After a reload, the answer in the address is the student's own attempt.
     let own = attempts::in_tab(&address).and_then(|code| run::read(&code).ok());
     let (answer, damaged) = match answer.map(run::read) {

@@ -68,6 +68,7 @@ impl Draft {
     /// Returns the task that the link contains.
     pub(super) fn for_students(&self) -> TaskLink {
         let mut task = self.task.clone().with_delays(self.allows_delays);
+        task.title.clone_from(&self.title);
         let Ok(given) = run::read(&task.run) else { return task };
 
         let mut start = given.draft();

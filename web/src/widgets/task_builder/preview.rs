@@ -15,7 +15,6 @@ use crate::{
 
 #[derive(PartialEq, Properties)]
 pub(super) struct PreviewProps {
-    pub(super) title: String,
     pub(super) task: TaskLink,
     pub(super) start: Rc<Run>,
 }
@@ -23,7 +22,7 @@ pub(super) struct PreviewProps {
 /// Renders the title, instructions, goal and starting run. The run is an embedded player, which
 /// saves nothing and does not reload while the user types.
 #[component]
-pub(super) fn Preview(PreviewProps { title, task, start }: &PreviewProps) -> Html {
+pub(super) fn Preview(PreviewProps { task, start }: &PreviewProps) -> Html {
     let height = use_frame_height().to_string();
     let embedding = Embedding::new(Link::new(start.scenario().clone()));
     let src = page::absolute(&routes::embed::url(&embedding.to_string()));
@@ -35,7 +34,7 @@ pub(super) fn Preview(PreviewProps { title, task, start }: &PreviewProps) -> Htm
     html! {
         <section class="task-preview" aria-label="Preview">
             <p class="about">{ "Preview" }</p>
-            <p class="task-preview-title">{ if title.trim().is_empty() { "Custom task" } else { title.as_str() } }</p>
+            <p class="task-preview-title">{ if task.title.trim().is_empty() { "Custom task" } else { task.title.as_str() } }</p>
             <p>{ &task.text }</p>
             <p><strong>{ "Goal: " }</strong>{ goal }</p>
             <p>{ task.block().ok().and_then(|(block, _)| block.offers()) }</p>
