@@ -52,12 +52,26 @@ pub(crate) fn export(args: &args::Export, base: &BaseUrl) -> Result<Answer, Prob
         Some(path) => write(path, &text).map(|()| String::new())?,
         None => text,
     };
-    if matches!(args.format, FileFormat::Run(Format::Json | Format::RustTest))
+    if let FileFormat::Run(format) = args.format
+        && contains_scenario(format)
         && let Some(content) = revealed(&scenario)
     {
         note(format_args!("the export contains {content}"));
     }
     Ok(Answer { note: warning, ..Answer::fine(text) })
+}
+
+/// Returns whether an export contains the whole scenario, including the source of a user's program.
+const fn contains_scenario(format: Format) -> bool {
+    match format {
+        Format::Json | Format::RustTest => true,
+        Format::Svg
+        | Format::Animation
+        | Format::Mermaid
+        | Format::PlantUml
+        | Format::ShiViz
+        | Format::Csv => false,
+    }
 }
 
 /// Fails if `output` is the file that the run is read from, by whatever path.

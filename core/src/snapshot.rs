@@ -255,7 +255,20 @@ impl ProcessView {
             Fault::LoseLog(_) => self.log.clear(),
             Fault::SetBackLog { records, .. } => self.log.truncate(usize::from(*records)),
             // The effects of other faults are reported by separate events.
-            _ => {}
+            Fault::Deliver(_)
+            | Fault::Drop(_)
+            | Fault::Duplicate(_)
+            | Fault::Delay { .. }
+            | Fault::Crash(_)
+            | Fault::Recover(_)
+            | Fault::Fire { .. }
+            | Fault::Cut { .. }
+            | Fault::Heal
+            | Fault::Rival(_)
+            | Fault::Advance(_)
+            | Fault::Finish(_)
+            | Fault::FailWrite(_)
+            | Fault::UncertainWrite(_) => {}
         }
     }
 }

@@ -7,44 +7,40 @@ use super::{
     info::{BudgetInfo, FaultInfo, Nature, Target, row},
 };
 
-/// The kind of a [`Fault`](super::Fault), and its index in [`FAULTS`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum FaultKind {
-    /// The kind of [`Fault::Deliver`](super::Fault::Deliver).
+/// Defines [`FaultKind`] with its count, so that a kind without a row in [`FAULTS`] does not compile.
+macro_rules! kinds {
+    ($($kind:ident,)+) => {
+        /// The kind of a [`Fault`](super::Fault), and its index in [`FAULTS`].
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+        pub enum FaultKind {
+            $(#[doc = concat!("The kind of `Fault::", stringify!($kind), "`.")] $kind,)+
+        }
+
+        impl FaultKind {
+            /// The number of kinds.
+            pub const COUNT: usize = [$(Self::$kind),+].len();
+        }
+    };
+}
+
+kinds! {
     Deliver,
-    /// The kind of [`Fault::Drop`](super::Fault::Drop).
     Drop,
-    /// The kind of [`Fault::Duplicate`](super::Fault::Duplicate).
     Duplicate,
-    /// The kind of [`Fault::Delay`](super::Fault::Delay).
     Delay,
-    /// The kind of [`Fault::Crash`](super::Fault::Crash).
     Crash,
-    /// The kind of [`Fault::Recover`](super::Fault::Recover).
     Recover,
-    /// The kind of [`Fault::Fire`](super::Fault::Fire).
     Fire,
-    /// The kind of [`Fault::Cut`](super::Fault::Cut).
     Cut,
-    /// The kind of [`Fault::Heal`](super::Fault::Heal).
     Heal,
-    /// The kind of [`Fault::Rival`](super::Fault::Rival).
     Rival,
-    /// The kind of [`Fault::Flush`](super::Fault::Flush).
     Flush,
-    /// The kind of [`Fault::Fail`](super::Fault::Fail).
     Fail,
-    /// The kind of [`Fault::Advance`](super::Fault::Advance).
     Advance,
-    /// The kind of [`Fault::Finish`](super::Fault::Finish).
     Finish,
-    /// The kind of [`Fault::LoseLog`](super::Fault::LoseLog).
     LoseLog,
-    /// The kind of [`Fault::SetBackLog`](super::Fault::SetBackLog).
     SetBackLog,
-    /// The kind of [`Fault::FailWrite`](super::Fault::FailWrite).
     FailWrite,
-    /// The kind of [`Fault::UncertainWrite`](super::Fault::UncertainWrite).
     UncertainWrite,
 }
 
@@ -158,8 +154,18 @@ pub const FAULTS: [FaultInfo; FaultKind::COUNT] = {
     ]
 };
 
+/// The number of rows with a budget, each of which [`BUDGET_ORDER`] must list.
+const BUDGETED: usize = {
+    let (mut count, mut place) = (0, 0);
+    while place < FAULTS.len() {
+        count += FAULTS[place].budget.is_some() as usize;
+        place += 1;
+    }
+    count
+};
+
 /// The display order of a fault budget, in which each repair follows its fault.
-const BUDGET_ORDER: [FaultKind; 12] = [
+const BUDGET_ORDER: [FaultKind; BUDGETED] = [
     FaultKind::Crash,
     FaultKind::Recover,
     FaultKind::Drop,
@@ -189,9 +195,6 @@ const NO_BUDGET: BudgetInfo =
     BudgetInfo { kind: FaultKind::Deliver, id: "", key: "", one: "", many: "", about: "" };
 
 impl FaultKind {
-    /// The number of kinds.
-    pub const COUNT: usize = Self::UncertainWrite as usize + 1;
-
     /// Returns the metadata of this kind.
     pub const fn info(self) -> &'static FaultInfo {
         &FAULTS[self as usize]
