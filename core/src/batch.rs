@@ -15,7 +15,7 @@
 //! let scenario = entry("2pc-commit").expect("it is in the library").scenario();
 //! let rates = FaultRates { crashed: 100, ..FaultRates::default() };
 //! let batch = Batch::new(&scenario, rates, Convention::RStar).expect("the rates are possible");
-//! let tally = batch.tally(0..200);
+//! let tally = batch.statistics(0..200).tally;
 //! let blocked = tally.blocked.expect("a coordinator that crashes at random blocks some runs");
 //! assert!(blocked.runs < tally.runs / 2);
 //! let trace = batch.run(blocked.seed);
@@ -225,18 +225,7 @@ impl Batch {
         }
     }
 
-    /// Simulates a run for each seed and tallies the results.
-    pub fn tally(&self, seeds: Range<u32>) -> Tally {
-        self.tally_with_waits(seeds).0
-    }
-
-    /// Like [`Batch::tally`], but also divides the blocked runs by their cause.
-    pub fn tally_with_waits(&self, seeds: Range<u32>) -> (Tally, Waits) {
-        let Statistics { tally, waits, .. } = self.statistics(seeds);
-        (tally, waits)
-    }
-
-    /// Like [`Batch::tally_with_waits`], but also gives each run one [`Fate`], and splits its costs.
+    /// Simulates a run for each seed, and sums up the results, the [`Fate`] of each run and its costs.
     pub fn statistics(&self, seeds: Range<u32>) -> Statistics {
         let mut all = Statistics::default();
         for seed in seeds {

@@ -37,7 +37,7 @@ pub fn check_with(
     on_progress: &mut dyn FnMut(DesignProgress<'_>),
 ) -> Result<DesignReport, Vec<Diagnostic>> {
     let design = Design::parse(source)?;
-    let search = design.search_with(limits, &mut |size| on_progress(DesignProgress::Search(size)));
+    let search = design.search(limits, &mut |size| on_progress(DesignProgress::Search(size)));
     let search = search.map_err(|error| vec![error])?;
 
     let mut report = DesignReport::of(&design, &search);

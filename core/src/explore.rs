@@ -56,7 +56,7 @@ pub(crate) use check::{Finding, PropertyRow};
 pub(crate) use deadlock::{Deadlock, DeadlockSearch, Remedy};
 pub(crate) use directed::Directed;
 pub(crate) use early_timeouts::EarlyTimeouts;
-pub use exploration::{Exploration, QueryLimit, QueryResult, explore, explore_with};
+pub use exploration::{Exploration, QueryLimit, QueryResult, explore};
 pub use full_check::{FinishedSearch, PlannedSearch};
 pub use goal::{Condition, Goal, Target};
 pub use level_matrix::LevelCell;
@@ -74,7 +74,6 @@ pub use shrink::{Symptom, shrink};
 pub(crate) use skipped_writes::{Skipped, SkippedWrites};
 pub use smaller_case::{Change, SmallerCase};
 pub use strategy::Method;
-pub use votes::every_vote;
 pub use witness::Witness;
 
 pub use crate::fault::Budget;

@@ -17,7 +17,7 @@ use alloc::string::String;
 
 pub use diagram::{Diagram, Stroke};
 pub use sql::{NoSql, sql};
-pub use svg::{svg, svg_at, svg_narrow, svg_within};
+pub use svg::{PAGE_WIDTH, PHONE_WIDTH, svg};
 pub use tla::{NoModule, Tla, tla};
 
 use crate::trace::Trace;

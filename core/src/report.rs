@@ -20,7 +20,7 @@ pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use isolation::{IsolationReport, UnpromisedProperty};
 pub use notes::{NoteKind, NoteReport};
-pub use search::{CellReport, EVERY_VOTE, SearchReport, SearchResult, goal_in_words, grouped};
+pub use search::{CellReport, SearchReport, SearchResult, goal_in_words, grouped};
 use serde::{Serialize, Serializer};
 pub use shrink::ShrinkReport;
 use thiserror::Error;

@@ -106,17 +106,12 @@ pub enum Outlook {
 }
 
 impl Design {
-    /// Tries every order of steps, with any number of faults.
+    /// Tries every order of steps, with any number of faults. Calls `on_progress` every few thousand
+    /// states.
     ///
     /// # Errors
     /// If a run reaches an error, such as a local without a value.
-    pub fn search(&self) -> Result<Report, Diagnostic> {
-        self.search_with(SearchLimits::default(), &mut |_| {})
-    }
-
-    /// Searches like [`Self::search`] within other limits, and calls `on_progress` every few
-    /// thousand states.
-    pub fn search_with(
+    pub fn search(
         &self,
         limits: SearchLimits,
         on_progress: &mut dyn FnMut(SearchProgress),
@@ -124,12 +119,6 @@ impl Design {
         let mut strategy = Strategy::new(self, on_progress);
         strategy.search(limits)?;
         Ok(strategy.report())
-    }
-
-    /// Searches like [`Self::search`], with another limit on the number of states.
-    pub fn search_within(&self, max_states: usize) -> Result<Report, Diagnostic> {
-        let limits = SearchLimits { states: max_states, ..SearchLimits::default() };
-        self.search_with(limits, &mut |_| {})
     }
 
     /// Searches either without any reduction, or with them however small the design is, so that

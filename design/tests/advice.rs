@@ -1,13 +1,13 @@
 //! Caveats and advice that must not mislead.
 
-use coordinator_design::{Design, Ruling, Weakness};
+use coordinator_design::{Design, Ruling, SearchLimits, Weakness};
 
 fn parsed(source: &str) -> Design {
     Design::parse(source).unwrap_or_else(|errors| panic!("{source}\n{}", errors[0]))
 }
 
 fn passes(source: &str) -> bool {
-    let report = parsed(source).search().expect("it runs");
+    let report = parsed(source).search(SearchLimits::default(), &mut |_| {}).expect("it runs");
     report.rules.iter().all(|ruling| matches!(ruling, Ruling::Holds))
 }
 
@@ -102,7 +102,9 @@ fn the_start_up_code_of_the_manual_does_not_overlap() {
 #[test]
 fn only_a_tally_is_told_to_take_a_cap() {
     let advice = |source: &str| {
-        let report = parsed(source).search_within(5000).expect("it runs");
+        let report = parsed(source)
+            .search(SearchLimits { states: 5000, ..SearchLimits::default() }, &mut |_| {})
+            .expect("it runs");
         report.advice.expect("it reaches a limit")
     };
     for (statements, is_tally) in [
@@ -127,7 +129,7 @@ fn only_a_tally_is_told_to_take_a_cap() {
 #[test]
 fn a_stale_read_in_another_role_gets_no_remedy() {
     let design = parsed(include_str!("advice/late-request.design"));
-    let report = design.search().expect("it runs");
+    let report = design.search(SearchLimits::default(), &mut |_| {}).expect("it runs");
     let Ruling::Broken(witness) = &report.rules[0] else { panic!("the rule holds") };
 
     let diagnosis = witness.tell(&design, 0).diagnosis.expect("the cause is known");
@@ -146,7 +148,7 @@ fn a_false_guard_gets_no_advice_and_names_the_crash_that_reset_it() {
         (never_set, "its guard at line 2 stays false."),
     ] {
         let design = parsed(source);
-        let report = design.search().expect("it runs");
+        let report = design.search(SearchLimits::default(), &mut |_| {}).expect("it runs");
         let Ruling::Broken(witness) = &report.rules[0] else { panic!("the rule holds") };
         let diagnosis = witness.tell(&design, 0).diagnosis.expect("the cause is known");
         assert!(diagnosis.ends_with(ending), "{diagnosis}");
@@ -185,7 +187,7 @@ fn a_rule_that_is_true_by_logic_alone_is_found() {
 fn a_branch_that_repeats_forever_is_the_cause_only_if_another_would_help() {
     let diagnosis = |source: &str| {
         let design = parsed(source);
-        let report = design.search().expect("it runs");
+        let report = design.search(SearchLimits::default(), &mut |_| {}).expect("it runs");
         let Ruling::Broken(witness) = &report.rules[1] else { panic!("{report:?}") };
         witness.tell(&design, 1).diagnosis.expect("a diagnosis")
     };

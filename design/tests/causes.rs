@@ -1,6 +1,6 @@
 //! The marks and diagnoses of broken rules, many of them in half-fixed patterns.
 
-use coordinator_design::{Design, Ruling, Story, pattern_source};
+use coordinator_design::{Design, Ruling, SearchLimits, Story, pattern_source};
 
 /// The story of a broken rule, and the source that it is about.
 struct Told {
@@ -11,7 +11,7 @@ struct Told {
 impl Told {
     fn new(source: String, rule: usize) -> Self {
         let design = Design::parse(&source).expect("it is valid");
-        let report = design.search().expect("it runs");
+        let report = design.search(SearchLimits::default(), &mut |_| {}).expect("it runs");
         let Ruling::Broken(witness) = &report.rules[rule] else { panic!("the rule holds") };
         Self { story: witness.tell(&design, rule), source }
     }

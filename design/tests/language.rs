@@ -1,6 +1,6 @@
 //! Tests the sources that `Design::parse` accepts, and its errors for the others.
 
-use coordinator_design::{Design, PATTERNS, Ruling, classes};
+use coordinator_design::{Design, PATTERNS, Ruling, SearchLimits, classes};
 use coordinator_lab::{Class, Diagnostic, Span};
 
 fn with_role(declarations: &str) -> String {
@@ -226,7 +226,9 @@ fn expressions_have_their_documented_meaning() {
 fn only_a_transaction_joins_a_test_and_a_write() {
     let holds = |body: &str| {
         let source = with_role(&format!("once \"a\" for i in {{1, 2}} {{ {body} }}"));
-        let report = parsed(&source.replace("Shop.ok", "Shop.n < 2")).search().expect("no error");
+        let report = parsed(&source.replace("Shop.ok", "Shop.n < 2"))
+            .search(SearchLimits::default(), &mut |_| {})
+            .expect("no error");
         matches!(report.rules[0], Ruling::Holds)
     };
     assert!(!holds("if n == 0 { n += 1 }"));
@@ -270,12 +272,14 @@ fn limits_are_exact_and_fit_a_webassembly_stack() {
     ];
     let check = move || {
         for (limit, build) in rows {
-            parsed(&build(limit)).search_within(10).expect("no error");
+            parsed(&build(limit))
+                .search(SearchLimits { states: 10, ..SearchLimits::default() }, &mut |_| {})
+                .expect("no error");
             assert!(error(&build(limit + 1)).message.contains(&format!("at most {limit} ")));
         }
         parsed(&with_job(&("if ok{}else ".repeat(1300) + "{}")));
         let deepest = format!("ok = {}ok{}", "not ".repeat(31), " and ok".repeat(100));
-        parsed(&with_job(&deepest)).search().expect("no error");
+        parsed(&with_job(&deepest)).search(SearchLimits::default(), &mut |_| {}).expect("no error");
     };
     let thread = std::thread::Builder::new().stack_size(1 << 20).spawn(check);
     thread.expect("a thread").join().expect("no panic");
@@ -313,7 +317,9 @@ fn edited_patterns_never_panic() {
             _ => source.replace_range(target, &original[other]),
         }
         assert!(classes(&source).iter().all(|it| source.get(range(it.0)).is_some()), "{source}");
-        let searched = Design::parse(&source).map(|design| design.search_within(50).err());
+        let searched = Design::parse(&source).map(|design| {
+            design.search(SearchLimits { states: 50, ..SearchLimits::default() }, &mut |_| {}).err()
+        });
         if let Some(error) = searched.unwrap_or_else(|mut errors| errors.pop()) {
             assert!(source.get(range(error.span)).is_some(), "{source}");
             assert!(!error.message.contains("wrong type"), "{source}");

@@ -1,6 +1,8 @@
 //! The verdicts of the patterns, and the claims of the manual.
 
-use coordinator_design::{Design, Note, PATTERNS, Report, Ruling, find_pattern, pattern_source};
+use coordinator_design::{
+    Design, Note, PATTERNS, Report, Ruling, SearchLimits, find_pattern, pattern_source,
+};
 
 /// The only rule that each bug breaks, and whether it does so without any fault.
 const BUGS: [(&str, &str, bool); 20] = [
@@ -67,7 +69,7 @@ const EDITS: [&[(&str, &str)]; 20] = [
 /// Returns the broken rules and the report of a search, which must be small and conclusive.
 fn check(source: &str) -> (Vec<String>, Report) {
     let design = Design::parse(source).expect(source);
-    let report = design.search().expect(source);
+    let report = design.search(SearchLimits::default(), &mut |_| {}).expect(source);
     assert!(report.states < 50_000 && report.doubt.is_none(), "{source}\n{report:?}");
     let rules = design.rules().iter().zip(&report.rules);
     let broken = rules.filter(|it| *it.1 != Ruling::Holds).map(|it| it.0.name.clone()).collect();

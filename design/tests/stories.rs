@@ -2,7 +2,7 @@
 
 use std::{env, fs};
 
-use coordinator_design::{Design, PATTERNS, Ruling};
+use coordinator_design::{Design, PATTERNS, Ruling, SearchLimits};
 
 /// Designs whose stories need sentences that no pattern does.
 const OTHERS: [&str; 17] = [
@@ -112,7 +112,13 @@ const OTHERS: [&str; 17] = [
 fn stories(source: &str) -> Vec<String> {
     let design = Design::parse(source).expect("it is valid");
     let mut lines = vec![format!("# {}", design.title())];
-    for (rule, ruling) in design.search().expect("it runs").rules.iter().enumerate() {
+    for (rule, ruling) in design
+        .search(SearchLimits::default(), &mut |_| {})
+        .expect("it runs")
+        .rules
+        .iter()
+        .enumerate()
+    {
         let Ruling::Broken(witness) = ruling else { continue };
         let story = witness.tell(&design, rule);
         lines.push(story.headline.clone());

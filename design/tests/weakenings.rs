@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path};
 
-use coordinator_design::{Design, Doubt, PATTERNS, Ruling, Weakening, Weakness};
+use coordinator_design::{Design, Doubt, PATTERNS, Ruling, SearchLimits, Weakening, Weakness};
 
 use self::Weakness::{LostJob, MixedStep, Overlap};
 
@@ -12,7 +12,9 @@ fn design(body: &str) -> Design {
 
 /// Returns whether each rule is broken, or `None` if the search reaches a limit.
 fn broken(design: &Design) -> Option<Vec<bool>> {
-    let report = design.search_within(30_000).unwrap_or_else(|_| panic!("{}", design.source()));
+    let report = design
+        .search(SearchLimits { states: 30_000, ..SearchLimits::default() }, &mut |_| {})
+        .unwrap_or_else(|_| panic!("{}", design.source()));
     let is_complete = !matches!(report.doubt, Some(Doubt::Limit(_)));
     is_complete
         .then(|| report.rules.iter().map(|ruling| matches!(ruling, Ruling::Broken(_))).collect())
@@ -248,7 +250,8 @@ fn no_fix_rests_on_a_weakness() {
     for pattern in PATTERNS {
         let original = Design::parse(pattern.fix).unwrap();
         for weakening in original.weakenings() {
-            let report = parsed(&original, &weakening).search().unwrap();
+            let report =
+                parsed(&original, &weakening).search(SearchLimits::default(), &mut |_| {}).unwrap();
             assert!(
                 report.rules.iter().all(|ruling| *ruling == Ruling::Holds),
                 "{}",

@@ -105,7 +105,7 @@ pub(crate) fn cases(session: &Session, sizes: &[u8]) -> Result<Vec<Scenario>, Er
         let draft = Draft::of_program(session.program(), *size);
         if draft.info().family == ProtocolFamily::Transactions {
             for script in roles::SCRIPTS {
-                cases.push(draft.clone().scripted(script).map_err(sentence)?);
+                cases.push(draft.clone().with_script(script).map_err(sentence)?);
             }
         } else {
             cases.push(draft);

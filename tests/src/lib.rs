@@ -8,7 +8,7 @@ use coordinator_core::{
     protocols::ProtocolId,
     scenario::{Draft, Scenario, entry},
 };
-pub use methods::disagreements;
+pub use methods::{disagreements, explore_with};
 
 /// A run of the library.
 ///
@@ -43,4 +43,21 @@ pub fn draft(id: &str, participants: u8) -> Draft {
 /// Never: two-phase commit is in the registry.
 pub fn two_phase(participants: u8) -> Draft {
     draft("2pc", participants)
+}
+
+/// Returns a copy of the scenario for each combination of votes, starting with all YES.
+///
+/// # Panics
+/// If the protocol rejects a combination of its own votes.
+pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
+    let mut combinations = vec![Vec::new()];
+    for _ in &scenario.votes {
+        let longer = |votes: Vec<_>| {
+            scenario.info().outcomes.iter().map(move |vote| [&votes[..], &[vote.outcome]].concat())
+        };
+        combinations = combinations.into_iter().flat_map(longer).collect();
+    }
+
+    let voted = |votes| Draft { votes, ..scenario.draft() }.build().expect("the votes are valid");
+    combinations.into_iter().map(voted).collect()
 }

@@ -1,6 +1,13 @@
 //! Compares the search methods with each other.
 
-use coordinator_core::explore::{Method, Query, QueryLimit, QueryResult, explore_with};
+use coordinator_core::explore::{
+    Exploration, Method, Query, QueryError, QueryLimit, QueryResult, explore,
+};
+
+/// Starts the search for a query with a chosen method.
+pub fn explore_with(query: &Query, method: Method) -> Result<Box<dyn Exploration>, QueryError> {
+    explore(&Query { method, ..query.clone() })
+}
 
 /// Returns how the reduced search and the monotonic proof contradict the exact search, which has found a run or has
 /// finished without one.

@@ -145,7 +145,7 @@ impl Searches<'_> {
         let mut limits = self.limits;
         limits.states = limits.states.min(self.states / 2).max(1);
         let mut reached = 0;
-        let search = design.search_with(limits, &mut |size| {
+        let search = design.search(limits, &mut |size| {
             reached = size.states;
             (self.on_progress)(DesignProgress::Search(size));
         });

@@ -8,7 +8,7 @@ use core::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Method, Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
+use super::{Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
 use crate::{
     checker::{Limit, Progress},
     protocol::{Program, Reached},
@@ -189,12 +189,4 @@ impl From<Limit> for QueryLimit {
 /// If the run has too many processes, or the budget and the goal contradict each other.
 pub fn explore(query: &Query) -> Result<Box<dyn Exploration>, QueryError> {
     Ok(Box::new(Strategy::new(query, query.target()?)?))
-}
-
-/// Starts the search for a query with a chosen method.
-///
-/// # Errors
-/// Fails in the same cases as [`explore`], and if the method cannot answer the query.
-pub fn explore_with(query: &Query, method: Method) -> Result<Box<dyn Exploration>, QueryError> {
-    explore(&Query { method, ..query.clone() })
 }

@@ -13,8 +13,7 @@ use crate::{checker::Progress, protocol::Reached};
 /// except that memory use is the peak.
 pub struct Queries {
     /// The unfinished queries, with the current one last.
-    waiting: Vec<(Query, Box<dyn Exploration>)>,
-    found_by: Option<Query>,
+    waiting: Vec<Box<dyn Exploration>>,
     answer: QueryResult,
     progress: Progress,
     reached: Reached,
@@ -26,32 +25,26 @@ impl Queries {
     /// # Errors
     /// If any query is invalid.
     pub fn new(queries: &[Query]) -> Result<Self, QueryError> {
-        let begin = |query: &Query| Ok((query.clone(), explore(query)?));
-        let waiting = queries.iter().rev().map(begin).collect::<Result<_, _>>()?;
+        let waiting = queries.iter().rev().map(explore).collect::<Result<_, _>>()?;
         let progress = NO_PROGRESS;
         let answer = QueryResult::None;
-        Ok(Self { waiting, found_by: None, answer, progress, reached: Reached::new() })
-    }
-
-    /// Returns the query that has found a run.
-    pub const fn found_by(&self) -> Option<&Query> {
-        self.found_by.as_ref()
+        Ok(Self { waiting, answer, progress, reached: Reached::new() })
     }
 }
 
 impl Exploration for Queries {
     fn advance(&mut self, states: u32) -> Progress {
-        let Some((_, exploration)) = self.waiting.last_mut() else { return self.progress };
+        let Some(exploration) = self.waiting.last_mut() else { return self.progress };
         let progress = together(&self.progress, exploration.advance(states));
         let answer = exploration.answer();
 
         if answer != QueryResult::Unfinished {
             self.progress = progress;
             self.reached.extend(exploration.reached());
-            let query = self.waiting.pop().map(|(query, _)| query);
+            self.waiting.pop();
             if matches!(answer, QueryResult::Found(_)) {
                 self.waiting.clear();
-                (self.found_by, self.answer) = (query, answer);
+                self.answer = answer;
             } else if self.answer == QueryResult::None {
                 self.answer = answer;
             }

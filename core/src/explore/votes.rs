@@ -19,22 +19,8 @@ use crate::{
 /// The maximum number of vote combinations in a search.
 const MAX_COMBINATIONS: usize = 4_096;
 
-/// Returns one copy of the scenario for each combination of votes, starting with all YES. Every
-/// permutation is included, unless there are more than 4,096.
-///
-/// In that case, the result can hide a violation. A Lab program with interchangeable participants
-/// then gets one order of each combination, if it has at most 64 combinations. Otherwise only the
-/// original scenario is returned.
-pub fn every_vote(scenario: &Scenario) -> Vec<Scenario> {
-    let alike =
-        scenario.program.as_ref().is_some_and(|it| it.is_lab() && it.checked().interchangeable());
-    combinations(scenario, false, MAX_COMBINATIONS)
-        .or_else(|| combinations(scenario, alike, 64))
-        .unwrap_or_else(|| vec![scenario.clone()])
-}
-
-/// Returns a scenario for each combination of votes, or `None` if there are more than `most`.
-fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Scenario>> {
+/// Returns a scenario for each combination of votes, or `None` if there are too many.
+fn combinations(scenario: &Scenario, alike: bool) -> Option<Vec<Scenario>> {
     let outcomes = scenario.info().outcomes;
     let mut combinations: Vec<Vec<usize>> = vec![vec![]];
     for _ in &scenario.votes {
@@ -43,7 +29,7 @@ fn combinations(scenario: &Scenario, alike: bool, most: usize) -> Option<Vec<Sce
             (least..outcomes.len()).map(move |vote| [&votes[..], &[vote]].concat())
         };
         combinations = combinations.into_iter().flat_map(longer).collect();
-        if combinations.len() > most {
+        if combinations.len() > MAX_COMBINATIONS {
             return None;
         }
     }
@@ -63,8 +49,7 @@ pub(super) fn voted_queries(
     alike: bool,
 ) -> Result<Vec<Query>, QueryError> {
     let scenarios = if query.budget.all_votes {
-        combinations(&query.scenario, alike, MAX_COMBINATIONS)
-            .ok_or(QueryError::Votes(MAX_COMBINATIONS))?
+        combinations(&query.scenario, alike).ok_or(QueryError::Votes(MAX_COMBINATIONS))?
     } else {
         vec![query.scenario.clone()]
     };

@@ -17,9 +17,10 @@ use crate::{
     trace::Trace,
 };
 
-/// The width of a figure on a page, and on a phone.
-const PAGE: u16 = 900;
-const PHONE: u16 = 320;
+/// The width of a figure on a page, in pixels.
+pub const PAGE_WIDTH: u16 = 900;
+/// The width of a figure on a phone, in pixels.
+pub const PHONE_WIDTH: u16 = 320;
 /// The height above which a figure leaves out the text of its marks, on a page and on a smaller
 /// screen.
 const TALL: (i32, i32) = (1_000, 1_400);
@@ -55,7 +56,8 @@ const STYLE: &str = ".st-title { font-size: 18px; font-weight: 650; }
 .st-at { stroke: var(--ink); stroke-width: 1.5; stroke-dasharray: 4 3; }
 ";
 
-/// Draws a run as a standalone SVG image, which wraps a long run into rows.
+/// Draws a run as a standalone SVG image in rows of `width` pixels, with an optional marker line
+/// after `cursor` steps. The width is limited to the range from 320 to 16,384.
 ///
 /// The image follows the viewer's colour scheme, unless its URL ends with `#light` or `#dark`.
 ///
@@ -63,30 +65,14 @@ const STYLE: &str = ".st-title { font-size: 18px; font-weight: 650; }
 /// use coordinator_core::{export, scenario, simulate::simulate};
 ///
 /// let entry = scenario::entry("2pc-commit").expect("it is in the library");
-/// let picture = export::svg(&simulate(&entry.scenario()));
+/// let picture = export::svg(&simulate(&entry.scenario()), None, export::PAGE_WIDTH);
 /// assert!(picture.starts_with("<svg"));
 /// assert!(picture.contains("COMMIT"));
 /// ```
-pub fn svg(trace: &Trace) -> String {
-    svg_within(trace, None, PAGE)
-}
-
-/// Draws a run with a marker line after `cursor` steps.
-pub fn svg_at(trace: &Trace, cursor: u32) -> String {
-    svg_within(trace, Some(cursor), PAGE)
-}
-
-/// Draws a run in narrow rows for a phone, with an optional marker line after `cursor` steps.
-pub fn svg_narrow(trace: &Trace, cursor: Option<u32>) -> String {
-    svg_within(trace, cursor, PHONE)
-}
-
-/// Draws a run in rows of `width` pixels, with an optional marker line after `cursor` steps.
-///
-/// The width is limited to the range from 320 to 16,384.
-pub fn svg_within(trace: &Trace, cursor: Option<u32>, width: u16) -> String {
-    let max_height = if width < PAGE { TALL.1 } else { TALL.0 };
-    let mut page = Page::new(trace, Diagram::wrapped(trace, width.max(PHONE).into(), max_height));
+pub fn svg(trace: &Trace, cursor: Option<u32>, width: u16) -> String {
+    let max_height = if width < PAGE_WIDTH { TALL.1 } else { TALL.0 };
+    let mut page =
+        Page::new(trace, Diagram::wrapped(trace, width.max(PHONE_WIDTH).into(), max_height));
     page.rows(cursor.as_slice());
     page.legend();
     page.finish(cursor)

@@ -3,11 +3,7 @@
 //! The checker generates `fault_matrix.tsv`, and a test fails if it is out of date. To regenerate
 //! it, run `COORDINATOR_UPDATE=1 cargo test --test conformance stored_results -- --ignored`.
 
-use alloc::{
-    format,
-    string::{String, ToString},
-    vec::Vec,
-};
+use alloc::{format, string::String, vec::Vec};
 
 use super::CellReport;
 use crate::{
@@ -39,25 +35,6 @@ impl CellReport {
             why: field().map(String::from),
             faults: fields.map(String::from).collect(),
         })
-    }
-
-    /// Formats the report as a line of the stored results, without the line break.
-    pub fn stored_line(&self) -> String {
-        let known =
-            |answer: Option<bool>| answer.map_or_else(|| "-".into(), |holds| holds.to_string());
-        let text = |it: &Option<String>| it.clone().unwrap_or_else(|| "-".into());
-        let fields = [
-            self.protocol.clone(),
-            self.class.clone(),
-            known(self.safe),
-            known(self.blocking),
-            self.states.to_string(),
-            self.limited.to_string(),
-            self.as_published.to_string(),
-            text(&self.link),
-            text(&self.why),
-        ];
-        [&fields[..], &self.faults].concat().join("\t")
     }
 
     /// Returns a sentence about the bounds within which the cell is safe, and one about those

@@ -62,9 +62,6 @@ pub struct SearchReport {
     pub link: Option<String>,
 }
 
-/// A suffix for [`SearchReport::covered`], for use when several scenarios were searched together.
-pub const EVERY_VOTE: &str = " Every combination of votes was searched.";
-
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]

@@ -23,19 +23,6 @@ impl Draft {
         Ok(self)
     }
 
-    /// Like [`Self::with_script`], which describes errors in scripts with values better.
-    ///
-    /// # Errors
-    /// If the script is invalid for the protocol. The error names the first word that a script
-    /// without values cannot have.
-    pub fn scripted(mut self, text: &str) -> Result<Self, ScriptError> {
-        if self.read_script(text).is_err() {
-            self.script_info()?.parse(text)?;
-            self.require_labels(text)?;
-        }
-        Ok(self)
-    }
-
     /// Replaces the script with a workload. One that has only default values is stored as a script
     /// alone.
     ///

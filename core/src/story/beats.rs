@@ -206,15 +206,10 @@ impl Beat {
         self.closing.as_ref().map_or(&self.caption, |[own, _]| own)
     }
 
-    /// Describes the beat's steps before `cursor`, and nothing that happens later. `trace` is the run of the beat.
-    ///
-    /// Returns an empty string if there is nothing to say yet, and the whole [description](Self::description) from the
-    /// end of the beat on.
-    pub fn description_until(&self, trace: &Trace, cursor: u32) -> String {
-        self.description_of(trace, 0..cursor)
-    }
-
     /// Describes only the beat's steps that are among `steps`, counted from 0. `trace` is the run of the beat.
+    ///
+    /// Returns an empty string if there is nothing to say yet, and the whole [description](Self::description) if
+    /// `steps` covers the beat.
     pub fn description_of(&self, trace: &Trace, steps: Range<u32>) -> String {
         let own = self.steps();
         let steps = steps.start.max(own.start)..steps.end.min(own.end).min(trace.len());

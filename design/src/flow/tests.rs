@@ -8,7 +8,7 @@ use super::{
     assignable,
     possible::{Possible, Scalars},
 };
-use crate::{Design, Ruling, Value};
+use crate::{Design, Ruling, SearchLimits, Value};
 
 fn parsed(body: &str) -> Design {
     let source = format!("design 1 \"T\"\n{body}");
@@ -206,7 +206,9 @@ fn assert_sound(source: &str) -> bool {
 
     // A set of both numbers and words cannot be tested with `>=`.
     let probed = lines.join("\n");
-    let Ok(Ok(report)) = Design::parse(&probed).map(|probed| probed.search_within(1000)) else {
+    let Ok(Ok(report)) = Design::parse(&probed).map(|probed| {
+        probed.search(SearchLimits { states: 1000, ..SearchLimits::default() }, &mut |_| {})
+    }) else {
         return false;
     };
     let unbreakable = design.vacuities().into_iter().filter(|found| found.kind == UnbreakableRule);

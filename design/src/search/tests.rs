@@ -5,14 +5,16 @@ use alloc::{
     vec::Vec,
 };
 
-use crate::{ActKind, Design, Doubt, Limit, Note, Outlook, Report, Ruling, Situation, Value};
+use crate::{
+    ActKind, Design, Doubt, Limit, Note, Outlook, Report, Ruling, SearchLimits, Situation, Value,
+};
 
 fn design(body: &str) -> Design {
     Design::parse(&format!("design 1 \"Test\" {body}")).expect("the design is valid")
 }
 
 fn search(body: &str) -> Report {
-    design(body).search().expect("no run reaches an error")
+    design(body).search(SearchLimits::default(), &mut |_| {}).expect("no run reaches an error")
 }
 
 fn scope(body: &str) -> String {
@@ -111,7 +113,9 @@ fn a_limit_or_an_idle_handler_prevents_a_pass() {
         let body = format!(
             r#"assume no duplicates role A {{ saved n = 0, s = {{}} {code} }} always "r": A.n + count(A.s) >= 0"#
         );
-        let report = design(&body).search_within(500).expect("no run reaches an error");
+        let report = design(&body)
+            .search(SearchLimits { states: 500, ..SearchLimits::default() }, &mut |_| {})
+            .expect("no run reaches an error");
         assert_eq!((report.rules, report.doubt), (vec![Ruling::Undecided], Some(doubt)), "{code}");
     }
 }
@@ -124,7 +128,14 @@ fn errors_that_need_a_run_name_their_remedy() {
         (r#"once "a" { call E to A } on E { call E to A }"#, "Publish one"),
     ] {
         let body = format!(r#"role A {{ saved n = 0 {code} }} always "r": A.n >= 0"#);
-        assert!(design(&body).search().expect_err(code).to_string().contains(remedy), "{code}");
+        assert!(
+            design(&body)
+                .search(SearchLimits::default(), &mut |_| {})
+                .expect_err(code)
+                .to_string()
+                .contains(remedy),
+            "{code}"
+        );
     }
 }
 
@@ -376,7 +387,9 @@ fn a_limit_gets_only_advice_that_applies() {
     ] {
         let states = if body.contains("n += 1") { 100 } else { 3 };
         let design = design(&format!("{body} always \"r\": A.n >= 0"));
-        let report = design.search_within(states).expect("no run reaches an error");
+        let report = design
+            .search(SearchLimits { states, ..SearchLimits::default() }, &mut |_| {})
+            .expect("no run reaches an error");
         assert_eq!(report.doubt, Some(Doubt::Limit(Limit::States(states))), "{body}");
         match (&report.advice, advice) {
             (Some(found), Some(part)) => assert!(found.contains(part), "{found}"),
@@ -388,9 +401,9 @@ fn a_limit_gets_only_advice_that_applies() {
 #[test]
 fn a_search_reports_its_progress_and_stops_at_its_limit_on_memory() {
     let clock = design(r#"role A { saved n = 0  every "a" { n += 1 } } always "r": A.n >= 0"#);
-    let limits = crate::SearchLimits { bytes: 8 << 20, ..Default::default() };
+    let limits = SearchLimits { bytes: 8 << 20, ..Default::default() };
     let mut sizes = Vec::new();
-    let report = clock.search_with(limits, &mut |size| sizes.push(size.states));
+    let report = clock.search(limits, &mut |size| sizes.push(size.states));
 
     let doubt = report.expect("no run reaches an error").doubt;
     assert_eq!(doubt, Some(Doubt::Limit(Limit::Memory(8 << 20))));

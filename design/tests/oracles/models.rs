@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use coordinator_design::{Design, pattern_source};
+use coordinator_design::{Design, SearchLimits, pattern_source};
 use stateright::{Checker, Model, Property};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -111,7 +111,7 @@ fn compare<S: System>(id: &str, start: &S) {
         (0..=steps).find(|faults| check(Some(*faults)).discovery(rule).is_some())
     });
     let design = Design::parse(pattern_source(id).expect("a pattern")).expect("a valid design");
-    let report = design.search().expect("no error");
+    let report = design.search(SearchLimits::default(), &mut |_| {}).expect("no error");
     assert_eq!(crate::fewest_faults(&report), expected, "{id}");
     assert!(expected != [None; 2] || report.doubt.is_none(), "{id} is inconclusive");
 }

@@ -148,7 +148,7 @@ fn without_settings(grade: Grade) -> Grade {
 fn scenario(task: &Task, check: &TaskCheck, mut draft: Draft) -> Result<Scenario, Error> {
     task.accepts(&draft)?;
     if let Some(script) = &check.script {
-        draft = draft.scripted(script).map_err(sentence)?;
+        draft = draft.with_script(script).map_err(sentence)?;
     }
     draft.build().map_err(sentence)
 }

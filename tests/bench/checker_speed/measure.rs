@@ -2,13 +2,13 @@
 
 use coordinator_core::{
     checker::{Limits, Progress, SearchOutcome},
-    explore::{Budget, Goal, Method, Query, QueryResult, explore_with},
+    explore::{Budget, Goal, Method, Query, QueryResult},
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
     tla_models::{Instance, Specification, check},
 };
-use coordinator_tests::draft;
+use coordinator_tests::{draft, explore_with};
 
 /// How many states are expanded at a time: as the page does.
 pub(crate) const SLICE: u32 = 4_096;

@@ -1,11 +1,11 @@
 //! Times the checks of real protocols at realistic sizes, with and without reductions.
 
 use coordinator_core::{
-    explore::{Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing, explore_with},
+    explore::{Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing},
     report::CaseReport,
     scenario::Draft,
 };
-use coordinator_tests::draft;
+use coordinator_tests::{draft, explore_with};
 
 use crate::measure::{SLICE, fastest};
 

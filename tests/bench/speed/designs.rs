@@ -32,7 +32,13 @@ fn reference(source: &str) -> f64 {
 /// Does the same work as the reference: parses, searches, and tells each finding.
 fn search(source: &str) {
     let design = Design::parse(source).expect("a pattern is valid");
-    for (rule, ruling) in design.search().expect("it has no error").rules.iter().enumerate() {
+    for (rule, ruling) in design
+        .search(SearchLimits::default(), &mut |_| {})
+        .expect("it has no error")
+        .rules
+        .iter()
+        .enumerate()
+    {
         if let Ruling::Broken(witness) = ruling {
             black_box(witness.tell(&design, rule));
         }
@@ -81,11 +87,11 @@ fn large_designs() {
 
         let mut bytes = 0;
         let report =
-            design.search_with(SearchLimits::default(), &mut |size| bytes = bytes.max(size.bytes));
+            design.search(SearchLimits::default(), &mut |size| bytes = bytes.max(size.bytes));
         let report = report.expect("it has no error");
         assert!(report.rules.iter().all(|ruling| *ruling == Ruling::Holds), "{}", design.title());
 
-        let seconds = median(|| design.search()) / 1000.0;
+        let seconds = median(|| design.search(SearchLimits::default(), &mut |_| {})) / 1000.0;
         println!("{:34}{:9}{seconds:9.2}{:15}", design.title(), report.states, bytes >> 20);
     }
 }

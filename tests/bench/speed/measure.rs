@@ -45,7 +45,7 @@ fn measure_runs(platform: &str, now_ms: impl Fn() -> f64) -> String {
     let batch = Batch::new(&scenario, rates, Convention::RStar).expect("the rates are valid");
     let (start, mut runs) = (now_ms(), 0);
     while now_ms() - start < MEASURED_MS {
-        batch.tally(runs..runs + 256);
+        batch.statistics(runs..runs + 256);
         runs += 256;
     }
     let a_second = f64::from(runs) * 1_000.0 / (now_ms() - start);

@@ -6,9 +6,7 @@ mod updates;
 use coordinator_core::{
     analysis::verdict::{Anomaly, Occurrence, Verdict},
     compare::measures,
-    explore::{
-        Goal, LevelCell, Method, QueryResult, SearchSettings, Symptom, explore_with, shrink,
-    },
+    explore::{Goal, LevelCell, Method, QueryResult, SearchSettings, Symptom, shrink},
     goal::{Expression, TraceCursor},
     job::{Job, JobBuilder, JobReport},
     protocol::{Convention, Level},
@@ -16,7 +14,7 @@ use coordinator_core::{
     scenario::{Link, Scenario},
     simulate::{in_order, simulate},
 };
-use coordinator_tests::{disagreements, draft, library};
+use coordinator_tests::{disagreements, draft, explore_with, library};
 
 fn has(run: &Scenario, anomaly: Anomaly) -> bool {
     let trace = simulate(run);

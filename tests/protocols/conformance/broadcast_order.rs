@@ -1,15 +1,14 @@
 //! A broadcast sends in a fixed order, so the search cannot assume that participants with the same code are
 //! interchangeable.
 
-use std::collections::BTreeSet;
-
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
-    explore::{Query, QueryLimit, QueryResult, SearchSettings, every_vote, explore},
+    explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
     protocol::Program,
     scenario::Draft,
     simulate::simulate,
 };
+use coordinator_tests::every_vote;
 
 /// Only a participant that refuses becomes in doubt, and only if another one accepts.
 const VOTES_DIFFER: &str = "
@@ -81,17 +80,6 @@ fn the_enumerated_votes_include_the_permutation_that_violates_a_property() {
     let query = query(&program(VOTES_DIFFER, "commit"), 2, "skip=0");
     let mut scenarios = every_vote(&query.scenario).into_iter();
     assert!(scenarios.any(|scenario| violated(&Query { scenario, ..query.clone() }).is_some()));
-}
-
-#[test]
-fn the_enumerated_votes_omit_permutations_only_if_there_are_too_many() {
-    let program = committing_after("GO");
-    // YES, NO and READ give 3^N permutations, and (N + 1)(N + 2) / 2 combinations.
-    for (participants, count) in [(2, 9), (4, 81), (7, 2_187), (8, 45)] {
-        let scenarios = every_vote(&query(&program, participants, "skip=0").scenario);
-        let distinct: BTreeSet<_> = scenarios.iter().map(|it| format!("{:?}", it.votes)).collect();
-        assert_eq!((scenarios.len(), distinct.len()), (count, count));
-    }
 }
 
 #[test]

@@ -10,7 +10,6 @@ use coordinator_core::{
     checker::Progress,
     explore::{
         Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryResult, explore,
-        explore_with,
         reference_model::{ReferenceModel, State},
     },
     goal::{Expression, TraceCursor},
@@ -19,6 +18,7 @@ use coordinator_core::{
     scenario::Draft,
     simulate::simulate,
 };
+use coordinator_tests::explore_with;
 
 const CALM: Budget = Budget::NONE;
 const ONE_CRASH: Budget = Budget { crashes: 1, ..CALM };

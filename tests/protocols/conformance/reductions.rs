@@ -5,11 +5,11 @@ mod agreement;
 mod strategy;
 
 use coordinator_core::{
-    explore::{Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings, explore_with},
+    explore::{Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings},
     fault::FaultKind,
     scenario::{Draft, Scenario},
 };
-use coordinator_tests::draft;
+use coordinator_tests::{draft, explore_with};
 
 use crate::program::{changed, program, source};
 

@@ -2,11 +2,12 @@
 #![cfg(not(playground))]
 
 use coordinator_core::{
-    explore::{Budget, Exploration, Goal, Queries, Query, QueryResult, every_vote},
+    explore::{Budget, Exploration, Goal, Queries, Query, QueryResult},
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
 };
+use coordinator_tests::every_vote;
 
 /// The property that is violated, or `blocked`, or nothing: under every combination of votes.
 pub(crate) fn found(

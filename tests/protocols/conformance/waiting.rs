@@ -1,7 +1,7 @@
 //! An explanation says why a blocked run cannot continue, and never blames the protocol for a limit of the model.
 
 use coordinator_core::{
-    batch::{Batch, FaultRates},
+    batch::{Batch, FaultRates, Statistics},
     compare::ModelLimit,
     protocol::Convention,
     scenario::{Link, Scenario},
@@ -81,7 +81,7 @@ fn a_batch_counts_runs_blocked_by_faults_and_by_model_limits_separately() {
     let rates = FaultRates { crashed: 350, ..FaultRates::default() };
     let batch =
         Batch::new(&run("paxos-commit", ""), rates, Convention::RStar).expect("it is valid");
-    let (tally, waits) = batch.tally_with_waits(0..100);
+    let Statistics { tally, waits, .. } = batch.statistics(0..100);
     let mut blocked = waits.blocked.expect("some runs lose their majority");
     let limited = waits.limited.expect("some runs lose both leaders");
     assert_eq!(ModelLimit::of(&batch.run(blocked.seed)), None);

@@ -3,13 +3,14 @@
 
 use coordinator_core::{
     explore::{
-        Budget, Query, every_vote,
+        Budget, Query,
         writes::{Need, Unjudged, WriteSearch},
     },
     lab::TEMPLATES,
     protocol::Program,
     scenario::Draft,
 };
+use coordinator_tests::every_vote;
 
 fn source(id: &str) -> &'static str {
     TEMPLATES.iter().find(|template| template.id == id).expect("it is a template").source

@@ -5,14 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
     checker::Limits,
-    explore::{
-        Budget, Goal, Method, Query, QueryLimit, QueryResult, Witness, explore, explore_with,
-    },
+    explore::{Budget, Goal, Method, Query, QueryLimit, QueryResult, Witness, explore},
     fault::{BUDGET_KINDS, Fault},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
-use coordinator_tests::disagreements;
+use coordinator_tests::{disagreements, explore_with};
 
 use crate::{random::Random, runs};
 

@@ -13,7 +13,7 @@ use coordinator_tests::{draft, library};
 
 fn text_at(trace: &Trace, cursor: u32) -> String {
     let beat = Beat::all(trace).into_iter().find(|beat| cursor <= beat.last_step);
-    beat.expect("the beats cover the run").description_until(trace, cursor)
+    beat.expect("the beats cover the run").description_of(trace, 0..cursor)
 }
 
 /// Returns a run with the same first steps, in which the next process to act crashes instead.
@@ -32,8 +32,8 @@ fn check_library(stride: usize) {
         for cursor in (1..trace.len()).skip(place % stride).step_by(stride) {
             let Some(other) = interrupted(&trace, cursor) else { continue };
             let beat = &beats[beats.partition_point(|beat| beat.last_step < cursor)];
-            let text = beat.description_until(&trace, cursor);
-            assert_eq!(text, beat.description_until(&other, cursor), "{}@{cursor}", entry.id);
+            let text = beat.description_of(&trace, 0..cursor);
+            assert_eq!(text, beat.description_of(&other, 0..cursor), "{}@{cursor}", entry.id);
 
             let is_same = |twin: &Beat| {
                 (twin.first_step, twin.last_step, twin.kind())
@@ -66,7 +66,7 @@ fn a_round_has_its_caption_once_its_messages_are_in_flight() {
     let trace = simulate(&library("2pc-commit")).with_shop_names();
     for (beat, cursor) in Beat::of_correct_commit(&trace).iter().zip([4, 19, 26, 35]) {
         assert!(cursor < beat.last_step);
-        assert_eq!(beat.description_until(&trace, cursor), beat.caption);
+        assert_eq!(beat.description_of(&trace, 0..cursor), beat.caption);
     }
 }
 

@@ -13,7 +13,7 @@ use coordinator_core::{
     story::MovedCrash,
     trace::{End, RuleStatus, Trace},
 };
-use coordinator_design::{Act, ActKind, Design, Report, Ruling};
+use coordinator_design::{Act, ActKind, Design, Report, Ruling, SearchLimits};
 
 /// The patterns, the seeds and their mutants, each with its name and the result of its search.
 static SEARCHED: LazyLock<Vec<(String, Design, Report)>> = LazyLock::new(|| {
@@ -37,7 +37,9 @@ static SEARCHED: LazyLock<Vec<(String, Design, Report)>> = LazyLock::new(|| {
             }
 
             let design = Design::parse(&fs::read_to_string(&path).unwrap()).ok()?;
-            let report = design.search_within(states).ok()?;
+            let report = design
+                .search(SearchLimits { states, ..SearchLimits::default() }, &mut |_| {})
+                .ok()?;
             Some((path.display().to_string(), design, report))
         }));
     }

@@ -4,12 +4,12 @@ use coordinator_core::{
     design::{DesignReport, DesignResult},
     simulate::design_scenario,
 };
-use coordinator_design::{Design, Ruling, pattern_source};
+use coordinator_design::{Design, Ruling, SearchLimits, pattern_source};
 
 #[test]
 fn a_finding_that_does_not_replay_gets_no_link_and_is_no_pass() {
     let design = Design::parse(pattern_source("outbox-dual-write").unwrap()).unwrap();
-    let mut search = design.search().unwrap();
+    let mut search = design.search(SearchLimits::default(), &mut |_| {}).unwrap();
     assert_eq!(DesignReport::of(&design, &search).result, DesignResult::Broken);
     let Ruling::Broken(witness) = &mut search.rules[1] else { panic!("no order is lost") };
     witness.moves.clear();

@@ -172,7 +172,7 @@ fn a_file_with_a_mistake_says_where_and_what() {
 fn a_script_stands_in_files_as_it_is_written_and_is_left_out_of_links_if_it_is_the_usual_one() {
     let scripted = |text: &str| {
         let draft = library("kv-two-transactions").draft();
-        draft.scripted(text).expect("it is a script").build().expect("it is valid")
+        draft.with_script(text).expect("it is a script").build().expect("it is valid")
     };
     let usual = library("kv-two-transactions");
     let other = scripted("T1: w(a) r(b); T2: r(a)");

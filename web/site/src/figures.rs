@@ -38,12 +38,11 @@ impl Figures {
                 format!(r#"width="{width}" height="{height}""#),
             )
         };
-        let (url, dimensions) =
-            save("", at.map_or_else(|| export::svg(trace), |at| export::svg_at(trace, at)));
+        let (url, dimensions) = save("", export::svg(trace, at, export::PAGE_WIDTH));
 
         let smaller = [
-            ("-narrow", 640, export::svg_narrow(trace, at)),
-            ("-medium", 960, export::svg_within(trace, at, MEDIUM)),
+            ("-narrow", 640, export::svg(trace, at, export::PHONE_WIDTH)),
+            ("-medium", 960, export::svg(trace, at, MEDIUM)),
         ];
         let smaller = smaller.into_iter().filter(|(.., svg)| size(svg).1 <= MOST_HEIGHT);
         let smaller: Vec<_> =

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use coordinator_core::{
-    export::{svg_narrow, svg_within},
+    export::{PAGE_WIDTH, PHONE_WIDTH, svg},
     simulate::simulate,
     story::Explanation,
     trace::Trace,
@@ -18,8 +18,6 @@ use super::{
 use crate::{answer::printable, verdict::CheckVerdict};
 
 const STYLE: &str = include_str!("page.css");
-/// The width of a diagram, in pixels, except on a phone.
-const WIDTH: u16 = 900;
 /// The site that links lead to if no other is given.
 const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
 
@@ -150,8 +148,8 @@ fn run(run: &Run<'_>) -> String {
 fn diagram(trace: &Trace, cursor: Option<u32>) -> String {
     format!(
         r#"<picture><source media="(max-width: 640px)" srcset="{}"><img alt="The sequence diagram of the run that is described below" src="{}"></picture>"#,
-        data_url(&svg_narrow(trace, cursor)),
-        data_url(&svg_within(trace, cursor, WIDTH)),
+        data_url(&svg(trace, cursor, PHONE_WIDTH)),
+        data_url(&svg(trace, cursor, PAGE_WIDTH)),
     )
 }
 

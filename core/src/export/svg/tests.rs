@@ -18,8 +18,9 @@ fn number_after(picture: &str, prefix: &str) -> i32 {
 #[test]
 fn the_marker_line_moves_with_the_cursor() {
     let trace = run("2pc-commit");
-    assert!(!svg(&trace).contains("class=\"st-at\""));
-    let line = |cursor| number_after(&svg_at(&trace, cursor), "class=\"st-at\" d=\"M");
+    assert!(!svg(&trace, None, PAGE_WIDTH).contains("class=\"st-at\""));
+    let line =
+        |cursor| number_after(&svg(&trace, Some(cursor), PAGE_WIDTH), "class=\"st-at\" d=\"M");
     assert!(line(0) < line(10) && line(10) < line(trace.len()));
     assert_eq!(line(u32::MAX), line(trace.len()));
 }
@@ -38,14 +39,16 @@ fn a_picture_has_its_title_outcome_notes_and_both_names() {
 #[test]
 fn a_tall_figure_saves_rows_by_drawing_marks_as_symbols() {
     let trace = run("paxos-commit-majority-down");
-    let height = number_after(&svg(&trace), " height=\"");
+    let height = number_after(&svg(&trace, None, PAGE_WIDTH), " height=\"");
     assert!(height <= 1_100, "{height}");
-    assert!(!svg(&trace).contains(">prepare<") && told(&trace).contains(">prepare<"));
+    assert!(
+        !svg(&trace, None, PAGE_WIDTH).contains(">prepare<") && told(&trace).contains(">prepare<")
+    );
 }
 
 #[test]
 fn the_legend_has_only_the_symbols_in_use() {
-    let has = |id, word| svg(&run(id)).contains(&format!(">{word}</text>"));
+    let has = |id, word| svg(&run(id), None, PAGE_WIDTH).contains(&format!(">{word}</text>"));
     assert!(has("2pc-commit", "forced log write") && !has("2pc-commit", "lost"));
     assert!(has("2pc-coordinator-crash", "lost"));
 }
@@ -66,7 +69,7 @@ fn user_text_cannot_add_markup() {
     }
     let live = Diagram::new(&trace, 4_000, 300, 100);
     let live = live.names() + &live.svg(&(0..live.width()));
-    for picture in [svg(&trace), told(&trace), animated(&trace), live] {
+    for picture in [svg(&trace, None, PAGE_WIDTH), told(&trace), animated(&trace), live] {
         assert!(picture.contains(">&lt;x&gt;&amp; </text>"));
         assert!(!picture.contains("<x>") && !picture.contains('\u{1}'));
         let entities = ["&lt;", "&gt;", "&amp;"].map(|it| picture.matches(it).count());

@@ -57,7 +57,7 @@ fn simulated(session: &Session, task: &Task) -> BTreeSet<String> {
         settings.budget.work_failures = (task.faults().losses > 0).into();
         let mut draft = Draft::of_program(session.program(), check.participants[0]);
         if let Some(script) = &check.script {
-            draft = draft.scripted(script).unwrap();
+            draft = draft.with_script(script).unwrap();
         }
         requirement = requirement.random_runs(settings.of(draft.build().unwrap()), 200, false);
     }

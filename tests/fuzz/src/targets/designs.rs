@@ -5,7 +5,7 @@ use coordinator_core::{
     scenario::Scenario,
     simulate::simulate,
 };
-use coordinator_design::{Design, PATTERNS, Ruling, classes};
+use coordinator_design::{Design, PATTERNS, Ruling, SearchLimits, classes};
 
 use super::lab::{check_diagnostics, check_span};
 use crate::{Target, checks, samples};
@@ -24,7 +24,9 @@ fn run(input: &[u8]) -> bool {
     }
     let parsed = Design::parse(source).inspect_err(|errors| check_diagnostics(source, errors));
     let Ok(design) = parsed else { return false };
-    let search = match design.search_within(MAX_STATES) {
+    let search = match design
+        .search(SearchLimits { states: MAX_STATES, ..SearchLimits::default() }, &mut |_| {})
+    {
         Ok(search) => search,
         Err(error) => {
             check_diagnostics(design.source(), &[error]);

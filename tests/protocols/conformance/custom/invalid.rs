@@ -204,5 +204,5 @@ fn a_protocol_with_no_leader_an_empty_state_name_and_duplicate_timers_can_be_ana
     assert!(Format::ALL.iter().all(|format| !format.write(&trace).is_empty()));
     let rates = FaultRates { lost: 200, crashed: 300, recover_after: Some(50) };
     let batch = Batch::new(&scenario::<Odd>(2), rates, Convention::RStar);
-    assert_eq!(batch.unwrap().tally(0..20).runs, 20);
+    assert_eq!(batch.unwrap().statistics(0..20).tally.runs, 20);
 }

@@ -16,7 +16,7 @@ use coordinator_core::{
 use coordinator_tests::{draft, library, two_phase};
 
 fn scripted(variant: &str, shards: u8, script: &str) -> Draft {
-    draft(variant, shards).scripted(script).expect("it is a script")
+    draft(variant, shards).with_script(script).expect("it is a script")
 }
 
 fn play(draft: Draft) -> Trace {
@@ -61,12 +61,13 @@ fn a_malformed_script_is_rejected_with_the_position_and_the_reason() {
         ("r(x); r(x); r(x); r(x); r(x)", "transaction 5 exceeds the limit of 4 transactions"),
         ("r(x) r(x) r(x) r(x) r(x) r(x) r(x) r(x) r(x)", "T1 is too long"),
     ];
+    let notation = draft("kv", 2).info().script.expect("a store takes a script");
     for (text, sentence) in cases {
-        let error = draft("kv", 2).scripted(text).expect_err(text).to_string();
+        let error = notation.parse(text).expect_err(text).to_string();
         assert!(error.contains(sentence), "{text}: {error}");
     }
     let unscripted = two_phase(2);
-    let error = unscripted.scripted("T1: r(x)").expect_err("it has no script").to_string();
+    let error = unscripted.with_script("T1: r(x)").expect_err("it has no script").to_string();
     assert_eq!(error, "Two-phase commit does not take a script");
 }
 

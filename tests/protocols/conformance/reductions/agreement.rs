@@ -2,11 +2,11 @@
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Goal, Method, QueryResult, explore_with},
+    explore::{Goal, Method, QueryResult},
     protocols::ProtocolId,
     scenario::{Draft, Scenario},
 };
-use coordinator_tests::{disagreements, library};
+use coordinator_tests::{disagreements, explore_with, library};
 
 use super::{query, result};
 

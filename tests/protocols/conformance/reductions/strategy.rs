@@ -2,11 +2,11 @@
 
 use coordinator_core::{
     checker::Limits,
-    explore::{Check, Exploration, Method, Query, QueryResult, explore_with},
+    explore::{Check, Exploration, Method, Query, QueryResult},
     report::{CheckReport, PropertyResult, SearchResult},
     scenario::Scenario,
 };
-use coordinator_tests::draft;
+use coordinator_tests::{draft, explore_with};
 
 use super::{RESTART, query, two_phase};
 

@@ -6,14 +6,14 @@ use coordinator_core::{
     checker::{Limits, Progress},
     explore::{
         Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryLimit, QueryResult, Timing,
-        Witness, explore, explore_with,
+        Witness, explore,
     },
     protocol::Decision,
     report::interventions,
     scenario::Link,
     simulate::simulate,
 };
-use coordinator_tests::draft;
+use coordinator_tests::{draft, explore_with};
 
 const CALM: Budget = Budget::NONE;
 const ONE_CRASH: Budget = Budget { crashes: 1, ..CALM };

@@ -4,7 +4,7 @@
 use coordinator_core::{
     checker::Limits,
     explore::{
-        Budget, Goal, Grain, Method, Query, QueryResult, explore_with,
+        Budget, Goal, Grain, Method, Query, QueryResult,
         fault_matrix::{FaultClass, ROWS},
     },
     fault::BUDGET_KINDS,
@@ -12,7 +12,7 @@ use coordinator_core::{
     protocols::Visit,
     scenario::Scenario,
 };
-use coordinator_tests::{disagreements, draft};
+use coordinator_tests::{disagreements, draft, explore_with};
 use stateright::{Checker, Model};
 
 use super::timer_order::VARIANTS;

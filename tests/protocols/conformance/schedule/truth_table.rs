@@ -52,6 +52,24 @@ fn confirmed_in(row: &Row, limits: Limits) -> Vec<CellReport> {
     reports.collect()
 }
 
+/// Formats a report as a line of the stored results, without the line break.
+fn stored_line(report: &CellReport) -> String {
+    let known = |answer: Option<bool>| answer.map_or_else(|| "-".into(), |holds| holds.to_string());
+    let text = |it: &Option<String>| it.clone().unwrap_or_else(|| "-".into());
+    let fields = [
+        report.protocol.clone(),
+        report.class.clone(),
+        known(report.safe),
+        known(report.blocking),
+        report.states.to_string(),
+        report.limited.to_string(),
+        report.as_published.to_string(),
+        text(&report.link),
+        text(&report.why),
+    ];
+    [&fields[..], &report.faults].concat().join("\t")
+}
+
 fn cells() -> impl Iterator<Item = (&'static Row, FaultClass)> {
     ROWS.iter().flat_map(|row| FaultClass::ALL.map(|class| (row, class)))
 }
@@ -62,7 +80,7 @@ fn the_stored_results_of_the_fault_matrix_are_current_and_match_the_literature()
     let reports = confirmed(Limits::default());
     assert_eq!(reports.len(), cells().count(), "every cell is conclusive");
     if std::env::var_os("COORDINATOR_UPDATE").is_some() {
-        let lines: Vec<String> = reports.iter().map(CellReport::stored_line).collect();
+        let lines: Vec<String> = reports.iter().map(stored_line).collect();
         return std::fs::write(STORED, lines.join("\n") + "\n").expect("the file can be written");
     }
     for ((row, class), report) in cells().zip(reports) {

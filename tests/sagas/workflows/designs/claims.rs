@@ -63,7 +63,7 @@ fn a_batch_keeps_to_the_assumptions_and_counts_undecided_runs() {
     let calm = run(&PING.replace("role C {", "role C { assume no crashes, no timeouts"), "");
     let batch = Batch::new(&calm.scenario, rates, Convention::RStar).unwrap();
     assert!((0..30).all(|seed| batch.run(seed).design_run().unwrap().contradiction().is_none()));
-    let undecided = batch.tally(0..30).endings[&batch::Ending::Open];
+    let undecided = batch.statistics(0..30).tally.endings[&batch::Ending::Open];
     assert_eq!(Ending::of_run(&batch.run(undecided.seed)), Ending::Unknown);
 }
 

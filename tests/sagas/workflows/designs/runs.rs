@@ -13,7 +13,7 @@ use coordinator_core::{
     simulate::{design_scenario, simulate, steer, witness_scenario},
     trace::{End, RuleStatus, Trace},
 };
-use coordinator_design::{Assumption, Design, pattern_source};
+use coordinator_design::{Assumption, Design, SearchLimits, pattern_source};
 
 use super::assert_round_trips;
 
@@ -45,7 +45,8 @@ pub(super) fn run(source: &str, lines: &str) -> Trace {
 
 pub(super) fn finding(source: &str) -> Scenario {
     let design = Design::parse(source).unwrap();
-    let mut rules = design.search().unwrap().rules.into_iter().enumerate();
+    let mut rules =
+        design.search(SearchLimits::default(), &mut |_| {}).unwrap().rules.into_iter().enumerate();
     let found = rules.find_map(|(rule, ruling)| match ruling {
         coordinator_design::Ruling::Broken(it) => Some(witness_scenario(&design, rule, &it)),
         _ => None,
@@ -190,7 +191,7 @@ fn general_entry_points_judge_the_rules_or_refuse() {
 
     let rates = FaultRates { lost: 300, crashed: 900, recover_after: Some(20) };
     let calm = design_scenario(scenario.design().unwrap());
-    let tally = Batch::new(&calm, rates, Convention::RStar).unwrap().tally(0..60);
+    let tally = Batch::new(&calm, rates, Convention::RStar).unwrap().statistics(0..60).tally;
     assert!(tally.endings.is_empty() && tally.violated.keys().eq(["EVENTUALLY"]));
 
     let played = Played::new(Link::new(scenario)).unwrap();

@@ -9,7 +9,7 @@ use coordinator_core::{
     story::{Advice, CrashMap, Ending, Explanation, MovedCrash, design_story},
     trace::Trace,
 };
-use coordinator_design::{Design, MarkKind, PATTERNS, Ruling, pattern_source};
+use coordinator_design::{Design, MarkKind, PATTERNS, Ruling, SearchLimits, pattern_source};
 
 /// Words of the other protocol families and of the shop.
 const FOREIGN: [&str; 14] = [
@@ -35,7 +35,7 @@ fn parse(source: &str) -> Design {
 
 /// Returns the run of the first broken rule, after checking that it has the search's headline.
 fn finding(design: &Design) -> Trace {
-    let report = design.search().expect("it runs");
+    let report = design.search(SearchLimits::default(), &mut |_| {}).expect("it runs");
     let mut rulings = report.rules.iter().enumerate();
     let Some((rule, Ruling::Broken(witness))) =
         rulings.find(|it| matches!(it.1, Ruling::Broken(_)))
@@ -131,7 +131,13 @@ fn no_run_of_a_pattern_is_described_as_another_kind_of_protocol() {
 fn a_replayed_finding_has_the_diagnosis_and_the_marks_of_the_search() {
     for bug in PATTERNS.iter().flat_map(|pattern| pattern.bugs) {
         let design = parse(bug.source);
-        for (rule, ruling) in design.search().expect("it runs").rules.iter().enumerate() {
+        for (rule, ruling) in design
+            .search(SearchLimits::default(), &mut |_| {})
+            .expect("it runs")
+            .rules
+            .iter()
+            .enumerate()
+        {
             let Ruling::Broken(witness) = ruling else { continue };
             let trace = simulate(&witness_scenario(&design, rule, witness).expect("it replays"));
 

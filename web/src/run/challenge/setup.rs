@@ -56,7 +56,7 @@ impl Setup {
                 let choice = choices.iter().position(|choice| choice.id == mistake)?;
                 draft.options.set(place, bounded(choice));
             }
-            Self::Script(_, script) => draft = draft.scripted(script).ok()?,
+            Self::Script(_, script) => draft = draft.with_script(script).ok()?,
         }
         draft.build().ok()
     }

@@ -79,7 +79,7 @@ mod tests {
         draft.environment.latency = latency;
         let run = draft.build().expect("it is valid");
         let batch = Batch::new(&run, FaultRates::default(), Convention::RStar);
-        batch.expect("nothing happens by chance").tally(0..60)
+        batch.expect("nothing happens by chance").statistics(0..60).tally
     }
 
     #[test]

@@ -306,7 +306,7 @@ mod tests {
     fn a_counted_run_opens_as_it_was() {
         let (counts, _) = asked();
         let runs = &counts.protocols[0].runs;
-        let blocked = runs.batch.tally(0..500).blocked.expect("crashes block some");
+        let blocked = runs.batch.statistics(0..500).tally.blocked.expect("crashes block some");
         let link = Link::parse(&runs.address(blocked.seed)).expect("it opens");
         let trace = coordinator_core::simulate::simulate(&link.scenario);
         assert_eq!(link.check, Some(trace.digest()));

@@ -13,8 +13,11 @@ use crate::{
 /// initial value. `c1` commits T1, `a1` aborts it, and `u1` undoes its operations, as a crash does.
 fn anomalies(history: &str) -> Vec<String> {
     let draft = entry("kv-no-locks").expect("it is in the library").scenario().draft();
-    let run =
-        draft.scripted("r(x); r(x); r(x)").expect("it is a script").build().expect("it is valid");
+    let run = draft
+        .with_script("r(x); r(x); r(x)")
+        .expect("it is a script")
+        .build()
+        .expect("it is valid");
     let setup = run.setup();
     let mut monitor = Monitor::new(run.info(), &setup).asking(&Anomaly::ALL.map(Anomaly::id));
     for (step, word) in (0..).zip(history.split(' ').map(str::as_bytes)) {
