@@ -50,7 +50,6 @@ mod options;
 mod shard;
 mod snapshots;
 mod store;
-mod wire;
 
 use alloc::{borrow::Cow, format, vec::Vec};
 
@@ -67,18 +66,21 @@ use crate::{
         Protocol, ProtocolInfo, Purpose, RecordInfo, Role, Setup, TimerInfo, TimerKind,
         WorkOutcome,
     },
-    vocabulary::store::StoreMessage,
+    vocabulary::store::{Point, StoreMessage},
 };
 
 /// The transactional key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct KeyValue;
 
-/// The messages of the store.
+/// A point in logical time. Each transaction takes at most two, so a byte is enough.
+type Timestamp = u8;
+
+/// The messages of the store. Only a store with a timestamp service sends timestamps.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Message {
-    /// A request to execute an operation.
-    Request(Request),
+    /// A request to execute an operation, with the transaction's start timestamp.
+    Request(Request, Option<Timestamp>),
     /// An operation has been executed.
     Done {
         /// The position of the operation, counted from 0.
@@ -92,20 +94,27 @@ pub enum Message {
     },
     /// An instruction to abort, because an older transaction holds the lock.
     Die,
+    /// An instruction to abort, because the row has a version that was committed after the
+    /// snapshot.
+    Conflict,
     /// A request to vote on the work done in this incarnation of the shard.
     VoteRequest(u8),
     /// A vote to commit.
     Yes,
     /// A vote to abort, possibly unsolicited. The sender has undone its work.
     No,
-    /// The decision to commit.
-    Commit,
+    /// The decision to commit, with the commit timestamp.
+    Commit(Option<Timestamp>),
     /// The decision to abort.
     Abort,
     /// Confirmation that the commit is logged.
     Ack,
     /// A request for the decision.
     Inquiry,
+    /// A request for a timestamp.
+    TimestampRequest(Point),
+    /// A timestamp.
+    Timestamp(Point, Timestamp),
 }
 
 /// An operation that a client asks for.
@@ -118,21 +127,24 @@ pub struct Request {
     life: Option<u8>,
 }
 
-/// The log records of the store. A transaction is identified by its client.
+/// The log records of the store. A transaction is identified by its client. With a timestamp
+/// service, a prepare record holds the start timestamp, and a commit record the commit timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Record {
     /// A shard has prepared these writes, and can commit or undo them even after a crash.
-    Prepared(ProcessId, Vec<u8>),
+    Prepared(ProcessId, Vec<u8>, Option<Timestamp>),
     /// A shard committed a prepared transaction.
-    Committed(ProcessId),
+    Committed(ProcessId, Option<Timestamp>),
     /// A shard aborted a transaction that it had prepared or refused.
     Aborted(ProcessId),
     /// A shard restarted and lost its unprepared work.
     Restarted,
     /// A client decided to commit. Lists the shards that must acknowledge the decision.
-    Commit(ProcessSet),
+    Commit(ProcessSet, Option<Timestamp>),
     /// A client has received every shard's acknowledgement.
     End,
+    /// The timestamp service has issued the next timestamp to this client.
+    Issued(ProcessId, Point),
 }
 
 /// The maximum number of transactions in a run.
@@ -255,17 +267,20 @@ fn shard_of(setup: &Setup, key: u8) -> ProcessId {
 impl Message {
     const fn meaning(&self) -> StoreMessage {
         match *self {
-            Self::Request(request) => StoreMessage::Request(request.operation),
+            Self::Request(request, _) => StoreMessage::Request(request.operation),
             Self::Done { operation, .. } if operation.writes() => StoreMessage::Written,
             Self::Done { operation, by, .. } => StoreMessage::Value { key: operation.object, by },
             Self::Die => StoreMessage::Die,
+            Self::Conflict => StoreMessage::Conflict,
             Self::VoteRequest(_) => StoreMessage::VoteRequest,
             Self::Yes => StoreMessage::Yes,
             Self::No => StoreMessage::No,
-            Self::Commit => StoreMessage::Decision(Decision::Commit),
+            Self::Commit(_) => StoreMessage::Decision(Decision::Commit),
             Self::Abort => StoreMessage::Decision(Decision::Abort),
             Self::Ack => StoreMessage::Ack,
             Self::Inquiry => StoreMessage::Inquiry,
+            Self::TimestampRequest(point) => StoreMessage::TimestampRequest(point),
+            Self::Timestamp(point, time) => StoreMessage::Timestamp(point, time),
         }
     }
 }
@@ -281,9 +296,14 @@ impl MessageInfo for Message {
 
     fn phase(&self) -> Phase {
         match self {
-            Self::Request(_) | Self::Done { .. } | Self::Die => Phase::Forward,
+            Self::Request(..)
+            | Self::Done { .. }
+            | Self::Die
+            | Self::Conflict
+            | Self::TimestampRequest(_)
+            | Self::Timestamp(..) => Phase::Forward,
             Self::VoteRequest(_) | Self::Yes | Self::No => Phase::Voting,
-            Self::Commit | Self::Abort => Phase::Decision,
+            Self::Commit(_) | Self::Abort => Phase::Decision,
             Self::Ack => Phase::Acknowledgement,
             Self::Inquiry => Phase::Recovery,
         }
@@ -302,20 +322,21 @@ impl RecordInfo for Record {
     fn name(&self) -> Cow<'static, str> {
         let of = |word: &str, client: &ProcessId| format!("{word} T{}", client.0 + 1).into();
         match self {
-            Self::Prepared(client, _) => of("prepare", client),
-            Self::Committed(client) => of("commit", client),
+            Self::Prepared(client, ..) => of("prepare", client),
+            Self::Committed(client, _) => of("commit", client),
             Self::Aborted(client) => of("abort", client),
             Self::Restarted => "restart".into(),
-            Self::Commit(_) => "commit".into(),
+            Self::Commit(..) => "commit".into(),
             Self::End => "end".into(),
+            Self::Issued(client, point) => of(&format!("timestamp: {}", point.name()), client),
         }
     }
 
     fn purpose(&self) -> Purpose {
         match self {
             Self::Prepared(..) => Purpose::Prepare,
-            Self::Committed(_) | Self::Aborted(_) | Self::Commit(_) => Purpose::Decision,
-            Self::Restarted => Purpose::Progress,
+            Self::Committed(..) | Self::Aborted(_) | Self::Commit(..) => Purpose::Decision,
+            Self::Restarted | Self::Issued(..) => Purpose::Progress,
             Self::End => Purpose::End,
         }
     }

@@ -21,7 +21,7 @@ pub(super) fn label(setup: &Setup, name: &str) -> Option<String> {
 
 /// The point of a transaction that a timestamp marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(crate) enum Point {
+pub enum Point {
     /// The first statement.
     Start,
     /// The commit.

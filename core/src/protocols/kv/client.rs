@@ -3,10 +3,7 @@
 use alloc::{format, vec, vec::Vec};
 
 use super::{
-    Cx, Message, Out, Record, Request, Wait, operations,
-    options::Deadlock,
-    shard_of,
-    wire::{Entry, Packet, Timestamp},
+    Cx, Message, Out, Record, Request, Timestamp, Wait, operations, options::Deadlock, shard_of,
 };
 use crate::{
     protocol::{
@@ -51,14 +48,14 @@ enum State {
 
 impl Client {
     /// R* 3, restart: without a commit record the transaction is aborted, and no shard is told.
-    pub(super) fn boot(log: &[Entry], out: &mut Out) -> Self {
+    pub(super) fn boot(log: &[Record], out: &mut Out) -> Self {
         let mut this = Self::new(State::Unknown);
-        for entry in log {
-            match *entry {
-                Entry::Plain(Record::Commit(shards), commit) => {
+        for record in log {
+            match *record {
+                Record::Commit(shards, commit) => {
                     this = Self { silent: shards, commit, ..Self::new(State::Commit) };
                 }
-                Entry::Plain(Record::End, _) => {
+                Record::End => {
                     this = Self { commit: this.commit, ..Self::new(State::End(Decision::Commit)) };
                 }
                 _ => {}
@@ -66,7 +63,7 @@ impl Client {
         }
 
         if this.state == State::Commit {
-            out.repeat(this.silent, &this.commit_message());
+            out.repeat(this.silent, &Message::Commit(this.commit));
             out.arm(Wait::Acks);
         }
 
@@ -86,7 +83,7 @@ impl Client {
         }
     }
 
-    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
+    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => match cx.setup.timestamp_service() {
                 Some(service) => self.request_timestamp(service, Point::Start, out),
@@ -97,7 +94,7 @@ impl Client {
                 self.abort(cx, ProcessSet::EMPTY, out);
             }
             (State::Commit, Input::Timeout(timer)) => {
-                out.repeat(self.silent, &self.commit_message());
+                out.repeat(self.silent, &Message::Commit(self.commit));
                 out.arm(timer.again());
             }
             (_, Input::Message { from, message }) => self.receive(cx, from, &message, out),
@@ -167,31 +164,24 @@ impl Client {
         Tally::lacking(TallyKind::Acks, self.silent)
     }
 
-    fn receive(&mut self, cx: Cx<'_>, from: ProcessId, packet: &Packet, out: &mut Out) {
-        match (self.state, packet) {
-            (_, Packet::Plain(message, _)) => self.receive_plain(cx, from, message, out),
-            (State::Running, Packet::Conflict) => self.abort(cx, ProcessSet::one(from), out),
-            (State::Stamping(Point::Start), Packet::Timestamp(Point::Start, time)) => {
-                self.start = Some(*time);
-                self.next(cx, out);
-            }
-            (State::Stamping(Point::Commit), Packet::Timestamp(Point::Commit, time)) => {
-                self.commit = Some(*time);
-                out.disarm(Wait::Answer);
-                self.commit(cx, out);
-            }
-            _ => {}
-        }
-    }
-
-    fn receive_plain(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
+    fn receive(&mut self, cx: Cx<'_>, from: ProcessId, message: &Message, out: &mut Out) {
         match (self.state, message) {
             (State::Running, Message::Done { place, operation, life, by })
                 if *place == self.done =>
             {
                 self.done(cx, from, *operation, *life, *by, out);
             }
-            (State::Running | State::Wait, Message::Die | Message::No) => {
+            (State::Stamping(Point::Start), Message::Timestamp(Point::Start, time)) => {
+                self.start = Some(*time);
+                self.next(cx, out);
+            }
+            (State::Stamping(Point::Commit), Message::Timestamp(Point::Commit, time)) => {
+                self.commit = Some(*time);
+                out.disarm(Wait::Answer);
+                self.commit(cx, out);
+            }
+            (State::Running, Message::Conflict)
+            | (State::Running | State::Wait, Message::Die | Message::No) => {
                 self.abort(cx, ProcessSet::one(from), out);
             }
             (State::Wait, Message::Yes) => {
@@ -202,10 +192,10 @@ impl Client {
             }
             (State::Commit, Message::Ack) => self.acknowledged(from, out),
             (State::Commit | State::End(Decision::Commit), Message::Inquiry) => {
-                out.send(from, self.commit_message());
+                out.send(from, Message::Commit(self.commit));
             }
             (State::Unknown | State::End(Decision::Abort), Message::Inquiry) => {
-                out.send(from, Message::Abort.into());
+                out.send(from, Message::Abort);
             }
             _ => {}
         }
@@ -249,7 +239,7 @@ impl Client {
         out.disarm(Wait::Answer);
         self.state = State::Wait;
         for (shard, life) in &self.lives {
-            out.send(*shard, Message::VoteRequest(*life).into());
+            out.send(*shard, Message::VoteRequest(*life));
         }
         out.arm(Wait::Votes);
     }
@@ -269,7 +259,7 @@ impl Client {
 
     fn request_timestamp(&mut self, service: ProcessId, point: Point, out: &mut Out) {
         self.state = State::Stamping(point);
-        out.send(service, Packet::TimestampRequest(point));
+        out.send(service, Message::TimestampRequest(point));
         out.arm(Wait::Answer);
     }
 
@@ -285,25 +275,21 @@ impl Client {
         }
     }
 
-    const fn commit_message(&self) -> Packet {
-        Packet::Plain(Message::Commit, self.commit)
-    }
-
     /// R* 3: the commit record is on disk before COMMIT leaves.
     fn commit(&mut self, cx: Cx<'_>, out: &mut Out) {
         let shards = self.asked(cx);
-        out.force(Entry::Plain(Record::Commit(shards), self.commit));
+        out.force(Record::Commit(shards, self.commit));
 
         self.state = State::Commit;
         self.silent = shards;
-        out.broadcast(shards, &self.commit_message());
+        out.broadcast(shards, &Message::Commit(self.commit));
         out.arm(Wait::Acks);
     }
 
     fn acknowledged(&mut self, from: ProcessId, out: &mut Out) {
         if self.silent.remove(from) && self.silent.is_empty() {
             out.disarm(Wait::Acks);
-            out.append(Record::End.into());
+            out.append(Record::End);
             self.state = State::End(Decision::Commit);
         }
     }
@@ -313,7 +299,7 @@ impl Client {
     fn abort(&mut self, cx: Cx<'_>, undone: ProcessSet, out: &mut Out) {
         out.disarm(Wait::Answer);
         out.disarm(Wait::Votes);
-        out.broadcast(self.asked(cx).without(undone), &Message::Abort.into());
+        out.broadcast(self.asked(cx).without(undone), &Message::Abort);
         self.state = State::End(Decision::Abort);
     }
 
@@ -322,11 +308,11 @@ impl Client {
     }
 
     /// Returns the shard and the request of the pending operation.
-    fn request(&self, cx: Cx<'_>) -> Option<(ProcessId, Packet)> {
+    fn request(&self, cx: Cx<'_>) -> Option<(ProcessId, Message)> {
         let operation = *operations(cx.setup, cx.me).get(usize::from(self.done))?;
         let shard = shard_of(cx.setup, operation.object);
         let request = Request { place: self.done, operation, life: self.life(shard) };
-        Some((shard, Packet::Plain(Message::Request(request), self.start)))
+        Some((shard, Message::Request(request, self.start)))
     }
 
     /// Returns every shard that was asked for an operation so far.

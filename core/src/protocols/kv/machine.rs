@@ -1,26 +1,17 @@
 //! Runs the client and the shard, which serve every level, as the locking store.
 
-use alloc::vec::Vec;
-
-use super::{
-    Config, Cx, KeyValue, Message, Node, Out, Record, Wait,
-    client::Client,
-    shard::Shard,
-    wire::{Entry, Packet},
-};
-use crate::protocol::{
-    Context, Effect, Input, Machine, Outbox, ProcessSet, Role, Status, tally::Tally,
-};
+use super::{Config, Cx, KeyValue, Message, Node, Out, Record, Wait, client::Client, shard::Shard};
+use crate::protocol::{Context, Input, Machine, Outbox, ProcessSet, Role, Status, tally::Tally};
 
 impl Node {
-    pub(super) fn boot(cx: Cx<'_>, log: &[Entry], out: &mut Out) -> Self {
+    pub(super) fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         match cx.setup.processes[cx.me.index()].role {
             Role::Client => Self::Client(Client::boot(log, out)),
             _ => Self::Shard(Shard::boot(cx, log, out)),
         }
     }
 
-    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
+    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match self {
             Self::Client(client) => client.step(cx, input, out),
             Self::Shard(shard) => shard.step(cx, input, out),
@@ -57,8 +48,7 @@ impl Machine for KeyValue {
     type Timer = Wait;
 
     fn boot(cx: Context<'_, Self>, log: &[Record], out: &mut Outbox<Self>) -> Node {
-        let log: Vec<Entry> = log.iter().cloned().map(Entry::from).collect();
-        with_plain_effects(out, |out| Node::boot(cx.into(), &log, out))
+        run_shared(out, |out| Node::boot(cx.into(), log, out))
     }
 
     fn step(
@@ -67,13 +57,7 @@ impl Machine for KeyValue {
         input: Input<Message, Wait>,
         out: &mut Outbox<Self>,
     ) {
-        let input = match input {
-            Input::Start => Input::Start,
-            Input::Message { from, message } => Input::Message { from, message: message.into() },
-            Input::Finished { work, outcome } => Input::Finished { work, outcome },
-            Input::Timeout(timer) => Input::Timeout(timer),
-        };
-        with_plain_effects(out, |out| node.step(cx.into(), input, out));
+        run_shared(out, |out| node.step(cx.into(), input, out));
     }
 
     fn status(cx: Context<'_, Self>, node: &Node) -> Status {
@@ -95,23 +79,10 @@ impl<'a> From<Context<'a, KeyValue>> for Cx<'a> {
     }
 }
 
-/// Runs a handler, and converts its effects to the messages and records of the locking store.
-fn with_plain_effects<T>(out: &mut Outbox<KeyValue>, handler: impl FnOnce(&mut Out) -> T) -> T {
-    let mut general = Out::default();
-    let result = handler(&mut general);
-    out.effects_mut().extend(general.drain().map(|effect| match effect {
-        Effect::Send { to, message: Packet::Plain(message, None), again } => {
-            Effect::Send { to, message, again }
-        }
-        Effect::Force(Entry::Plain(record, None)) => Effect::Force(record),
-        Effect::Append(Entry::Plain(record, None)) => Effect::Append(record),
-        Effect::Perform(work) => Effect::Perform(work),
-        Effect::Arm(timer) => Effect::Arm(timer),
-        Effect::Disarm(kind) => Effect::Disarm(kind),
-        Effect::Note(note) => Effect::Note(note),
-        Effect::Send { .. } | Effect::Force(_) | Effect::Append(_) => {
-            unreachable!("the locking store has no snapshots")
-        }
-    }));
+/// Runs a handler that both stores share. Its outbox differs from `out` only in the machine's type.
+fn run_shared<T>(out: &mut Outbox<KeyValue>, handler: impl FnOnce(&mut Out) -> T) -> T {
+    let mut shared = Out::default();
+    let result = handler(&mut shared);
+    out.effects_mut().extend(shared.drain());
     result
 }

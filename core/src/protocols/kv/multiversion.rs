@@ -34,11 +34,7 @@ use alloc::vec::Vec;
 use options::{Config, Mistake};
 use timestamps::Timestamps;
 
-use super::{
-    Cx, Out, Wait,
-    options::Deadlock,
-    wire::{Entry, Packet},
-};
+use super::{Cx, Message, Out, Record, Wait, options::Deadlock};
 use crate::protocol::{
     Context, Input, Level, Machine, Process, ProcessSet, Protocol, ProtocolInfo, Role, Status,
     tally::Tally,
@@ -60,18 +56,18 @@ pub(crate) enum Node {
 impl Machine for Multiversion {
     type Config = Config;
     type Node = Node;
-    type Message = Packet;
-    type Record = Entry;
+    type Message = Message;
+    type Record = Record;
     type Timer = Wait;
 
-    fn boot(cx: Context<'_, Self>, log: &[Entry], out: &mut Out) -> Node {
+    fn boot(cx: Context<'_, Self>, log: &[Record], out: &mut Out) -> Node {
         match cx.process().role {
             Role::TimestampService => Node::Timestamps(Timestamps::boot(log)),
             _ => Node::Store(super::Node::boot(cx.into(), log, out)),
         }
     }
 
-    fn step(cx: Context<'_, Self>, node: &mut Node, input: Input<Packet, Wait>, out: &mut Out) {
+    fn step(cx: Context<'_, Self>, node: &mut Node, input: Input<Message, Wait>, out: &mut Out) {
         match node {
             Node::Store(node) => node.step(cx.into(), input, out),
             Node::Timestamps(service) => service.step(&input, out),

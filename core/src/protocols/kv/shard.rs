@@ -6,7 +6,7 @@ mod statements;
 use alloc::{string::ToString, vec, vec::Vec};
 
 use super::{
-    Cx, Message, Out, Record, Wait,
+    Cx, Message, Out, Record, Timestamp, Wait,
     keys::NAMES,
     locks::{Locks, Wish},
     operations,
@@ -14,7 +14,6 @@ use super::{
     shard_of,
     snapshots::Snapshots,
     store::{Store, written_by},
-    wire::{Entry, Packet, Timestamp},
 };
 use crate::{
     protocol::{
@@ -61,7 +60,7 @@ enum Branch {
 impl Shard {
     /// R* 2.2, restart: finds committed and in-doubt transactions in the log, and first reacquires
     /// the locks of the latter.
-    pub(super) fn boot(cx: Cx<'_>, log: &[Entry], out: &mut Out) -> Self {
+    pub(super) fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         let mut this = Self {
             life: 0,
             restarted: true,
@@ -72,14 +71,13 @@ impl Shard {
             preparing: vec![],
         };
 
-        for entry in log {
-            let Entry::Plain(record, time) = entry else { continue };
+        for record in log {
             match record {
                 Record::Restarted => this.life = this.life.saturating_add(1),
-                Record::Prepared(client, keys) => this.restore(cx, *client, keys, *time),
-                Record::Committed(client) => this.install(cx, *client, *time),
+                Record::Prepared(client, keys, time) => this.restore(cx, *client, keys, *time),
+                Record::Committed(client, time) => this.install(cx, *client, *time),
                 Record::Aborted(client) => this.undo(*client),
-                Record::Commit(_) | Record::End => {}
+                Record::Commit(..) | Record::End | Record::Issued(..) => {}
             }
         }
 
@@ -115,21 +113,20 @@ impl Shard {
         }
     }
 
-    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Packet, Wait>, out: &mut Out) {
+    pub(super) fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match input {
             Input::Start => self.restarted = false,
             Input::Finished { outcome, .. } => self.prepared(cx, outcome, out),
             Input::Timeout(timer) => self.time_out(cx, timer, out),
-            Input::Message { from, message: Packet::Plain(message, time) } => match message {
-                Message::Request(request) => {
+            Input::Message { from, message } => match message {
+                Message::Request(request, time) => {
                     self.asked(cx, Wish { client: from, request }, time, out);
                 }
                 Message::VoteRequest(life) => self.vote_request(cx, from, life, out),
-                Message::Commit => self.commit(cx, from, time, out),
+                Message::Commit(time) => self.commit(cx, from, time, out),
                 Message::Abort => self.abort(cx, from, out),
                 _ => {}
             },
-            Input::Message { .. } => {}
         }
     }
 
@@ -208,7 +205,7 @@ impl Shard {
 
         self.restarted = false;
         self.life = self.life.saturating_add(1);
-        out.force(Record::Restarted.into());
+        out.force(Record::Restarted);
 
         for client in self.clients_in(Branch::Absent) {
             out.note(Note::Undid { transaction: client.0 });
@@ -226,7 +223,7 @@ impl Shard {
                     out.perform(Work::Prepare);
                 }
             }
-            Branch::Ready => out.repeat(ProcessSet::one(client), &Message::Yes.into()),
+            Branch::Ready => out.repeat(ProcessSet::one(client), &Message::Yes),
             Branch::Preparing | Branch::Ended(Decision::Commit) => {}
             Branch::Absent
             | Branch::Waiting
@@ -248,9 +245,8 @@ impl Shard {
                 self.set(client, Branch::Ready);
                 let start =
                     if cx.level == Level::Snapshot { self.snapshots.started(client) } else { None };
-                let record = Record::Prepared(client, self.store.written(client));
-                out.force(Entry::Plain(record, start));
-                out.send(client, Message::Yes.into());
+                out.force(Record::Prepared(client, self.store.written(client), start));
+                out.send(client, Message::Yes);
                 out.arm(Wait::Decision(client));
 
                 if cx.locking.makes(Mistake::EarlyRelease) {
@@ -273,26 +269,26 @@ impl Shard {
         match self.branch(client) {
             Branch::Ready => {
                 out.disarm(Wait::Decision(client));
-                out.force(Entry::Plain(Record::Committed(client), time));
+                out.force(Record::Committed(client, time));
                 Self::note_end(client, Decision::Commit, out);
-                out.send(client, Message::Ack.into());
+                out.send(client, Message::Ack);
                 self.install(cx, client, time);
                 self.serve(cx, out);
             }
             Branch::Ended(Decision::Commit) => {
-                out.repeat(ProcessSet::one(client), &Message::Ack.into());
+                out.repeat(ProcessSet::one(client), &Message::Ack);
             }
             _ => {}
         }
     }
 
     fn refuse(&mut self, cx: Cx<'_>, client: ProcessId, out: &mut Out) {
-        self.give_up(cx, client, Message::No.into(), out);
+        self.give_up(cx, client, Message::No, out);
     }
 
     /// Undoes a branch unilaterally and notifies the client. Before the vote this is not a
     /// decision: no YES was sent, and the client may ask again if a crash loses the abort.
-    fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, reply: Packet, out: &mut Out) {
+    fn give_up(&mut self, cx: Cx<'_>, client: ProcessId, reply: Message, out: &mut Out) {
         match self.branch(client) {
             Branch::Ready | Branch::Ended(Decision::Commit) => return,
             Branch::Absent | Branch::Ended(Decision::Abort) => {}
@@ -301,7 +297,7 @@ impl Shard {
                 out.note(Note::Undid { transaction: client.0 });
             }
             Branch::Preparing => {
-                out.append(Record::Aborted(client).into());
+                out.append(Record::Aborted(client));
                 Self::note_end(client, Decision::Abort, out);
             }
         }
@@ -322,7 +318,7 @@ impl Shard {
             }
             Branch::Preparing | Branch::Ready => {
                 out.disarm(Wait::Decision(client));
-                out.append(Record::Aborted(client).into());
+                out.append(Record::Aborted(client));
                 Self::note_end(client, Decision::Abort, out);
             }
         }
@@ -371,9 +367,9 @@ impl Shard {
 
     fn inquire(client: ProcessId, timer: Timer<Wait>, out: &mut Out) {
         if timer.attempt == 0 {
-            out.send(client, Message::Inquiry.into());
+            out.send(client, Message::Inquiry);
         } else {
-            out.repeat(ProcessSet::one(client), &Message::Inquiry.into());
+            out.repeat(ProcessSet::one(client), &Message::Inquiry);
         }
         out.arm(timer.again());
     }

@@ -2,7 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::wire::Timestamp;
+use super::Timestamp;
 use crate::{protocol::ProcessId, vocabulary::store::StoreFact};
 
 /// The time of each transaction at a shard, indexed by client. Only the levels with snapshots

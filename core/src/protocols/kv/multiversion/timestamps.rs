@@ -2,7 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{Entry, Out, Packet, Wait};
+use super::{Message, Out, Record, Wait};
 use crate::{
     num::bounded,
     protocol::{Fact, FactValue, Input, OutcomeStatus, ProcessId, ProcessSet, Status},
@@ -14,29 +14,29 @@ use crate::{
 pub(crate) struct Timestamps(Vec<(ProcessId, Point)>);
 
 impl Timestamps {
-    pub(super) fn boot(log: &[Entry]) -> Self {
-        let issued = log.iter().filter_map(|entry| match *entry {
-            Entry::Issued(client, point) => Some((client, point)),
-            Entry::Plain(..) => None,
+    pub(super) fn boot(log: &[Record]) -> Self {
+        let issued = log.iter().filter_map(|record| match *record {
+            Record::Issued(client, point) => Some((client, point)),
+            _ => None,
         });
         Self(issued.collect())
     }
 
     /// Logs a timestamp before sending it, so that timestamps also increase across restarts. A
     /// repeated request gets the same one, which bounds the state.
-    pub(super) fn step(&mut self, input: &Input<Packet, Wait>, out: &mut Out) {
-        let &Input::Message { from, message: Packet::TimestampRequest(point) } = input else {
+    pub(super) fn step(&mut self, input: &Input<Message, Wait>, out: &mut Out) {
+        let &Input::Message { from, message: Message::TimestampRequest(point) } = input else {
             return;
         };
 
         if let Some(place) = self.0.iter().position(|issued| *issued == (from, point)) {
             return out
-                .repeat(ProcessSet::one(from), &Packet::Timestamp(point, bounded(place + 1)));
+                .repeat(ProcessSet::one(from), &Message::Timestamp(point, bounded(place + 1)));
         }
 
         self.0.push((from, point));
-        out.force(Entry::Issued(from, point));
-        out.send(from, Packet::Timestamp(point, bounded(self.0.len())));
+        out.force(Record::Issued(from, point));
+        out.send(from, Message::Timestamp(point, bounded(self.0.len())));
     }
 
     pub(super) fn status(&self) -> Status {

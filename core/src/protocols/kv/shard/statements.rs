@@ -2,12 +2,7 @@
 //! what it reads.
 
 use super::{
-    super::{
-        Cx, Message, Out, Request, Wait,
-        locks::Wish,
-        options::Deadlock,
-        wire::{Packet, Timestamp},
-    },
+    super::{Cx, Message, Out, Request, Timestamp, Wait, locks::Wish, options::Deadlock},
     Branch, Shard,
 };
 use crate::protocol::{Decision, Level, Note, ProcessId, ProcessSet, Timer};
@@ -27,7 +22,7 @@ impl Shard {
 
         match self.branch(client) {
             Branch::Preparing | Branch::Ready | Branch::Ended(Decision::Commit) => {}
-            Branch::Ended(Decision::Abort) => out.send(client, Message::No.into()),
+            Branch::Ended(Decision::Abort) => out.send(client, Message::No),
             Branch::Absent if request.life.is_some() => self.refuse(cx, client, out),
             Branch::Waiting | Branch::Active { .. } if of_another_life => {
                 self.refuse(cx, client, out);
@@ -62,7 +57,7 @@ impl Shard {
     fn admit(&mut self, cx: Cx<'_>, wish: Wish, out: &mut Out) {
         let client = wish.client;
         if self.is_outdated(wish) {
-            return self.give_up(cx, client, Packet::Conflict, out);
+            return self.give_up(cx, client, Message::Conflict, out);
         }
 
         let others = self.in_the_way(cx, wish);
@@ -72,7 +67,7 @@ impl Shard {
 
         let all_younger = others.into_iter().all(|other| client < other);
         if cx.locking.deadlock == Deadlock::WaitDie && !all_younger {
-            return self.give_up(cx, client, Message::Die.into(), out);
+            return self.give_up(cx, client, Message::Die, out);
         }
 
         self.set(client, Branch::Waiting);
@@ -86,7 +81,7 @@ impl Shard {
     pub(super) fn serve(&mut self, cx: Cx<'_>, out: &mut Out) {
         if let Some(wish) = self.locks.first_waiting(|wish| self.is_outdated(wish)) {
             // This serves the others in turn.
-            return self.give_up(cx, wish.client, Packet::Conflict, out);
+            return self.give_up(cx, wish.client, Message::Conflict, out);
         }
 
         while let Some(wish) = self.locks.first_waiting(|wish| self.in_the_way(cx, wish).is_empty())
@@ -160,8 +155,8 @@ impl Shard {
         self.store.latest(wish.key(), is_visible)
     }
 
-    fn answer(&self, Request { place, operation, .. }: Request, by: Option<ProcessId>) -> Packet {
-        Message::Done { place, operation, life: self.life(), by }.into()
+    fn answer(&self, Request { place, operation, .. }: Request, by: Option<ProcessId>) -> Message {
+        Message::Done { place, operation, life: self.life(), by }
     }
 }
 
