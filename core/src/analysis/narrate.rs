@@ -14,8 +14,8 @@ use alloc::{
 };
 
 pub use counted::Counted;
+pub use timers::awaited_in;
 pub(crate) use timers::timeout_in;
-pub use timers::{awaited_in, timeout};
 
 use super::verdict::failure;
 use crate::{
