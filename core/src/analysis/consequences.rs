@@ -41,7 +41,10 @@ pub fn at(trace: &Trace, cursor: u32, verdict: &Verdict) -> Vec<Consequence> {
             let text = match &property.reason {
                 Reason::Saga(reason) => of_saga(trace, cursor, &monitor, process, *reason)?,
                 Reason::AtomicCommit(reason) => of_commit(process, reason)?.into(),
-                Reason::Transactions(_) | Reason::Program(_) => return None,
+                Reason::Transactions(_)
+                | Reason::Program(_)
+                | Reason::Anomaly(_)
+                | Reason::Stated(..) => return None,
             };
             Some(Consequence { process, property: property.id, text })
         });

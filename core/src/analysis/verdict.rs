@@ -21,7 +21,7 @@ mod termination;
 mod transactions;
 mod workflow;
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 pub(crate) use atomic_commit::no_forgetting;
 pub use atomic_commit::{AtomicCommitReason, NonTriviality};
@@ -80,8 +80,7 @@ pub struct Property {
     pub name: &'static str,
     /// The ruling that `reason` implies.
     pub ruling: Ruling,
-    /// The evidence for the ruling. If the property is newer than [`Reason`], this is a placeholder
-    /// that implies the same ruling and means nothing else.
+    /// The evidence for the ruling.
     pub reason: Reason,
     /// The reason as a sentence.
     pub why: String,
@@ -96,12 +95,19 @@ impl Property {
 
 /// The reason for a ruling.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each is documented with its type")]
 pub enum Reason {
+    /// The evidence on a property of atomic commitment.
     AtomicCommit(AtomicCommitReason),
+    /// The evidence on a property of concurrent transactions.
     Transactions(TransactionReason),
+    /// The evidence on a property of sagas.
     Saga(SagaReason),
+    /// Whether a user's program has run without an error.
     Program(ProgramReason),
+    /// The first occurrence of the anomaly that the property forbids.
+    Anomaly(Occurrence),
+    /// A ruling whose only evidence is its sentence.
+    Stated(Ruling, Cow<'static, str>),
 }
 
 impl Reason {
@@ -112,6 +118,8 @@ impl Reason {
             Self::Transactions(reason) => reason.ruling(),
             Self::Saga(reason) => reason.ruling(),
             Self::Program(reason) => reason.ruling(),
+            Self::Anomaly(_) => Ruling::Violated,
+            Self::Stated(ruling, _) => *ruling,
         }
     }
 
@@ -122,10 +130,34 @@ impl Reason {
             Self::Transactions(reason) => reason.sentence(trace),
             Self::Saga(reason) => reason.sentence(trace),
             Self::Program(reason) => reason.sentence(trace),
+            Self::Anomaly(occurrence) => occurrence.sentence(trace),
+            Self::Stated(_, sentence) => sentence.as_ref().into(),
         };
         match misdeclared::advice(trace, self) {
             Some(advice) => format!("{sentence} {advice}"),
             None => sentence,
+        }
+    }
+
+    /// Returns the conflicts that no serial order satisfies, if they are the evidence.
+    pub fn cycle(&self) -> Option<Vec<Conflict>> {
+        match self {
+            Self::Transactions(TransactionReason::Cycle(cycle)) => Some(cycle.clone()),
+            Self::Anomaly(occurrence) => occurrence.cycle().map(Vec::from),
+            _ => None,
+        }
+    }
+
+    /// Returns the reader, the key and the writer of a dirty read, if that is the evidence.
+    pub(crate) const fn dirty_read(&self) -> Option<(ProcessId, u8, ProcessId)> {
+        match *self {
+            Self::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }) => {
+                Some((reader, key, writer))
+            }
+            Self::Anomaly(read @ Occurrence { anomaly: Anomaly::DirtyRead, .. }) => {
+                Some((read.reader, read.key, read.writer))
+            }
+            _ => None,
         }
     }
 
@@ -141,9 +173,12 @@ impl Reason {
             | Self::Saga(SagaReason::Termination(reason) | SagaReason::Release(reason)) => {
                 Some(*reason)
             }
-            Self::AtomicCommit(_) | Self::Transactions(_) | Self::Saga(_) | Self::Program(_) => {
-                None
-            }
+            Self::AtomicCommit(_)
+            | Self::Transactions(_)
+            | Self::Saga(_)
+            | Self::Program(_)
+            | Self::Anomaly(_)
+            | Self::Stated(..) => None,
         }
     }
 }

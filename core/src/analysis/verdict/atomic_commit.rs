@@ -14,7 +14,7 @@ pub(super) use votes::has_read_vote;
 use super::{
     PropertyKind::{Both, Liveness, Safety},
     Reason, Termination, Unfinished,
-    rule::{Future, Judgement, Rule},
+    rule::{Future, Rule},
 };
 use crate::protocol::{Decision, ProtocolFamily, Role, Setup};
 
@@ -32,9 +32,9 @@ pub(super) const RULES: [Rule<Observations>; COUNT] = [
     (Liveness, |observed, _, future| release(observed, future).into()),
 ];
 
-impl From<AtomicCommitReason> for Judgement {
+impl From<AtomicCommitReason> for Reason {
     fn from(reason: AtomicCommitReason) -> Self {
-        Self::of(Reason::AtomicCommit(reason))
+        Self::AtomicCommit(reason)
     }
 }
 

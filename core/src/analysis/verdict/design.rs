@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use coordinator_design::{Design, Halt, RuleKind};
 
-use super::{Blocking, Property, PropertySet, RUNS, Ruling, Verdict, rule::Judgement};
+use super::{Blocking, Property, PropertySet, RUNS, Reason, Ruling, Verdict};
 use crate::{
     protocol::{DESIGN_RULES, ProcessSet, PropertyInfo},
     trace::{DesignRun, End, RuleStatus, Trace},
@@ -93,7 +93,7 @@ pub(super) fn violated(trace: &Trace, cursor: u32) -> Option<PropertySet> {
 }
 
 fn property(PropertyInfo { id, name }: PropertyInfo, ruling: Ruling, why: String) -> Property {
-    let reason = Judgement::stated(ruling, "", ProcessSet::EMPTY).reason;
+    let reason = Reason::Stated(ruling, why.clone().into());
     Property { id, name, ruling, reason, why }
 }
 

@@ -9,7 +9,7 @@ use super::{
     atomic_commit,
     faults::Faults,
     program::RUNS,
-    rule::{Future, Judgement, Rule},
+    rule::{Future, Rule},
     saga, transactions, workflow,
 };
 use crate::{
@@ -240,8 +240,8 @@ impl Monitor {
     }
 
     /// Applies every rule, in the order of [`Self::properties`].
-    pub(super) fn judgements(&self, setup: &Setup, future: Future) -> Vec<Judgement> {
-        let mut all = Vec::from_iter(self.program.map(|it| Judgement::of(Reason::Program(it))));
+    pub(super) fn reasons(&self, setup: &Setup, future: Future) -> Vec<Reason> {
+        let mut all = Vec::from_iter(self.program.map(Reason::Program));
         match &self.memory {
             Memory::AtomicCommit(observed) => {
                 apply(&atomic_commit::RULES, observed, setup, future, &mut all);
@@ -256,17 +256,14 @@ impl Monitor {
                 );
             }
             Memory::Saga(observed) => apply(&saga::RULES, observed, setup, future, &mut all),
-            Memory::Workflow(observed) => all.extend(observed.reasons(future).map(Judgement::from)),
+            Memory::Workflow(observed) => all.extend(observed.reasons(future).map(Reason::from)),
         }
         all
     }
 
     fn with_ruling(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
-        let judgements = self.judgements(setup, future);
-        judgements
-            .iter()
-            .rev()
-            .fold(0, |set, it| set << 1 | PropertySet::from(it.reason.ruling() == ruling))
+        let reasons = self.reasons(setup, future);
+        reasons.iter().rev().fold(0, |set, it| set << 1 | PropertySet::from(it.ruling() == ruling))
     }
 
     /// Returns the properties that are violated whatever happens later.
@@ -332,13 +329,6 @@ impl Monitor {
             Memory::Transactions(observed) => observed.unfinished(),
         };
         unfinished.is_some() && self.faults().unrepaired().is_none()
-    }
-
-    /// Returns whether a process is still undecided although every failure has been repaired. If it
-    /// never decides, termination (AC5) is violated. Applies only to atomic commitment protocols.
-    pub fn is_undecided(&self) -> bool {
-        self.faults().unrepaired().is_none()
-            && matches!(&self.memory, Memory::AtomicCommit(it) if !it.undecided().is_empty())
     }
 
     /// Returns the behaviours so far that can hide a violation.
@@ -407,13 +397,7 @@ impl Monitor {
     }
 }
 
-fn apply<O>(
-    rules: &[Rule<O>],
-    observed: &O,
-    setup: &Setup,
-    future: Future,
-    all: &mut Vec<Judgement>,
-) {
+fn apply<O>(rules: &[Rule<O>], observed: &O, setup: &Setup, future: Future, all: &mut Vec<Reason>) {
     for (_, rule) in rules {
         all.push(rule(observed, setup, future));
     }

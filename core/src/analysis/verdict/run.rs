@@ -2,10 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{
-    Blocking, Bound, Monitor, Property, Verdict,
-    rule::{Future, Judgement},
-};
+use super::{Blocking, Bound, Monitor, Property, Reason, Verdict, rule::Future};
 use crate::{
     event::Event,
     protocol::{ProcessSet, PropertyInfo, ProtocolFamily},
@@ -15,18 +12,18 @@ use crate::{
 /// Judges the first `cursor` steps of a run by its default properties and by those in `ids`.
 pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     let monitor = Monitor::asked_at(trace, cursor, ids);
-    let judgements = if cursor < trace.len() {
-        monitor.judgements(&trace.setup, Future::Open)
+    let reasons = if cursor < trace.len() {
+        monitor.reasons(&trace.setup, Future::Open)
     } else {
-        final_judgements(trace, &monitor)
+        final_reasons(trace, &monitor)
     };
 
-    let to_property = |((info, _), judgement): ((PropertyInfo, _), Judgement)| Property {
+    let to_property = |((info, _), reason): ((PropertyInfo, _), Reason)| Property {
         id: info.id,
         name: info.name,
-        ruling: judgement.reason.ruling(),
-        why: judgement.sentence(trace),
-        reason: judgement.reason,
+        ruling: reason.ruling(),
+        why: reason.sentence(trace),
+        reason,
     };
 
     let blocked = || Blocking::at(trace, monitor.faults(), cursor);
@@ -40,7 +37,7 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     };
 
     Verdict {
-        properties: monitor.properties().into_iter().zip(judgements).map(to_property).collect(),
+        properties: monitor.properties().into_iter().zip(reasons).map(to_property).collect(),
         decisions: trace.setup.ids().map(|id| monitor.first_decision(id)).collect(),
         blocked: blocking.processes(),
         blocked_why: blocking.sentence(trace, cursor, prepared),
@@ -48,11 +45,11 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     }
 }
 
-/// Returns the judgements at the end of a run. An obligation is violated only if no event that is
+/// Returns the reasons at the end of a run. An obligation is violated only if no event that is
 /// still possible affects it.
-fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
+fn final_reasons(trace: &Trace, monitor: &Monitor) -> Vec<Reason> {
     let setup = &trace.setup;
-    let unknown = monitor.judgements(setup, Future::Unknown);
+    let unknown = monitor.reasons(setup, Future::Unknown);
     let Some(outlook) = &trace.outlook else { return unknown };
 
     let failing = outlook.iter().filter_map(|event| match *event {
@@ -63,24 +60,24 @@ fn final_judgements(trace: &Trace, monitor: &Monitor) -> Vec<Judgement> {
     });
     let failing: ProcessSet = failing.collect();
     if !failing.is_empty() {
-        return monitor.judgements(setup, Future::Failing(failing));
+        return monitor.reasons(setup, Future::Failing(failing));
     }
 
     let end = trace.len();
     let bound = Bound::reached(trace, end).filter(|_| Bound::may_explain(trace, end));
     let future = bound.map_or(Future::Unchanging, Future::Bounded);
-    let mut judgements = monitor.judgements(setup, future);
+    let mut reasons = monitor.reasons(setup, future);
     let mut later = monitor.clone();
     for event in outlook {
         later.see(setup, event);
-        for (place, changed) in later.judgements(setup, future).iter().enumerate() {
-            if *changed != judgements[place] {
-                judgements[place] = unknown[place].clone();
+        for (place, changed) in later.reasons(setup, future).iter().enumerate() {
+            if *changed != reasons[place] {
+                reasons[place] = unknown[place].clone();
             }
         }
     }
 
-    judgements
+    reasons
 }
 
 impl Monitor {

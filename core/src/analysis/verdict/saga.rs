@@ -18,7 +18,7 @@ use super::{
     NonTriviality,
     PropertyKind::{Both, Liveness, Safety},
     Reason, Termination, Unfinished,
-    rule::{Future, Judgement, Rule},
+    rule::{Future, Rule},
 };
 use crate::protocol::ProtocolFamily;
 
@@ -38,9 +38,9 @@ pub(super) const RULES: [Rule<Observations>; COUNT] = [
     (Liveness, |observed, _, future| release(observed, future).into()),
 ];
 
-impl From<SagaReason> for Judgement {
+impl From<SagaReason> for Reason {
     fn from(reason: SagaReason) -> Self {
-        Self::of(Reason::Saga(reason))
+        Self::Saga(reason)
     }
 }
 

@@ -21,10 +21,10 @@ pub use reason::TransactionReason;
 use super::{
     PropertyKind::{Liveness, Safety},
     Reason, Ruling, Termination,
-    rule::{Judgement, Rule},
+    rule::Rule,
 };
 use crate::{
-    protocol::{ANOMALIES, Decision, ProcessSet, ProtocolFamily, Setup},
+    protocol::{ANOMALIES, Decision, ProtocolFamily, Setup},
     trace::Trace,
 };
 
@@ -52,16 +52,16 @@ const RULES: [Rule<Observations>; COUNT] = [
     (Safety, |observed, _, _| observed.durability().into()),
 ];
 
-impl From<TransactionReason> for Judgement {
+impl From<TransactionReason> for Reason {
     fn from(reason: TransactionReason) -> Self {
-        Self::of(Reason::Transactions(reason))
+        Self::Transactions(reason)
     }
 }
 
-fn absence(observed: &Observations, anomaly: Anomaly) -> Judgement {
+fn absence(observed: &Observations, anomaly: Anomaly) -> Reason {
     let found = observed.occurrences.iter().filter(|occurrence| occurrence.anomaly == anomaly);
     if let Some(first) = found.min_by_key(|occurrence| occurrence.step) {
-        return Judgement::occurred(Reason::Transactions(first.reason()), *first);
+        return Reason::Anomaly(*first);
     }
 
     let sentence = match anomaly {
@@ -74,7 +74,7 @@ fn absence(observed: &Observations, anomaly: Anomaly) -> Judgement {
             "No two committed transactions missed each other's writes to different keys."
         }
     };
-    Judgement::stated(Ruling::Holds, sentence, ProcessSet::EMPTY)
+    Reason::Stated(Ruling::Holds, sentence.into())
 }
 
 fn agreement(observed: &Observations) -> TransactionReason {

@@ -6,8 +6,8 @@ use crate::{
     analysis::{
         narrate::capitalized,
         verdict::{
-            AtomicCommitReason as Commit, HalfDone, Property, Reason, SagaReason as Saga,
-            TransactionReason as Store, Verdict,
+            Anomaly, AtomicCommitReason as Commit, HalfDone, Occurrence, Property, Reason,
+            SagaReason as Saga, TransactionReason as Store, Verdict,
         },
     },
     protocol::Decision,
@@ -63,9 +63,9 @@ fn title(trace: &Trace, reason: &Reason) -> String {
         Reason::Saga(Saga::HalfDone(_)) => "Half done",
         Reason::Saga(Saga::Unfounded { .. }) => "False success",
         Reason::Saga(Saga::Interference { lost_update: Some(_), .. }) => "Lost update",
-        Reason::Saga(Saga::Interference { .. }) | Reason::Transactions(Store::DirtyRead { .. }) => {
-            "Dirty read"
-        }
+        Reason::Saga(Saga::Interference { .. })
+        | Reason::Transactions(Store::DirtyRead { .. })
+        | Reason::Anomaly(Occurrence { anomaly: Anomaly::DirtyRead, .. }) => "Dirty read",
         Reason::Saga(Saga::Reversed { .. }) | Reason::AtomicCommit(Commit::Reversed { .. }) => {
             "Reversal"
         }

@@ -8,9 +8,7 @@ use alloc::{vec, vec::Vec};
 
 use super::suspects::{Run, is_first_yes};
 use crate::{
-    analysis::verdict::{
-        AtomicCommitReason as Commit, Reason, TransactionReason as Store, Verdict,
-    },
+    analysis::verdict::{AtomicCommitReason as Commit, Reason, Verdict},
     event::Event,
     protocol::{Note, OutcomeStatus, Phase, ProcessId, Program, Purpose, Work, WorkOutcome},
     story::{
@@ -33,14 +31,14 @@ impl Run<'_> {
         let run = Run { reactions: &self.reactions[..count], ..self };
 
         let found = match &property.reason {
-            Reason::Transactions(Store::Cycle(cycle)) => {
+            reason if let Some(cycle) = reason.cycle() => {
                 let mut releases = cycle
                     .iter()
                     .filter_map(|edge| run.between_accesses(edge.before, edge.after, edge.key));
                 vec![releases.next()]
             }
-            Reason::Transactions(Store::DirtyRead { reader, key, writer, .. }) => {
-                vec![run.between_accesses(*writer, *reader, *key)]
+            reason if let Some((reader, key, writer)) = reason.dirty_read() => {
+                vec![run.between_accesses(writer, reader, key)]
             }
             // The status of a shard covers several transactions, so it may return to undecided.
             _ if !setup.script.transactions.is_empty() => Vec::new(),

@@ -273,7 +273,7 @@ impl Run<'_> {
                 Reason::AtomicCommit(Commit::Diverged { commit, abort })
                 | Reason::Transactions(Store::Diverged { commit, abort, .. }),
             ) => vec![Some(step), Some(commit.1.min(abort.1))],
-            Some(Reason::Transactions(Store::Cycle(cycle))) => cycle
+            Some(reason) if let Some(cycle) = reason.cycle() => cycle
                 .iter()
                 .flat_map(|conflict| {
                     [
@@ -283,8 +283,8 @@ impl Run<'_> {
                 })
                 .take(3)
                 .collect(),
-            Some(Reason::Transactions(Store::DirtyRead { reader, key, writer, .. })) => {
-                vec![access(*reader, *key, false), access(*writer, *key, true)]
+            Some(reason) if let Some((reader, key, writer)) = reason.dirty_read() => {
+                vec![access(reader, key, false), access(writer, key, true)]
             }
             Some(Reason::Saga(SagaReason::HalfDone(half_done))) => {
                 let Place { saga, step: at, .. } = half_done.place;

@@ -4,9 +4,9 @@ use alloc::{format, string::String, vec::Vec};
 
 use crate::{
     analysis::verdict::{
-        AtomicCommitReason as Commit, HalfDone, NonTriviality, Place, ProgramReason, Property,
-        Reason, SagaReason as Saga, Termination, TransactionReason as Store, Unfinished, Verdict,
-        failure, key,
+        Anomaly, AtomicCommitReason as Commit, HalfDone, NonTriviality, Occurrence, Place,
+        ProgramReason, Property, Reason, SagaReason as Saga, Termination,
+        TransactionReason as Store, Unfinished, Verdict, failure, key,
     },
     event::Event,
     protocol::{Decision, Note, ProcessId, ProcessSet, Purpose, WorkOutcome},
@@ -138,12 +138,11 @@ fn harm(trace: &Trace, verdict: &Verdict, reason: &Reason) -> Option<(Harm, u8)>
 pub(crate) fn plain(trace: &Trace, verdict: &Verdict, property: &Property) -> Option<String> {
     match (&property.reason, property.reason.termination()) {
         (_, Some(Termination::Never(what))) => Some(unfinished(trace, what)),
-        // A property without a reason of its own borrows that of non-triviality.
-        (Reason::AtomicCommit(Commit::NonTriviality(_)), _) if property.id != "AC4" => None,
         (Reason::AtomicCommit(reason), _) => of_commit(trace, verdict, *reason),
         (Reason::Transactions(reason), _) => of_store(trace, reason),
         (Reason::Saga(reason), _) => of_saga(trace, *reason),
-        (Reason::Program(_), _) => None,
+        (Reason::Anomaly(occurrence), _) => Some(of_anomaly(trace, occurrence)),
+        (Reason::Program(_) | Reason::Stated(..), _) => None,
     }
 }
 
@@ -291,11 +290,7 @@ fn of_store(trace: &Trace, reason: &Store) -> Option<String> {
             format!("{} committed {}, but {other} aborted it.", name(one), name(transaction))
         }
         Store::Cycle(cycle) => {
-            let who =
-                trace.setup.display_names(cycle.iter().map(|conflict| conflict.before).collect());
-            format!(
-                "{who} committed with a result that running them one after the other cannot give."
-            )
+            not_serialisable(trace, cycle.iter().map(|conflict| conflict.before).collect())
         }
         Store::DirtyRead { reader, key: at, writer, .. } => format!(
             "{} committed after it read a value of {} that {} had not committed.",
@@ -305,6 +300,21 @@ fn of_store(trace: &Trace, reason: &Store) -> Option<String> {
         ),
         _ => return None,
     })
+}
+
+fn of_anomaly(trace: &Trace, occurrence: &Occurrence) -> String {
+    let Occurrence { anomaly, reader, writer, key: at, .. } = *occurrence;
+    if anomaly != Anomaly::DirtyRead {
+        return not_serialisable(trace, [reader, writer].into_iter().collect());
+    }
+
+    let [reader, writer] = [reader, writer].map(|id| trace.setup.display_name(id));
+    format!("{reader} read a value of {} that {writer} had not committed.", key(trace, at))
+}
+
+fn not_serialisable(trace: &Trace, transactions: ProcessSet) -> String {
+    let who = trace.setup.display_names(transactions);
+    format!("{who} committed with a result that running them one after the other cannot give.")
 }
 
 fn of_saga(trace: &Trace, reason: Saga) -> Option<String> {

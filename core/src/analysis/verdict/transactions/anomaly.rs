@@ -7,7 +7,7 @@
 use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{
-    Promise, TransactionReason,
+    Promise,
     conflicts::{Access, Conflict, Operation},
     key, versions,
 };
@@ -175,21 +175,19 @@ impl Occurrence {
         }
     }
 
-    /// Returns the closest [`TransactionReason`]: a dirty read, or a cycle of conflicts
-    /// for every other anomaly.
-    pub(super) fn reason(self) -> TransactionReason {
-        let Self { reader, writer, key, step, .. } = self;
+    /// Returns the two conflicts that put each transaction before the other. A dirty read has only
+    /// one conflict, and so no cycle.
+    pub(in super::super) fn cycle(self) -> Option<[Conflict; 2]> {
+        let Self { reader, writer, key, .. } = self;
         let (wrote_before, wrote_after) = match self.anomaly {
-            Anomaly::DirtyRead => {
-                return TransactionReason::DirtyRead { reader, key, writer, end: None, step };
-            }
+            Anomaly::DirtyRead => return None,
             Anomaly::LostUpdate => (true, true),
             Anomaly::ReadSkew => (true, false),
             Anomaly::WriteSkew => (false, true),
         };
 
         let other = self.other_key.unwrap_or(key);
-        TransactionReason::Cycle(vec![
+        Some([
             Conflict { before: reader, after: writer, key, wrote_before: false, wrote_after: true },
             Conflict { before: writer, after: reader, key: other, wrote_before, wrote_after },
         ])

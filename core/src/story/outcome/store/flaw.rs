@@ -53,26 +53,25 @@ impl Flaw {
         let Some(property) = violation(verdict) else {
             return among_committed().or_else(|| first(&is_dirty));
         };
-        match (Anomaly::named(property.id), &property.reason) {
-            (Some(anomaly), _) => first(&|found| found.anomaly == anomaly),
-            (_, Reason::Transactions(TransactionReason::Cycle(_))) => among_committed(),
-            (
-                _,
-                &Reason::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }),
-            ) => first(&|found| {
-                is_dirty(found) && (found.reader, found.key, found.writer) == (reader, key, writer)
-            }),
+        match property.reason {
+            Reason::Anomaly(Occurrence { anomaly, .. }) => first(&|found| found.anomaly == anomaly),
+            Reason::Transactions(TransactionReason::Cycle(_)) => among_committed(),
+            Reason::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }) => {
+                first(&|found| {
+                    is_dirty(found)
+                        && (found.reader, found.key, found.writer) == (reader, key, writer)
+                })
+            }
             _ => None,
         }
     }
 
     fn cycle(trace: &Trace) -> Option<Self> {
-        match &Verdict::asking(trace, trace.len(), &["SER"]).property("SER")?.reason {
-            Reason::Transactions(TransactionReason::Cycle(cycle)) => {
-                Some(Self::Cycle(cycle.clone()))
-            }
-            _ => None,
-        }
+        Verdict::asking(trace, trace.len(), &["SER"])
+            .property("SER")?
+            .reason
+            .cycle()
+            .map(Self::Cycle)
     }
 
     pub(crate) const fn anomaly(&self) -> Option<Anomaly> {

@@ -115,7 +115,7 @@ pub(super) fn breach(verdict: &Verdict) -> Option<(ProcessSet, &'static str)> {
     let mut violated =
         verdict.properties.iter().filter(|property| property.ruling == Ruling::Violated);
     violated.find_map(|property| match &property.reason {
-        Reason::Transactions(TransactionReason::Cycle(cycle)) => {
+        reason if let Some(cycle) = reason.cycle() => {
             Some((cycle.iter().map(|edge| edge.before).collect(), "No serial order fits"))
         }
         Reason::Transactions(TransactionReason::Diverged { commit, abort, .. }) => {
