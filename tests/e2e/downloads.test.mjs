@@ -98,37 +98,37 @@ describe('a visit', () => {
 });
 
 describe('the worker', () => {
-  test('the first search stays within its download budget, and does not load the saga worker', async (t) => {
+  test('the first search stays within its download budget, and loads only the search worker', async (t) => {
     const { page, url, paths, problems } = await visit(t);
     await page.goto(`${url}#/play/2pc-commit`);
     await tab(page, 'Is it safe?').click();
     await page.locator('.safety-question.is-final').nth(1).waitFor();
 
     assert.deepEqual(
-      paths.filter((path) => path.includes('saga_worker')),
+      paths.filter((path) => /(file|saga)_worker/.test(path)),
       [],
     );
     assert.deepEqual(problems, []);
     assertWithin(t, FIRST_SEARCH_GZIP, paths.filter(isOfWorker));
   });
 
-  test('Check my saga loads only the saga worker, and does not download it again after an export loads the general worker', async (t) => {
+  test('Check my saga loads only the saga worker, and does not download it again after an export loads the file worker', async (t) => {
     const { page, url, paths, problems } = await visit(t);
     await page.goto(`${url}lab.html#/saga/parallel`);
     await verdict(page, DEFECTS);
     await settled(page);
-    assert.ok(!paths.includes(`${BASE}worker_loader.js`), 'the general worker was started');
+    assert.ok(!paths.includes(`${BASE}worker_loader.js`), 'the search worker was started');
 
     await downloadAs(page, JSON_FILE);
     await pick(page, file('order.saga.yaml', template('order.saga.yaml')));
     await verdict(page, PASSED);
 
     assert.deepEqual(problems, []);
-    if (!IS_RELEASE) return t.skip('the quick build has one module for both workers');
-    assert.deepEqual(paths.filter(isModule), [`${BASE}saga_worker_bg.wasm`, `${BASE}worker_bg.wasm`]);
+    if (!IS_RELEASE) return t.skip('the quick build has one module for all workers');
+    assert.deepEqual(paths.filter(isModule), [`${BASE}saga_worker_bg.wasm`, `${BASE}file_worker_bg.wasm`]);
   });
 
-  test('the worker download shows its progress on a host that uses gzip, and happens once for searches and exports', async (t) => {
+  test('the worker download shows its progress on a host that uses gzip, and no module is downloaded twice', async (t) => {
     const { release, onHalfSent } = heldModule();
     const { page, url, paths, problems } = await visit(t, { gzip: true, onHalfSent });
     await page.goto(`${url}#/check/2pc-coordinator-crash`);
@@ -147,14 +147,14 @@ describe('the worker', () => {
       .first()
       .waitFor();
 
-    // Exports have another worker.
+    // Exports have another worker, which has a module of its own only in the release build.
     await page.evaluate(() => {
       location.hash = '#/play/2pc-commit';
     });
     await button(page, 'Crash map').waitFor();
     await downloadAs(page, JSON_FILE);
     assert.ok(paths.filter((path) => path.endsWith('worker_loader.js')).length > 1);
-    assert.equal(paths.filter(isModule).length, 1);
+    assert.equal(paths.filter(isModule).length, IS_RELEASE ? 2 : 1);
     assert.deepEqual(problems, []);
   });
 

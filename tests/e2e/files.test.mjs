@@ -144,7 +144,7 @@ suite('files', (test) => {
   for (const [kind, script, words] of WORKERS) {
     test(`a worker ${kind} loses nothing`, async ({ page, open, expectProblem }) => {
       if (script.startsWith('throw')) expectProblem(/too old/);
-      await page.route('**/worker_loader.js*', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
+      await page.route('**/file_worker_loader.js*', (route) => route.fulfill({ contentType: 'text/javascript', body: script }));
       await broken(page, open);
       await settled(page);
       const before = await onStage(page);
@@ -154,7 +154,7 @@ suite('files', (test) => {
       assert.match(await said(page), /Could not save 2pc\.json/);
       await settled(page);
       assert.deepEqual(await onStage(page), before);
-      await page.unroute('**/worker_loader.js*');
+      await page.unroute('**/file_worker_loader.js*');
       const { text } = await downloadAs(page, 'JSON file of the run');
       assert.equal(JSON.parse(text).coordinator, 1);
     });

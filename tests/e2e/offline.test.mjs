@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertAccessible } from './harness/axe.mjs';
 import { startSearch } from './harness/check.mjs';
-import { openCheck } from './harness/header.mjs';
+import { downloadAs, openCheck } from './harness/header.mjs';
 import { live } from './harness/learn.mjs';
 import { PATIENCE_MS } from './harness/patience.mjs';
 import { process } from './harness/play.mjs';
@@ -52,6 +52,9 @@ test('the site is downloaded on request, has the stated size, and then works off
 
   await page.goto(server.url);
   await process(page, 'C').waitFor();
+  await page.goto(`${server.url}#/play/2pc-commit`);
+  await page.getByRole('button', { name: 'Crash map', exact: true }).waitFor();
+  assert.equal(JSON.parse((await downloadAs(page, 'JSON file of the run')).text).coordinator, 1);
   await page.goto(`${server.url}#/check/2pc-coordinator-crash`);
   await startSearch(page);
   await page.getByRole('region', { name: 'Result' }).getByText(/states/).first().waitFor();

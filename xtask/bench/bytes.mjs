@@ -52,7 +52,7 @@ export function downloaded(folder, base, paths) {
   return files.filter((file) => existsSync(file)).reduce((bytes, file) => bytes + gzipped(readFileSync(file)), 0);
 }
 
-/** Returns the gzipped size of the general worker. */
+/** Returns the gzipped size of the search worker. */
 export const firstSearch = (/** @type {string} */ folder) => downloaded(folder, '', ['worker_loader.js', 'worker_bg.wasm']);
 
 /** Returns the page and the files that its head refers to. Scripts are bundled, and import nothing. */

@@ -1,5 +1,5 @@
-//! A handle to a web worker. The worker starts on the first request and stops when the last handle
-//! is dropped.
+//! A handle to the web workers. Each starts on its first request and stops when the last handle is
+//! dropped.
 //!
 //! A search has a worker of its own. That of a design has no slices, so it is stopped by ending the
 //! worker. The fault matrix and batches use a pool.
@@ -9,12 +9,12 @@ mod indicator;
 pub(crate) mod pool;
 
 use std::{
-    cell::RefCell,
+    cell::{Cell, RefCell, RefMut},
     rc::{Rc, Weak},
     sync::atomic::{AtomicU8, Ordering},
 };
 
-use coordinator_worker::messages::{Reply, Request, Ticket, decode, encode};
+use coordinator_worker::messages::{Reply, Request, Ticket, WorkerKind, decode, encode};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -33,22 +33,28 @@ const STOPPED: &str =
 /// The worker's reply, or an error message.
 pub(crate) type Answer = Result<Reply, String>;
 
-/// A shared handle to a worker.
+/// A shared handle to one worker of each kind.
 #[derive(Clone, Default)]
-pub struct WorkerHandle(Rc<RefCell<Requests>>);
+pub struct WorkerHandle(Rc<Workers>);
 
-/// A page has only one shared worker.
+/// A page has only one shared handle.
 impl PartialEq for WorkerHandle {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-/// The pending requests, and the connection if the worker has started.
+#[derive(Default)]
+struct Workers {
+    last: Cell<Ticket>,
+    /// Indexed by [`WorkerKind`].
+    requests: [Rc<RefCell<Requests>>; 3],
+}
+
+/// The pending requests of one worker, and the connection if it has started.
 #[derive(Default)]
 struct Requests {
     connection: Option<Connection>,
-    last: Ticket,
     /// Messages to post once the worker says that it is ready.
     unposted: Vec<JsValue>,
     asked: Vec<(Ticket, Callback<Answer>)>,
@@ -72,33 +78,39 @@ impl Drop for Connection {
 
 impl WorkerHandle {
     /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns
-    /// a ticket for [`WorkerHandle::stop`]. The first request selects the worker, so the check of a
-    /// saga cannot share a handle with other requests.
+    /// a ticket for [`WorkerHandle::stop`].
     pub(crate) fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
-        let ticket;
+        let ticket = self.0.last.get().wrapping_add(1).max(1);
+        self.0.last.set(ticket);
+
+        let kind = request.worker_kind();
+        let shared = &self.0.requests[kind as usize];
         {
-            let mut requests = self.0.borrow_mut();
-            requests.last = requests.last.wrapping_add(1).max(1);
-            ticket = requests.last;
+            let mut requests = shared.borrow_mut();
             requests.asked.push((ticket, answered));
             requests.post(encode(ticket, request));
             if requests.connection.is_none() {
-                requests.connection = start(request, &Rc::downgrade(&self.0));
+                requests.connection = start(kind, &Rc::downgrade(shared));
             }
             if requests.connection.is_some() {
                 return ticket;
             }
         }
-        fail(&self.0, NO_START);
+        fail(shared, NO_START);
         ticket
     }
 
     /// Stops a search, which replies with its partial result. Returns `false` if the worker is not
     /// ready, in which case the search has not started.
     pub(crate) fn stop(&self, ticket: Ticket) -> bool {
-        let mut requests = self.0.borrow_mut();
+        let has_ticket = |requests: &RefMut<'_, Requests>| {
+            requests.asked.iter().any(|(asked, _)| *asked == ticket)
+        };
+        let mut workers = self.0.requests.iter().map(|requests| requests.borrow_mut());
+        let Some(mut requests) = workers.find(has_ticket) else { return true };
+
         let is_ready = requests.connection.as_ref().is_some_and(|connection| connection.ready);
-        if is_ready && requests.asked.iter().any(|(asked, _)| *asked == ticket) {
+        if is_ready {
             requests.post(encode(0, &Request::Stop { ticket }));
         }
         is_ready
@@ -106,7 +118,7 @@ impl WorkerHandle {
 
     /// Returns whether all requests have been answered.
     pub(crate) fn is_idle(&self) -> bool {
-        self.0.borrow().asked.is_empty()
+        self.0.requests.iter().all(|requests| requests.borrow().asked.is_empty())
     }
 }
 
@@ -120,14 +132,14 @@ impl Requests {
     }
 }
 
-fn start(first: &Request, requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
+fn start(kind: WorkerKind, requests: &Weak<RefCell<Requests>>) -> Option<Connection> {
     // In WebKit, the second of two workers that start together from one URL bypasses the offline
     // cache.
     static STARTED: AtomicU8 = AtomicU8::new(0);
-    let script = match first {
-        #[cfg(feature = "course")]
-        Request::Saga { .. } => "saga_worker_loader.js",
-        _ => "worker_loader.js",
+    let script = match kind {
+        WorkerKind::Search => "worker_loader.js",
+        WorkerKind::File => "file_worker_loader.js",
+        WorkerKind::Saga => "saga_worker_loader.js",
     };
     let url = format!("{}{script}?{}", page::root(), STARTED.fetch_add(1, Ordering::Relaxed));
     let options = WorkerOptions::new();

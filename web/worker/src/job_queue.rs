@@ -14,17 +14,15 @@ use coordinator_core::{
         fault_matrix::{CellSearch, FaultClass, ROWS, Row},
         shrink,
     },
-    export::Format,
     report::{CellReport, ShrinkReport, goal_in_words},
     scenario::{Link, Scenario},
-    simulate::simulate,
 };
 
 #[cfg(feature = "saga")]
 use crate::saga::SagaCheck;
 use crate::{
-    crash_map, design, input,
-    messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket},
+    crash_map, files,
+    messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, WorkerKind},
     safeguard,
 };
 use check::Checking;
@@ -59,7 +57,7 @@ struct Job {
     figures: Figures,
 }
 
-/// One kind of job. A `match` on the kinds would link the code of all of them into both workers.
+/// One kind of job. A `match` on the kinds would link the code of all of them into every worker.
 pub(crate) trait Work: 'static {
     /// Searches one slice or simulates one run. Returns a reply if the job has finished or has a
     /// partial result. `age` returns the milliseconds since the job began.
@@ -102,17 +100,18 @@ impl JobQueue {
 
     /// Accepts a request at time `now`, in milliseconds. Short requests are answered immediately.
     pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
-        match request {
+        match request.worker_kind() {
+            WorkerKind::File => files::hear(ticket, request, || now, drop),
             #[cfg(feature = "saga")]
-            Request::Saga { .. } => self.hear_saga(ticket, request, now),
-            _ => self.hear_general(ticket, request, now),
+            WorkerKind::Saga => self.hear_saga(ticket, request, now),
+            _ => self.hear_search(ticket, request, now),
         }
     }
 
     /// Accepts a request to check a saga, or to stop.
     ///
     /// Only this method may start the check of a saga, and the queue holds its jobs as trait
-    /// objects. Otherwise the other worker would have to download the saga importers too.
+    /// objects. Otherwise the other workers would have to download the saga importers too.
     #[cfg(feature = "saga")]
     pub(crate) fn hear_saga(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
         match request {
@@ -125,8 +124,8 @@ impl JobQueue {
         }
     }
 
-    /// Accepts any request except the check of a saga.
-    pub(crate) fn hear_general(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
+    /// Accepts a request of the [search worker](WorkerKind::Search).
+    pub(crate) fn hear_search(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
         let answer =
             |result: Result<Reply, String>| Some((ticket, result.unwrap_or_else(Reply::Failed)));
 
@@ -134,15 +133,11 @@ impl JobQueue {
             Request::Stop { ticket } => self.stop(ticket),
             Request::Goal { link, settings } => answer(goal(&link, settings)),
             Request::SmallerCase { link, settings } => answer(smaller_case(&link, settings)),
-            Request::Write { link, format } => answer(write(&link, &format)),
             Request::CrashMap { link, process, restart } => {
                 answer(crash_map::answer(&link, &process, restart))
             }
             Request::MovedCrashMap { link } => answer(crash_map::answer_moved(&link)),
             Request::Safeguard { link } => answer(safeguard::answer(&link)),
-            Request::Design { source } => Some((ticket, design::answer(&source, || now, drop))),
-            Request::Read { name, text } => answer(input::read(&name, &text)),
-            Request::CleanScript { text } => answer(Ok(input::clean_script(&text))),
             Request::Shrink { link } => answer(shrunk(&link)),
             Request::Check { link, settings } => {
                 self.push(ticket, Checking::new(&link, settings), now)
@@ -159,8 +154,7 @@ impl JobQueue {
             Request::Batch { link, rates, machine_faults, seeds } => {
                 self.push(ticket, batch(&link, rates, machine_faults, seeds.0..seeds.1), now)
             }
-            #[cfg(feature = "saga")]
-            Request::Saga { .. } => answer(Err("this worker does not check sagas".into())),
+            _ => answer(Err("this worker only searches and simulates runs".into())),
         }
     }
 
@@ -310,13 +304,6 @@ fn cell(
     };
     let search = search.map_err(|error| error.to_string())?;
     Ok(CellWork { row, class, memory, search })
-}
-
-fn write(link: &str, format: &str) -> Result<Reply, String> {
-    let scenario = parse_scenario(link)?;
-    let format =
-        Format::named(format).ok_or_else(|| format!("unknown export format `{format}`"))?;
-    Ok(Reply::Written(format.write(&simulate(&scenario))))
 }
 
 fn shrunk(link: &str) -> Result<Reply, String> {

@@ -9,6 +9,7 @@ pub mod saga;
 
 pub mod crash_map;
 pub mod design;
+mod files;
 pub mod input;
 mod job_queue;
 pub mod safeguard;
@@ -17,4 +18,4 @@ mod serve;
 pub use job_queue::JobQueue;
 #[cfg(feature = "saga")]
 pub use serve::serve_sagas;
-pub use serve::{serve, serve_general};
+pub use serve::{serve, serve_files, serve_searches};

@@ -29,9 +29,9 @@ use serde::{Deserialize, Serialize};
 use crate::saga;
 use crate::{input::Destination, safeguard::Safeguard};
 
-/// The message format version. Increment it whenever [`Request`], [`Reply`] or the link format
-/// changes.
-pub const VERSION: u32 = 42;
+/// The message format version. Increment it whenever [`Request`], [`Reply`], the link format or
+/// the [worker of a request](Request::worker_kind) changes.
+pub const VERSION: u32 = 43;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
@@ -163,6 +163,33 @@ pub enum Request {
         /// The failures to inject, and how to judge them.
         settings: coordinator_saga::Settings,
     },
+}
+
+/// One of the release build's workers. Each links only the code of its own requests, which keeps
+/// its download small.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WorkerKind {
+    /// Searches and simulates runs.
+    Search,
+    /// Imports and exports runs, and checks designs.
+    File,
+    /// Checks users' sagas.
+    Saga,
+}
+
+impl Request {
+    /// Returns the worker that answers this request. Every worker accepts [`Request::Stop`].
+    pub const fn worker_kind(&self) -> WorkerKind {
+        match self {
+            Self::Write { .. }
+            | Self::Read { .. }
+            | Self::CleanScript { .. }
+            | Self::Design { .. } => WorkerKind::File,
+            #[cfg(feature = "saga")]
+            Self::Saga { .. } => WorkerKind::Saga,
+            _ => WorkerKind::Search,
+        }
+    }
 }
 
 /// A reply from the worker to the page.

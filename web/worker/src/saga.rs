@@ -250,7 +250,7 @@ mod tests {
     use coordinator_saga::{TEMPLATES, review};
 
     use super::*;
-    use crate::{JobQueue, messages::Request};
+    use crate::{JobQueue, files, messages::Request};
 
     fn check(template: usize, assumptions: &str) -> Result<SagaCheck, Box<Answer>> {
         let source = TEMPLATES[template].source.into();
@@ -304,14 +304,20 @@ mod tests {
     }
 
     #[test]
-    fn the_saga_worker_stops_its_check_and_each_worker_refuses_the_other_s_requests() {
+    fn the_saga_worker_stops_its_check_and_each_worker_refuses_the_requests_of_others() {
         let input = Input::File { source: TEMPLATES[0].source.into(), assumptions: String::new() };
         let saga = Request::Saga { input, settings: Settings::default() };
         let other = Request::CleanScript { text: String::new() };
         let mut queue = JobQueue::default();
 
-        assert!(matches!(queue.hear_general(1, saga.clone(), 0.0), Some((1, Reply::Failed(_)))));
-        assert!(matches!(queue.hear_saga(2, other, 0.0), Some((2, Reply::Failed(_)))));
+        for response in [
+            queue.hear_search(1, saga.clone(), 0.0),
+            queue.hear_search(1, other.clone(), 0.0),
+            queue.hear_saga(1, other, 0.0),
+            files::hear(1, saga.clone(), || 0.0, drop),
+        ] {
+            assert!(matches!(response, Some((1, Reply::Failed(_)))), "{response:?}");
+        }
 
         assert_eq!(queue.hear_saga(3, saga, 0.0), None);
         let stopped = queue.hear_saga(0, Request::Stop { ticket: 3 }, 0.0);

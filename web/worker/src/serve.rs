@@ -6,9 +6,9 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent, MessagePort};
 
 use super::{
-    JobQueue, design,
+    JobQueue, files,
     job_queue::Response,
-    messages::{Reply, Request, Ticket, decode, encode},
+    messages::{Reply, Request, Ticket, WorkerKind, decode, encode},
 };
 
 /// A function that accepts a request, and returns the reply if there is one at once.
@@ -20,22 +20,33 @@ type Handler = fn(&Connection, Ticket, Request) -> Response;
 ///
 /// Outside of a worker.
 pub fn serve() {
-    listen(|connection, ticket, request| match request {
-        Request::Design { .. } => connection.hear_general(ticket, request),
+    listen(|connection, ticket, request| match request.worker_kind() {
+        WorkerKind::File => connection.hear_file(ticket, request),
         _ => connection.queue.borrow_mut().hear(ticket, request, js_sys::Date::now()),
     });
 }
 
-/// Like [`serve`], but refuses to check sagas, so that the linker leaves out their importers.
+/// Like [`serve`], but only for [`WorkerKind::Search`], so that the linker leaves out the rest.
 ///
 /// # Panics
 ///
 /// Outside of a worker.
-pub fn serve_general() {
-    listen(Connection::hear_general);
+pub fn serve_searches() {
+    listen(|connection, ticket, request| {
+        connection.queue.borrow_mut().hear_search(ticket, request, js_sys::Date::now())
+    });
 }
 
-/// Like [`serve`], but only checks sagas, so that the linker leaves out the other searches.
+/// Like [`serve`], but only for [`WorkerKind::File`].
+///
+/// # Panics
+///
+/// Outside of a worker.
+pub fn serve_files() {
+    listen(Connection::hear_file);
+}
+
+/// Like [`serve`], but only for [`WorkerKind::Saga`].
 ///
 /// # Panics
 ///
@@ -102,13 +113,10 @@ impl Connection {
         }
     }
 
-    fn hear_general(&self, ticket: Ticket, request: Request) -> Response {
+    fn hear_file(&self, ticket: Ticket, request: Request) -> Response {
         // The check of a design has no time slices, so it posts its progress itself.
-        if let Request::Design { source } = request {
-            let post = |reply| post_reply(&self.page, ticket, &reply);
-            return Some((ticket, design::answer(&source, js_sys::Date::now, post)));
-        }
-        self.queue.borrow_mut().hear_general(ticket, request, js_sys::Date::now())
+        let post = |reply| post_reply(&self.page, ticket, &reply);
+        files::hear(ticket, request, js_sys::Date::now, post)
     }
 
     fn take_turn(&self) {

@@ -10,8 +10,8 @@ use crate::files::built;
 use crate::process::run_if_changed;
 use crate::toolchain::WASM;
 
-/// The binaries of the workers. The page starts the second for *Check my saga*.
-pub(super) const WORKERS: [&str; 2] = ["worker", "saga_worker"];
+/// The binaries of the workers. `Request::worker_kind` says which one answers a request.
+pub(super) const WORKERS: [&str; 3] = ["worker", "file_worker", "saga_worker"];
 
 /// Returns the command that compiles some packages for the browser. `--bin` selects among their binaries.
 pub(super) fn compile(

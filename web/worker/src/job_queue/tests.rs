@@ -4,10 +4,12 @@ use coordinator_core::{
         verdict::{Ruling, Verdict},
     },
     explore::{Change, Goal, Grain, QueryError, QueryLimit, Symptom},
+    export::Format,
     fault::Budget,
     lab::TEMPLATES,
     protocol::Program,
     scenario::{Draft, entry},
+    simulate::simulate,
 };
 use coordinator_learn::{blocks::Check, stage::KnownMistake};
 

@@ -61,7 +61,7 @@ impl Module {
     /// Makes the binary's loader start this module.
     pub(super) fn write_loader(self, folder: &Path) -> Result<()> {
         match self.binary {
-            // In the quick build, one module does the work of both workers.
+            // In the quick build, one module does the work of all workers.
             "worker" => wasm::WORKERS.iter().try_for_each(|binary| {
                 wasm::write_worker_loader(binary, self.name, &folder.join(self.file()), folder)
             }),
