@@ -60,7 +60,7 @@ impl TaskRole {
     }
 
     /// Returns the role with this [id](Self::id).
-    pub fn from_id(id: &str) -> Option<Self> {
+    fn from_id(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|role| role.id() == id)
     }
 

@@ -70,32 +70,14 @@ pub fn suggest_fixes(source: &str, saved: &Assumptions, settings: Settings, revi
     }
 }
 
-/// Applies fixes until none is left. If `machine` is given, only the state machine of that name is
-/// fixed and reviewed.
+/// Applies fixes until none is left. `checker` must be a check of the same source, assumptions and
+/// settings, and may have ended. Only its state machines are fixed.
 ///
 /// The work is limited to 500 checks of edited files, 20 million states and 64 MiB of text.
 ///
 /// # Errors
 /// In the cases in which [`read`](crate::read) fails.
 pub fn fix_all(
-    source: &str,
-    saved: &Assumptions,
-    settings: Settings,
-    machine: Option<&str>,
-) -> Result<Fixed, Error> {
-    let mut checker = Checker::new(source, saved, settings)?;
-    if let Some(name) = machine {
-        checker.select(name);
-    }
-    fix_checked(source, saved, settings, checker)
-}
-
-/// Like [`fix_all`], but continues from a check of the same source, assumptions and settings, which
-/// may have ended.
-///
-/// # Errors
-/// In the cases in which [`read`](crate::read) fails.
-pub fn fix_checked(
     source: &str,
     saved: &Assumptions,
     settings: Settings,

@@ -8,11 +8,12 @@ use std::collections::BTreeSet;
 use coordinator_workflow::Workflow;
 
 use crate::{
-    Assumptions, Document, Error, Format, MAX_MACHINES, Machine,
+    Assumptions, Document, Error, Format, Machine,
     caveat::Reliance,
     code, error,
     import::Imported,
     importer::Importer,
+    model::MAX_MACHINES,
     native, readings, seata, step_functions, unsupported,
     yaml::{self, Node},
 };

@@ -5,8 +5,11 @@
 //! [`Checker::of_code`] checks the recordings of a saga that is written as code. The crate performs
 //! no I/O.
 //!
+//! The supported API is [`review`], [`Review`], [`Assumptions`] and [`Settings`], with the types of
+//! their fields and results. The other items serve the command line and the site, and may change.
+//!
 //! ```
-//! use coordinator_saga::{Assumptions, Settings, Verdict, review};
+//! use coordinator_saga::{Assumptions, CheckVerdict, Settings, review};
 //!
 //! let source = "
 //! version: 1
@@ -15,8 +18,9 @@
 //!   ChargeCard: {}
 //!   ShipOrder: { compensation: RecallOrder }
 //! ";
-//! let result = review(source, &Assumptions::default(), Settings::default())?;
-//! assert_eq!(result.machines[0].verdict, Verdict::Defects);
+//! let settings = Settings::default();
+//! let result = review(source, &Assumptions::default(), settings)?;
+//! assert_eq!(result.check_verdict(settings.strict), CheckVerdict::Fail);
 //! assert!(result.machines[0].defects[0].message.starts_with("ChargeCard stays applied"));
 //! # Ok::<(), coordinator_saga::Error>(())
 //! ```
@@ -69,9 +73,9 @@ pub use coordinator_workflow as workflow;
 pub use discovery::{Contents, contents, resembles_definition, without_rollback};
 pub use edit::Fix;
 pub use error::Error;
-pub use fix::{Fixed, fix_all, fix_checked, suggest_fixes, unified_diff};
+pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};
 pub use markdown::markdown;
-pub use model::{Document, Format, MAX_MACHINES, Machine, Model};
+pub use model::{Document, Format, Machine, Model};
 pub use question::Question;
 pub use readings::MAX_READINGS;
 pub use report::{FindingReport, Verdict};
@@ -82,4 +86,4 @@ pub use sarif::SarifLog;
 pub use shared::Attachment;
 pub use templates::{TEMPLATES, Template};
 pub use unsupported::{embedded_definition, is_unsupported_format};
-pub use yaml::{MAX_BYTES, MAX_COPIES, MAX_DEPTH, check_size};
+pub use yaml::{MAX_BYTES, check_size};

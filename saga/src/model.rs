@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The maximum number of state machines in a file.
-pub const MAX_MACHINES: usize = 100;
+pub(crate) const MAX_MACHINES: usize = 100;
 
 /// The language of a definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -71,8 +71,6 @@ struct Readings {
 }
 
 impl Attachment {
-    /// The text between the code of a run and an encoded attachment, in a URL of the Lab.
-    pub const QUERY: &str = "?review=";
     /// The maximum length of an encoded attachment.
     pub const MAX_LENGTH: usize = 16 << 10;
 
@@ -165,11 +163,6 @@ impl Attachment {
         let mut attachment: Self = serde_json::from_slice(&json).map_err(|_| damaged())?;
         attachment.rewrite(printable);
         Ok(attachment)
-    }
-
-    /// Returns the format of the definition.
-    pub const fn format(&self) -> Format {
-        self.format
     }
 
     /// Returns the settings of the check, with the default memory limit.

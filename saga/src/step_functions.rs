@@ -39,12 +39,13 @@ use std::{cell::RefCell, collections::BTreeSet};
 use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
-    Assumptions, Error, Format, MAX_MACHINES, Machine, Model,
+    Assumptions, Error, Format, Machine, Model,
     caveat::Reliance,
     data_fact::DataFact,
     edit::{Case, Change, Hazard},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
+    model::MAX_MACHINES,
     privacy,
     yaml::{Node, comments},
 };

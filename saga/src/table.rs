@@ -171,9 +171,9 @@ impl FailureTable {
                               a false defect or miss a real one";
 
     /// The maximum number of failures that are tried, apart from the runs of findings.
-    pub const MAX_TRIED: usize = 2_000;
+    pub(crate) const MAX_TRIED: usize = 2_000;
     /// The maximum number of rows. The least harmful ones are dropped first.
-    pub const MAX_ROWS: usize = 200;
+    pub(crate) const MAX_ROWS: usize = 200;
 
     /// Returns the number of rows with this judgement.
     pub fn count(&self, harm: Harm) -> usize {
@@ -181,7 +181,7 @@ impl FailureTable {
     }
 
     /// Returns the sentence that names the [replaced](Self::replaced) functions, if there are any.
-    pub fn note_on_replaced(&self) -> Option<String> {
+    pub(crate) fn note_on_replaced(&self) -> Option<String> {
         let words = "Replaced by stand-ins, and taken to work whatever their pasted code does";
         (!self.replaced.is_empty()).then(|| format!("{words}: {}", self.replaced.join(", ")))
     }

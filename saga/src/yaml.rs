@@ -21,10 +21,10 @@ use crate::{
 /// The maximum size of a file, in bytes. AWS accepts definitions and templates of up to 1 MB.
 pub const MAX_BYTES: usize = 2 << 20;
 /// The maximum depth to which mappings and lists are nested.
-pub const MAX_DEPTH: usize = 100;
+const MAX_DEPTH: usize = 100;
 /// The maximum number of values that anchors and aliases copy. Every 64 bytes of text count as one
 /// more value.
-pub const MAX_COPIES: usize = 200_000;
+const MAX_COPIES: usize = 200_000;
 
 /// Checks the size of a file, in bytes.
 ///

@@ -169,7 +169,7 @@ fn saga_links_keep_their_run_and_attachment() {
         for (name, content) in attachments {
             let link = run_in(&links[&name]);
             assert_eq!(Some(simulate(&link.scenario).digest()), link.check, "{name}");
-            let (_, code) = links[&name].split_once(Attachment::QUERY).expect(&name);
+            let (_, code) = links[&name].split_once("?review=").expect(&name);
             let attachment = Attachment::decode(code).expect(&name);
             assert_eq!(missing(&content, &json!(attachment)), None, "{name}");
             count += 1;

@@ -5,7 +5,7 @@ mod patch;
 use std::io::{self, IsTerminal};
 
 use coordinator_input::unix_line_ends;
-use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_checked};
+use coordinator_saga::{Fixed, MAX_BYTES, Review, Settings, Verdict, fix_all};
 
 use super::{
     check::MEMORY_ADVICE,
@@ -41,7 +41,7 @@ pub(super) fn fix(args: &args::Fix) -> Result<Answer, Problem> {
     let note = checker.reached_memory_limit().then(|| MEMORY_ADVICE.into());
     let fixed = {
         let _stage = progress::Stage::named("Checking fixes");
-        fix_checked(&source.text, &source.saved, settings, checker)
+        fix_all(&source.text, &source.saved, settings, checker)
     };
     let fixed = fixed.map_err(|error| located(file, &error))?;
 

@@ -2,8 +2,8 @@
 //! saga.
 
 use coordinator_saga::{
-    Acceptance, Assumptions, Attachment, Format, MachineReview, Question, Settings, Verdict,
-    fix_all, read, review, workflow::FindingKind,
+    Acceptance, Assumptions, Attachment, Checker, Format, MachineReview, Question, Settings,
+    Verdict, fix_all, read, review, workflow::FindingKind,
 };
 
 const ALARM: &str = "an alarm watches failed executions";
@@ -134,7 +134,11 @@ fn an_accepted_outage_or_deadline_needs_no_answer() {
 
 #[test]
 fn a_premise_blocks_no_fix_and_a_guess_deletes_no_timeout() {
-    let fixed = |name, saved| fix_all(&sample(name), &saved, Settings::default(), None).unwrap();
+    let fixed = |name, saved| {
+        let (source, settings) = (sample(name), Settings::default());
+        let checker = Checker::new(&source, &saved, settings).unwrap();
+        fix_all(&source, &saved, settings, checker).unwrap()
+    };
     assert!(fixed("no-alert.asl.json", Assumptions::default()).source.contains("sns:publish"));
     let slow = answer("StateMachine", "the execution ends within 600 seconds", false);
     for saved in [Assumptions::default(), slow] {

@@ -1,6 +1,6 @@
 //! Checks for a user who has confirmed that the workflow is a saga, and that its premises hold.
 
-use coordinator_saga::{Assumptions, Error, Fixed, Question, Review, Settings};
+use coordinator_saga::{Assumptions, Checker, Error, Fixed, Question, Review, Settings};
 
 /// Repeats a check with more answers, until it asks about no premise.
 fn confirming<T>(
@@ -34,9 +34,12 @@ pub(crate) fn fix_all(
     settings: Settings,
     machine: Option<&str>,
 ) -> Result<Fixed, Error> {
-    confirming(
-        saved,
-        |saved| coordinator_saga::fix_all(source, saved, settings, machine),
-        |it| &it.review,
-    )
+    let fix = |saved: &Assumptions| {
+        let mut checker = Checker::new(source, saved, settings)?;
+        if let Some(name) = machine {
+            checker.select(name);
+        }
+        coordinator_saga::fix_all(source, saved, settings, checker)
+    };
+    confirming(saved, fix, |it| &it.review)
 }

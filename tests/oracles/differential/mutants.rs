@@ -9,7 +9,7 @@ use std::{
 };
 
 use coordinator_saga::{
-    Acceptance, Assumptions, MachineReview, Settings, Verdict, fix_all, review,
+    Acceptance, Assumptions, Checker, MachineReview, Settings, Verdict, fix_all, review,
     workflow::FindingKind,
 };
 use serde::Deserialize;
@@ -88,7 +88,8 @@ fn check_fixes(failing: &[&Mutant], answers: &BTreeMap<&String, Assumptions>) {
     let mut cases = Vec::new();
     for mutant in failing {
         let saved = &answers[&mutant.saga];
-        let fixed = fix_all(&mutant.source, saved, Settings::default(), None).unwrap();
+        let checker = Checker::new(&mutant.source, saved, Settings::default()).unwrap();
+        let fixed = fix_all(&mutant.source, saved, Settings::default(), checker).unwrap();
         let source = fixed.source.replace("REPLACE_WITH_YOUR_TOPIC_ARN", "operators");
         if !fixed.applied.is_empty() && passes(&checked(&source, saved)) {
             passing.push(mutant);

@@ -7,8 +7,7 @@ use coordinator_core::scenario::Link;
 
 use super::{LAB_PAGE, SAGA_ROUTE};
 
-/// The text between a run and its attachment. It is repeated here so that Play can be built without
-/// the saga crate.
+/// The text between a run and its attachment.
 const ATTACHMENT: &str = "?review=";
 
 /// The content of a saga URL.
@@ -52,12 +51,6 @@ pub(super) fn parse(fragment: &str) -> Option<Content> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[cfg(feature = "course")]
-    #[test]
-    fn an_attachment_is_marked_as_in_the_links_of_the_cli() {
-        assert_eq!(ATTACHMENT, coordinator_saga::Attachment::QUERY);
-    }
 
     #[test]
     fn a_url_opens_the_saved_file_or_a_template() {

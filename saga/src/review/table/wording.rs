@@ -193,7 +193,7 @@ impl FailureTable {
 
 impl CellKind {
     /// Returns whether the state calls for attention.
-    pub const fn is_notable(self) -> bool {
+    pub(crate) const fn is_notable(self) -> bool {
         matches!(self, Self::LeftBehind | Self::Missing | Self::SentTwice)
     }
 }

@@ -2,7 +2,7 @@
 
 use coordinator_core::simulate::workflow_scenario;
 use coordinator_saga::{
-    Assumptions, Document, Error, SarifLog, Settings, TEMPLATES, fix_all, read, review,
+    Assumptions, Checker, Document, Error, SarifLog, Settings, TEMPLATES, fix_all, read, review,
     workflow::Bounds,
 };
 use serde_json::Value;
@@ -32,7 +32,8 @@ fn run(input: &[u8]) -> bool {
     }
     let text = saved.to_yaml_with_questions(&review);
     assert_eq!(Assumptions::parse(&text).as_ref(), Ok(&saved), "{text}");
-    let fixed = fix_all(&source, &saved, settings, None).expect("the file has opened before");
+    let checker = Checker::new(&source, &saved, settings).expect("the file has opened before");
+    let fixed = fix_all(&source, &saved, settings, checker).expect("the file has opened before");
     read(&fixed.source, &saved).expect("a fixed file opens");
     let mut log = SarifLog::default();
     log.add_review("file", &source, &review);
