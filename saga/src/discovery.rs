@@ -123,12 +123,8 @@ fn is_definition(root: &Node) -> bool {
         || (native::detect(root) && is_saga_file(root))
 }
 
-fn entries(node: &Node) -> &[Entry] {
-    node.as_mapping().unwrap_or_default()
-}
-
 fn value<'a>(node: &'a Node, key: &str) -> Option<&'a Node> {
-    entries(node).iter().find(|it| it.key.eq_ignore_ascii_case(key)).map(|it| &it.value)
+    node.entries().iter().find(|it| it.key.eq_ignore_ascii_case(key)).map(|it| &it.value)
 }
 
 /// Recognises a definition whose start is missing, or whose keys have the wrong case.
@@ -137,7 +133,7 @@ fn has_tasks(root: &Node) -> bool {
         let kind = value(&state.value, "Type").and_then(Node::as_str);
         matches!(kind, Some("Task" | "ServiceTask" | "Parallel" | "Map"))
     };
-    value(root, "States").is_some_and(|it| entries(it).iter().any(is_task))
+    value(root, "States").is_some_and(|it| it.entries().iter().any(is_task))
 }
 
 /// Returns whether a word is followed by `:` or `=` anywhere in a text, with or without quotes.
@@ -169,7 +165,7 @@ fn has_definition_keys(text: &str) -> bool {
 fn embeds_saga_file(node: &Node) -> bool {
     has_saga_step(node)
         || node.as_str().is_some_and(has_step_keys)
-        || children(node).any(embeds_saga_file)
+        || node.children().any(embeds_saga_file)
 }
 
 /// Recognises a saga file whose key `steps` is missing or misspelt.
@@ -183,22 +179,18 @@ fn contains_saga_step(node: &Node) -> bool {
         |value: &Node| value.as_str().is_none_or(|it| it.starts_with(char::is_alphabetic));
     node.get("compensation").is_some_and(is_task)
         || node.get("pivot").and_then(Node::as_str) == Some("true")
-        || children(node).any(contains_saga_step)
-}
-
-fn children(node: &Node) -> impl Iterator<Item = &Node> {
-    entries(node).iter().map(|it| &it.value).chain(node.as_sequence().unwrap_or_default())
+        || node.children().any(contains_saga_step)
 }
 
 fn has_saga_step(node: &Node) -> bool {
-    let mut steps = node.get("steps").into_iter().flat_map(children);
+    let mut steps = node.get("steps").into_iter().flat_map(Node::children);
     steps.any(|step| ["compensation", "pivot"].iter().any(|key| step.get(key).is_some()))
 }
 
 /// Tells a saga file from the pipelines of build services, which have `steps` too.
 fn is_saga_file(root: &Node) -> bool {
     let steps = root.get("steps");
-    let named: Vec<&Node> = steps.into_iter().flat_map(entries).map(|it| &it.value).collect();
+    let named: Vec<&Node> = steps.into_iter().flat_map(Node::entries).map(|it| &it.value).collect();
     let has_only_known_keys = |step: &&Node| {
         step.as_mapping().is_some_and(|fields| {
             fields.iter().all(|field| native::STEP_KEYS.contains(&&*field.key))

@@ -10,7 +10,10 @@ use coordinator_workflow::{
     Failure, FailureKind, Finding, FindingKind, Kind, Role, StateId, TaskId, TaskSet, Workflow,
 };
 
-use crate::encoding::source_name;
+use crate::{
+    encoding::source_name,
+    flow::{self, exits, reach, starts},
+};
 
 type States = BTreeSet<StateId>;
 
@@ -268,7 +271,7 @@ impl<'a> Graph<'a> {
     fn new(workflow: &'a Workflow) -> Self {
         let mut parents = BTreeMap::new();
         for (id, state) in (0..=u16::MAX).map(StateId).zip(&workflow.definition().states) {
-            for (lane, start) in starts(&state.kind).enumerate() {
+            for (lane, start) in starts(&state.kind).into_iter().enumerate() {
                 let members = reach(workflow, vec![start], exits);
                 parents.extend(members.into_iter().map(|member| (member, (id, lane))));
             }
@@ -312,7 +315,7 @@ impl<'a> Graph<'a> {
         for scope in self.scopes(self.workflow.caller(step)) {
             first.extend(kind(scope).successors());
             let Some(&(parent, own)) = self.parents.get(&scope) else { continue };
-            let lanes = starts(kind(parent)).enumerate().filter(|&(other, _)| {
+            let lanes = starts(kind(parent)).into_iter().enumerate().filter(|&(other, _)| {
                 if with_concurrent {
                     other != own && !waits_for(kind(parent), own, other)
                 } else {
@@ -387,35 +390,10 @@ fn waits_for(kind: &Kind, lane: usize, other: usize) -> bool {
 /// Returns the states that can follow without an error, once a step has completed.
 fn onward(kind: &Kind, completed: TaskId) -> Vec<StateId> {
     let Kind::Choice { branches } = kind else {
-        return kind.successors().into_iter().chain(starts(kind)).collect();
+        return flow::onward(kind);
     };
     let possible = branches
         .iter()
         .filter(|branch| branch.guard.is_none_or(|guard| guard.task != completed || guard.started));
     possible.map(|branch| branch.next).collect()
-}
-
-fn starts(kind: &Kind) -> impl Iterator<Item = StateId> {
-    kind.lanes().iter().map(|lane| lane.start)
-}
-
-fn exits(kind: &Kind) -> Vec<StateId> {
-    kind.successors()
-        .into_iter()
-        .chain(kind.catchers().iter().map(|catcher| catcher.next))
-        .collect()
-}
-
-fn reach(
-    workflow: &Workflow,
-    mut pending: Vec<StateId>,
-    edges: impl Fn(&Kind) -> Vec<StateId>,
-) -> States {
-    let mut reached = States::new();
-    while let Some(state) = pending.pop() {
-        if reached.insert(state) {
-            pending.extend(edges(&workflow.state(state).kind));
-        }
-    }
-    reached
 }

@@ -36,6 +36,7 @@ mod edit;
 mod encoding;
 mod error;
 mod fix;
+mod flow;
 mod formats;
 mod import;
 mod importer;

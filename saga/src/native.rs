@@ -95,7 +95,7 @@ impl Saga<'_> {
 
 /// Accepts a misspelt `steps` too, so that the importer can say what is wrong.
 pub(crate) fn detect(root: &Node) -> bool {
-    let keys = root.as_mapping().unwrap_or_default().iter().map(|entry| &*entry.key);
+    let keys = root.entries().iter().map(|entry| &*entry.key);
     crate::error::nearest("steps", keys).is_some()
 }
 

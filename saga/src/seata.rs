@@ -109,6 +109,13 @@ impl Task {
     const fn is_update(&self) -> bool {
         self.is_for_update || self.compensation.is_some()
     }
+
+    /// Returns the entries of the status map that test the result.
+    fn result_tests(&self) -> impl Iterator<Item = (&Condition, Status)> {
+        self.status.iter().filter_map(|(test, status)| {
+            if let Test::Result(test) = test { Some((test, *status)) } else { None }
+        })
+    }
 }
 
 impl State {

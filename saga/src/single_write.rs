@@ -3,6 +3,8 @@
 
 use coordinator_workflow::{Kind, Role, StateId, Workflow};
 
+use crate::flow::{exits, starts};
+
 /// The reason why such a workflow is not checked.
 pub(crate) const REASON: &str = "No run has more than one effect, and no task seems to undo another. If this is a \
     saga, mark its compensations or its pivot in the assumptions";
@@ -41,10 +43,9 @@ fn writes_from(workflow: &Workflow, state: &Kind, counts: &[usize]) -> usize {
     let count = |id: StateId| counts[usize::from(id.0)];
     let own = match state {
         Kind::Task { task, .. } => matches!(workflow.task(*task).role, Role::Step { .. }).into(),
-        _ => state.lanes().iter().map(|it| count(it.start)).sum::<usize>(),
+        _ => starts(state).into_iter().map(count).sum::<usize>(),
     };
     let attempts =
         if state.retriers().iter().all(|it| it.retries == Some(0)) { 1 } else { SEVERAL };
-    let following = state.successors().into_iter().chain(state.catchers().iter().map(|it| it.next));
-    (own * attempts + following.map(count).max().unwrap_or(0)).min(SEVERAL)
+    (own * attempts + exits(state).into_iter().map(count).max().unwrap_or(0)).min(SEVERAL)
 }

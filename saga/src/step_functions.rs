@@ -30,6 +30,7 @@ mod waits;
 use fix::{definition, edit, fix};
 pub(crate) use resource::canonical;
 use roles::Roles;
+pub(crate) use specification::targets;
 use syntax::StateMachine;
 use template::Source;
 use waits::Waits;

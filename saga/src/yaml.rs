@@ -132,6 +132,16 @@ impl Node {
         if let Value::Sequence(items) = &self.value { Some(items) } else { None }
     }
 
+    /// Returns the entries of a mapping. Any other node has none.
+    pub(crate) fn entries(&self) -> &[Entry] {
+        self.as_mapping().unwrap_or_default()
+    }
+
+    /// Returns the values of a mapping, or the items of a list.
+    pub(crate) fn children(&self) -> impl Iterator<Item = &Self> {
+        self.entries().iter().map(|it| &it.value).chain(self.as_sequence().unwrap_or_default())
+    }
+
     /// Returns the text of any scalar but null, whatever its tag.
     pub(crate) fn as_str(&self) -> Option<&str> {
         match &self.value {

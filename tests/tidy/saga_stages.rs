@@ -4,7 +4,7 @@ use crate::sources::{self, Source};
 
 /// The modules of each stage. A module may import only those before it, so there is no cycle.
 const STAGES: [(&str, &str); 7] = [
-    ("text", "words error yaml names encoding privacy templates unsupported"),
+    ("text", "words error yaml names flow encoding privacy templates unsupported"),
     (
         "model",
         "data_fact caution caveat_kind table assumptions question premise caveat model readings skips lasting single_write import edit importer",

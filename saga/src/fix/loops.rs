@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::yaml::Node;
+use crate::{step_functions::targets, yaml::Node};
 
 /// Returns whether an edit puts a transition on a loop. Step Functions and Seata write their
 /// transitions alike, and a saga file has none.
@@ -14,7 +14,8 @@ pub(super) fn adds_loop(before: &Node, after: &Node) -> bool {
 /// Returns the source and the target of each transition that is part of a loop.
 fn looping(branch: &Node) -> BTreeSet<(&str, &str)> {
     let states = branch.get("States").and_then(Node::as_mapping).unwrap_or_default();
-    let graph: BTreeMap<_, _> = states.iter().map(|it| (&*it.key, targets(&it.value))).collect();
+    let graph: BTreeMap<_, Vec<_>> =
+        states.iter().map(|it| (&*it.key, targets(&it.value).collect())).collect();
     let mut all = BTreeSet::new();
     for state in states {
         let mut reached = BTreeSet::new();
@@ -34,9 +35,4 @@ fn looping(branch: &Node) -> BTreeSet<(&str, &str)> {
         all.extend(processors.chain(state.value.items("Branches")).flat_map(looping));
     }
     all
-}
-
-fn targets(state: &Node) -> BTreeSet<&str> {
-    let rules = [state].into_iter().chain(state.items("Choices")).chain(state.items("Catch"));
-    rules.filter_map(|it| it.str("Next")).chain(state.str("Default")).collect()
 }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    Body, Chart, Status, Task, Test,
+    Body, Chart, Status, Task,
     expression::{self, Condition, ROOT, Truth},
 };
 
@@ -74,10 +74,7 @@ fn source(task: &Task, path: &str) -> Option<String> {
 }
 
 fn correlate(index: usize, task: &Task, conditions: &[Condition]) -> Option<Correlation> {
-    let entries = task.status.iter().filter_map(|(test, status)| {
-        if let Test::Result(test) = test { Some((test, *status)) } else { None }
-    });
-    let entries: Vec<(&Condition, Status)> = entries.collect();
+    let entries: Vec<(&Condition, Status)> = task.result_tests().collect();
     let mut literals: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for (path, literal) in entries.iter().flat_map(|(test, _)| test.comparisons()) {
         literals.entry(path).or_default().insert(literal);

@@ -177,12 +177,7 @@ fn classes<'a>(task: &'a Task, refusals: &'a [String]) -> Vec<&'a str> {
 /// Returns the failures that are not exceptions.
 fn results(task: &Task) -> Vec<Failure> {
     let failure = |kind, clears| Failure { kind, error: None, clears };
-    let entries = || {
-        task.status.iter().filter_map(|(test, status)| {
-            if let Test::Result(test) = test { Some((test, *status)) } else { None }
-        })
-    };
-    let has = |wanted| entries().any(|(_, status)| status == wanted);
+    let has = |wanted| task.result_tests().any(|(_, status)| status == wanted);
 
     let mut failures = Vec::new();
     if has(Status::Failed) || task.kind == TaskType::SubMachine {
@@ -194,7 +189,7 @@ fn results(task: &Task) -> Vec<Failure> {
         );
     }
 
-    let is_total = entries().any(|(test, _)| test.given(&|_| None) == Truth::Known(true));
+    let is_total = task.result_tests().any(|(test, _)| test.given(&|_| None) == Truth::Known(true));
     if has(Status::Succeeded) && !has(Status::Failed) && !has(Status::Unknown) && !is_total {
         failures.push(Failure {
             error: Some(NO_STATUS.into()),

@@ -17,9 +17,7 @@ pub(super) fn expressions(input: &Node) -> Vec<String> {
             && is_variable(&format!("$.{rest}"))
     };
     let own = input.as_str().filter(|it| it.starts_with('$') || lacks_prefix(it)).map(String::from);
-    let fields = input.as_mapping().unwrap_or_default().iter().map(|entry| &entry.value);
-    let parts = fields.chain(input.as_sequence().unwrap_or_default());
-    own.into_iter().chain(parts.flat_map(expressions)).collect()
+    own.into_iter().chain(input.children().flat_map(expressions)).collect()
 }
 
 /// Returns whether an expression only reads one variable or a part of it, as `$.[order].id` does.

@@ -166,7 +166,7 @@ impl Parser<'_> {
     fn note_unknown_keys(&mut self, node: &Node, keys: &[&str]) {
         let is_unknown =
             |it: &&Entry| !keys.contains(&&*it.key) && !COMMON_KEYS.contains(&&*it.key);
-        for entry in node.as_mapping().unwrap_or_default().iter().filter(is_unknown) {
+        for entry in node.entries().iter().filter(is_unknown) {
             self.unknown_keys += 1;
             let (key, line) = (quoted(&entry.key), entry.line);
             let hint = suggestion(&entry.key, keys.iter().copied());

@@ -223,7 +223,7 @@ pub(super) fn tolerance(map: &Node, processor: &Node) -> Result<Tolerance, Error
 
 /// Adds the paths and the expression that a choice rule reads.
 pub(super) fn inputs(rule: &Node, all: &mut Vec<String>) {
-    for entry in rule.as_mapping().unwrap_or_default() {
+    for entry in rule.entries() {
         match &*entry.key {
             "Variable" | "Condition" => all.push(text(&entry.value)),
             "And" | "Or" | "Not" => {
@@ -236,7 +236,7 @@ pub(super) fn inputs(rule: &Node, all: &mut Vec<String>) {
 
 /// Returns whether a choice rule tests if one value is less or greater than another.
 pub(super) fn compares_order(rule: &Node) -> bool {
-    rule.as_mapping().unwrap_or_default().iter().any(|entry| match &*entry.key {
+    rule.entries().iter().any(|entry| match &*entry.key {
         "And" | "Or" | "Not" => entry.value.one_or_many().iter().any(compares_order),
         "Condition" => text(&entry.value).contains(['<', '>']),
         key => key.contains("LessThan") || key.contains("GreaterThan"),
@@ -246,7 +246,7 @@ pub(super) fn compares_order(rule: &Node) -> bool {
 /// Returns whether one of two rules always matches, as a test for `true` and a test for `false` do.
 pub(super) fn are_complementary(one: &Node, other: &Node) -> bool {
     let test = |rule: &Node| -> Vec<(String, String)> {
-        let entries = rule.as_mapping().unwrap_or_default().iter();
+        let entries = rule.entries().iter();
         let entries =
             entries.filter(|entry| !["Next", "Comment", "Assign", "Output"].contains(&&*entry.key));
         let mut test: Vec<_> = entries

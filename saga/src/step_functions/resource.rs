@@ -76,9 +76,7 @@ pub(super) struct Row {
 
 /// Returns all text in a value, so that the literal parts of `Fn::Sub` and `Fn::Join` can be read.
 pub(super) fn text(node: &Node) -> String {
-    let values = node.as_mapping().unwrap_or_default().iter().map(|it| &it.value);
-    let parts = values.chain(node.as_sequence().unwrap_or_default());
-    node.as_str().map_or_else(|| parts.map(text).collect(), String::from)
+    node.as_str().map_or_else(|| node.children().map(text).collect(), String::from)
 }
 
 /// Returns a text that is equal for two values if they are equal, whatever their format and the

@@ -88,7 +88,7 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
         ));
     }
 
-    for entry in state.as_mapping().unwrap_or_default() {
+    for entry in state.entries() {
         if OWNERS.iter().any(|(keys, kinds)| has(keys, &entry.key) && !has(kinds, kind)) {
             found.push((entry.line, format!("a {kind} state has no {}", quoted(&entry.key))));
         }
@@ -117,8 +117,13 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
 }
 
 /// Returns a state, its catchers and its rules.
-fn parts(state: &Node) -> impl Iterator<Item = &Node> {
+pub(super) fn parts(state: &Node) -> impl Iterator<Item = &Node> {
     [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices"))
+}
+
+/// Returns the names of the states that a state leads to.
+pub(crate) fn targets(state: &Node) -> impl Iterator<Item = &str> {
+    parts(state).filter_map(|it| it.str("Next")).chain(state.str("Default"))
 }
 
 /// Checks that a task can wait as its resource says ("Service integration patterns" in AWS's
@@ -169,7 +174,7 @@ fn check_output(state: &Node, all: &[&Node], found: &mut Vec<(u32, String)>) {
 }
 
 fn check_language(node: &Node, is_jsonata: bool, found: &mut Vec<(u32, String)>) {
-    for entry in node.as_mapping().unwrap_or_default() {
+    for entry in node.entries() {
         let problem = match &*entry.key {
             key if is_jsonata && (key.ends_with("Path") || has(JSON_PATH_KEYS, key)) => {
                 "does not exist in JSONata"
@@ -185,7 +190,7 @@ fn check_language(node: &Node, is_jsonata: bool, found: &mut Vec<(u32, String)>)
 fn check_paths(template: &Node, found: &mut Vec<(u32, String)>) {
     template.as_sequence().unwrap_or_default().iter().for_each(|item| check_paths(item, found));
 
-    for entry in template.as_mapping().unwrap_or_default() {
+    for entry in template.entries() {
         if !entry.key.ends_with(".$") || is_computed(&entry.value) {
             check_paths(&entry.value, found);
             continue;
@@ -204,7 +209,7 @@ fn check_paths(template: &Node, found: &mut Vec<(u32, String)>) {
 }
 
 fn check_rule(rule: &Node, found: &mut Vec<(u32, String)>) {
-    let entries = rule.as_mapping().unwrap_or_default().iter();
+    let entries = rule.entries().iter();
     let tests: Vec<_> =
         entries.filter(|it| !has("Variable Next Comment Assign Output", &it.key)).collect();
     match tests[..] {

@@ -15,15 +15,13 @@ pub(crate) fn repetitions(definition: &Node) -> Vec<Error> {
     let mut warnings = Vec::new();
     let mut pending = vec![definition];
     while let Some(node) = pending.pop() {
-        let entries = node.as_mapping().unwrap_or_default();
-        let mut comments = entries.iter().filter(|entry| entry.key == KEY);
+        let mut comments = node.entries().iter().filter(|entry| entry.key == KEY);
         if let Some(first) = comments.next() {
             let line = first.line;
             let message = format!("`{KEY}` is already on line {line}: remove one of the two");
             warnings.extend(comments.map(|repeated| repeated.error(&message)));
         }
-        pending.extend(entries.iter().map(|entry| &entry.value));
-        pending.extend(node.as_sequence().unwrap_or_default());
+        pending.extend(node.children());
     }
 
     warnings.sort_by_key(|warning| (warning.line, warning.column));

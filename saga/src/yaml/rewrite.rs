@@ -142,7 +142,7 @@ fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<
     removed.extend(items.map(|(index, _)| index));
 
     let mut comments = 0;
-    for entry in new.as_mapping().unwrap_or_default() {
+    for entry in new.entries() {
         let earlier = if entry.key == comments::KEY { comments } else { 0 };
         comments += usize::from(entry.key == comments::KEY && entry.line != 0);
         match (entry.line, layout.positions(&entry.key).nth(earlier)) {
@@ -157,7 +157,7 @@ fn slots<'a>(layout: &Layout, old: &'a Node, new: &'a Node) -> Option<(Vec<Slot<
         }
     }
 
-    for entry in old.as_mapping().unwrap_or_default() {
+    for entry in old.entries() {
         if new.entry(&entry.key).is_none_or(|it| it.line == 0) {
             removed.push(layout.position(&entry.key)?);
         }

@@ -211,8 +211,7 @@ pub(super) fn quote(text: &str, preferred: char) -> String {
 
 /// Returns the entries of a mapping with their keys, or the items of a list.
 pub(super) fn children(node: &Node) -> impl Iterator<Item = (Option<&str>, &Node)> {
-    let entries =
-        node.as_mapping().unwrap_or_default().iter().map(|it| (Some(&*it.key), &it.value));
+    let entries = node.entries().iter().map(|it| (Some(&*it.key), &it.value));
     entries.chain(node.as_sequence().unwrap_or_default().iter().map(|it| (None, it)))
 }
 

@@ -75,11 +75,7 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
 }
 
 fn of_type<'a>(states: &'a Node, kind: &'a str) -> impl Iterator<Item = &'a Entry> {
-    states
-        .as_mapping()
-        .unwrap_or_default()
-        .iter()
-        .filter(move |entry| entry.value.str("Type") == Some(kind))
+    states.entries().iter().filter(move |entry| entry.value.str("Type") == Some(kind))
 }
 
 /// Returns `stem`, with a number if a mapping has that key.
@@ -119,11 +115,7 @@ fn exception(key: &str) -> Option<&str> {
 
 /// Returns the conditions on results in a status map, and whether each means a success.
 fn results(status: &Node) -> Vec<(String, bool)> {
-    let entries = status
-        .as_mapping()
-        .unwrap_or_default()
-        .iter()
-        .filter(|entry| exception(&entry.key).is_none());
+    let entries = status.entries().iter().filter(|entry| exception(&entry.key).is_none());
     entries.map(|entry| (entry.key.clone(), entry.value.as_str() == Some("SU"))).collect()
 }
 

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     step_functions::{
-        specification::is_jsonata,
+        specification::{is_jsonata, parts},
         syntax::{Body, StateMachine, States},
     },
     yaml::Node,
@@ -56,7 +56,7 @@ impl ResultName {
 
 /// Adds the keys at any depth of a template, whose paths read the state's input if `reads_input`.
 fn add_keys(template: &Node, reads_input: bool, names: &mut Vec<ResultName>) {
-    for entry in template.as_mapping().unwrap_or_default() {
+    for entry in template.entries() {
         let mut references = Vec::new();
         if reads_input {
             scan(&entry.value, false, &mut references, &mut Vec::new());
@@ -71,11 +71,6 @@ fn add_keys(template: &Node, reads_input: bool, names: &mut Vec<ResultName>) {
     }
 }
 
-/// Returns a state, its catchers and its rules.
-fn writers(state: &Node) -> impl Iterator<Item = &Node> {
-    [state].into_iter().chain(state.items("Catch")).chain(state.items("Choices"))
-}
-
 /// Adds the references and the tests anywhere in a part of a state.
 fn scan(node: &Node, is_jsonata: bool, references: &mut Vec<Reference>, tests: &mut Vec<Key>) {
     let expression = paths::expression(node);
@@ -85,7 +80,7 @@ fn scan(node: &Node, is_jsonata: bool, references: &mut Vec<Reference>, tests: &
 
     // A payload may have the keys that mean something else in a rule.
     let is_read = |key: &str| node.get("Next").is_none() || !UNREAD.contains(&key);
-    let entries = node.as_mapping().unwrap_or_default().iter().filter(|it| is_read(&it.key));
+    let entries = node.entries().iter().filter(|it| is_read(&it.key));
     for part in entries.map(|it| &it.value).chain(node.as_sequence().unwrap_or_default()) {
         scan(part, is_jsonata, references, tests);
     }
@@ -96,7 +91,7 @@ impl<'a> Program<'a> {
         let mut readers: BTreeMap<Key, States> = BTreeMap::new();
         let mut mentioned = vec![Vec::new(); nodes.len()];
         for (id, node) in nodes.iter().enumerate() {
-            let entries = node.as_mapping().unwrap_or_default().iter();
+            let entries = node.entries().iter();
             for entry in entries.filter(|it| !UNREAD.contains(&&*it.key)) {
                 let (mut references, mut keys) = (Vec::new(), Vec::new());
                 scan(&entry.value, is_jsonata(node, root), &mut references, &mut keys);
@@ -135,7 +130,7 @@ impl<'a> Program<'a> {
 
         let assignments = nodes
             .iter()
-            .flat_map(|node| writers(node))
+            .flat_map(|node| parts(node))
             .filter_map(|it| it.get("Assign")?.as_mapping());
         let assigned =
             Rc::new(assignments.flatten().map(|it| it.key.trim_end_matches(".$").into()).collect());
@@ -183,7 +178,7 @@ impl<'a> Program<'a> {
 
         let mut input = unknown.input.clone();
         for (id, node) in self.nodes.iter().enumerate() {
-            for (place, writer) in writers(node).enumerate() {
+            for (place, writer) in parts(node).enumerate() {
                 let is_normal = place == 0 && normal.contains(&id);
                 let merged = if is_normal { Vec::new() } else { merged_fields(writer) };
                 for path in result_path(writer).into_iter().chain(merged) {
@@ -201,7 +196,7 @@ impl<'a> Program<'a> {
     pub(super) fn written(&self) -> BTreeMap<Vec<Key>, States> {
         let mut all = BTreeMap::<_, States>::new();
         for (id, node) in self.nodes.iter().enumerate() {
-            for writer in writers(node) {
+            for writer in parts(node) {
                 // With a `ResultPath`, the state writes that path, not the template's own fields.
                 let template = if writer.get("ResultPath").is_some() {
                     None
@@ -221,7 +216,7 @@ impl<'a> Program<'a> {
     /// Returns the last name of each `ResultPath`, and the keys at any depth of each
     /// `ResultSelector` and of the result of each Pass state.
     pub(super) fn result_names(&self) -> Vec<ResultName> {
-        let paths = self.nodes.iter().flat_map(|node| writers(node)).filter_map(result_path);
+        let paths = self.nodes.iter().flat_map(|node| parts(node)).filter_map(result_path);
         let stored = paths.filter_map(|mut path| path.pop());
         let mut names: Vec<_> = stored
             .filter(|key| matches!(key, Key::Name(_)))

@@ -110,7 +110,7 @@ impl Transfer<'_> {
     /// Evaluates the fields that only configure a state, such as its timeout.
     fn settings(&mut self, node: &Node, effective: &Scope) {
         let is_state = std::ptr::eq(node, self.node);
-        for entry in node.as_mapping().unwrap_or_default() {
+        for entry in node.entries() {
             let key = &*entry.key;
             if is_state && PLACED.split_whitespace().any(|it| it == key) {
                 continue;

@@ -5,15 +5,13 @@ use coordinator_workflow::{
     Finding, FindingKind, Kind, Move, Role, StateId, TaskId, TaskSet, Workflow,
 };
 
-use super::{
-    edit::TIMEOUT_SECONDS,
-    graph::{Graph, starts},
-    handover::ALERT,
-};
+use super::{edit::TIMEOUT_SECONDS, graph::Graph, handover::ALERT};
 use crate::{
     Machine,
     encoding::EngineFailure,
-    error, privacy,
+    error,
+    flow::onward,
+    privacy,
     step_functions::errors::{ALL, TASK_FAILED, is_false_condition},
     words::listed,
 };
@@ -177,7 +175,6 @@ impl Graph<'_> {
     /// Returns the last Choice of a run that only the recovery reaches, and the branch that it
     /// takes.
     fn recovery_choice(&self, finding: &Finding) -> Option<(&str, &str)> {
-        let onward = |kind: &Kind| [kind.successors(), starts(kind)].concat();
         let normal = self.reach(vec![self.workflow.definition().start], onward);
         let recovery = &self.reach(vec![finding.handler?], onward) - &normal;
         finding.run.moves.iter().rev().find_map(|it| match *it {

@@ -11,6 +11,7 @@ use crate::{
         errors::{self, ALL},
         parse,
         resource::{Resource, canonical},
+        specification::targets,
         syntax::StateMachine,
     },
     yaml::{
@@ -67,9 +68,7 @@ fn prune(branch: &mut Node) -> Option<()> {
     while let Some(name) = pending.pop() {
         let state = branch.get("States")?.get(name)?;
         if reached.insert(name.to_owned()) {
-            let rules =
-                [state].into_iter().chain(state.items("Choices")).chain(state.items("Catch"));
-            pending.extend(rules.filter_map(|rule| rule.str("Next")).chain(state.str("Default")));
+            pending.extend(targets(state));
         }
     }
 

@@ -4,7 +4,11 @@ use std::collections::BTreeSet;
 
 use coordinator_workflow::{Kind, Role, StateId, TaskId, TaskSet, Workflow};
 
-use crate::{AssumptionRow, encoding::source_name};
+use crate::{
+    AssumptionRow,
+    encoding::source_name,
+    flow::{exits, onward, reach, starts},
+};
 
 pub(super) struct Graph<'a> {
     pub(super) workflow: &'a Workflow,
@@ -43,13 +47,7 @@ impl Graph<'_> {
         start: Vec<StateId>,
         edges: impl Fn(&Kind) -> Vec<StateId>,
     ) -> BTreeSet<StateId> {
-        let (mut reached, mut pending) = (BTreeSet::new(), start);
-        while let Some(state) = pending.pop() {
-            if reached.insert(state) {
-                pending.extend(edges(self.kind(state)));
-            }
-        }
-        reached
+        reach(self.workflow, start, edges)
     }
 
     /// Returns the states of the lanes of a state, but not the states nested in those.
@@ -78,7 +76,6 @@ impl Graph<'_> {
     /// Returns the steps that every path from a state undoes, unless a task fails. Returns `None`
     /// if a step can run.
     fn undone(&self, start: StateId) -> Option<TaskSet> {
-        let onward = |kind: &Kind| [kind.successors(), starts(kind)].concat();
         let reached = self.reach(vec![start], onward);
         let mut tasks = reached.iter().filter_map(|it| self.workflow.callee(*it));
         if tasks.any(|task| self.workflow.is_forward(task) && self.workflow.steps().contains(task))
@@ -118,12 +115,4 @@ impl Graph<'_> {
         });
         covering.min().map(|(_, _, state)| state)
     }
-}
-
-pub(super) fn starts(kind: &Kind) -> Vec<StateId> {
-    kind.lanes().iter().map(|lane| lane.start).collect()
-}
-
-fn exits(kind: &Kind) -> Vec<StateId> {
-    kind.successors().into_iter().chain(kind.catchers().iter().map(|it| it.next)).collect()
 }

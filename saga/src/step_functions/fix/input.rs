@@ -168,7 +168,7 @@ impl Draft<'_> {
             };
             let mut outputs = outputs.iter().filter_map(|key| node.get(key));
 
-            let own = node.as_mapping().unwrap_or_default().iter().filter(|entry| {
+            let own = node.entries().iter().filter(|entry| {
                 !["Catch", "Branches", "ItemProcessor", "Iterator", "Comment"]
                     .contains(&&*entry.key)
             });
