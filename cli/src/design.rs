@@ -9,6 +9,7 @@ use coordinator_core::{
         DesignResult, SearchLimits,
     },
     lab::{Diagnostic, nearest},
+    program::SetupExt,
     report::{Played, grouped},
     trace::RuleStatus,
 };

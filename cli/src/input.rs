@@ -15,7 +15,7 @@ use std::path::{Path, is_separator};
 
 use coordinator_core::{
     lab::Diagnostic,
-    protocol::Program,
+    program::Program,
     protocols::ProtocolId,
     report::{Played, Unplayable},
     scenario::{Draft, Link, OverriddenSetting, Scenario, TextError, entry},

@@ -11,7 +11,7 @@ use coordinator_core::{
     },
     job::Lint,
     lab::{Diagnostic, Span, TEMPLATES, Template, format},
-    protocol::Program,
+    program::Program,
     report::{SearchResult, WriteReport, WritesReport},
     scenario::{Draft, Link, Scenario},
 };
@@ -66,7 +66,11 @@ fn program(file: impl Display, text: &str) -> Result<Program, Problem> {
 /// Warns of the settings that a source gives twice. `lab check` lists them with its other warnings
 /// instead.
 pub(crate) fn warn_of_overrides(file: impl Display, program: &Program) {
-    program.checked().overridden_settings().for_each(|it| warn(format_args!("{file}:{it}")));
+    program
+        .lab()
+        .into_iter()
+        .flat_map(coordinator_core::lab::Program::overridden_settings)
+        .for_each(|it| warn(format_args!("{file}:{it}")));
 }
 
 /// Reports each error with its file, line and column.
@@ -134,8 +138,10 @@ pub(crate) fn check(
 
     let warnings = search.job.lints.clone();
     let story = job.witness().map(Story::of).unwrap_or_default();
-    let unreached = (args.coverage && is_whole)
-        .then(|| program.checked().unreached(job.reached()).iter().map(unreached).collect());
+    let unreached = program
+        .lab()
+        .filter(|_| args.coverage && is_whole)
+        .map(|source| source.unreached(job.reached()).iter().map(unreached).collect());
     let (coverage, early_timeout) = (args.coverage, Story::of_early_timeout(&job));
     let checked = Checked { warnings, search, story, unreached, coverage, early_timeout };
 

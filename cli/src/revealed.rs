@@ -8,7 +8,7 @@ use crate::{answer::note, input::ROUTE};
 
 /// Names the work of a user that a link or a file of this run contains.
 pub(crate) fn revealed(scenario: &Scenario) -> Option<&'static str> {
-    let program = scenario.user_program().filter(|_| scenario.capabilities().reveals_source())?;
+    let program = scenario.program.as_ref().filter(|_| scenario.capabilities().reveals_source())?;
     Some(if scenario.design().is_some() {
         "the design's source"
     } else if program.is_lab() {

@@ -8,7 +8,8 @@ use coordinator_core::{
         verdict::{Occurrence, Ruling, has_part},
     },
     compare::ModelLimit,
-    protocol::{Level, OptionKind, Program},
+    program::Program,
+    protocol::{Level, OptionKind},
     report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
     story::OneShard,
@@ -121,8 +122,8 @@ pub(crate) fn settings(trace: &Trace) -> Vec<String> {
     let mut lines = Vec::new();
 
     let variant = info.variant_of(&scenario.options);
-    if let Some(program) = scenario.user_program() {
-        lines.push(format!("Program: {}", program.checked().name()));
+    if let Some(program) = scenario.program.as_ref() {
+        lines.push(format!("Program: {}", program.name()));
     }
 
     let participants = trace.setup.workers();

@@ -5,7 +5,7 @@ use coordinator_core::{
     checker::{Progress, SearchOutcome},
     explore::{Check, Goal, Query, QueryLimit, QueryResult, Target, Witness},
     num::bounded,
-    protocol::Protocol,
+    protocol::Runnable,
     protocols::Visit,
 };
 use stateright::{Checker, Model};
@@ -43,7 +43,7 @@ pub(crate) fn check(query: &Query, args: &Schedules) -> Result<Check, Problem> {
     let (mut result, progress) = searched(&query)?;
     // The reference model merges identical messages and omits schedules that a Lab source can
     // observe.
-    if result == QueryResult::None && query.scenario.user_program().is_some() {
+    if result == QueryResult::None && query.scenario.program.is_some() {
         result = QueryResult::Limit(QueryLimit::Engine);
     }
 
@@ -55,7 +55,7 @@ fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     struct Search<'a>(&'a Query);
     impl Visit for Search<'_> {
         type Out = Result<(QueryResult, Progress), Problem>;
-        fn visit<P: Protocol>(self) -> Self::Out {
+        fn visit<P: Runnable>(self) -> Self::Out {
             search::<P>(self.0)
         }
     }
@@ -78,7 +78,7 @@ fn searched(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     query.scenario.protocol.with(Search(query))
 }
 
-fn search<P: Protocol>(query: &Query) -> Result<(QueryResult, Progress), Problem> {
+fn search<P: Runnable>(query: &Query) -> Result<(QueryResult, Progress), Problem> {
     let worlds = Worlds::<P>::new(query).map_err(Problem::new)?;
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let checker = worlds.clone().checker().threads(threads).spawn_bfs().join();

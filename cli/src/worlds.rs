@@ -8,34 +8,34 @@ use coordinator_core::{
         Query, QueryError,
         reference_model::{ReferenceModel, State, Step},
     },
-    protocol::Protocol,
+    protocol::Runnable,
 };
 use stateright::{Model, Property};
 
 /// A stateright model of all schedules of a query.
 #[derive(Clone)]
-pub(crate) struct Worlds<P: Protocol>(pub(crate) ReferenceModel<P>);
+pub(crate) struct Worlds<P: Runnable>(pub(crate) ReferenceModel<P>);
 
 /// An enabled action with its cached successor state.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Successor<P: Protocol> {
+pub(crate) struct Successor<P: Runnable> {
     pub(crate) step: Step<P>,
     pub(crate) to: State<P>,
 }
 
-impl<P: Protocol> Debug for Successor<P> {
+impl<P: Runnable> Debug for Successor<P> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.step.fmt(f)
     }
 }
 
-impl<P: Protocol> Worlds<P> {
+impl<P: Runnable> Worlds<P> {
     pub(crate) fn new(query: &Query) -> Result<Self, QueryError> {
         ReferenceModel::new(query).map(Self)
     }
 }
 
-impl<P: Protocol> Model for Worlds<P> {
+impl<P: Runnable> Model for Worlds<P> {
     type State = State<P>;
     type Action = Successor<P>;
 

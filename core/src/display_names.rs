@@ -1,18 +1,18 @@
-//! The names under which processes and steps are shown. They come from the online shop, from a
+//! The names under which processes are shown. They come from the online shop, from a
 //! protocol's own business example, or from a user's workflow.
 
 mod shop;
 
-use alloc::{format, string::String};
+use alloc::string::String;
 
-use crate::protocol::{ProcessId, ProcessSet, Program, Setup, StoryRole, join_names};
+use crate::protocol::{ProcessId, ProcessSet, Setup, StoryRole, join_names};
 
 impl Setup {
     /// Returns the name to show for a process, such as `Payment`. Defaults to [`Setup::name`].
     pub fn display_name(&self, id: ProcessId) -> &str {
-        let service = || self.workflow()?.services().get(id.index().checked_sub(1)?);
+        let service = || self.program.as_ref()?.service_name(id.index().checked_sub(1)?);
         let name = self.story_role(id).map(|role| role.name);
-        name.or_else(|| Some(service()?)).unwrap_or_else(|| self.name(id))
+        name.or_else(service).unwrap_or_else(|| self.name(id))
     }
 
     /// Returns the start of a display name, such as `Inv.`. It ends in a consonant, and tells
@@ -60,31 +60,6 @@ impl Setup {
             (Some(only), None) => Some(only),
             _ => None,
         }
-    }
-
-    /// Returns the name of a workflow's step, or else `noun` and the number of the step.
-    pub(crate) fn step_label(&self, noun: &str, step: u8) -> String {
-        // A program's own messages count steps from 0, as in `DO(0)`.
-        let number = u16::from(step) + u16::from(!self.is_external_program());
-        self.task(step).map_or_else(|| format!("{noun} {number}"), |task| task.name.clone())
-    }
-
-    /// Returns the service after which a report names a step of a user's saga. A number could be
-    /// taken for a step of the run, or for the number in a message such as `DO(0)`.
-    pub(crate) fn step_owner(&self, step: u8) -> Option<&str> {
-        let service = self.workers().into_iter().nth(step.into())?;
-        let is_lab = self.program.as_ref().is_some_and(Program::is_lab);
-        (is_lab || self.is_external_program()).then(|| self.display_name(service))
-    }
-
-    /// Names a step of a saga after its [owner](Self::step_owner), or else by its [label](Self::step_label).
-    pub(crate) fn step_phrase(&self, noun: &str, step: u8) -> String {
-        let owned = self.step_owner(step).map(|owner| format!("{owner}'s step"));
-        owned.unwrap_or_else(|| self.step_label(noun, step))
-    }
-
-    fn is_external_program(&self) -> bool {
-        self.program.as_ref().is_some_and(|program| program.external().is_some())
     }
 
     pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {

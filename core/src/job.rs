@@ -41,7 +41,7 @@ use crate::{
         AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, NeverCommitting,
         PlannedSearch, Query, QueryError, QueryResult, Scope, Witness, full_check::FullCheck,
     },
-    protocol::{Program, Reached},
+    program::{Program, Reached},
     report::{CaseReport, CheckReport, NoteKind, NoteReport},
     scenario::Scenario,
 };
@@ -286,7 +286,7 @@ impl Job {
     }
 
     fn lints(&self) -> Vec<Lint> {
-        let warnings = self.query().scenario.user_program().map(|it| it.checked().warnings());
+        let warnings = self.query().scenario.program.as_ref().map(Program::warnings);
         let lints = warnings.into_iter().flatten().map(|warning| Lint {
             line: warning.span.at.line,
             column: warning.span.at.column,

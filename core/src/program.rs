@@ -1,114 +1,119 @@
 //! What users write, as stored in a scenario: a Lab program, a program in another language, a saga
-//! workflow, a service design or a script with values.
-//!
-//! To [`crate::protocol`], each of them is an opaque [`Program`]. This module creates those
-//! handles, and adds the methods that look inside them to [`Program`] and to
-//! [`Setup`](crate::protocol::Setup).
+//! workflow or a service design, each of which is a [`Program`], or a script with values.
 
-mod declarations;
 mod design;
 mod external;
 mod kind;
+mod lab_source;
 mod script;
+mod setup;
 mod spelling;
 pub mod wire;
 mod workflow;
 pub mod workload;
 
 use alloc::{
-    borrow::Cow,
-    boxed::Box,
     format,
     string::{String, ToString},
+    sync::Arc,
     vec::Vec,
 };
-use core::any::Any;
+use core::{
+    any::Any,
+    fmt,
+    hash::{Hash, Hasher},
+};
 
 use coordinator_lab::{self as lab, Diagnostic, Judge};
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use crate::protocol::{
-    BROADCAST_SHIFT, Costs, Decision, Process, Program, ProgramData, ProtocolFamily, ProtocolInfo,
-    REFUSALS, Role, TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
+    Assumption, BROADCAST_SHIFT, Costs, Process, ProgramKind, ProtocolInfo, REFUSALS, Role,
+    UserProgram, Variant, WorkOutcome, WorkOutcomeInfo,
 };
-pub(crate) use declarations::AttemptHorizons;
-use declarations::Queries;
+pub use coordinator_lab::Reached;
 pub(crate) use design::{ANY_DESIGN, DESIGN, MAX_DESIGN_STEPS, Schedule, Scheduled, Turn};
 pub(crate) use kind::RunKind;
+pub(crate) use lab_source::{LabSource, decision_of, reached, vote_of};
+use lab_source::{lab_processes, role_of};
+pub use script::StoredWorkload;
+pub use setup::{AttemptHorizons, SetupExt};
 pub use wire::ProgramSource;
-use wire::{External, Recording};
+use wire::Recording;
 pub(crate) use workflow::{ANY_WORKFLOW, Decisions, Plan};
 pub use workload::{Workload, WorkloadError};
 
-/// The data behind every [`Program`].
-struct Checked {
-    program: lab::Program,
+/// A shared handle to a checked program. Programs are equal if their [texts](Self::text) are,
+/// except that a [connected](Self::connected) program equals only itself.
+#[derive(Clone)]
+pub struct Program(Arc<Data<dyn Content>>);
+
+struct Data<C: ?Sized> {
+    kind: ProgramKind,
     info: ProtocolInfo,
-    /// Compresses the source for a link. A pointer, so that code that only passes programs on does
-    /// not link the compressor.
-    pack: fn(&str) -> Vec<u8>,
-    queries: Queries,
-    content: Content,
+    pack: Pack,
+    content: C,
 }
 
-/// The data of one kind of program.
-enum Content {
-    Lab,
-    External(Box<External>),
-    /// A [`workflow::Plan`]. Its type is hidden, so that code that creates another kind of program
-    /// does not link its destructor.
-    Workflow(Box<dyn Any + Send + Sync>),
-    /// A [`script::Stored`], hidden for the same reason.
-    Workload(Box<dyn Any + Send + Sync>),
-    /// A [`design::Scheduled`], hidden for the same reason.
-    Design(Box<dyn Any + Send + Sync>),
+/// One kind of program. It is a trait object, so that code that only passes programs on links
+/// no kind's code.
+trait Content: Send + Sync {
+    fn kind(&self) -> RunKind<'_>;
+    fn name(&self) -> &str;
+    fn text(&self) -> &str;
 }
 
-impl Checked {
-    fn kind(&self) -> RunKind<'_> {
-        const MATCHES: &str = "each variant of `Content` holds the type that it documents";
-
-        match &self.content {
-            Content::Lab => RunKind::Lab,
-            Content::External(external) => RunKind::External(external),
-            Content::Workflow(plan) => RunKind::Workflow(plan.downcast_ref().expect(MATCHES)),
-            Content::Workload(_) => RunKind::BuiltIn,
-            Content::Design(design) => RunKind::Design(design.downcast_ref().expect(MATCHES)),
-        }
-    }
-}
-
-impl ProgramData for Checked {
-    fn name(&self) -> &str {
-        self.program.name()
-    }
-
-    fn text(&self) -> &str {
-        match self.kind() {
-            RunKind::Lab => self.program.source(),
-            RunKind::External(external) => &external.text,
-            RunKind::Workflow(plan) => &plan.text,
-            RunKind::Design(design) => &design.text,
-            RunKind::BuiltIn | RunKind::Custom => {
-                self.stored_workload().map_or("", |workload| &workload.text)
-            }
-        }
+impl UserProgram for Program {
+    fn program_kind(&self) -> ProgramKind {
+        self.0.kind
     }
 
     fn info(&self) -> &ProtocolInfo {
-        &self.info
+        &self.0.info
     }
 
-    fn is_connected(&self) -> bool {
-        matches!(&self.content, Content::External(external) if !external.is_recording)
+    fn service_name(&self, service: usize) -> Option<&str> {
+        self.workflow()?.services().get(service).map(String::as_str)
+    }
+
+    fn retriable_steps(&self) -> u64 {
+        self.retriable_steps()
+    }
+
+    fn is(&self, other: &dyn Any) -> bool {
+        other.downcast_ref() == Some(self)
     }
 }
 
+impl PartialEq for Program {
+    fn eq(&self, other: &Self) -> bool {
+        let is_connected = |it: &Self| it.is_external() && !it.is_recording();
+        Arc::ptr_eq(&self.0, &other.0)
+            || (self.text() == other.text() && !is_connected(self) && !is_connected(other))
+    }
+}
+
+impl Eq for Program {}
+
+impl Hash for Program {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.text().hash(state);
+    }
+}
+
+impl fmt::Debug for Program {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Program").field(&self.name()).finish()
+    }
+}
+
+/// Compresses a text for a link (RFC 1951). It is stored as a pointer, so that code that only passes
+/// programs on does not link the compressor.
+type Pack = fn(&str) -> Vec<u8>;
+const PACK: Pack = |text| compress_to_vec(text.as_bytes(), COMPRESSION);
+
 /// The compression level for links. Sources are short, so the maximum is affordable.
 const COMPRESSION: u8 = 10;
-/// The number of acceptors in a program that declares them: enough to tolerate one crash.
-const ACCEPTORS: u8 = 3;
-
 /// The protocol id of all Lab programs.
 pub(crate) const BY_PROGRAM: &str = "lab";
 
@@ -127,13 +132,6 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     ..ProtocolInfo::CUSTOM
 };
 
-/// The votes of a program that supports read-only participants.
-const VOTES_AND_READ: [WorkOutcomeInfo; 3] = [
-    WorkOutcomeInfo::VOTES[0],
-    WorkOutcomeInfo::VOTES[1],
-    WorkOutcomeInfo { outcome: WorkOutcome::ReadOnly, name: "READ" },
-];
-
 /// The possible results of a saga step.
 const STEPS: [WorkOutcomeInfo; 2] = [
     WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "done" },
@@ -148,34 +146,35 @@ impl Program {
     /// Returns all diagnostics, in source order.
     pub fn parse(text: &str) -> Result<Self, Vec<Diagnostic>> {
         let lines: String = text.trim_end().lines().flat_map(|line| [line, "\n"]).collect();
-        lab::Program::parse(&lines).map(Self::new)
+        lab::Program::parse(&lines).map(Self::of_lab)
     }
 
-    /// Returns this program with a different set of properties to check.
+    /// Returns this Lab program with a different set of properties to check. Any other program is
+    /// returned unchanged.
     ///
     /// # Errors
     /// If the source lacks something that those properties require.
     pub fn judged_as(&self, judge: Judge) -> Result<Self, Vec<Diagnostic>> {
-        self.checked().judged_as(judge).map(Self::new)
+        self.lab().map_or_else(|| Ok(self.clone()), |it| it.judged_as(judge).map(Self::of_lab))
     }
 
-    /// Returns a copy of this program in which one log write is removed or made lazy.
-    pub fn with_saving(&self, write: usize, saving: lab::Saving) -> Result<Self, Vec<Diagnostic>> {
-        self.checked().with_saving(write, saving).map(Self::new)
+    fn new(kind: ProgramKind, info: ProtocolInfo, content: impl Content + 'static) -> Self {
+        Self(Arc::new(Data { kind, info, pack: PACK, content }))
     }
 
-    /// Prepares a checked program for simulation.
-    fn new(program: lab::Program) -> Self {
-        Self::with_info(info(&program), program, Content::Lab)
+    /// Returns the name that the program declares.
+    pub fn name(&self) -> &str {
+        self.0.content.name()
     }
 
-    fn with_info(info: ProtocolInfo, program: lab::Program, content: Content) -> Self {
-        let pack = |text: &str| compress_to_vec(text.as_bytes(), COMPRESSION);
-        Self::of(Checked { program, info, pack, queries: Queries::ALL, content })
+    /// Returns the text that files and links store: a Lab source, a recording, a workflow or a design.
+    pub fn text(&self) -> &str {
+        self.0.content.text()
     }
 
-    fn data(&self) -> &Checked {
-        self.as_any().downcast_ref().expect("only `with_info` creates a program")
+    /// Returns the program's protocol metadata.
+    pub fn info(&self) -> &ProtocolInfo {
+        &self.0.info
     }
 
     /// Parses a source, recording, workflow or design embedded in a file, and reports any error as
@@ -195,7 +194,7 @@ impl Program {
 
     /// Returns the source compressed for a link (RFC 1951).
     pub(crate) fn packed(&self) -> Vec<u8> {
-        (self.data().pack)(self.text())
+        (self.0.pack)(self.text())
     }
 
     /// Decompresses the text in a link.
@@ -203,29 +202,48 @@ impl Program {
         String::from_utf8(decompress_to_vec_with_limit(packed, Recording::MAX_LENGTH).ok()?).ok()
     }
 
-    /// Returns the Lab's checked representation of the program. For any other program, it has only
-    /// a name.
-    pub fn checked(&self) -> &lab::Program {
-        &self.data().program
+    /// Returns the checked source, if the program is written in the Lab's language.
+    pub fn lab(&self) -> Option<&lab::Program> {
+        if let RunKind::Lab(source) = self.kind() { Some(&source.program) } else { None }
     }
 
     /// Returns the kind of the runs that have this program.
     pub(crate) fn kind(&self) -> RunKind<'_> {
-        self.data().kind()
+        self.0.content.kind()
     }
 
     /// Returns whether the program is written in the Lab's language.
     pub fn is_lab(&self) -> bool {
-        matches!(self.data().content, Content::Lab)
+        self.lab().is_some()
     }
 
-    fn queries(&self) -> &Queries {
-        &self.data().queries
+    /// Returns the warnings about a Lab source.
+    pub fn warnings(&self) -> &[Diagnostic] {
+        self.lab().map_or(&[], lab::Program::warnings)
+    }
+
+    /// Returns the assumptions that the program declares, in its source or in its greeting.
+    pub fn assumptions(&self) -> Vec<Assumption> {
+        if let Some(external) = self.external() {
+            return external.declarations.assumptions.clone();
+        }
+        let known = [
+            (lab::Assumption::ReliableNetwork, Assumption::ReliableNetwork),
+            (lab::Assumption::NoCrashes, Assumption::NoCrashes),
+        ];
+        let is_assumed = |assumption| self.lab().is_some_and(|source| source.assumes(assumption));
+        known.into_iter().filter(|it| is_assumed(it.0)).map(|it| it.1).collect()
+    }
+
+    /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
+    pub(crate) fn retriable_steps(&self) -> u64 {
+        let of_kit = self.external().map(|it| it.declarations.retriable_steps);
+        of_kit.or_else(|| self.lab().map(lab::Program::retriable_steps)).unwrap_or(0)
     }
 
     /// Returns the protocol's name as a TLA+ module name, such as `TwoPhaseCommit`.
     pub(crate) fn name_in_tla(&self) -> String {
-        let words = self.checked().name().split(|char: char| !char.is_ascii_alphanumeric());
+        let words = self.name().split(|char: char| !char.is_ascii_alphanumeric());
         let capital = |word: &str| [&word[..1].to_ascii_uppercase(), &word[1..]].concat();
         let name: String = words.filter(|word| !word.is_empty()).map(capital).collect();
         if name.contains(|char: char| char.is_ascii_alphabetic()) {
@@ -240,16 +258,15 @@ impl Program {
     /// # Errors
     /// Returns a sentence naming the construct that cannot be translated.
     pub(crate) fn tla(&self) -> Result<String, String> {
-        if !self.is_lab() {
-            return Err("Only a program in the Lab's language can be exported to TLA+.".into());
-        }
-        self.checked().tla().map_err(|why| why.to_string())
+        let source =
+            self.lab().ok_or("Only a program in the Lab's language can be exported to TLA+.")?;
+        source.tla().map_err(|why| why.to_string())
     }
 
-    /// Returns the processes that run the program. A script with values has none of its own.
+    /// Returns the processes that run the program.
     pub(crate) fn processes(&self, participants: u8, transactions: u8) -> Vec<Process> {
         match self.kind() {
-            RunKind::Lab => self.lab_processes(participants),
+            RunKind::Lab(source) => lab_processes(&source.program, participants),
             RunKind::External(external) => {
                 external.declarations.processes(participants, transactions)
             }
@@ -262,49 +279,13 @@ impl Program {
     /// Returns the states that a role of the program declares.
     pub(crate) fn role_states(&self, role: Role) -> Option<Vec<&str>> {
         match self.kind() {
-            RunKind::Lab => {
-                let own = self.checked().roles().iter().find(|it| role_of(it.role) == role)?;
+            RunKind::Lab(source) => {
+                let own = source.program.roles().iter().find(|it| role_of(it.role) == role)?;
                 Some(own.states.iter().map(|state| &*state.name).collect())
             }
             RunKind::External(external) => external.declarations.role_states(role),
             RunKind::Workflow(_) | RunKind::Design(_) | RunKind::BuiltIn | RunKind::Custom => None,
         }
-    }
-
-    /// Returns the leader, the participants or services, and the acceptors, omitting roles that the
-    /// source does not define.
-    fn lab_processes(&self, participants: u8) -> Vec<Process> {
-        let is_defined =
-            |role: &lab::Role| self.checked().roles().iter().any(|known| known.role == *role);
-
-        let mut processes = Vec::new();
-        for role in ROLES.into_iter().filter(is_defined) {
-            let count = match role {
-                lab::Role::Coordinator | lab::Role::Orchestrator => 1,
-                lab::Role::Participant | lab::Role::Service => participants,
-                lab::Role::Acceptor => ACCEPTORS,
-            };
-
-            for number in 1..=count {
-                let host = crate::num::bounded(processes.len());
-                processes.push(Process {
-                    name: short_name(role, number),
-                    role: role_of(role),
-                    host,
-                });
-            }
-        }
-        processes
-    }
-}
-
-fn short_name(role: lab::Role, number: u8) -> Cow<'static, str> {
-    match role {
-        lab::Role::Coordinator => "C".into(),
-        lab::Role::Orchestrator => "O".into(),
-        lab::Role::Participant => format!("p{number}").into(),
-        lab::Role::Service => format!("s{number}").into(),
-        lab::Role::Acceptor => format!("a{number}").into(),
     }
 }
 
@@ -314,61 +295,4 @@ fn first_error(errors: &[Diagnostic]) -> String {
         [only] => format!("`program`, {only}"),
         [first, more @ ..] => format!("`program`, {first} (and {} more)", more.len()),
     }
-}
-
-/// Every role of the language, in the order in which diagrams show the processes.
-const ROLES: [lab::Role; 5] = [
-    lab::Role::Coordinator,
-    lab::Role::Orchestrator,
-    lab::Role::Participant,
-    lab::Role::Service,
-    lab::Role::Acceptor,
-];
-
-const fn role_of(role: lab::Role) -> Role {
-    match role {
-        lab::Role::Coordinator => Role::Coordinator,
-        lab::Role::Orchestrator => Role::Orchestrator,
-        lab::Role::Participant => Role::Participant,
-        lab::Role::Service => Role::Service,
-        lab::Role::Acceptor => Role::Acceptor,
-    }
-}
-
-pub(crate) const fn vote_of(vote: lab::Vote) -> WorkOutcome {
-    match vote {
-        lab::Vote::Yes => WorkOutcome::Done,
-        lab::Vote::No => WorkOutcome::Refused,
-        lab::Vote::Read => WorkOutcome::ReadOnly,
-    }
-}
-
-pub(crate) const fn decision_of(decision: lab::Decision) -> Decision {
-    match decision {
-        lab::Decision::Commit => Decision::Commit,
-        lab::Decision::Abort => Decision::Abort,
-    }
-}
-
-fn info(program: &lab::Program) -> ProtocolInfo {
-    let timer = |it: &lab::TimerInfo| TimerInfo {
-        awaits: Cow::Owned(it.name.clone()),
-        timeouts: it.timeouts,
-    };
-
-    let mut states: Vec<Cow<'static, str>> = Vec::new();
-    for state in program.roles().iter().flat_map(|role| &role.states) {
-        if !states.iter().any(|known| **known == *state.name) {
-            states.push(Cow::Owned(state.name.clone()));
-        }
-    }
-
-    let reads = program.votes().contains(&lab::Outcome::ReadOnly);
-    let (family, outcomes): (_, &[WorkOutcomeInfo]) = match program.judge() {
-        Judge::AtomicCommit if reads => (ProtocolFamily::AtomicCommit, &VOTES_AND_READ),
-        Judge::AtomicCommit => (ProtocolFamily::AtomicCommit, &WorkOutcomeInfo::VOTES),
-        Judge::Saga => (ProtocolFamily::Saga, &STEPS),
-    };
-    let timers = program.timers().iter().map(timer).collect();
-    ProtocolInfo { family, outcomes, timers, states: states.into(), ..ANY_PROGRAM }
 }

@@ -12,8 +12,8 @@
 // - `config`, `status`, `tally`: typed options, and what observers see of a process
 // - `cost`, `family`: published costs, and the properties to check
 // - `info`: the description of a protocol
-// - `program`: the opaque handle to what a user wrote
-// - `self`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
+// - `program`: the traits for what a user wrote
+// - `self`, `hooks`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
 //   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
 // - `roles`, `refusals`, `read_back`, `broadcast_order`: helpers for protocols and for the code that runs them
 mod assumption;
@@ -24,6 +24,7 @@ mod config;
 mod cost;
 mod erased;
 mod family;
+mod hooks;
 mod info;
 mod labels;
 mod level;
@@ -55,6 +56,7 @@ pub use cost::{Case, Convention, Costs, Described, Formula};
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
 pub(crate) use family::{ANOMALIES, DESIGN_RULES, DURABLE};
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
+pub use hooks::{Hooks, Positions, Runnable};
 pub(crate) use info::{CUSTOM, INTERRUPT_TIMEOUTS, WORKFLOW, states};
 pub use info::{ProtocolInfo, Variant, WorkOutcomeInfo};
 pub use labels::{MessageInfo, RecordInfo};
@@ -63,8 +65,7 @@ pub(crate) use options::MistakeSetting;
 pub use options::{Choice, MAX_OPTIONS, MistakeInfo, OptionInfo, OptionKind, Options};
 pub use phase::{Phase, Purpose};
 pub use process::{Process, ProcessId, ProcessSet, Role};
-pub(crate) use program::ProgramData;
-pub use program::{Program, Reached};
+pub use program::{ProgramKind, ScriptValues, UserProgram};
 pub(crate) use read_back::READ_BACK;
 pub(crate) use refusals::{MAX_REFUSALS, REFUSALS, RefusalsLeft};
 pub use roles::RoleMachine;
@@ -76,7 +77,6 @@ pub use setup::{Configured, Names, Setup};
 pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
 pub use story::StoryRole;
 pub(crate) use story::reword;
-use tally::Tally;
 pub(crate) use timer::timers;
 pub use timer::{Timer, TimerInfo, TimerKind};
 pub use work::{Work, WorkOutcome};
@@ -94,18 +94,9 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// The timers that processes arm.
     type Timer: TimerKind;
 
-    /// Returns the options that a setup was made from.
-    fn config(setup: &Setup) -> &Self::Config {
-        setup.config.get()
-    }
-
     /// Starts a process from its stable log, which is empty on the first start. The log omits
     /// [superseded](RecordInfo::supersedes) records.
     fn boot(cx: Context<'_, Self>, log: &[Self::Record], out: &mut Outbox<Self>) -> Self::Node;
-
-    /// Follows [`Self::boot`] if the log is empty after a crash. Unlike the first start, such a
-    /// restart may have effects.
-    fn restart_empty(_cx: Context<'_, Self>, _node: &mut Self::Node, _out: &mut Outbox<Self>) {}
 
     /// Consumes one input. Pure: no clock, no randomness, no I/O.
     fn step(
@@ -122,19 +113,6 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// if no message can still arrive from any of them.
     fn awaits(cx: Context<'_, Self>, node: &Self::Node, timer: Self::Timer) -> ProcessSet;
 
-    /// Returns the replies that a process of a built-in protocol is collecting as a leader.
-    /// `awaited` holds the processes that its armed timers [wait for](Self::awaits). The method is
-    /// ignored for a custom protocol.
-    fn tally(_cx: Context<'_, Self>, _node: &Self::Node, _awaited: ProcessSet) -> Option<Tally> {
-        None
-    }
-
-    /// Removes and returns the states that count for the properties although the last handler has
-    /// left them again, in order. Only a Lab program has any.
-    fn take_passed_states(_cx: Context<'_, Self>, _node: &mut Self::Node) -> Vec<Status> {
-        Vec::new()
-    }
-
     /// Renames the processes in a volatile state.
     fn rename_node(_node: &mut Self::Node, _names: &Names) {}
 
@@ -144,34 +122,6 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
     /// The result must react to every input as the original does, and its status may differ only in
     /// its facts.
     fn forget_display(_node: &mut Self::Node) {}
-
-    /// Returns the source line of the handler that produced a state, for steps whose effects have
-    /// no line.
-    fn line(_node: &Self::Node) -> Option<u32> {
-        None
-    }
-
-    /// Returns all variables of a user's program, including the empty ones that [`Self::status`]
-    /// omits.
-    fn variables(_cx: Context<'_, Self>, _node: &Self::Node) -> Vec<Fact> {
-        Vec::new()
-    }
-
-    /// Returns the parts of a Lab program that [`Self::boot`] executes. Empty for a built-in
-    /// protocol.
-    fn reached_by_boot(_cx: Context<'_, Self>, _log: &[Self::Record]) -> Reached {
-        Reached::new()
-    }
-
-    /// Returns the parts of a Lab program that [`Self::step`] executes. Empty for a built-in
-    /// protocol.
-    fn reached_by_step(
-        _cx: Context<'_, Self>,
-        _node: &Self::Node,
-        _input: &Input<Self::Message, Self::Timer>,
-    ) -> Reached {
-        Reached::new()
-    }
 }
 
 /// A protocol: a state machine and its metadata.
@@ -234,7 +184,7 @@ pub struct Context<'a, M: Machine> {
 impl<'a, M: Machine> Context<'a, M> {
     /// Creates the context of a process.
     pub fn new(setup: &'a Setup, me: ProcessId) -> Self {
-        Self { me, setup, config: M::config(setup) }
+        Self { me, setup, config: setup.config.get() }
     }
 
     /// Returns the running process.

@@ -31,8 +31,8 @@ use crate::{
     program::{BY_PROGRAM, DESIGN, wire::EXTERNAL},
     protocol::{
         CUSTOM, Case, Code, Configuration, Configured, Convention, Costs, Erased, MistakeInfo,
-        MistakeSetting, Options, Process, ProcessSet, Protocol, ProtocolInfo, Role, Script, Setup,
-        Variant, WORKFLOW, WorkOutcome,
+        MistakeSetting, Options, Process, ProcessSet, Protocol, ProtocolInfo, Role, Runnable,
+        Script, Setup, Variant, WORKFLOW, WorkOutcome,
     },
 };
 
@@ -41,7 +41,7 @@ pub trait Visit {
     /// The result type.
     type Out;
     /// Runs the visitor for protocol `P`.
-    fn visit<P: Protocol>(self) -> Self::Out;
+    fn visit<P: Runnable>(self) -> Self::Out;
 }
 
 macro_rules! protocols {
@@ -134,7 +134,7 @@ trait Registered: Sync {
 
 struct Of<P>(PhantomData<fn() -> P>);
 
-impl<P: Protocol> Registered for Of<P> {
+impl<P: Runnable> Registered for Of<P> {
     fn code_id(&self) -> TypeId {
         TypeId::of::<Self>()
     }
@@ -212,7 +212,7 @@ impl ProtocolId {
     pub(crate) const DESIGN: Self = Self::of::<design::Services>();
 
     /// Returns the handle for a protocol type.
-    pub(crate) const fn of<P: Protocol>() -> Self {
+    pub(crate) const fn of<P: Runnable>() -> Self {
         Self(&Of::<P>(PhantomData))
     }
 
@@ -260,7 +260,7 @@ impl ProtocolId {
         }
     }
 
-    /// Returns whether the protocol needs a [program](crate::protocol::Program).
+    /// Returns whether the protocol needs a [program](crate::program::Program).
     pub fn takes_program(self) -> bool {
         [BY_PROGRAM, EXTERNAL, WORKFLOW, DESIGN].contains(&self.info().id)
     }
@@ -376,7 +376,16 @@ impl ProtocolId {
         let processes: Vec<Process> = clients.chain(own).collect();
         debug_assert!(processes.len() <= ProcessSet::CAPACITY, "a set holds every process");
         let script = script.clone();
-        Setup { code, options: *options, config, participants, script, program: None, processes }
+        Setup {
+            code,
+            options: *options,
+            config,
+            participants,
+            script,
+            program: None,
+            values: None,
+            processes,
+        }
     }
 }
 

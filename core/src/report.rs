@@ -33,6 +33,7 @@ use crate::{
         verdict::{Ruling, Verdict},
     },
     fault::Nature,
+    program::SetupExt,
     protocol::Decision,
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},

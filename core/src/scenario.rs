@@ -43,7 +43,8 @@ pub use crate::fault::{Fault, Label, MAX_TICK, MessageRef};
 
 use crate::{
     num::bounded,
-    protocol::{Options, ProcessId, ProcessSet, Program, Script, ScriptError, Setup, WorkOutcome},
+    program::{Program, StoredWorkload},
+    protocol::{Options, ProcessId, ProcessSet, Script, ScriptError, Setup, WorkOutcome},
     protocols::ProtocolId,
 };
 
@@ -70,9 +71,9 @@ pub struct Draft {
     pub votes: Vec<WorkOutcome>,
     /// The transactions. Empty for protocols without scripts.
     pub script: Script,
-    /// The program that runs, if [`Self::protocol`] [takes one](ProtocolId::takes_program), or a
-    /// built-in store's [script with values](Self::with_workload). [`Self::user_program`] returns
-    /// only the former.
+    /// The values and the order of a built-in store's script, which [`Self::with_script`] sets.
+    pub workload: Option<StoredWorkload>,
+    /// The user's code that the processes run, if [`Self::protocol`] [takes any](ProtocolId::takes_program).
     pub program: Option<Program>,
     /// The latencies, durations and timeouts.
     pub environment: Environment,
@@ -283,6 +284,7 @@ impl Draft {
             options: protocol.info().defaults(),
             votes: vec![WorkOutcome::Done; usize::from(participants)],
             script: scripted::initial(protocol.info()),
+            workload: None,
             program: None,
             environment: Environment::default(),
             seed: 1,

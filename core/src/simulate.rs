@@ -60,7 +60,7 @@ use crate::{
     event::{Event, MessageId},
     fault::ActionError,
     num::bounded,
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Setup, WorkOutcome},
     scenario::{MAX_STEPS, Scenario},
     trace::{End, Tick, Trace},
@@ -115,7 +115,7 @@ pub(crate) fn work_of(trace: &Trace, looked_ahead: u64) -> u64 {
 fn work_of_action(setup: &Setup) -> u64 {
     let weight = match setup.kind() {
         RunKind::BuiltIn | RunKind::Custom => 1,
-        RunKind::Lab | RunKind::Workflow(_) | RunKind::Design(_) => 2,
+        RunKind::Lab(_) | RunKind::Workflow(_) | RunKind::Design(_) => 2,
         // Every input is a JSON exchange.
         RunKind::External(_) => 16,
     };
@@ -245,7 +245,7 @@ impl<'a> Simulation<'a> {
         match self.scenario.kind() {
             RunKind::BuiltIn
             | RunKind::Custom
-            | RunKind::Lab
+            | RunKind::Lab(_)
             | RunKind::External(_)
             | RunKind::Workflow(_) => self.play_agenda(),
             RunKind::Design(scheduled) => design::play(self, scheduled),
@@ -302,7 +302,7 @@ impl<'a> Simulation<'a> {
 
         match self.setup.kind() {
             RunKind::BuiltIn => false,
-            RunKind::Lab | RunKind::Workflow(_) | RunKind::Design(_) => backlog > MAX_BACKLOG,
+            RunKind::Lab(_) | RunKind::Workflow(_) | RunKind::Design(_) => backlog > MAX_BACKLOG,
             // Only arbitrary code can send any number of messages in one reaction.
             RunKind::Custom | RunKind::External(_) => {
                 backlog.max(self.world.network().flights().len()) > MAX_BACKLOG

@@ -25,8 +25,9 @@ pub use stable_log::StableLog;
 use crate::{
     event::{Event, Loss, MessageId, Planned},
     fault::ActionError,
+    program::SetupExt,
     protocol::{
-        Context, Effect, Erased, Input, Machine, MessageInfo, Outbox, ProcessId, Setup, Work,
+        Context, Effect, Erased, Hooks, Input, MessageInfo, Outbox, ProcessId, Setup, Work,
         WorkOutcome,
     },
     snapshot::{Rival, Snapshot},
@@ -34,13 +35,13 @@ use crate::{
 
 /// Every process of a run and the network between them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct World<P: Machine> {
+pub struct World<P: Hooks> {
     nodes: Vec<Node<P>>,
     network: Network<P::Message>,
     begun: bool,
 }
 
-impl<P: Machine> World<P> {
+impl<P: Hooks> World<P> {
     /// Creates a world with every process booted from an empty log and no message in flight.
     pub fn new(setup: &Setup) -> Self {
         let boot = |me| {
@@ -339,7 +340,7 @@ impl<P: Machine> World<P> {
 impl World<Erased> {
     /// Runs code in a process that is up, in place of an input, and carries out its effects at
     /// once.
-    pub(crate) fn prompt<M: Machine, T>(
+    pub(crate) fn prompt<M: Hooks, T>(
         &mut self,
         setup: &Setup,
         id: ProcessId,

@@ -4,7 +4,7 @@
 use std::{fs, path::Path};
 
 use coordinator_core::{
-    protocol::Program,
+    program::Program,
     scenario::{LIBRARY, Scenario},
 };
 use coordinator_design::Design;

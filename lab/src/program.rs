@@ -141,25 +141,6 @@ impl Program {
         Ok(program)
     }
 
-    /// Creates a placeholder for a program in another language. It has a name but no code.
-    pub fn without_code(name: &str) -> Self {
-        Self {
-            source: String::new(),
-            name: name.into(),
-            judge: Judge::default(),
-            judge_span: Span::default(),
-            messages: vec![],
-            records: vec![],
-            roles: vec![],
-            timers: vec![],
-            words: vec![],
-            warnings: vec![],
-            awaits: vec![],
-            code: vec![],
-            design: Design::default(),
-        }
-    }
-
     /// Returns the source.
     pub fn source(&self) -> &str {
         &self.source

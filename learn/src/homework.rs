@@ -105,7 +105,7 @@ fn needs_doubt(goal: &Expression) -> bool {
 
 /// Returns conditions that suit a goal for this run.
 pub fn suggestions(start: &Scenario) -> Vec<String> {
-    let is_workflow = start.user_program().is_some_and(|program| program.workflow().is_some());
+    let is_workflow = start.program.as_ref().is_some_and(|program| program.workflow().is_some());
     let (of_worker, of_leader): (&[&str], &[&str]) = match start.info().family {
         ProtocolFamily::AtomicCommit => (
             &["blocked(?)", "in_doubt(?)", "decided(commit) by ?", "decided(abort) by ?"],

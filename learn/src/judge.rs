@@ -222,8 +222,8 @@ pub fn breaches(may: Option<&[String]>, start: &Scenario, run: &Scenario) -> Vec
     let mut breaches = Vec::new();
     let allowed = |id: &str| may.is_none_or(|may| may.iter().any(|it| it == id));
 
-    if (run.protocol, &run.options, run.user_program())
-        != (start.protocol, &start.options, start.user_program())
+    if (run.protocol, &run.options, run.program.as_ref())
+        != (start.protocol, &start.options, start.program.as_ref())
     {
         breaches.push(Breach::Protocol);
     }

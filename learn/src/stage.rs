@@ -6,7 +6,7 @@ use coordinator_core::{
     analysis::verdict::Verdict,
     event::Event,
     job::hint_applies,
-    protocol::Program,
+    program::Program,
     scenario::{Link, Scenario},
     simulate::{Edited, edited, simulate},
     trace::Trace,

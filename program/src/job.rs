@@ -248,12 +248,12 @@ fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, 
 /// After the source is edited, a fault may name a process or timer that no longer exists. Only such
 /// faults are dropped, and only unsupported votes are replaced.
 fn carried(scenario: &Scenario, target: Draft) -> Option<Scenario> {
-    let Draft { protocol, options, program, script, .. } = target;
+    let Draft { protocol, options, workload, program, script, .. } = target;
     let is_store = scenario.info().script.is_some() && !script.transactions.is_empty();
     let script = if is_store { scenario.script.clone() } else { script };
     // The options of a program, such as `refusals`, belong to the run rather than to its source.
     let options = if scenario.protocol == protocol { scenario.options } else { options };
-    let mut draft = Draft { protocol, options, program, script, ..scenario.draft() };
+    let mut draft = Draft { protocol, options, workload, program, script, ..scenario.draft() };
 
     let outcomes: Vec<_> = draft.info().outcomes.iter().map(|known| known.outcome).collect();
     for vote in draft.votes.iter_mut().filter(|vote| !outcomes.contains(vote)) {

@@ -9,12 +9,9 @@ mod table;
 
 use std::sync::Arc;
 
-use coordinator_core::{
-    program::{
-        ProgramSource,
-        wire::{self, Replies},
-    },
-    protocol::Program,
+use coordinator_core::program::{
+    Program, ProgramSource,
+    wire::{self, Replies},
 };
 use serde::Deserialize;
 use serde_json::{Value, json};

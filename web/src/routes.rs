@@ -346,7 +346,7 @@ pub(crate) fn ignored_setting(word: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};
+    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Draft};
 
     use super::*;
 

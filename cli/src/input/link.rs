@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Link};
+use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Link};
 use coordinator_input::repair_link;
 
 use super::{ROUTE, advice::SAGA_PAGE};

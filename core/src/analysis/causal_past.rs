@@ -11,6 +11,7 @@ use alloc::{
 
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Decision, ProcessId, ProcessSet, Work, WorkOutcome},
     trace::{Fate, MessageView, Trace},
 };

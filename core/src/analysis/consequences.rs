@@ -8,6 +8,7 @@ use coordinator_workflow::{TaskId, TaskSet, Workflow};
 use super::verdict::{AtomicCommitReason, Monitor, Reason, SagaReason, Verdict};
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Note, ProcessId, Setup},
     trace::Trace,
 };

@@ -21,7 +21,8 @@ use super::verdict::failure;
 use crate::{
     event::{Event, Loss, MessageId},
     fault::Fault,
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolInfo, Role, Setup},
+    program::Program,
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup},
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
         phrases::{self, Names},
@@ -331,7 +332,8 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
     let info = after.info();
     let which = left_out.iter().take(MOST_NAMED).map(|it| {
         let what = fault(&setup, before.info(), &it.intervention.fault);
-        if it.why == NoPlace::Timer && before.user_program().zip(after.user_program()).is_some() {
+        if it.why == NoPlace::Timer && before.program.as_ref().zip(after.program.as_ref()).is_some()
+        {
             return format!("{what} (the program no longer has that timer)");
         }
         format!("{what} ({})", no_place(&setup, info, &it.why))

@@ -19,6 +19,7 @@ pub use stock::Stock;
 use super::workflow_progress::called;
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
     scenario::Scenario,
     trace::Trace,

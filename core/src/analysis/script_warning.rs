@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     program::{
-        Workload,
+        SetupExt, Workload,
         workload::{Condition, ConditionalWrite},
     },
     scenario::Scenario,

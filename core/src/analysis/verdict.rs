@@ -41,7 +41,7 @@ pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason
 use serde::Serialize;
 
 use crate::{
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily},
     snapshot::Snapshot,
     trace::Trace,
@@ -236,7 +236,7 @@ impl Verdict {
         let of_rules = match trace.setup.kind() {
             RunKind::BuiltIn
             | RunKind::Custom
-            | RunKind::Lab
+            | RunKind::Lab(_)
             | RunKind::External(_)
             | RunKind::Workflow(_) => None,
             RunKind::Design(scheduled) => design::verdict(trace, &scheduled.design, cursor),

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use coordinator_workflow::{StateId, TaskId};
 
-use crate::{event::Event, protocol::ProcessId, trace::Trace};
+use crate::{event::Event, program::SetupExt, protocol::ProcessId, trace::Trace};
 
 /// Returns the states whose tasks were called in the first `cursor` steps, in order. Empty unless a
 /// workflow runs.

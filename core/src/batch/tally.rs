@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     analysis::verdict::Verdict,
     compare::{Measure, Run, Value},
+    program::SetupExt,
     protocol::Ended,
 };
 

@@ -7,6 +7,7 @@ use crate::{
     event::Event,
     fault::Nature,
     num::bounded,
+    program::SetupExt,
     protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet},
     trace::{Tick, Trace},
 };

@@ -173,7 +173,7 @@ impl Orders {
     fn of(trace: &Trace) -> Option<Self> {
         let Trace { scenario, setup, .. } = trace;
         // A user's protocol need not report its locks.
-        if scenario.user_program().is_some() {
+        if scenario.program.is_some() {
             return None;
         }
 

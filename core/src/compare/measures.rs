@@ -13,6 +13,7 @@ use crate::{
         costs::{ClosingWords, Counts, MeasuredCosts, Split, SplitCosts, closing_writes},
         verdict::{Occurrence, Promise, Ruling, Verdict, has_part},
     },
+    program::SetupExt,
     protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily},
     snapshot::{ProcessView, Snapshot},
     trace::Trace,

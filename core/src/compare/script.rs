@@ -383,7 +383,7 @@ mod tests {
     fn every_fault_of_the_library_is_told_under_every_variant_of_its_protocol() {
         for entry in LIBRARY {
             let run = entry.scenario();
-            if run.user_program().is_some() {
+            if run.program.is_some() {
                 continue;
             }
             for variant in run.info().variants {

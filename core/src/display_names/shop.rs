@@ -1,8 +1,8 @@
 //! The online shop that gives names to the processes of commit protocols, sagas and stores.
 
 use crate::{
-    program::RunKind,
-    protocol::{ProcessId, Role, Setup, StoryRole},
+    protocol::{ProcessId, ProgramKind, Role, Setup, StoryRole},
+    vocabulary::store::{BALANCE, SHIPMENT, STOCK},
 };
 
 /// The name of each database, and the past participles of its step and its compensation.
@@ -61,7 +61,7 @@ const CUSTOMER_RETRIES: [&str; 3] =
 const SHARDS: [&str; 8] =
     ["Shard 1", "Shard 2", "Shard 3", "Shard 4", "Shard 5", "Shard 6", "Shard 7", "Shard 8"];
 /// The keys of a checkout, in the order of the databases that hold them.
-const CHECKOUT_KEYS: [&str; 3] = ["stock", "balance", "shipment"];
+const CHECKOUT_KEYS: [&str; 3] = [STOCK, BALANCE, SHIPMENT];
 
 impl Setup {
     /// Returns the part that a process has in the shop, whether or not the run shows it.
@@ -70,14 +70,14 @@ impl Setup {
     /// are more participants or acceptors than the shop has, all of them keep their short names.
     pub(super) fn shop_role(&self, id: ProcessId) -> Option<StoryRole> {
         let role = self.processes.get(id.index())?.role;
-        match self.kind() {
-            RunKind::BuiltIn | RunKind::Custom | RunKind::Lab | RunKind::External(_) => {
+        match self.program_kind() {
+            None | Some(ProgramKind::Lab | ProgramKind::External) => {
                 self.shop_role_of_name(self.name(id), role)
             }
-            RunKind::Workflow(_) => {
+            Some(ProgramKind::Workflow) => {
                 role.leads().then_some(StoryRole::new("", "Orchestrator", ("", "")))
             }
-            RunKind::Design(_) => None,
+            Some(ProgramKind::Design) => None,
         }
     }
 
@@ -134,7 +134,7 @@ impl Setup {
     fn store_name(&self, short: &str, role: Role, is_checkout: bool) -> Option<&'static str> {
         let place = |prefix| short.strip_prefix(prefix)?.parse::<usize>().ok()?.checked_sub(1);
         let shards = self.workers().len() as usize;
-        if let Some(original) = place('T').and_then(|own| self.workload()?.original_of(own)) {
+        if let Some(original) = place('T').and_then(|own| self.values.as_ref()?.original_of(own)) {
             let names = if is_checkout { CUSTOMER_RETRIES } else { CLIENT_RETRIES };
             return names.get(original).copied();
         }

@@ -10,7 +10,7 @@ use super::{
     Budget, Check, Claim, Exploration, Goal, Method, Query, QueryResult, Target, Timing, Witness,
     smaller_case::FEWEST, strategy::Strategy,
 };
-use crate::{event::Event, protocol::Program, scenario::Draft, simulate::simulate};
+use crate::{event::Event, program::Program, scenario::Draft, simulate::simulate};
 
 /// A small version of a query.
 struct Case {

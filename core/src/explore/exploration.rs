@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::{Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
 use crate::{
     checker::{Limit, Progress},
-    protocol::{Program, Reached},
+    program::{Program, Reached},
 };
 
 /// An incremental search for the goal of a [`Query`].

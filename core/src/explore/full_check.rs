@@ -23,7 +23,8 @@ use super::{
 use crate::{
     analysis::verdict::{BlindSpots, RUNS},
     checker::{Limits, Progress},
-    protocol::{Assumption, ProtocolFamily, Reached},
+    program::Reached,
+    protocol::{Assumption, ProtocolFamily},
     scenario::Scenario,
 };
 pub(crate) use failure::{Failure, Source, is_run, judged_mistakes};

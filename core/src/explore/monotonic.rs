@@ -46,7 +46,8 @@ use crate::{
     analysis::verdict::BlindSpots,
     checker::{Limits, Progress},
     fault::BUDGET_KINDS,
-    protocol::{ProtocolFamily, Reached},
+    program::Reached,
+    protocol::ProtocolFamily,
 };
 
 /// A statement that the monotonic search can prove.

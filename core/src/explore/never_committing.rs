@@ -10,7 +10,8 @@ use super::{
 };
 use crate::{
     analysis::verdict::Monitor,
-    protocol::{Decision, ProcessId, ProcessSet, Program, Role, WorkOutcome},
+    program::{Program, SetupExt},
+    protocol::{Decision, ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::Draft,
     simulate::simulate,
 };

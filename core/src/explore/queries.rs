@@ -6,7 +6,7 @@ use super::{
     Exploration, Query, QueryError, QueryResult, explore,
     progress::{NO_PROGRESS, together},
 };
-use crate::{checker::Progress, protocol::Reached};
+use crate::{checker::Progress, program::Reached};
 
 /// A search that tries several queries in order and stops at the first witness. If there is no
 /// witness, it reports the first limit reached, if any. Statistics are summed over the queries,

@@ -20,10 +20,7 @@ use dead_messages::LiveMessages;
 pub(super) use tabulation::{Tabulated, Tabulation};
 
 use super::schedules::{Activity, Interner, SharedProcesses, Stimulus};
-use crate::{
-    event::Event,
-    protocol::{ProcessId, Reached},
-};
+use crate::{event::Event, program::Reached, protocol::ProcessId};
 
 /// The minimised transition tables of all processes, for every vote and every fault that a budget
 /// allows.

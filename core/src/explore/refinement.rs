@@ -23,7 +23,7 @@ use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     checker::{Limit, Progress, Search, SearchOutcome},
     num::bounded,
-    protocol::Reached,
+    program::Reached,
     scenario::{Draft, Environment},
     simulate::steer,
 };

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     event::{Event, MessageId},
     fault::{Budget, Fault},
-    protocol::{ProcessId, ProcessSet, Protocol, RefusalsLeft, Setup, Work, WorkOutcome},
+    protocol::{ProcessId, ProcessSet, RefusalsLeft, Runnable, Setup, Work, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
     simulate::{steer, without_order},
     world::{Action, World},
@@ -43,7 +43,7 @@ impl<L> Plan<L> {
 /// Returns a scenario that follows a plan and then continues normally. `may_differ` says that the
 /// processes of the search may differ from the real ones, in which case impossible steps are
 /// skipped.
-pub(super) fn scenario<P: Protocol>(
+pub(super) fn scenario<P: Runnable>(
     query: &Query,
     plan: &Plan<Envelope<P::Message>>,
     may_differ: bool,
@@ -79,13 +79,13 @@ pub(super) fn scenario<P: Protocol>(
 
 /// Returns the flush that follows these events in every run of a search. A rival that writes also
 /// commits, which forces the log, so no later crash loses the record that released the locks.
-pub(super) fn rival_flush<P: Protocol>(world: &World<P>, events: &[Event]) -> Option<Action> {
+pub(super) fn rival_flush<P: Runnable>(world: &World<P>, events: &[Event]) -> Option<Action> {
     let id = events.iter().find(|it| matches!(it, Event::RivalWrote { .. }))?.process()?;
     let log = &world.node(id).log;
     (log.stable() < log.records().len()).then_some(Action::Fault(Fault::Flush(id)))
 }
 
-struct Replay<'a, P: Protocol> {
+struct Replay<'a, P: Runnable> {
     setup: Setup,
     outcomes: WorkOutcomes,
     refusals: Vec<RefusalsLeft>,
@@ -102,7 +102,7 @@ struct Replay<'a, P: Protocol> {
     begun: Vec<(ProcessId, Work, usize)>,
 }
 
-impl<P: Protocol> Replay<'_, P> {
+impl<P: Runnable> Replay<'_, P> {
     fn take(&mut self, action: Action) {
         let mut events = Vec::new();
         let done = self.world.apply(&self.setup, &action, &mut events);

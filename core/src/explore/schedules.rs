@@ -65,7 +65,8 @@ use super::{
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     fault::{Budget, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet, Protocol, Reached, Setup, Work},
+    program::Reached,
+    protocol::{ProcessId, ProcessSet, Runnable, Setup, Work},
     protocols::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
@@ -106,7 +107,7 @@ impl Recipe {
         struct Make;
         impl Visit for Make {
             type Out = MakeProcesses;
-            fn visit<P: Protocol>(self) -> MakeProcesses {
+            fn visit<P: Runnable>(self) -> MakeProcesses {
                 ProcessesOf::<P>::shared
             }
         }

@@ -18,7 +18,7 @@ use crate::{
         script_warning::{false_writes, holds_after},
     },
     checker::Progress,
-    program::{Workload, workload::ConditionalWrite},
+    program::{SetupExt, Workload, workload::ConditionalWrite},
     protocol::Level,
     scenario::{Draft, Notes, Scenario},
     simulate::simulate,

@@ -26,7 +26,7 @@ use super::{
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet, RUNS},
     checker::Progress,
-    protocol::{Program, Reached},
+    program::{Program, Reached},
 };
 
 /// The number of states after which the exact search gives way to a reduced one.

@@ -11,7 +11,8 @@ use super::{
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     checker::Progress,
-    protocol::{Program, Protocol, Reached, Setup, WorkOutcome},
+    program::{Program, Reached},
+    protocol::{Runnable, Setup, WorkOutcome},
     protocols::Visit,
     scenario::{Draft, Scenario},
 };
@@ -89,7 +90,7 @@ impl EveryVote {
         struct Ask<'a>(&'a Setup);
         impl Visit for Ask<'_> {
             type Out = bool;
-            fn visit<P: Protocol>(self) -> Self::Out {
+            fn visit<P: Runnable>(self) -> Self::Out {
                 P::interchangeable(self.0)
             }
         }

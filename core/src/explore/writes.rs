@@ -11,6 +11,7 @@ use thiserror::Error;
 use super::{Exploration, Goal, Queries, Query, QueryError, QueryLimit, QueryResult, Witness};
 use crate::{
     analysis::verdict::{Monitor, PropertyKind},
+    program::Program,
     scenario::Draft,
 };
 
@@ -85,8 +86,7 @@ impl WriteSearch {
     pub fn new(queries: &[Query]) -> Result<Self, Unjudged> {
         let queries = with_goal(queries, &Goal::Violated);
         let program = queries.first().and_then(|query| query.scenario.program.as_ref());
-        let writes =
-            program.filter(|it| it.is_lab()).ok_or(Unjudged::NoProgram)?.checked().writes();
+        let writes = program.and_then(Program::lab).ok_or(Unjudged::NoProgram)?.writes();
         Ok(Self {
             batch: Queries::new(&queries)?,
             queries,
@@ -205,8 +205,9 @@ impl WriteSearch {
 
     fn attempt(&mut self, place: usize, saving: Saving) -> Result<(), QueryError> {
         let cheaper = |query: &Query| {
-            let program = query.scenario.program.as_ref()?.with_saving(place, saving).ok()?;
-            let draft = Draft { program: Some(program), ..query.scenario.draft() };
+            let program =
+                query.scenario.program.as_ref()?.lab()?.with_saving(place, saving).ok()?;
+            let draft = Draft { program: Some(Program::of_lab(program)), ..query.scenario.draft() };
             Some(Query { scenario: draft.build().ok()?, ..query.clone() })
         };
         match self.queries.iter().map(cheaper).collect::<Option<Vec<Query>>>() {

@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use coordinator_design::ActKind;
 
 use super::diagram::MarkKind;
-use crate::{event::Event, protocol::ProcessId, trace::Trace};
+use crate::{event::Event, program::SetupExt, protocol::ProcessId, trace::Trace};
 
 /// Describes a step that neither sends nor saves anything, if it has a fault or changes `memory`
 /// values.

@@ -11,7 +11,7 @@ use super::diagram::{
 use crate::{
     analysis::{consequences, narrate},
     num::bounded,
-    program::RunKind,
+    program::{RunKind, SetupExt},
     scenario::{Link, entry_of},
     story::Explanation,
     trace::Trace,
@@ -132,7 +132,7 @@ impl<'a> Page<'a> {
         let scenario = &trace.scenario;
         let variant = scenario.info().variant_of(&scenario.options).name;
         let protocol = match trace.setup.kind() {
-            RunKind::BuiltIn | RunKind::Custom | RunKind::Lab | RunKind::External(_) => variant,
+            RunKind::BuiltIn | RunKind::Custom | RunKind::Lab(_) | RunKind::External(_) => variant,
             RunKind::Workflow(plan) => &plan.workflow.definition().name,
             RunKind::Design(scheduled) => scheduled.design.title(),
         };

@@ -17,7 +17,8 @@ use core::fmt;
 use thiserror::Error;
 
 use crate::{
-    protocol::{Assumption, ProcessId, Program, RefusalsLeft, WorkOutcome},
+    program::Program,
+    protocol::{Assumption, ProcessId, RefusalsLeft, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -73,7 +74,7 @@ struct Model {
 /// If the protocol, its mistake or its program cannot be exported, or the name is invalid.
 pub fn tla(scenario: &Scenario, name: Option<&str>) -> Result<Tla, NoModule> {
     let info = scenario.info();
-    let model = match scenario.user_program() {
+    let model = match scenario.program.as_ref() {
         Some(program) => of_program(program, scenario)?,
         None => model_of(scenario).ok_or(NoModule::Protocol(info.name))?,
     };

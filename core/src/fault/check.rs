@@ -5,6 +5,7 @@ use alloc::{format, string::String};
 use super::{Fault, MAX_TICK, MessageRef, Target};
 use crate::{
     num,
+    program::SetupExt,
     protocol::{ProcessId, ProcessSet, ProtocolInfo, Setup},
 };
 

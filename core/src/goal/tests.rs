@@ -7,7 +7,8 @@ use alloc::{
 use super::{Expression, MAX_ATOMS, MAX_DEPTH, MAX_LENGTH, Number, TraceCursor};
 use crate::{
     analysis::verdict::{Anomaly, Promise, Ruling, Verdict},
-    protocol::{Convention, Decision, Program},
+    program::Program,
+    protocol::{Convention, Decision},
     scenario::{self, Draft, LIBRARY, Scenario},
     simulate::simulate,
 };
@@ -70,7 +71,7 @@ fn every_property_has_its_id_and_its_ruling() {
         let ids: Vec<_> = verdict.properties.iter().map(|it| it.id).collect();
         let mut known: Vec<_> =
             run.info().family.info().properties.iter().map(|it| it.id).collect();
-        if run.user_program().is_some() {
+        if run.program.is_some() {
             known = ["S1", "S2", "S5"].into();
             assert!(Expression::parse("violated(S3)", &run).is_err(), "a workflow has no S3");
         }

@@ -12,7 +12,8 @@ use crate::{
         full_check::{FullCheck, is_run},
         with_refusals,
     },
-    protocol::{Assumption, Program},
+    program::Program,
+    protocol::Assumption,
     scenario::Scenario,
 };
 
@@ -176,8 +177,9 @@ impl JobBuilder {
     /// If the run is too large to search, or the settings contradict each other or do not apply to the protocol.
     pub fn start(&self) -> Result<Job, QueryError> {
         let mut assumptions = self.assumptions.clone();
-        assumptions
-            .extend(self.query.scenario.user_program().into_iter().flat_map(Program::assumptions));
+        assumptions.extend(
+            self.query.scenario.program.as_ref().into_iter().flat_map(Program::assumptions),
+        );
         assumptions.sort();
         assumptions.dedup();
 

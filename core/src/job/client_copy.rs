@@ -5,6 +5,7 @@ use alloc::format;
 use super::Job;
 use crate::{
     analysis::verdict::Anomaly,
+    program::SetupExt,
     protocol::Level,
     report::{NoteKind, NoteReport},
 };

@@ -9,7 +9,8 @@ use crate::{
         Directed, Query, QueryError, QueryResult, RandomRuns,
         writes::{Unjudged, WriteSearch},
     },
-    protocol::{ProtocolFamily, Reached, Role},
+    program::Reached,
+    protocol::{ProtocolFamily, Role},
     scenario::Scenario,
     simulate::simulate,
 };

@@ -7,7 +7,7 @@ use crate::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning, verdict::Anomaly},
     checker::Progress,
     explore::{Check, OneShardSearch, QueryResult, Skipped, SkippedWrites, Witness},
-    program::{Workload, workload::ConditionalWrite},
+    program::{SetupExt, Workload, workload::ConditionalWrite},
     report::{NoteKind, NoteReport},
     scenario::Link,
     simulate::simulate,

@@ -4,16 +4,15 @@
 //! only faults, which can be moved. A design reaches its search and its narrator through function
 //! pointers that only the parser sets, so that a page can load them later.
 
-use alloc::{boxed::Box, format, string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::Design;
-use coordinator_lab as lab;
 use serde::{Deserialize, Serialize};
 
-use super::{ANY_PROGRAM, Content, STEPS, first_error};
+use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS, first_error};
 use crate::{
     num::bounded,
-    protocol::{Costs, Process, ProcessId, Program, ProtocolInfo, Role, Setup, Variant, states},
+    protocol::{Costs, Process, ProgramKind, ProtocolInfo, Role, Variant, states},
 };
 
 /// The protocol id of all designs.
@@ -90,12 +89,12 @@ impl Schedule {
 }
 
 /// A design and the schedule of one run.
-pub(crate) struct Scheduled {
+pub struct Scheduled {
     pub(crate) design: Design,
     /// Without a schedule, each instance of a `may` job starts once.
     pub(crate) schedule: Option<Schedule>,
     pub(super) processes: Vec<Process>,
-    pub(super) text: String,
+    text: String,
 }
 
 /// The text of a design in links and files.
@@ -106,6 +105,20 @@ struct File {
     source: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     schedule: Option<Schedule>,
+}
+
+impl Content for Scheduled {
+    fn kind(&self) -> RunKind<'_> {
+        RunKind::Design(self)
+    }
+
+    fn name(&self) -> &str {
+        self.design.title()
+    }
+
+    fn text(&self) -> &str {
+        &self.text
+    }
 }
 
 impl Program {
@@ -119,9 +132,8 @@ impl Program {
         let roles = bounded(processes.len());
         let info = ProtocolInfo { participants: (roles, roles), ..ANY_DESIGN };
 
-        let program = lab::Program::without_code(design.title());
         let scheduled = Scheduled { design, schedule: file.schedule, processes, text };
-        Self::with_info(info, program, Content::Design(Box::new(scheduled)))
+        Self::new(ProgramKind::Design, info, scheduled)
     }
 
     /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of
@@ -147,8 +159,7 @@ impl Program {
 
     /// Returns the service design, if the program is one.
     pub fn design(&self) -> Option<&Design> {
-        let Content::Design(scheduled) = &self.data().content else { return None };
-        Some(&scheduled.downcast_ref::<Scheduled>()?.design)
+        if let RunKind::Design(scheduled) = self.kind() { Some(&scheduled.design) } else { None }
     }
 }
 
@@ -170,18 +181,5 @@ impl File {
             return Err(format!("a schedule can have at most {MAX_DESIGN_STEPS} turns"));
         }
         Ok(file)
-    }
-}
-
-impl Setup {
-    /// Returns the service design that the processes run, if any.
-    pub fn design(&self) -> Option<&Design> {
-        self.program.as_ref()?.design()
-    }
-
-    /// Returns whether a message stays on one machine. Even a design's message to its own role
-    /// crosses the network.
-    pub(crate) fn is_local(&self, from: ProcessId, to: ProcessId) -> bool {
-        self.share_host(from, to) && self.design().is_none()
     }
 }

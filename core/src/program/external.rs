@@ -1,18 +1,31 @@
 //! The methods of a [`Program`] that is written in another language.
 
-use alloc::{boxed::Box, string::String, sync::Arc, vec::Vec};
+use alloc::{string::String, sync::Arc, vec::Vec};
 
-use coordinator_lab as lab;
 use serde_json::Value;
 
 use super::{
-    Content,
+    Content, Program, RunKind,
     wire::{
         Declarations, External, LogMode, ParsedReplies, ProgramSource, Recording, Repeats, Replies,
         canonical,
     },
 };
-use crate::protocol::Program;
+use crate::protocol::ProgramKind;
+
+impl Content for External {
+    fn kind(&self) -> RunKind<'_> {
+        RunKind::External(self)
+    }
+
+    fn name(&self) -> &str {
+        &self.declarations.name
+    }
+
+    fn text(&self) -> &str {
+        &self.text
+    }
+}
 
 impl Program {
     /// Creates a program that gets its replies from a running process.
@@ -46,12 +59,7 @@ impl Program {
     }
 
     fn of_external(external: External) -> Self {
-        let program = lab::Program::without_code(&external.declarations.name);
-        Self::with_info(
-            external.declarations.info(),
-            program,
-            Content::External(Box::new(external)),
-        )
+        Self::new(ProgramKind::External, external.declarations.info(), external)
     }
 
     /// Returns whether the program is written in another language than the Lab's, whether it is
@@ -86,7 +94,7 @@ impl Program {
     }
 
     pub(crate) fn external(&self) -> Option<&External> {
-        if let Content::External(external) = &self.data().content { Some(external) } else { None }
+        if let RunKind::External(external) = self.kind() { Some(external) } else { None }
     }
 
     /// Returns whether a label without fields, such as `DO`, also refers to messages such as

@@ -3,8 +3,7 @@
 //! The simulator, the narrator and the search match the kind exhaustively, so that the compiler
 //! finds every place that a new kind needs.
 
-use super::{Plan, Scheduled, wire::External};
-use crate::protocol::{Program, Setup};
+use super::{LabSource, Plan, Program, Scheduled, wire::External};
 
 /// The kind of a run.
 ///
@@ -12,13 +11,13 @@ use crate::protocol::{Program, Setup};
 /// to compile there. Code outside the core asks for [`Capabilities`](crate::scenario::Capabilities)
 /// instead.
 #[derive(Clone, Copy)]
-pub(crate) enum RunKind<'a> {
-    /// A protocol of the registry, including a store that runs a script with values.
+pub enum RunKind<'a> {
+    /// A protocol of the registry.
     BuiltIn,
     /// A protocol that another crate implements in Rust.
     Custom,
     /// A program in the Lab's language.
-    Lab,
+    Lab(&'a LabSource),
     /// A program in another language, running or recorded.
     External(&'a External),
     /// The model of a user's saga.
@@ -41,7 +40,7 @@ impl<'a> RunKind<'a> {
     /// rules.
     pub(crate) const fn has_decisions(self) -> bool {
         match self {
-            Self::BuiltIn | Self::Custom | Self::Lab | Self::External(_) | Self::Workflow(_) => {
+            Self::BuiltIn | Self::Custom | Self::Lab(_) | Self::External(_) | Self::Workflow(_) => {
                 true
             }
             Self::Design(_) => false,
@@ -52,21 +51,8 @@ impl<'a> RunKind<'a> {
     /// chose.
     pub(crate) const fn has_source(self) -> bool {
         match self {
-            Self::Custom | Self::Lab | Self::External(_) => true,
+            Self::Custom | Self::Lab(_) | Self::External(_) => true,
             Self::BuiltIn | Self::Workflow(_) | Self::Design(_) => false,
         }
-    }
-}
-
-impl Setup {
-    /// Returns the kind of the run.
-    pub(crate) fn kind(&self) -> RunKind<'_> {
-        RunKind::of(self.program.as_ref(), self.is_custom())
-    }
-
-    /// Returns whether the protocol is a user's code: a program in any language, or a custom
-    /// protocol.
-    pub(crate) fn has_source(&self) -> bool {
-        self.kind().has_source()
     }
 }

@@ -1,46 +1,82 @@
-//! The methods of a [`Program`] that is a script with values.
+//! A script with values, as a scenario stores it.
 //!
 //! The simulator follows the script's order of statements, and the search ignores it.
 
 use alloc::{
-    boxed::Box,
     string::{String, ToString},
+    sync::Arc,
+    vec::Vec,
 };
+use core::any::Any;
 
-use coordinator_lab as lab;
+use super::{PACK, Pack, Workload};
+use crate::protocol::{Script, ScriptValues};
 
-use super::{ANY_PROGRAM, Checked, Content, Workload};
-use crate::protocol::{Program, Script};
+/// A shared handle to a [`Workload`]. Code that only passes it on links none of the workload's code.
+#[derive(Clone, Debug, Eq)]
+pub struct StoredWorkload(Arc<dyn ScriptValues>);
 
-/// A workload with its text and its script, which every build of a scenario needs without linking
-/// their code.
+impl PartialEq for StoredWorkload {
+    fn eq(&self, other: &Self) -> bool {
+        self.text() == other.text()
+    }
+}
+
+/// A workload with its text and its script, which every build of a scenario needs.
 pub(super) struct Stored {
-    workload: Workload,
-    pub(super) text: String,
+    pub(super) workload: Workload,
+    text: String,
     script: Script,
+    pack: Pack,
 }
 
-impl Program {
-    /// Creates a program that carries a workload. It has no code: a built-in store runs its script.
-    pub(crate) fn of_workload(workload: Workload) -> Self {
-        let stored = Stored { text: workload.to_string(), script: workload.script(), workload };
-        let program = lab::Program::without_code("Script");
-        Self::with_info(ANY_PROGRAM, program, Content::Workload(Box::new(stored)))
-    }
-
-    /// Returns the script with values, if the program is one rather than a user's code.
-    pub fn workload(&self) -> Option<&Workload> {
-        self.data().stored_workload().map(|stored| &stored.workload)
-    }
-
-    /// Returns [`Workload::script`] of the workload, if the program is one.
-    pub(crate) fn workload_script(&self) -> Option<&Script> {
-        self.data().stored_workload().map(|stored| &stored.script)
+impl Stored {
+    pub(super) fn of(values: &dyn ScriptValues) -> &Self {
+        let values: &dyn Any = values;
+        values.downcast_ref().expect("only `StoredWorkload::new` creates a script with values")
     }
 }
 
-impl Checked {
-    pub(super) fn stored_workload(&self) -> Option<&Stored> {
-        if let Content::Workload(stored) = &self.content { stored.downcast_ref() } else { None }
+impl ScriptValues for Stored {
+    fn text(&self) -> &str {
+        &self.text
+    }
+
+    fn key_name(&self, key: u8) -> &str {
+        self.workload.name(key)
+    }
+
+    fn original_of(&self, transaction: usize) -> Option<usize> {
+        self.workload.original_of(transaction)
+    }
+}
+
+impl StoredWorkload {
+    pub(crate) fn new(workload: Workload) -> Self {
+        let (text, script) = (workload.to_string(), workload.script());
+        Self(Arc::new(Stored { workload, text, script, pack: PACK }))
+    }
+
+    /// Returns the text that files and links store.
+    pub fn text(&self) -> &str {
+        self.0.text()
+    }
+
+    pub(crate) fn workload(&self) -> &Workload {
+        &Stored::of(&*self.0).workload
+    }
+
+    /// Returns [`Workload::script`].
+    pub(crate) fn script(&self) -> &Script {
+        &Stored::of(&*self.0).script
+    }
+
+    /// Returns the text, compressed for a link.
+    pub(crate) fn packed(&self) -> Vec<u8> {
+        (Stored::of(&*self.0).pack)(self.text())
+    }
+
+    pub(crate) fn values(&self) -> Arc<dyn ScriptValues> {
+        self.0.clone()
     }
 }

@@ -7,7 +7,8 @@ use alloc::{
     vec::Vec,
 };
 
-use crate::protocol::{Assumption, Program};
+use super::Program;
+use crate::protocol::Assumption;
 
 impl Program {
     /// Returns an instruction that declares an assumption, without a full stop.

@@ -19,7 +19,7 @@ use alloc::{
     vec::Vec,
 };
 
-use crate::protocol::Setup;
+use crate::{program::SetupExt, protocol::Setup};
 pub(crate) use greeting::{ANY_EXTERNAL, Declarations, EXTERNAL, LogMode};
 pub use json::canonical;
 pub(crate) use parsed::{Occasion, ParsedReplies};
@@ -61,7 +61,7 @@ pub trait Replies: Send + Sync {
 }
 
 /// The declarations and replies of a program in another language.
-pub(crate) struct External {
+pub struct External {
     pub(crate) declarations: Declarations,
     pub(crate) replies: Arc<dyn Replies>,
     pub(crate) parsed: ParsedReplies,
@@ -79,7 +79,7 @@ pub(crate) struct External {
 /// Returns the error that the simulator reads in place of a reply of the process `name`, in the form
 /// of a reply. Returns `None` if the reply is valid, or the run has no such process or no program.
 pub fn rejection(setup: &Setup, name: &str, reply: &str) -> Option<String> {
-    let declarations = &setup.program.as_ref()?.external()?.declarations;
+    let declarations = &setup.program()?.external()?.declarations;
     let Failure { line, message } =
         Reply::parse(reply, declarations, (setup, setup.named(name)?), 0).err()?;
     Some(serde_json::json!({ "error": message, "line": line }).to_string())

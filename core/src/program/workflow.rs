@@ -1,19 +1,18 @@
 //! The methods of a [`Program`] that is a saga workflow.
 
-use alloc::{borrow::Cow, boxed::Box, format, string::String, vec::Vec};
+use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-use coordinator_lab as lab;
 use coordinator_workflow::{
     Definition, Interruption, Move, Reactions, Run, StateId, TaskId, Workflow,
 };
 use serde::{Deserialize, Serialize};
 
-use super::{ANY_PROGRAM, Content, STEPS};
+use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
 use crate::{
     num::bounded,
     protocol::{
-        Costs, INTERRUPT_TIMEOUTS, Process, Program, ProtocolFamily, ProtocolInfo, Role, TimerInfo,
-        Variant, WORKFLOW, states,
+        Costs, INTERRUPT_TIMEOUTS, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role,
+        TimerInfo, Variant, WORKFLOW, states,
     },
 };
 
@@ -66,10 +65,10 @@ pub(crate) struct Decisions {
 }
 
 /// A workflow and the decisions of one run.
-pub(crate) struct Plan {
+pub struct Plan {
     pub(crate) workflow: Workflow,
     pub(crate) decisions: Decisions,
-    pub(super) text: String,
+    text: String,
 }
 
 /// The text of a workflow in links and files.
@@ -81,6 +80,20 @@ struct File {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     reactions: Option<Reactions>,
     decisions: Decisions,
+}
+
+impl Content for Plan {
+    fn kind(&self) -> RunKind<'_> {
+        RunKind::Workflow(self)
+    }
+
+    fn name(&self) -> &str {
+        &self.workflow.definition().name
+    }
+
+    fn text(&self) -> &str {
+        &self.text
+    }
 }
 
 impl Program {
@@ -106,9 +119,8 @@ impl Program {
         let participants = (services, services);
         let info = ProtocolInfo { assumptions, timers, participants, ..ANY_WORKFLOW };
 
-        let program = lab::Program::without_code(&file.definition.name);
         let plan = Plan { workflow, decisions: file.decisions, text };
-        Self::with_info(info, program, Content::Workflow(Box::new(plan)))
+        Self::new(ProgramKind::Workflow, info, plan)
     }
 
     /// Returns whether a text is meant as a workflow, rather than as a Lab source or a recording.
@@ -176,7 +188,7 @@ impl Program {
     }
 
     pub(crate) fn plan(&self) -> Option<&Plan> {
-        if let Content::Workflow(plan) = &self.data().content { plan.downcast_ref() } else { None }
+        if let RunKind::Workflow(plan) = self.kind() { Some(plan) } else { None }
     }
 }
 

@@ -30,7 +30,10 @@ use error::Problem;
 pub use error::WorkloadError;
 pub use formula::{Comparison, Condition, Formula, Operand, Sum, Term};
 
-use crate::protocol::{Operation, Program, Script, ScriptError, Setup};
+use crate::{
+    program::SetupExt,
+    protocol::{Operation, Script, ScriptError, Setup},
+};
 
 /// The keys, transactions and order of statements of a store's run.
 ///
@@ -71,17 +74,6 @@ pub enum Statement {
     /// If the formula uses that key and no earlier statement of the transaction does, the write is
     /// an *atomic update*: the shard reads the key `FOR UPDATE` and writes it in one step.
     Write(Formula),
-}
-
-impl Operation {
-    /// The verb of a read.
-    pub(crate) const READ: u8 = 0;
-    /// The verb of a write.
-    pub(crate) const WRITE: u8 = 1;
-    /// The verb of a read `FOR UPDATE`, which only the script of a [`Workload`] may use.
-    pub(crate) const READ_FOR_UPDATE: u8 = 2;
-    /// The verb of an atomic update, which only the script of a [`Workload`] may use.
-    pub(crate) const UPDATE: u8 = 3;
 }
 
 impl Workload {
@@ -278,26 +270,5 @@ impl Statement {
             Self::Write(_) => Operation::WRITE,
         };
         Operation { verb, object: self.key() }
-    }
-}
-
-impl Setup {
-    /// Returns the name of a key of the script.
-    pub fn key_name(&self, key: u8) -> &str {
-        match self.workload() {
-            Some(workload) => workload.name(key),
-            None => derived::NAMES.get(usize::from(key)).copied().unwrap_or("?"),
-        }
-    }
-
-    /// Returns the script with values that the scenario carries. Unlike [`Workload::of`], it
-    /// derives none.
-    pub(crate) fn workload(&self) -> Option<&Workload> {
-        self.config.workload.as_ref().and_then(Program::workload)
-    }
-
-    /// Stores a workload apart from [`Self::program`], which holds only a user's code.
-    pub(crate) fn set_workload(&mut self, program: Program) {
-        self.config.workload = Some(program);
     }
 }

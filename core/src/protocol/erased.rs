@@ -12,8 +12,8 @@ use core::{
 };
 
 use super::{
-    Context, Effect, Fact, Input, Machine, MessageInfo, Outbox, Phase, ProcessSet, Purpose,
-    Reached, RecordInfo, Setup, Status, Timer, WorkOutcome, tally::Tally,
+    Context, Effect, Fact, Hooks, Input, Machine, MessageInfo, Outbox, Phase, Positions,
+    ProcessSet, Purpose, RecordInfo, Setup, Status, Timer, WorkOutcome, tally::Tally,
 };
 
 /// A state machine that delegates to the one in [`super::Setup::code`].
@@ -27,17 +27,8 @@ impl Machine for Erased {
     type Record = AnyRecord;
     type Timer = u8;
 
-    /// Returns no options, because the underlying state machine reads its own.
-    fn config(_setup: &Setup) -> &() {
-        &()
-    }
-
     fn boot(cx: AnyContext<'_>, log: &[AnyRecord], out: &mut AnyOutbox) -> AnyNode {
         cx.setup.code.0.boot(cx, log, out)
-    }
-
-    fn restart_empty(cx: AnyContext<'_>, node: &mut AnyNode, out: &mut AnyOutbox) {
-        cx.setup.code.0.restart_empty(cx, node, out);
     }
 
     fn step(cx: AnyContext<'_>, node: &mut AnyNode, input: AnyInput, out: &mut AnyOutbox) {
@@ -50,6 +41,12 @@ impl Machine for Erased {
 
     fn awaits(cx: AnyContext<'_>, node: &AnyNode, timer: u8) -> ProcessSet {
         cx.setup.code.0.awaits(cx, node, timer)
+    }
+}
+
+impl Hooks for Erased {
+    fn restart_empty(cx: AnyContext<'_>, node: &mut AnyNode, out: &mut AnyOutbox) {
+        cx.setup.code.0.restart_empty(cx, node, out);
     }
 
     fn tally(cx: AnyContext<'_>, node: &AnyNode, awaited: ProcessSet) -> Option<Tally> {
@@ -64,11 +61,11 @@ impl Machine for Erased {
         cx.setup.code.0.variables(cx, node)
     }
 
-    fn reached_by_boot(cx: AnyContext<'_>, log: &[AnyRecord]) -> Reached {
+    fn reached_by_boot(cx: AnyContext<'_>, log: &[AnyRecord]) -> Positions {
         cx.setup.code.0.reached_by_boot(cx, log)
     }
 
-    fn reached_by_step(cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Reached {
+    fn reached_by_step(cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Positions {
         cx.setup.code.0.reached_by_step(cx, node, input)
     }
 }
@@ -79,11 +76,11 @@ pub struct Code(&'static dyn Operations);
 
 impl Code {
     /// Returns the handle for state machine `M`.
-    pub const fn of<M: Machine>() -> Self {
+    pub const fn of<M: Hooks>() -> Self {
         Self(&Of::<M>(PhantomData))
     }
 
-    /// Calls [`Machine::line`].
+    /// Calls [`Hooks::line`].
     pub(crate) fn line(self, node: &AnyNode) -> Option<u32> {
         self.0.line(node)
     }
@@ -136,13 +133,13 @@ trait Operations: Sync {
     fn take_passed_states(&self, cx: AnyContext<'_>, node: &mut AnyNode) -> Vec<Status>;
     fn line(&self, node: &AnyNode) -> Option<u32>;
     fn variables(&self, cx: AnyContext<'_>, node: &AnyNode) -> Vec<Fact>;
-    fn reached_by_boot(&self, cx: AnyContext<'_>, log: &[AnyRecord]) -> Reached;
-    fn reached_by_step(&self, cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Reached;
+    fn reached_by_boot(&self, cx: AnyContext<'_>, log: &[AnyRecord]) -> Positions;
+    fn reached_by_step(&self, cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Positions;
 }
 
 struct Of<M>(PhantomData<fn() -> M>);
 
-impl<M: Machine> Operations for Of<M> {
+impl<M: Hooks> Operations for Of<M> {
     fn machine(&self) -> TypeId {
         TypeId::of::<M>()
     }
@@ -190,11 +187,11 @@ impl<M: Machine> Operations for Of<M> {
         M::variables(known_context(cx), state::<M>(node))
     }
 
-    fn reached_by_boot(&self, cx: AnyContext<'_>, log: &[AnyRecord]) -> Reached {
+    fn reached_by_boot(&self, cx: AnyContext<'_>, log: &[AnyRecord]) -> Positions {
         M::reached_by_boot(known_context(cx), &known_log::<M>(log))
     }
 
-    fn reached_by_step(&self, cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Reached {
+    fn reached_by_step(&self, cx: AnyContext<'_>, node: &AnyNode, input: &AnyInput) -> Positions {
         M::reached_by_step(known_context(cx), state::<M>(node), &known_input::<M>(input))
     }
 }

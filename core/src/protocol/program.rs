@@ -1,76 +1,87 @@
-//! The handle through which a run holds what a user wrote. `crate::program` defines what is behind
-//! it, and the methods that look inside.
+//! What the contract knows about a user's program, and about a store's script with values. The code
+//! that reads and runs them implements these traits.
 
-use alloc::sync::Arc;
 use core::{
     any::Any,
-    fmt,
+    fmt::{self, Debug},
     hash::{Hash, Hasher},
 };
 
-pub use coordinator_lab::Reached;
-
 use super::ProtocolInfo;
 
-/// A shared handle to a checked program. Programs are equal if their [texts](Self::text) are,
-/// except that a [connected](Self::connected) program equals only itself.
-#[derive(Clone)]
-pub struct Program(Arc<dyn ProgramData>);
+/// The form in which a user wrote a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProgramKind {
+    /// A program in the Lab's language.
+    Lab,
+    /// A program in another language, running or recorded.
+    External,
+    /// The model of a saga.
+    Workflow,
+    /// A service design.
+    Design,
+}
 
-/// What the contract needs to know about any kind of program.
-pub(crate) trait ProgramData: Any + Send + Sync {
-    fn name(&self) -> &str;
-    fn text(&self) -> &str;
+/// A user's program that the processes of a run execute.
+pub trait UserProgram: Any + Debug + Send + Sync {
+    /// Returns the form in which the program is written.
+    fn program_kind(&self) -> ProgramKind;
+
+    /// Returns the metadata that the program declares.
     fn info(&self) -> &ProtocolInfo;
-    /// Returns whether the replies come from a running process, so that the text does not determine
-    /// them.
-    fn is_connected(&self) -> bool;
+
+    /// Returns the name that a workflow gives to a service, counted from 0.
+    fn service_name(&self, service: usize) -> Option<&str>;
+
+    /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
+    fn retriable_steps(&self) -> u64;
+
+    /// Returns whether `other` is the same program.
+    fn is(&self, other: &dyn Any) -> bool;
 }
 
-impl Program {
-    pub(crate) fn of(data: impl ProgramData) -> Self {
-        Self(Arc::new(data))
-    }
-
-    /// Returns the name that the program declares.
-    pub fn name(&self) -> &str {
-        self.0.name()
-    }
-
-    /// Returns the text that files and links store: a Lab source, a recording, a workflow, a design
-    /// or a script.
-    pub fn text(&self) -> &str {
-        self.0.text()
-    }
-
-    /// Returns the program's protocol metadata.
-    pub fn info(&self) -> &ProtocolInfo {
-        self.0.info()
-    }
-
-    /// Returns the data that was passed to [`Self::of`].
-    pub(crate) fn as_any(&self) -> &dyn Any {
-        &*self.0
-    }
-}
-
-impl PartialEq for Program {
+impl PartialEq for dyn UserProgram {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
-            || (self.text() == other.text() && !self.0.is_connected() && !other.0.is_connected())
+        self.is(other)
     }
 }
 
-impl Eq for Program {}
+impl Eq for dyn UserProgram {}
 
-impl Hash for Program {
+impl Hash for dyn UserProgram {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.info().id.hash(state);
+    }
+}
+
+/// A built-in store's script with values. Two scripts are equal if their texts are.
+pub trait ScriptValues: Any + Send + Sync {
+    /// Returns the text that files and links store.
+    fn text(&self) -> &str;
+
+    /// Returns the name of a key.
+    fn key_name(&self, key: u8) -> &str;
+
+    /// Returns the transaction that this one retries, if any. Both are counted from 0.
+    fn original_of(&self, transaction: usize) -> Option<usize>;
+}
+
+impl PartialEq for dyn ScriptValues {
+    fn eq(&self, other: &Self) -> bool {
+        self.text() == other.text()
+    }
+}
+
+impl Eq for dyn ScriptValues {}
+
+impl Hash for dyn ScriptValues {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.text().hash(state);
     }
 }
 
-impl fmt::Debug for Program {
+impl Debug for dyn ScriptValues {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Program").field(&self.name()).finish()
+        self.text().fmt(f)
     }
 }

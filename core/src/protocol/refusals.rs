@@ -2,7 +2,7 @@
 //! performed again, and so may a `prepare` that met a conflict. A process that forgets its refusal
 //! can then contradict it.
 
-use super::{OptionInfo, OptionKind, Program, Setup, Work, WorkOutcome};
+use super::{OptionInfo, OptionKind, Setup, UserProgram, Work, WorkOutcome};
 
 /// The largest value of [`REFUSALS`].
 pub(crate) const MAX_REFUSALS: u8 = 8;
@@ -39,12 +39,12 @@ enum LimitedWork {
 impl RefusalsLeft {
     /// Returns the number at the beginning of a run.
     pub(crate) fn new(setup: &Setup) -> Self {
-        let program = setup.program.as_ref();
+        let program = setup.program.as_deref();
         let place = program.and_then(|program| program.info().option(REFUSALS.id));
         match place.map_or(0, |place| setup.options.get(place)) {
             0 => Self {
                 count: RETRIABLE_REFUSALS,
-                limited: LimitedWork::Steps(program.map_or(0, Program::retriable_steps)),
+                limited: LimitedWork::Steps(program.map_or(0, UserProgram::retriable_steps)),
             },
             count => Self { count, limited: LimitedWork::All },
         }

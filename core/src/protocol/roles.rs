@@ -16,7 +16,7 @@ pub trait RoleMachine<M: Machine>: Sized {
     /// As [`Machine::awaits`].
     fn awaits(&self, cx: Context<'_, M>, timer: M::Timer) -> ProcessSet;
 
-    /// As `Machine::tally`.
+    /// As [`Hooks::tally`](super::Hooks::tally).
     fn tally(&self, _cx: Context<'_, M>, _awaited: ProcessSet) -> Option<Tally> {
         None
     }
@@ -82,15 +82,6 @@ macro_rules! roles {
                 match node { $(Node::$part(part) => part.awaits(cx, timer)),+ }
             }
 
-            fn tally(
-                cx: $crate::protocol::Context<'_, Self>,
-                node: &Node,
-                awaited: $crate::protocol::ProcessSet,
-            ) -> Option<$crate::protocol::tally::Tally> {
-                use $crate::protocol::RoleMachine;
-                match node { $(Node::$part(part) => part.tally(cx, awaited)),+ }
-            }
-
             fn forget_display(node: &mut Node) {
                 use $crate::protocol::RoleMachine;
                 match node { $(Node::$part(part) => RoleMachine::<Self>::forget_display(part)),+ }
@@ -99,6 +90,17 @@ macro_rules! roles {
             fn rename_node(node: &mut Node, names: &$crate::protocol::Names) {
                 use $crate::protocol::RoleMachine;
                 match node { $(Node::$part(part) => RoleMachine::<Self>::rename(part, names)),+ }
+            }
+        }
+
+        impl $crate::protocol::Hooks for $machine {
+            fn tally(
+                cx: $crate::protocol::Context<'_, Self>,
+                node: &Node,
+                awaited: $crate::protocol::ProcessSet,
+            ) -> Option<$crate::protocol::tally::Tally> {
+                use $crate::protocol::RoleMachine;
+                match node { $(Node::$part(part) => part.tally(cx, awaited)),+ }
             }
         }
     };

@@ -4,8 +4,8 @@ use alloc::{string::String, sync::Arc, vec::Vec};
 use core::{any::Any, fmt, hash};
 
 use super::{
-    Code, Configuration, Level, Options, Process, ProcessId, ProcessSet, Program, Protocol,
-    ProtocolInfo, Role, Script, StoryRole,
+    Code, Configuration, Level, Options, Process, ProcessId, ProcessSet, ProgramKind, Protocol,
+    ProtocolInfo, Role, Script, ScriptValues, StoryRole, UserProgram,
 };
 use crate::{num::bounded, words};
 
@@ -22,8 +22,10 @@ pub struct Setup {
     pub participants: u8,
     /// The transactions. The nth process runs the nth transaction.
     pub script: Script,
-    /// The user's code that the processes run, if any. It is never a script with values.
-    pub program: Option<Program>,
+    /// The user's code that the processes run, if any.
+    pub program: Option<Arc<dyn UserProgram>>,
+    /// The values and the order of a built-in store's script, if the scenario has them.
+    pub values: Option<Arc<dyn ScriptValues>>,
     /// All processes, indexed by [`ProcessId`].
     pub processes: Vec<Process>,
 }
@@ -117,7 +119,12 @@ impl Setup {
 
     /// Returns the metadata of a program or a custom protocol.
     pub(crate) fn user_info(&self) -> Option<&ProtocolInfo> {
-        self.program.as_ref().map(Program::info).or(self.config.custom)
+        self.program.as_deref().map(UserProgram::info).or(self.config.custom)
+    }
+
+    /// Returns the form of the user's program, if the processes run one.
+    pub fn program_kind(&self) -> Option<ProgramKind> {
+        self.program.as_deref().map(UserProgram::program_kind)
     }
 }
 
@@ -137,8 +144,6 @@ pub struct Configured {
     level: Option<Level>,
     /// The metadata of the protocol, if it is a custom one.
     custom: Option<&'static ProtocolInfo>,
-    /// The script with values, if the scenario has one.
-    pub(crate) workload: Option<Program>,
     pub(crate) record_label: fn(&Self, &str) -> Option<String>,
 }
 
@@ -151,7 +156,6 @@ impl Configured {
             is_shop: false,
             level: None,
             custom: None,
-            workload: None,
             record_label: |_, _| None,
         }
     }
@@ -171,9 +175,12 @@ impl Configured {
         Self { custom: Some(info), level: None, ..Self::of::<P>(config) }
     }
 
-    /// Returns the options of a run.
-    pub(super) fn get<C: 'static>(&self) -> &C {
-        self.config.downcast_ref().expect("a setup holds the options of the machine that it names")
+    /// Returns the options of a run. A machine without options, such as [`Erased`](super::Erased),
+    /// can run in any setup.
+    pub(crate) fn get<C: 'static>(&self) -> &C {
+        let none: &dyn Any = &();
+        let options = none.downcast_ref().or_else(|| self.config.downcast_ref());
+        options.expect("a setup holds the options of the machine that it names")
     }
 }
 
@@ -185,8 +192,8 @@ impl fmt::Debug for Configured {
 }
 
 impl PartialEq for Configured {
-    fn eq(&self, other: &Self) -> bool {
-        self.workload == other.workload
+    fn eq(&self, _: &Self) -> bool {
+        true
     }
 }
 

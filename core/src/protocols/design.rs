@@ -11,7 +11,7 @@ use coordinator_design::{Advance, Design, Stop, Value};
 
 use crate::{
     num::bounded,
-    program::ANY_DESIGN,
+    program::{ANY_DESIGN, SetupExt},
     protocol::{
         self, Fact, FactValue, Input, MessageInfo, OutcomeStatus, Phase, Process, ProcessId,
         ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Status,
@@ -134,6 +134,8 @@ impl protocol::Machine for Services {
         ProcessSet::EMPTY
     }
 }
+
+impl protocol::Hooks for Services {}
 
 impl Protocol for Services {
     const INFO: ProtocolInfo = ANY_DESIGN;

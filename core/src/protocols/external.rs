@@ -9,7 +9,10 @@ use alloc::{format, string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
 use crate::{
-    program::wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Occasion, Reply, State},
+    program::{
+        SetupExt,
+        wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Occasion, Reply, State},
+    },
     protocol::{
         self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
         Protocol, ProtocolInfo, Purpose, RecordInfo, Status, WorkOutcome,
@@ -160,7 +163,9 @@ impl protocol::Machine for External {
         let awaits = node.state.as_ref().and_then(|it| it.awaits.get(usize::from(timer)));
         awaits.copied().unwrap_or_default()
     }
+}
 
+impl protocol::Hooks for External {
     fn variables(_cx: Cx<'_>, node: &Node) -> Vec<Fact> {
         node.state.as_deref().map(State::variables).unwrap_or_default()
     }
@@ -230,7 +235,7 @@ const fn bit(timer: u8) -> u64 {
 
 impl<'a> protocol::Context<'a, External> {
     fn external(self) -> &'a wire::External {
-        let external = self.setup.program.as_ref().and_then(protocol::Program::external);
+        let external = self.setup.program().and_then(crate::program::Program::external);
         external.expect("no scenario is built without its program")
     }
 

@@ -16,11 +16,11 @@ use core::hash::{Hash, Hasher};
 use coordinator_lab::{self as lab, Position};
 
 use crate::{
-    program::{ANY_PROGRAM, decision_of, vote_of},
+    program::{ANY_PROGRAM, SetupExt, decision_of, vote_of},
     protocol::{
-        self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Process,
-        ProcessId, ProcessSet, Program, Protocol, ProtocolInfo, Purpose, Reached, RecordInfo,
-        Setup, Status, Timer, Work, WorkOutcome,
+        self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Positions,
+        Process, ProcessId, ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, Status,
+        Timer, Work, WorkOutcome,
     },
 };
 
@@ -109,7 +109,7 @@ impl protocol::Machine for Scripted {
 
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
-        let node = cx.program().checked().boot(&cx.cast(), &log_to(log), &mut effects);
+        let node = cx.program().boot(&cx.cast(), &log_to(log), &mut effects);
 
         // A process that boots with an empty log must have no effects until the transaction starts.
         if !log.is_empty() {
@@ -117,15 +117,6 @@ impl protocol::Machine for Scripted {
             tell_failure(&node, out);
         }
         node
-    }
-
-    fn restart_empty(cx: Cx<'_>, node: &mut lab::Node, out: &mut Out) {
-        if node.failure().is_none() {
-            let mut effects = lab::Outbox::new();
-            cx.program().checked().step(&cx.cast(), node, lab::Input::EmptyRestart, &mut effects);
-            cx.emit(effects, out);
-            tell_failure(node, out);
-        }
     }
 
     fn step(cx: Cx<'_>, node: &mut lab::Node, input: Input<Message, u8>, out: &mut Out) {
@@ -138,13 +129,13 @@ impl protocol::Machine for Scripted {
         }
 
         let mut effects = lab::Outbox::new();
-        cx.program().checked().step(&cx.cast(), node, input_to(&input), &mut effects);
+        cx.program().step(&cx.cast(), node, input_to(&input), &mut effects);
         cx.emit(effects, out);
         tell_failure(node, out);
     }
 
     fn status(cx: Cx<'_>, node: &lab::Node) -> Status {
-        let program = cx.program().checked();
+        let program = cx.program();
         let state = program.state(node).expect("a process is in a state of its program");
         let mut facts: Vec<Fact> =
             program.facts(node).into_iter().map(|(name, value)| cx.fact(name, value)).collect();
@@ -155,34 +146,49 @@ impl protocol::Machine for Scripted {
         status_of(state, facts)
     }
 
+    fn awaits(cx: Cx<'_>, node: &lab::Node, timer: u8) -> ProcessSet {
+        ProcessSet::from_bits(cx.program().awaits(&cx.cast(), node, timer).0)
+    }
+
+    fn rename_node(node: &mut lab::Node, names: &Names) {
+        node.rename(&|process| names.of(ProcessId(process)).0);
+    }
+}
+
+impl protocol::Hooks for Scripted {
+    fn restart_empty(cx: Cx<'_>, node: &mut lab::Node, out: &mut Out) {
+        if node.failure().is_none() {
+            let mut effects = lab::Outbox::new();
+            cx.program().step(&cx.cast(), node, lab::Input::EmptyRestart, &mut effects);
+            cx.emit(effects, out);
+            tell_failure(node, out);
+        }
+    }
+
     fn take_passed_states(cx: Cx<'_>, node: &mut lab::Node) -> Vec<Status> {
-        let passed = cx.program().checked().take_passed_states(node);
+        let passed = cx.program().take_passed_states(node);
         passed.map(|state| status_of(state, Vec::new())).collect()
     }
 
-    fn awaits(cx: Cx<'_>, node: &lab::Node, timer: u8) -> ProcessSet {
-        ProcessSet::from_bits(cx.program().checked().awaits(&cx.cast(), node, timer).0)
-    }
-
     fn variables(cx: Cx<'_>, node: &lab::Node) -> Vec<Fact> {
-        let mut roles = cx.program().checked().roles().iter();
+        let mut roles = cx.program().roles().iter();
         let role =
             roles.find(|it| ProcessSet::from_bits(cx.cast().with_role(it.role).0).contains(cx.me));
         let variables = role.iter().flat_map(|role| &role.variables).zip(node.values());
         variables.map(|(variable, value)| cx.fact(&variable.name, *value)).collect()
     }
 
-    fn rename_node(node: &mut lab::Node, names: &Names) {
-        node.rename(&|process| names.of(ProcessId(process)).0);
+    fn reached_by_boot(cx: Cx<'_>, log: &[Record]) -> Positions {
+        positions(&cx.program().reached_by_boot(&cx.cast(), &log_to(log)))
     }
 
-    fn reached_by_boot(cx: Cx<'_>, log: &[Record]) -> Reached {
-        cx.program().checked().reached_by_boot(&cx.cast(), &log_to(log))
+    fn reached_by_step(cx: Cx<'_>, node: &lab::Node, input: &Input<Message, u8>) -> Positions {
+        positions(&cx.program().reached_by_step(&cx.cast(), node, input_to(input)))
     }
+}
 
-    fn reached_by_step(cx: Cx<'_>, node: &lab::Node, input: &Input<Message, u8>) -> Reached {
-        cx.program().checked().reached_by_step(&cx.cast(), node, input_to(input))
-    }
+fn positions(reached: &lab::Reached) -> Positions {
+    reached.iter().map(|at| (at.line, at.column)).collect()
 }
 
 impl Protocol for Scripted {
@@ -194,7 +200,7 @@ impl Protocol for Scripted {
     }
 
     fn interchangeable(setup: &Setup) -> bool {
-        setup.program.as_ref().is_some_and(|program| program.checked().interchangeable())
+        setup.lab().is_some_and(lab::Program::interchangeable)
     }
 
     // The display names of messages and records are not updated. No process reads them, and a
@@ -209,8 +215,8 @@ impl Protocol for Scripted {
 }
 
 impl<'a> protocol::Context<'a, Scripted> {
-    fn program(self) -> &'a Program {
-        self.setup.program.as_ref().expect("no scenario is built without its program")
+    fn program(self) -> &'a lab::Program {
+        self.setup.lab().expect("no scenario is built without its program")
     }
 
     /// Returns the assignment of roles that is passed to the program.
@@ -248,9 +254,9 @@ impl<'a> protocol::Context<'a, Scripted> {
             }
             lab::Value::Processes(lab::Processes::NONE) => FactValue::Word("{}".into()),
             lab::Value::Processes(set) => FactValue::Processes(ProcessSet::from_bits(set.0)),
-            lab::Value::Truth(_) | lab::Value::Word(_) => FactValue::Word(
-                self.program().checked().value_text(value, &|id| self.name(id)).into(),
-            ),
+            lab::Value::Truth(_) | lab::Value::Word(_) => {
+                FactValue::Word(self.program().value_text(value, &|id| self.name(id)).into())
+            }
         };
         Fact { name: Cow::Owned(name.into()), value }
     }
@@ -260,7 +266,7 @@ impl<'a> protocol::Context<'a, Scripted> {
     }
 
     fn message(self, value: lab::Message, line: u32) -> Message {
-        let program = self.program().checked();
+        let program = self.program();
         let declared = &program.messages()[usize::from(value.declaration)];
         let phase = match declared.phase {
             lab::Phase::Request => Phase::Request,
@@ -280,7 +286,7 @@ impl<'a> protocol::Context<'a, Scripted> {
     }
 
     fn record(self, value: lab::Record, line: u32) -> Record {
-        let program = self.program().checked();
+        let program = self.program();
         let kind = match program.records()[usize::from(value.declaration)].purpose {
             lab::Purpose::Begin => Purpose::Begin,
             lab::Purpose::Prepare => Purpose::Prepare,

@@ -167,7 +167,7 @@ impl Protocol for ThreePhase {
 
 /// Returns whether a restarted participant only asks for the decision.
 pub(super) fn recovers_passively(setup: &Setup) -> bool {
-    !<ThreePhase as crate::protocol::Machine>::config(setup).lets_recovered_vote()
+    !setup.config.get::<Config>().lets_recovered_vote()
 }
 
 /// Returns every process but this one.

@@ -63,7 +63,7 @@ pub(crate) use sheet::Clause;
 pub(super) use sheet::wording;
 
 use crate::protocol::{
-    Context, Decision, Initiator, Machine, MessageInfo, Names, Outbox, Phase, Process, ProcessId,
+    Context, Decision, Initiator, MessageInfo, Names, Outbox, Phase, Process, ProcessId,
     ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, WorkOutcome, roles, timers,
 };
 
@@ -158,7 +158,7 @@ impl Protocol for TwoPhase {
 
     /// Returns `true` unless a participant initiates or shares the coordinator's machine.
     fn interchangeable(setup: &Setup) -> bool {
-        let config = Self::config(setup);
+        let config = setup.config.get::<Config>();
         config.initiator == Initiator::Coordinator && !config.colocated
     }
 

@@ -17,7 +17,7 @@ pub(crate) use reply::Reply;
 use service::Service;
 
 use crate::{
-    program::{ANY_WORKFLOW, Plan},
+    program::{ANY_WORKFLOW, Plan, SetupExt},
     protocol::{
         self, Input, MessageInfo, Phase, Process, ProcessId, ProcessSet, Protocol, ProtocolInfo,
         Purpose, RecordInfo, Status,
@@ -184,6 +184,8 @@ impl protocol::Machine for Orchestration {
     }
 }
 
+impl protocol::Hooks for Orchestration {}
+
 impl Protocol for Orchestration {
     const INFO: ProtocolInfo = ANY_WORKFLOW;
 
@@ -195,7 +197,7 @@ impl Protocol for Orchestration {
 
 impl<'a> protocol::Context<'a, Orchestration> {
     fn plan(self) -> &'a Plan {
-        let plan = self.setup.program.as_ref().and_then(protocol::Program::plan);
+        let plan = self.setup.program().and_then(crate::program::Program::plan);
         plan.expect("no scenario is built without its program")
     }
 }

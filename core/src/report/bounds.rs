@@ -15,7 +15,7 @@ use crate::{
     explore::{
         Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing,
     },
-    program::Workload,
+    program::{SetupExt, Workload},
     protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
     scenario::Scenario,
     words::counted,
@@ -107,8 +107,8 @@ fn task_errors(scenario: &Scenario) -> Option<String> {
 
 /// Returns the name of the variant, with the options that differ from it or that bound its retries.
 pub(super) fn protocol(scenario: &Scenario) -> String {
-    if let Some(program) = scenario.user_program() {
-        return program.checked().name().into();
+    if let Some(program) = scenario.program.as_ref() {
+        return program.name().into();
     }
 
     let info = scenario.info();
@@ -175,7 +175,7 @@ fn logs(query: &Query) -> Option<String> {
     if !may_restart {
         return None;
     }
-    query.scenario.user_program()?.log_bound()
+    query.scenario.program.as_ref()?.log_bound()
 }
 
 /// Describes what a search cannot verify about a program in another language.
@@ -332,8 +332,8 @@ fn never_ran(check: &Check) -> Option<String> {
         return None;
     }
 
-    let program = check.query.scenario.user_program()?;
-    let unreached = program.checked().unreached(check.reached());
+    let program = check.query.scenario.program.as_ref()?;
+    let unreached = program.lab()?.unreached(check.reached());
     let mut lines: Vec<String> = unreached.iter().map(|span| span.at.line.to_string()).collect();
     lines.dedup();
 

@@ -13,6 +13,7 @@ use super::{
 use crate::{
     analysis::verdict::{PropertyKind, no_forgetting},
     explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
+    program::SetupExt,
     protocol::{ProtocolFamily, WorkOutcome},
 };
 

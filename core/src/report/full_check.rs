@@ -184,7 +184,7 @@ impl FullCheck {
 
     fn assumed(&self) -> String {
         let mut phrases: Vec<_> = self.assumptions.iter().map(|it| it.phrase()).collect();
-        if self.query.scenario.user_program().is_some_and(|it| it.retriable_steps() != 0) {
+        if self.query.scenario.program.as_ref().is_some_and(|it| it.retriable_steps() != 0) {
             phrases.push("that each retriable step eventually succeeds");
         }
         list(&phrases)
@@ -224,7 +224,7 @@ fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {
         }
     };
 
-    let remedy = match scenario.user_program() {
+    let remedy = match scenario.program.as_ref() {
         _ if !scenario.capabilities().has_source() => {
             return format!(
                 "This run needs {needs}, so assuming {} would exclude it.",
@@ -239,7 +239,7 @@ fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {
 
 /// Suggests declaring some steps retriable.
 fn retriable(steps: &BTreeSet<u8>, scenario: &Scenario) -> Option<String> {
-    let remedy = scenario.user_program().filter(|_| !steps.is_empty())?.how_to_retry(steps);
+    let remedy = scenario.program.as_ref().filter(|_| !steps.is_empty())?.how_to_retry(steps);
     Some(format!(
         "This run needs a step that is refused forever. If the step always succeeds in the end, \
          {remedy}. A program numbers its steps from 0."

@@ -15,7 +15,7 @@ use crate::{
         verdict::{ON_REQUEST, Verdict},
     },
     explore::Symptom,
-    protocol::Program,
+    program::Program,
     scenario::{Link, Scenario},
     simulate::simulate,
 };

@@ -52,8 +52,8 @@ pub struct WriteReport {
 impl WritesReport {
     /// Reports the results so far.
     pub fn new(query: &Query, search: &WriteSearch) -> Self {
-        let program = query.scenario.user_program();
-        let name = program.map_or("", |program| program.checked().name());
+        let program = query.scenario.program.as_ref();
+        let name = program.map_or("", |program| program.name());
         let text = program.map_or("", |program| program.text());
         let states = search.states();
         let restarts = query.budget.halts() && query.budget.recoveries > 0;

@@ -70,7 +70,7 @@ impl Capabilities<'_> {
     /// Returns whether a link or a file of the run contains a user's source, or what a user's program
     /// has replied. That of a saga contains only a model of it.
     pub const fn reveals_source(self) -> bool {
-        matches!(self.kind, RunKind::Lab | RunKind::External(_) | RunKind::Design(_))
+        matches!(self.kind, RunKind::Lab(_) | RunKind::External(_) | RunKind::Design(_))
     }
 
     /// Checks that a [goal](crate::goal) can describe the run.
@@ -121,7 +121,7 @@ impl Capabilities<'_> {
             RunKind::External(external) => external.is_recording,
             RunKind::BuiltIn
             | RunKind::Custom
-            | RunKind::Lab
+            | RunKind::Lab(_)
             | RunKind::Workflow(_)
             | RunKind::Design(_) => false,
         }

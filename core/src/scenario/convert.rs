@@ -5,7 +5,8 @@ use alloc::string::String;
 use super::{Draft, Fault, Intervention, MessageRef};
 use crate::{
     num::bounded,
-    protocol::{OptionKind, ProcessId, ProcessSet, Program, Setup},
+    program::Program,
+    protocol::{OptionKind, ProcessId, ProcessSet, Setup},
     protocols::ProtocolId,
 };
 
@@ -64,7 +65,7 @@ impl Draft {
         }
         if self.takes_workload() && carried.takes_workload() {
             carried.script = self.script.clone();
-            carried.program.clone_from(&self.program);
+            carried.workload.clone_from(&self.workload);
         }
         for id in SHARED_OPTIONS {
             self.carry_option(id, &mut carried);

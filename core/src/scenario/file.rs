@@ -183,7 +183,7 @@ impl Scenario {
             participants: None,
             votes: Some(self.votes.iter().copied().map(Vote).collect()),
             script: self.script_text(),
-            program: self.user_program().map(|program| program.text().into()),
+            program: self.program.as_ref().map(|program| program.text().into()),
             environment: self.environment,
             seed: self.seed,
             interventions: self

@@ -15,7 +15,10 @@ pub use search::find;
 use alloc::vec::Vec;
 
 use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS};
-use crate::protocols::{ProtocolId, two_phase::TwoPhase};
+use crate::{
+    program::SetupExt,
+    protocols::{ProtocolId, two_phase::TwoPhase},
+};
 
 /// A named run.
 #[derive(Clone, Copy, Debug)]

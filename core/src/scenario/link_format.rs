@@ -11,7 +11,8 @@ use super::{
 };
 use crate::{
     num::bounded,
-    protocol::{Convention, Operation, ProcessId, ProcessSet, Program, Script, WorkOutcome},
+    program::Program,
+    protocol::{Convention, Operation, ProcessId, ProcessSet, Script, WorkOutcome},
 };
 
 /// The default number of participants.
@@ -119,6 +120,7 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
 
     fields.extend(draft.interventions.iter().map(intervention_field));
     fields.extend(script_field(draft));
+    fields.extend(draft.workload.as_ref().map(|workload| Field::Program(workload.packed())));
     fields.extend(draft.program.as_ref().map(|program| Field::Program(program.packed())));
     if !draft.notes.title.is_empty() {
         fields.push(Field::Title(draft.notes.title.clone()));
@@ -189,7 +191,7 @@ fn note_of(
 
 fn script_field(draft: &Draft) -> Option<Field> {
     // A script with values is written as the program, which determines the script.
-    if draft.workload_program().is_some() {
+    if draft.workload.is_some() {
         return None;
     }
 

@@ -1,12 +1,12 @@
 //! The program of a scenario, and its embedding in files.
 
-use alloc::{format, string::String, vec::Vec};
+use alloc::{format, string::String, sync::Arc, vec::Vec};
 
 use super::{Draft, Invalid, scripted};
 use crate::{
     num::bounded,
-    program::RunKind,
-    protocol::{Initiator, OptionInfo, Program, ProtocolInfo, Setup},
+    program::{Program, StoredWorkload},
+    protocol::{Initiator, OptionInfo, ProgramKind, ProtocolInfo, Setup, UserProgram},
     protocols::ProtocolId,
 };
 
@@ -47,18 +47,13 @@ pub(super) fn protocol_of(id: &str, language: Option<&Language>) -> Option<Proto
 impl Draft {
     /// Returns the metadata of the protocol or Lab program.
     pub fn info(&self) -> &ProtocolInfo {
-        self.user_program().map_or_else(|| self.protocol.info(), Program::info)
-    }
-
-    /// Returns the user's code that the processes run. A script with values is not code.
-    pub fn user_program(&self) -> Option<&Program> {
-        self.program.as_ref().filter(|it| it.workload().is_none())
+        self.program.as_ref().map_or_else(|| self.protocol.info(), Program::info)
     }
 
     /// Returns whether the options let a participant start the commit, instead of the coordinator.
     /// The result is false for a user's program, whose options can mean anything.
     pub fn participant_starts(&self) -> bool {
-        if self.user_program().is_some() {
+        if self.program.is_some() {
             return false;
         }
         let place = self.info().option(OptionInfo::INITIATOR.id);
@@ -72,17 +67,16 @@ impl Draft {
 
     /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
     pub(crate) fn is_built_in(&self) -> bool {
-        self.user_program().is_none() && !self.protocol.is_custom()
+        self.program.is_none() && !self.protocol.is_custom()
     }
 
     /// Creates a failure-free run of a program in which every participant votes YES.
     pub fn of_program(program: &Program, participants: u8) -> Self {
-        let protocol = match program.kind() {
-            RunKind::Lab => ProtocolId::LAB,
-            RunKind::External(_) => ProtocolId::EXTERNAL,
-            RunKind::Design(_) => ProtocolId::DESIGN,
-            // A script with values names no store, so `build` rejects this draft.
-            RunKind::Workflow(_) | RunKind::BuiltIn | RunKind::Custom => ProtocolId::WORKFLOW,
+        let protocol = match program.program_kind() {
+            ProgramKind::Lab => ProtocolId::LAB,
+            ProgramKind::External => ProtocolId::EXTERNAL,
+            ProgramKind::Workflow => ProtocolId::WORKFLOW,
+            ProgramKind::Design => ProtocolId::DESIGN,
         };
 
         let mut draft = Self::new(protocol, participants);
@@ -99,13 +93,10 @@ impl Draft {
     }
 
     pub(super) fn with_program(&self, mut setup: Setup) -> Setup {
+        setup.values = self.workload.as_ref().map(StoredWorkload::values);
         let Some(program) = &self.program else { return setup };
-        if program.workload().is_some() {
-            setup.set_workload(program.clone());
-            return setup;
-        }
 
-        setup.program = Some(program.clone());
+        setup.program = Some(Arc::new(program.clone()));
         if setup.reads_back() {
             setup.script.transactions.push(self.script.read_back());
         }
@@ -117,10 +108,7 @@ impl Draft {
     pub(super) fn check_program(&self) -> Result<(), Invalid> {
         let id = self.protocol.info().id;
         let why = match (self.protocol.takes_program(), &self.program) {
-            (_, Some(program)) if program.workload().is_some() => {
-                if self.takes_workload() {
-                    return Ok(());
-                }
+            _ if self.workload.is_some() && !self.takes_workload() => {
                 format!("only the built-in stores take a script with values, and `{id}` is not one")
             }
             (true, Some(program)) if program.info().id != id => {

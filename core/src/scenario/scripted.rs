@@ -8,8 +8,8 @@ use alloc::{string::String, vec::Vec};
 use super::{Draft, Invalid, Scenario};
 use crate::{
     nearest::nearest,
-    program::{Workload, WorkloadError, workload::Key},
-    protocol::{Program, ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo},
+    program::{StoredWorkload, Workload, WorkloadError, workload::Key},
+    protocol::{ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo},
 };
 
 impl Draft {
@@ -36,8 +36,8 @@ impl Draft {
     /// Returns the script as text, with its values and order, or `None` if the protocol does not
     /// use scripts.
     pub fn script_text(&self) -> Option<String> {
-        match self.workload_program() {
-            Some(program) => Some(program.text().into()),
+        match &self.workload {
+            Some(workload) => Some(workload.text().into()),
             None => self.info().script.map(|info| info.text(&self.script)),
         }
     }
@@ -45,16 +45,10 @@ impl Draft {
     /// Returns the keys that a script with declarations does not declare, each with the declared
     /// key that it resembles.
     pub(crate) fn undeclared_keys(&self) -> Vec<(&Key, Option<&str>)> {
-        let keys =
-            self.program.as_ref().and_then(Program::workload).map_or(&[][..], Workload::keys);
+        let keys = self.workload.as_ref().map_or(&[][..], |it| it.workload().keys());
         let declared = || keys.iter().filter(|key| key.is_declared()).map(Key::name);
         let others = keys.iter().filter(|key| !key.is_declared() && declared().next().is_some());
         others.map(|key| (key, nearest(key.name(), declared()))).collect()
-    }
-
-    /// Returns [`Self::program`] if it is a script with values.
-    pub(super) fn workload_program(&self) -> Option<&Program> {
-        self.program.as_ref().filter(|it| it.workload().is_some())
     }
 
     /// Returns whether the protocol is a built-in store.
@@ -87,7 +81,7 @@ impl Draft {
     /// Refuses a stray semicolon in the script of a user's running store, whose scenario cannot keep
     /// the warning until a check. A stored run has only a recording, so it still opens.
     pub(super) fn require_labels(&self, text: &str) -> Result<(), ScriptError> {
-        let is_running = self.user_program().is_some_and(|it| !it.is_recording());
+        let is_running = self.program.as_ref().is_some_and(|it| !it.is_recording());
         if !is_running || self.info().script.is_none() {
             return Ok(());
         }
@@ -103,7 +97,7 @@ impl Draft {
             self.set_script(script);
         } else if self.takes_workload() {
             self.script = script;
-            self.program = Some(Program::of_workload(workload));
+            self.workload = Some(StoredWorkload::new(workload));
         } else {
             return Err(WorkloadError::own_store(info.objects));
         }
@@ -111,7 +105,7 @@ impl Draft {
     }
 
     fn set_script(&mut self, script: Script) {
-        (self.script, self.program) = (script, self.user_program().cloned());
+        (self.script, self.workload) = (script, None);
     }
 
     fn script_info(&self) -> Result<ScriptInfo, ScriptError> {
@@ -119,10 +113,10 @@ impl Draft {
     }
 
     pub(super) fn check_script(&self) -> Result<(), Invalid> {
-        match self.program.as_ref().and_then(Program::workload_script) {
+        match self.workload.as_ref().map(StoredWorkload::script) {
             Some(script) if *script == self.script => Ok(()),
             Some(_) => Err(Invalid::Program(
-                "`script` differs from the script with values in `program`: set both with `Draft::with_script`".into(),
+                "`script` differs from the script with values in `workload`: set both with `Draft::with_script`".into(),
             )),
             None if self.info().script.is_none() && self.script == Script::default() => Ok(()),
             None => Ok(self.script_info()?.check(&self.script)?),
@@ -133,13 +127,13 @@ impl Draft {
 impl Scenario {
     /// Returns whether the script differs from the protocol's default.
     pub(crate) fn has_own_script(&self) -> bool {
-        self.workload_program().is_some() || self.script != initial(self.info())
+        self.workload.is_some() || self.script != initial(self.info())
     }
 
     /// Returns this scenario with a read-back, if it is an undisturbed run of a user's running store.
     /// The extra client would change the processes that an intervention names.
     pub(crate) fn with_read_back(self) -> Self {
-        let is_running = self.user_program().is_some_and(|it| !it.is_recording());
+        let is_running = self.program.as_ref().is_some_and(|it| !it.is_recording());
         let mut draft = self.draft();
         if is_running && self.is_undisturbed() && draft.set_option(READ_BACK.id, 1).is_ok() {
             draft.notes.list.clear();

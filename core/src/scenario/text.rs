@@ -208,7 +208,7 @@ impl Scenario {
             line("seed", &self.seed.to_string());
         }
 
-        if let Some(program) = self.user_program() {
+        if let Some(program) = self.program.as_ref() {
             text.push_str(&program::put_in(program.text()));
         }
 

@@ -3,7 +3,7 @@
 use alloc::string::{String, ToString};
 
 use super::{Draft, Scenario, TextError, program::LANGUAGE};
-use crate::protocol::Program;
+use crate::program::Program;
 
 impl Scenario {
     /// Returns the scenario with these lines added to its text, such as `after step 3: crash C`.

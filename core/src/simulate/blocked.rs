@@ -15,6 +15,7 @@ use super::local_work::LocalWork;
 use crate::{
     event::Event,
     fault::ActionError,
+    program::SetupExt,
     protocol::{Erased, OutcomeStatus, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     scenario::Scenario,
     trace::Trace,

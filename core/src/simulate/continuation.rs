@@ -11,7 +11,7 @@ use alloc::{vec, vec::Vec};
 use super::{Simulation, simulate_to_end};
 use crate::{
     event::Event,
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{Erased, Note},
     scenario::{MAX_PATIENCE, Scenario},
     trace::{End, Tick, Trace},
@@ -106,7 +106,7 @@ pub(crate) fn simulate_patiently(scenario: &Scenario) -> (Trace, u64) {
 /// Returns whether only a replay can tell if a run stopped early.
 fn may_continue(trace: &Trace) -> bool {
     let can_replay = match trace.setup.kind() {
-        RunKind::BuiltIn | RunKind::Custom | RunKind::Lab | RunKind::Workflow(_) => true,
+        RunKind::BuiltIn | RunKind::Custom | RunKind::Lab(_) | RunKind::Workflow(_) => true,
         RunKind::External(_) | RunKind::Design(_) => false,
     };
     let may_change = trace.outlook.as_ref().is_none_or(|events| events.iter().any(is_change));

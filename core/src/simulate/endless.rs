@@ -24,7 +24,7 @@ use super::{
     scheduler::{Due, MAX_DOUBLINGS},
 };
 use crate::{
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{AnyMessage, Effect, Erased, ProcessId, ProtocolFamily, Status},
     scenario::Latency,
     trace::Tick,
@@ -145,7 +145,7 @@ impl Simulation<'_> {
     /// Returns `None` if the rest of the run depends on something that a sample cannot hold.
     fn sample(&self, next: Tick) -> Option<Sample> {
         let is_transparent = match self.setup.kind() {
-            RunKind::BuiltIn | RunKind::Lab | RunKind::Workflow(_) => true,
+            RunKind::BuiltIn | RunKind::Lab(_) | RunKind::Workflow(_) => true,
             // Arbitrary code may depend on any attempt of a timer, and a design has no agenda.
             RunKind::Custom | RunKind::External(_) | RunKind::Design(_) => false,
         };

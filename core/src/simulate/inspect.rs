@@ -11,11 +11,8 @@ use super::Simulation;
 use crate::{
     event::Event,
     fault::Fault,
-    program::wire::Exchange,
-    protocol::{
-        Context, Effect, Erased, Fact, Input, Machine, Note, ProcessId, ProcessSet, Program,
-        Reached, Setup,
-    },
+    program::{self, Program, Reached, SetupExt, wire::Exchange},
+    protocol::{Context, Effect, Erased, Fact, Hooks, Input, Note, ProcessId, ProcessSet, Setup},
     scenario::{MAX_STEPS, Scenario, first_run},
     trace::Trace,
     world::{Action, World, planned},
@@ -90,7 +87,7 @@ impl Simulation<'_> {
 /// The result is empty unless the run belongs to a running program in another language.
 pub fn exchanges(trace: &Trace) -> Vec<(u32, Exchange)> {
     let setup = &trace.setup;
-    let replies = match setup.program.as_ref().and_then(Program::external) {
+    let replies = match setup.program().and_then(Program::external) {
         Some(external) if !external.is_recording => &external.replies,
         _ => return Vec::new(),
     };
@@ -224,7 +221,7 @@ impl SourceLines {
 
 /// Returns the lines on which the handlers of a Lab program begin.
 fn lab_handlers(setup: &Setup) -> BTreeSet<u32> {
-    let source = match &setup.program {
+    let source = match setup.program() {
         Some(program) if program.is_lab() => program.text(),
         _ => return BTreeSet::new(),
     };
@@ -241,7 +238,7 @@ fn reached(
 ) -> Option<Reached> {
     let (cx, node) = (Context::new(setup, id), world.node(id));
     if matches!(action, Action::Fault(Fault::Recover(_))) {
-        return Some(Erased::reached_by_boot(cx, node.log.records()));
+        return Some(program::reached(Erased::reached_by_boot(cx, node.log.records())));
     }
 
     let running = node.running.as_ref()?;
@@ -257,5 +254,5 @@ fn reached(
         }
         Action::Advance(_) | Action::Fault(_) => return None,
     };
-    Some(Erased::reached_by_step(cx, &running.state, &input))
+    Some(program::reached(Erased::reached_by_step(cx, &running.state, &input)))
 }

@@ -10,6 +10,7 @@ use core::iter;
 
 use crate::{
     event::{Event, MessageId, Planned},
+    program::SetupExt,
     protocol::{OutcomeStatus, ProcessId, ProcessSet, Script, Setup},
     trace::Trace,
 };

@@ -10,7 +10,7 @@ use alloc::{vec, vec::Vec};
 use super::local_work::LocalWork;
 use crate::{
     event::Event,
-    program::AttemptHorizons,
+    program::{AttemptHorizons, SetupExt},
     protocol::{AnyMessage, Erased, ProcessId, RefusalsLeft, Setup, Work, WorkOutcome},
     world::{Action, Node, Observer, StableLog, World},
 };

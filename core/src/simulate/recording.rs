@@ -2,7 +2,7 @@
 
 use super::{repairs, simulate};
 use crate::{
-    protocol::Program,
+    program::Program,
     scenario::{Draft, Intervention, Link, MessageRef, Scenario},
     trace::Trace,
 };

@@ -4,7 +4,7 @@ use alloc::{collections::VecDeque, vec::Vec};
 
 use super::*;
 use crate::{
-    protocol::{MessageInfo, Protocol, RecordInfo},
+    protocol::{MessageInfo, RecordInfo, Runnable},
     protocols::Visit,
     scenario::{Fault, LIBRARY, MessageRef, Slow, Trigger},
     snapshot::{ProcessView, Snapshot},
@@ -67,7 +67,7 @@ fn erased_and_typed_worlds_do_the_same() {
     struct Typed<'a>(&'a Setup, &'a [(u32, Action)]);
     impl Visit for Typed<'_> {
         type Out = Vec<Event>;
-        fn visit<P: Protocol>(self) -> Vec<Event> {
+        fn visit<P: Runnable>(self) -> Vec<Event> {
             let mut world = World::<P>::new(self.0);
             let mut events = Vec::new();
             for (_, action) in self.1 {

@@ -21,7 +21,7 @@ pub fn steer(scenario: &Scenario, actions: &[Action]) -> Result<Scenario, Invali
     match scenario.kind() {
         RunKind::BuiltIn
         | RunKind::Custom
-        | RunKind::Lab
+        | RunKind::Lab(_)
         | RunKind::External(_)
         | RunKind::Workflow(_) => {}
         RunKind::Design(_) => {

@@ -14,8 +14,8 @@ use super::Simulation;
 use crate::{
     event::MessageId,
     num::bounded,
-    program::{Decisions, Plan},
-    protocol::{ProcessId, Program},
+    program::{Decisions, Plan, Program},
+    protocol::ProcessId,
     protocols::workflow::Reply,
     scenario::{
         Draft, Fault, Intervention, Invalid, MAX_INTERVENTIONS, MAX_STEPS, MessageRef, Scenario,

@@ -12,7 +12,7 @@ impl Trace {
     pub(super) fn has_label(&self, name: &str, label: Label) -> bool {
         let label = label.as_str();
         let kind = name.split_once('(').map(|(kind, _)| kind);
-        match self.scenario.user_program() {
+        match self.scenario.program.as_ref() {
             None => kind.into_iter().chain([name]).any(|it| it.eq_ignore_ascii_case(label)),
             Some(program) => name == label || (kind == Some(label) && program.is_type_label(label)),
         }

@@ -162,7 +162,27 @@ impl StoreFact {
     }
 }
 
+/// The keys of scripts without values. Links encode their order, and users' stores have the first
+/// three.
+pub(crate) const KEYS: [&str; 8] = ["x", "y", "z", STOCK, BALANCE, SHIPMENT, "a", "b"];
+
+/// The key of a checkout that counts the items in stock.
+pub(crate) const STOCK: &str = "stock";
+/// The key of a checkout that holds the customer's money.
+pub(crate) const BALANCE: &str = "balance";
+/// The key of a checkout that counts the parcels.
+pub(crate) const SHIPMENT: &str = "shipment";
+
 impl Operation {
+    /// The verb of a read.
+    pub(crate) const READ: u8 = 0;
+    /// The verb of a write.
+    pub(crate) const WRITE: u8 = 1;
+    /// The verb of a read `FOR UPDATE`, which only a script with values may use.
+    pub(crate) const READ_FOR_UPDATE: u8 = 2;
+    /// The verb of an atomic update, which only a script with values may use.
+    pub(crate) const UPDATE: u8 = 3;
+
     /// Returns whether the operation is a write or an atomic update.
     pub(crate) const fn writes(self) -> bool {
         matches!(self.verb, Self::WRITE | Self::UPDATE)
@@ -185,6 +205,14 @@ impl Operation {
 }
 
 impl Setup {
+    /// Returns the name of a key of the script.
+    pub fn key_name(&self, key: u8) -> &str {
+        match &self.values {
+            Some(values) => values.key_name(key),
+            None => KEYS.get(usize::from(key)).copied().unwrap_or("?"),
+        }
+    }
+
     /// Decodes the name of a message. Returns `None` unless the run is one of a built-in store.
     pub(crate) fn store_message(&self, name: &str) -> Option<StoreMessage> {
         Level::of(self)?;

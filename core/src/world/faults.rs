@@ -8,11 +8,12 @@ use crate::{
     event::{Event, Loss, MessageId, WorldFault},
     fault::{ActionError, Fault},
     num::bounded,
-    protocol::{Context, Effect, Input, Machine, ProcessId, Setup, Status},
+    program::SetupExt,
+    protocol::{Context, Effect, Hooks, Input, ProcessId, Setup, Status},
     snapshot::Rival,
 };
 
-impl<P: Machine> World<P> {
+impl<P: Hooks> World<P> {
     /// Applies a fault or repair, or returns an error and leaves the world unchanged.
     pub(super) fn fault(
         &mut self,

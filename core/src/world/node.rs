@@ -6,15 +6,15 @@ use super::{Observer, stable_log::StableLog};
 use crate::{
     program::AttemptHorizons,
     protocol::{
-        Context, Effect, Machine, Outbox, ProcessId, ProcessSet, Setup, Status, Timer, Work,
-        recover, tally::Tally,
+        Context, Effect, Hooks, Outbox, ProcessId, ProcessSet, Setup, Status, Timer, Work, recover,
+        tally::Tally,
     },
     snapshot::Rival,
 };
 
 /// A process in a world.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Node<P: Machine> {
+pub struct Node<P: Hooks> {
     /// The volatile state, or `None` while the process is down.
     pub running: Option<Running<P>>,
     /// The log, whose stable records survive a crash.
@@ -28,7 +28,7 @@ pub struct Node<P: Machine> {
 
 /// The volatile state of a process, which a crash discards.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Running<P: Machine> {
+pub struct Running<P: Hooks> {
     /// The protocol's own state.
     pub state: P::Node,
     /// Effects to carry out, next first. While there are any, the process takes no input.
@@ -39,7 +39,7 @@ pub struct Running<P: Machine> {
     pub timers: Vec<Timer>,
 }
 
-impl<P: Machine> Node<P> {
+impl<P: Hooks> Node<P> {
     /// Returns the effect that the process carries out next.
     pub fn next_effect(&self) -> Option<&Effect<P::Message, P::Record>> {
         self.running.as_ref()?.queue.front()
@@ -51,7 +51,7 @@ impl<P: Machine> Node<P> {
     }
 }
 
-impl<P: Machine> Running<P> {
+impl<P: Hooks> Running<P> {
     /// Starts a process from its log.
     pub(super) fn boot(cx: Context<'_, P>, log: &[P::Record], out: &mut dyn Observer) -> Self {
         let mut outbox = Outbox::default();

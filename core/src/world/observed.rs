@@ -5,7 +5,7 @@ use alloc::{vec, vec::Vec};
 use super::Observer;
 use crate::{
     event::{Event, Planned},
-    protocol::{Effect, Machine, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status},
+    protocol::{Effect, Hooks, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status},
 };
 
 /// Returns the status of a process whose state has not been observed yet.
@@ -50,7 +50,7 @@ pub(super) fn wrote<R: RecordInfo>(process: ProcessId, record: &R, forced: bool)
 }
 
 /// Returns the observable form of a queued effect, or `None` for timers and notes.
-pub(crate) fn planned<P: Machine>(
+pub(crate) fn planned<P: Hooks>(
     setup: &Setup,
     effect: &Effect<P::Message, P::Record>,
 ) -> Option<Planned> {

@@ -4,10 +4,10 @@
 use super::{Flight, Network, Node, World};
 use crate::{
     event::MessageId,
-    protocol::{Effect, FactValue, Machine, Names, ProcessId, Protocol},
+    protocol::{Effect, FactValue, Hooks, Names, ProcessId, Runnable},
 };
 
-impl<P: Machine> World<P> {
+impl<P: Hooks> World<P> {
     /// Creates a world that has begun, with these processes and nothing in flight.
     #[cfg(feature = "reference-model")]
     pub(crate) fn of(nodes: alloc::vec::Vec<Node<P>>) -> Self {
@@ -45,7 +45,7 @@ impl<P: Machine> World<P> {
     }
 }
 
-impl<P: Protocol> Node<P> {
+impl<P: Runnable> Node<P> {
     /// Renames the processes throughout this node.
     pub(crate) fn rename(&mut self, names: &Names) {
         if let Some(running) = &mut self.running {

@@ -5,7 +5,7 @@ use std::error::Error;
 use coordinator_core::{
     explore::QueryLimit,
     job::{Grader, Mark, Requirement},
-    protocol::{Program, Reached},
+    program::{Program, Reached},
     scenario::{Draft, Link},
 };
 

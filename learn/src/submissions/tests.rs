@@ -1,6 +1,6 @@
 use coordinator_core::{
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::{Draft, Link},
 };
 

@@ -24,7 +24,7 @@ const MAX_BYTES: usize = 128 << 20;
 /// The maximum number of rows that only speculation has needed.
 const MAX_SPECULATIVE_ROWS: usize = 30_000;
 
-/// A [`Table`] that a [`Program`](coordinator_core::protocol::Program) can share.
+/// A [`Table`] that a [`Program`](coordinator_core::program::Program) can share.
 pub(super) struct Shared(Mutex<Table>);
 
 pub(super) struct Table {

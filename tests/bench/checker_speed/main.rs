@@ -14,7 +14,7 @@ use std::{
 
 use coordinator_core::{
     explore::{Goal, Query},
-    protocol::Protocol,
+    protocol::Runnable,
     protocols::Visit,
     tla_models::{Instance, PaxosCommit, Specification, TwoPhase},
 };
@@ -28,7 +28,7 @@ struct Capped<'a>(&'a str, &'a Query);
 
 impl Visit for Capped<'_> {
     type Out = ();
-    fn visit<P: Protocol>(self) {
+    fn visit<P: Runnable>(self) {
         let Self(name, query) = self;
         let model = Worlds::<P>::new(query).expect("the query is valid");
         let threads = std::thread::available_parallelism().map_or(1, usize::from);

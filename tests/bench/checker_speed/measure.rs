@@ -4,7 +4,7 @@ use coordinator_core::{
     checker::{Limits, Progress, SearchOutcome},
     explore::{Budget, Goal, Method, Query, QueryResult},
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::Draft,
     tla_models::{Instance, Specification, check},
 };

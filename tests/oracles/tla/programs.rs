@@ -15,8 +15,9 @@ use coordinator_core::{
     export::{Tla, tla},
     fault::{Fault, FaultKind},
     lab::TEMPLATES,
+    program::Program,
     protocol::{
-        Effect, ProcessId, Program,
+        Effect, ProcessId,
         WorkOutcome::{self, Done, ReadOnly, Refused},
     },
     protocols::scripted::{Message, Scripted},

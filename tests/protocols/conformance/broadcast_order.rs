@@ -4,7 +4,7 @@
 use coordinator_core::{
     analysis::verdict::{Ruling, Verdict},
     explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
-    protocol::Program,
+    program::Program,
     scenario::Draft,
     simulate::simulate,
 };

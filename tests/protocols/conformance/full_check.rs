@@ -6,7 +6,8 @@ use coordinator_core::{
     checker::CheckVerdict,
     explore::Scope,
     job::{Job, JobBuilder, JobReport},
-    protocol::{Assumption, Program, WorkOutcome},
+    program::Program,
+    protocol::{Assumption, WorkOutcome},
     report::NoteKind,
     scenario::{Draft, LIBRARY, Link, Scenario},
 };

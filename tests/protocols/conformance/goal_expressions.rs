@@ -13,7 +13,7 @@ use coordinator_core::{
         reference_model::{ReferenceModel, State},
     },
     goal::{Expression, TraceCursor},
-    protocol::{Convention, Decision, OutcomeStatus, ProcessSet, Protocol},
+    protocol::{Convention, Decision, OutcomeStatus, ProcessSet, Runnable},
     protocols::{ProtocolId, Visit},
     scenario::Draft,
     simulate::simulate,
@@ -90,7 +90,7 @@ impl Visit for Blocking<'_> {
     /// Whether each goal is reachable. The queries differ only in their goals.
     type Out = Vec<bool>;
 
-    fn visit<P: Protocol>(self) -> Self::Out {
+    fn visit<P: Runnable>(self) -> Self::Out {
         let model = |query| ReferenceModel::<P>::new(query).expect("it can be asked");
         let models: Vec<_> = self.0.iter().map(model).collect();
         let model = &models[0];

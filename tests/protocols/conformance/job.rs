@@ -8,8 +8,10 @@ use std::{
 use coordinator_core::{
     explore::{Check, Exploration, QueryLimit, SearchSettings},
     job::{Grader, Job, JobBuilder, Mark, Requirement},
-    program::wire::{Exchange, Replies},
-    protocol::Program,
+    program::{
+        Program,
+        wire::{Exchange, Replies},
+    },
     protocols::ProtocolId,
     report::{CheckReport, SearchResult},
     scenario::{Draft, Link, Scenario},

@@ -7,10 +7,8 @@ use coordinator_core::{
         fault_matrix::{FaultClass, ROWS, Row},
     },
     lab::TEMPLATES,
-    protocol::{
-        Program,
-        WorkOutcome::{self, Done, Refused},
-    },
+    program::Program,
+    protocol::WorkOutcome::{self, Done, Refused},
     protocols::{ProtocolId, scripted::Scripted, two_phase::TwoPhase},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,

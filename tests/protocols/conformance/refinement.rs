@@ -24,7 +24,7 @@ use coordinator_core::{
         reference_model::{ReferenceModel, State, Step},
     },
     fault::Fault,
-    protocol::{Effect, Machine, Protocol, WorkOutcome},
+    protocol::{Effect, Machine, Runnable, WorkOutcome},
     scenario::Draft,
     world::Node,
 };
@@ -37,7 +37,7 @@ const NOTHING: &str = "no state of the specification";
 
 /// How a specification sees a protocol.
 trait Mapping {
-    type Protocol: Protocol;
+    type Protocol: Runnable;
     type Specification: Model<State = u64>;
     /// What the specification would have seen on the way to a state of the world.
     type Seen: Clone + Eq + Hash;
@@ -60,7 +60,7 @@ trait Mapping {
 }
 
 /// What a process says in this step, if it says anything.
-fn said<'a, P: Protocol>(before: &'a State<P>, step: &Step<P>) -> Option<&'a P::Message> {
+fn said<'a, P: Runnable>(before: &'a State<P>, step: &Step<P>) -> Option<&'a P::Message> {
     let ScheduleStep::Advance(id) = step else {
         return None;
     };
@@ -239,7 +239,7 @@ impl<M: Mapping> Judge<M> {
 }
 
 /// Returns the model of a run's schedules.
-fn reference_model<P: Protocol>(draft: Draft, faults: Budget) -> ReferenceModel<P> {
+fn reference_model<P: Runnable>(draft: Draft, faults: Budget) -> ReferenceModel<P> {
     let query = Query::new(draft.build().expect("it is valid"))
         .with_budget(Budget { total_failure: true, ..faults })
         .with_timing(Timing::Asynchronous);
@@ -249,7 +249,7 @@ fn reference_model<P: Protocol>(draft: Draft, faults: Budget) -> ReferenceModel<
 /// Returns the steps of a state, except that a busy process which is alone on its machine continues or crashes before any
 /// other acts, and that only a crash or a write follows a flush. Each step is judged by itself, and every order of them
 /// would take millions of states.
-fn steps_in_turn<P: Protocol>(model: &ReferenceModel<P>, state: &State<P>) -> Vec<Step<P>> {
+fn steps_in_turn<P: Runnable>(model: &ReferenceModel<P>, state: &State<P>) -> Vec<Step<P>> {
     let busy = model.setup().ids().find(|id| state.node(*id).next_effect().is_some());
     let alone = busy.filter(|id| model.setup().on_host_of(*id).len() == 1);
 

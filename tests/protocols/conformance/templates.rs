@@ -4,7 +4,7 @@
 use coordinator_core::{
     explore::{Budget, Exploration, Goal, Queries, Query, QueryResult},
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::Draft,
 };
 use coordinator_tests::every_vote;

@@ -4,7 +4,7 @@ use coordinator_core::{
     explore::Timing,
     job::{Job, JobBuilder},
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     report::SearchResult,
     scenario::{Draft, Scenario},
     simulate::simulate,

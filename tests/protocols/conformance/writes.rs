@@ -7,7 +7,7 @@ use coordinator_core::{
         writes::{Need, Unjudged, WriteSearch},
     },
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::Draft,
 };
 use coordinator_tests::every_vote;

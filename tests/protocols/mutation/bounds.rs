@@ -4,7 +4,8 @@ use coordinator_core::{
     checker::Limits,
     explore::{Query, Timing},
     fault::{BUDGET_KINDS, Budget, FaultKind},
-    protocol::{Program, ProtocolFamily, WorkOutcome},
+    program::Program,
+    protocol::{ProtocolFamily, WorkOutcome},
     scenario::Draft,
 };
 

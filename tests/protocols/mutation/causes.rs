@@ -12,7 +12,7 @@ use std::{collections::BTreeSet, fmt};
 use coordinator_core::{
     checker::Limits,
     explore::{QueryResult, SearchSettings, explore},
-    protocol::Program,
+    program::Program,
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
     story::Explanation,

@@ -10,7 +10,7 @@ use coordinator_core::{
     analysis::verdict::{Monitor, Ruling, Verdict},
     event::Event,
     explore::{Budget, Goal, Query, QueryResult, Timing, explore, reference_model::ReferenceModel},
-    protocol::{Decision, ProcessId, Protocol, Status},
+    protocol::{Decision, ProcessId, Runnable, Status},
     protocols::Visit,
     scenario::{Link, Scenario},
     trace::Trace,
@@ -207,7 +207,7 @@ struct Reference<'a>(&'a Query, &'a mut Random);
 impl Visit for Reference<'_> {
     type Out = Vec<Known>;
 
-    fn visit<P: Protocol>(self) -> Vec<Known> {
+    fn visit<P: Runnable>(self) -> Vec<Known> {
         let Self(query, random) = self;
         let budget = Budget { partial_cuts: false, ..query.budget };
         let with = |goal| query.clone().with_goal(goal).with_budget(budget);

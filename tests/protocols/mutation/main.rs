@@ -41,7 +41,7 @@ use coordinator_core::{
     explore::Query,
     fault::{BUDGET_KINDS, Budget},
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::Draft,
 };
 

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use coordinator_core::{lab, protocol::Program};
+use coordinator_core::{lab, program::Program};
 use similar::TextDiff;
 
 use crate::{operators::OPERATORS, random::Random};

@@ -11,7 +11,7 @@ mod rewrites;
 use coordinator_core::{
     explore::{Check, Exploration, SearchSettings},
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     report::{CheckReport, PropertyResult},
     scenario::Draft,
 };

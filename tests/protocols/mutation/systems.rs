@@ -3,9 +3,7 @@
 use std::fmt::Write;
 
 use coordinator_core::{
-    protocol::{OptionKind, Program},
-    protocols::ProtocolId,
-    scenario::Draft,
+    program::Program, protocol::OptionKind, protocols::ProtocolId, scenario::Draft,
 };
 
 use crate::random::Random;

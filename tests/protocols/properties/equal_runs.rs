@@ -65,8 +65,7 @@ fn respelt(trace: &Trace, trigger_at: fn(&Trace, u32) -> Trigger) -> Trace {
 #[test]
 fn equivalent_triggers_give_the_same_faults_when_a_run_is_translated_to_another_protocol() {
     let runs = LIBRARY.iter().map(|entry| (entry.id, entry.scenario()));
-    let runs =
-        runs.filter(|(_, run)| run.user_program().is_none() && !run.interventions.is_empty());
+    let runs = runs.filter(|(_, run)| run.program.is_none() && !run.interventions.is_empty());
     let translations = |run: &Scenario| {
         let others = ["2pc", "3pc", "paxos-commit", "saga-orchestrated"].into_iter();
         let others = others.filter(|id| *id != run.info().id).map(|id| under(run, id).draft());

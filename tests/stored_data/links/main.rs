@@ -64,7 +64,8 @@ fn links_are_short() {
     for entry in LIBRARY {
         let scenario = entry.scenario();
         let check = Some(simulate(&scenario).digest());
-        let limit = if scenario.program.is_some() { 1_200 } else { 200 };
+        let limit =
+            if scenario.program.is_some() || scenario.workload.is_some() { 1_200 } else { 200 };
         let code = Link { check, cursor: Some(30), ..Link::new(scenario) }.code();
         assert!(code.len() < limit, "{} takes {} characters", entry.id, code.len());
     }

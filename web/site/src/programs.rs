@@ -6,7 +6,8 @@ use coordinator_core::{
     explore::{Goal, Grain, Timing},
     fault::BUDGET_KINDS,
     lab::TEMPLATES,
-    protocol::{Program, ProtocolFamily},
+    program::Program,
+    protocol::ProtocolFamily,
     scenario::Draft,
 };
 use coordinator_learn::{

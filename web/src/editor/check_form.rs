@@ -268,7 +268,7 @@ fn ask<T: 'static>(
 mod tests {
     use coordinator_core::{
         lab::TEMPLATES,
-        protocol::Program,
+        program::Program,
         scenario::{Draft, Link},
     };
     use coordinator_worker::messages::Reply;

@@ -32,7 +32,7 @@ pub(super) enum Unfinished {
 /// Returns whether a run is worth trying in the page. A user's program never is, because one of its
 /// steps can take long.
 pub(super) fn is_small(run: &Run) -> bool {
-    run.end() <= MAX_STEPS && run.scenario().user_program().is_none()
+    run.end() <= MAX_STEPS && run.scenario().program.is_none()
 }
 
 /// Computes a crash map.

@@ -14,7 +14,7 @@ pub(crate) fn use_fix(run: &Rc<Run>, is_wanted: bool) -> Poll<Option<Rc<Fix>>> {
     // A run that can have no fix is known at once, so that its conclusion does not wait.
     let is_wrong =
         matches!(run.explanation().result, Ending::Violated | Ending::Anomaly | Ending::Blocked);
-    let may_apply = is_wanted && is_wrong && run.scenario().user_program().is_none();
+    let may_apply = is_wanted && is_wrong && run.scenario().program.is_none();
 
     let found = use_sliced(run, may_apply, search);
     if may_apply { found } else { Poll::Ready(None) }

@@ -194,7 +194,7 @@ fn name_with_changes(run: &Run) -> String {
 /// rival, so what it shows is the commit protocol.
 fn is_order_in_store(run: &Run) -> bool {
     let (scenario, setup) = (run.scenario(), &run.trace.setup);
-    scenario.user_program().is_none()
+    scenario.program.is_none()
         && scenario.info().variant_of(&scenario.options).id == "kv"
         && !scenario.protocol.makes_mistake(scenario.options)
         && setup.leaders().len() == 1

@@ -216,6 +216,6 @@ fn on_line(state: &Store) -> Option<Callback<u32>> {
 /// Describes the program that runs while the source has errors.
 fn earlier(state: &State) -> String {
     let program = state.run.run.scenario().program.as_ref();
-    let name = program.map_or("", |program| program.checked().name());
+    let name = program.map_or("", |program| program.name());
     format!("The source has errors. This run uses the last valid version of “{name}”.")
 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use coordinator_core::{
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::{Link, LinkError, Scenario},
     simulate::is_recorded,
 };
@@ -113,7 +113,7 @@ fn shared_run(link: Link, query: &str, attachment: Option<Rc<str>>) -> Opened {
         run if is_workflow(run) => Opened::Saga(saga::Content::Run(link.into(), attachment)),
         run if run.design().is_some() => Opened::Design(design::Content::Run(link.into())),
         run if is_recording(run) => Opened::Shared(Shared::Recording(link.into()), setup),
-        run if run.user_program().is_some() => Opened::Run(link.into(), setup),
+        run if run.program.is_some() => Opened::Run(link.into(), setup),
         run => Opened::Unreadable(format!(
             "This link uses the built-in protocol {}. To view the run, open it in Play.",
             run.info().name
@@ -261,7 +261,7 @@ pub(crate) fn of_stage(name: &str) -> String {
 }
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocol::Program, scenario::Draft};
+    use coordinator_core::{program::Program, scenario::Draft};
     use coordinator_learn::solution::MAX_SOURCE;
 
     use super::*;

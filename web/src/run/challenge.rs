@@ -259,8 +259,9 @@ impl Challenge {
         let setup = self.resized(self.setup(), scenario);
         let mut start = setup.draft();
 
-        // A script's program holds the order of its statements, which the user chooses.
+        // A workload holds the order of its statements, which the user chooses.
         if start.script == scenario.script {
+            start.workload.clone_from(&scenario.workload);
             start.program.clone_from(&scenario.program);
         }
         // A run that was carried over from another protocol keeps its initiator.

@@ -161,7 +161,7 @@ fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem>
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::FIRST};
+    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::FIRST};
 
     use super::*;
 

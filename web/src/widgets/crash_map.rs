@@ -213,7 +213,7 @@ fn play_moment(
 /// trigger an earlier crash prevents. Returns `None` if there are none, or if the run has a
 /// program, whose replies may not be recorded yet.
 fn without_prevented(scenario: &Scenario) -> Option<Scenario> {
-    if scenario.user_program().is_some() {
+    if scenario.program.is_some() {
         return None;
     }
     let trace = simulate(scenario);

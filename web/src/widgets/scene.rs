@@ -154,7 +154,7 @@ pub(crate) fn summary(at: &AtCursor) -> Html {
 
 /// Returns the number of lines of [`summary`], whose room is kept until its code has loaded.
 fn summary_lines(at: &AtCursor) -> u8 {
-    let is_built_in = at.run.scenario().user_program().is_none();
+    let is_built_in = at.run.scenario().program.is_none();
     let has_quorum = is_built_in && !at.run.trace.setup.acceptors().is_empty();
     u8::from(has_quorum) + u8::from(at.snapshot.processes.len() > MAX_WORDED_CARDS)
 }

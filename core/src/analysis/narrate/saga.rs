@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use crate::{protocol::Note, trace::Trace};
+use crate::{program::SetupExt, protocol::Note, trace::Trace};
 
 /// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {

@@ -3,7 +3,7 @@
 use alloc::{borrow::Cow, format, string::String};
 
 use crate::{
-    protocol::Program,
+    program::{Program, SetupExt},
     scenario::phrases::{self, awaited},
     trace::Trace,
 };
@@ -12,7 +12,7 @@ use crate::{
 /// a program in another language, whose name need not be a noun.
 pub(crate) fn timeout_in(trace: &Trace, timer: u8) -> String {
     let info = trace.scenario.info();
-    if trace.setup.program.as_ref().is_some_and(Program::is_external) && !info.is_interrupt(timer) {
+    if trace.setup.program().is_some_and(Program::is_external) && !info.is_interrupt(timer) {
         format!("times out on its timer “{}”", awaited(info, timer))
     } else {
         format!("{} {}", phrases::timer_verb(info, timer), awaited_in(trace, timer))

@@ -2,7 +2,10 @@
 
 use alloc::{format, string::String};
 
-use crate::protocol::{Setup, Work, WorkOutcome};
+use crate::{
+    program::SetupExt,
+    protocol::{Setup, Work, WorkOutcome},
+};
 
 pub(super) fn began(setup: &Setup, name: &str, work: Work) -> String {
     let (does, step) = match work {

@@ -6,6 +6,7 @@ use super::{Backward, Forward, Row, SagaProgress};
 use crate::{
     analysis::workflow_progress::called,
     event::{Event, MessageId},
+    program::SetupExt,
     protocol::Phase,
     trace::Trace,
     vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},

@@ -10,8 +10,8 @@ use super::{
 };
 use crate::{
     event::Event,
-    program::RunKind,
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Program, Role, Work, WorkOutcome},
+    program::{Program, RunKind, SetupExt},
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Role, Work, WorkOutcome},
     trace::Trace,
 };
 
@@ -24,7 +24,7 @@ const NOTHING_TO_UNDO: &str = "If there is nothing to undo, write a record that 
 
 /// Returns the advice that follows the sentence of a reason, if there is any.
 pub(super) fn advice(trace: &Trace, reason: &Reason) -> Option<String> {
-    if !matches!(trace.setup.kind(), RunKind::Lab | RunKind::External(_)) {
+    if !matches!(trace.setup.kind(), RunKind::Lab(_) | RunKind::External(_)) {
         return None;
     }
 
@@ -119,7 +119,7 @@ fn first_state(trace: &Trace, process: ProcessId) -> Option<String> {
     // A client that is `not involved` would hide the outcome of its transaction.
     let is_client = trace.setup.processes[process.index()].role == Role::Client;
     let meanings = if is_client { "`decided abort`" } else { "`not involved` or `decided abort`" };
-    let is_lab = trace.setup.program.as_ref().is_some_and(Program::is_lab);
+    let is_lab = trace.setup.program().is_some_and(Program::is_lab);
     let handler = if is_lab { " Or decide in `on boot when log is empty`." } else { "" };
     Some(format!(
         "{} restarted with an empty log, and stays in its first state, {}. \

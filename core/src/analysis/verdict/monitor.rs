@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     event::{Event, Loss, MessageId},
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{
         DESIGN_RULES, Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo,
         ProtocolFamily, ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
@@ -58,7 +58,7 @@ impl Monitor {
 
         match setup.kind() {
             RunKind::BuiltIn => Self { memory: of_family(), program: None, design: None },
-            RunKind::Custom | RunKind::Lab | RunKind::External(_) => {
+            RunKind::Custom | RunKind::Lab(_) | RunKind::External(_) => {
                 Self { memory: of_family(), program: runs, design: None }
             }
             RunKind::Workflow(_) => {
@@ -108,7 +108,7 @@ impl Monitor {
         }
         // FORGET needs to know which processes turn to a program's leader.
         if let Event::Sent { vote: None, to, .. } = event {
-            let family = setup.program.as_ref().map(|it| it.info().family);
+            let family = setup.program().map(|it| it.info().family);
             return family == Some(ProtocolFamily::AtomicCommit)
                 && setup.processes[to.index()].role.leads();
         }

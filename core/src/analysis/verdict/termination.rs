@@ -6,6 +6,7 @@ use alloc::{format, string::String};
 use super::{Bound, Ruling, Unrepaired, faults::Faults, rule::Future, subject};
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{ProcessSet, WorkOutcome},
     trace::Trace,
 };

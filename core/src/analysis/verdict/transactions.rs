@@ -24,6 +24,7 @@ use super::{
     rule::Rule,
 };
 use crate::{
+    program::SetupExt,
     protocol::{ANOMALIES, Decision, ProtocolFamily, Setup},
     trace::Trace,
 };

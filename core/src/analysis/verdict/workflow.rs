@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Note, PropertyInfo, ProtocolFamily, Setup},
 };
 

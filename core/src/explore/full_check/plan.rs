@@ -169,7 +169,7 @@ pub(super) const DUPLICATES: [Row; 2] = [
 pub(super) fn rows(scenario: &Scenario) -> &'static [Row] {
     let info = scenario.info();
     match (info.id, info.family) {
-        (_, ProtocolFamily::Transactions) if scenario.user_program().is_some() => &USERS_STORE,
+        (_, ProtocolFamily::Transactions) if scenario.program.is_some() => &USERS_STORE,
         _ if !scenario.is_built_in() => &USUAL,
         (_, ProtocolFamily::Transactions) => &BUILT_IN_STORE,
         ("paxos-commit", _) => &PAXOS_COMMIT,

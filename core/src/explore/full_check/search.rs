@@ -11,7 +11,7 @@ use crate::{
         progress::NO_PROGRESS,
         strategy::{Strategy, TURN},
     },
-    protocol::Reached,
+    program::Reached,
 };
 
 /// A search that the full check needs. Its result depends on no other search.

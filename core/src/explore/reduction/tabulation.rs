@@ -25,7 +25,8 @@ use crate::{
     },
     fault::{Budget, FAULTS},
     num::bounded,
-    protocol::{ProcessId, Reached, Setup, Work, WorkOutcome},
+    program::Reached,
+    protocol::{ProcessId, Setup, Work, WorkOutcome},
     snapshot::Rival,
 };
 

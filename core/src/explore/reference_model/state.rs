@@ -9,14 +9,14 @@ use crate::{
     fault::Budget,
     goal::StateView,
     program::AttemptHorizons,
-    protocol::{Decision, ProcessId, ProcessSet, Protocol, Setup, Status},
+    protocol::{Decision, ProcessId, ProcessSet, Runnable, Setup, Status},
     world::{Node, unobserved},
 };
 
 /// A state of the reference model: the processes, the network and the remaining fault budget. It
 /// has no clock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct State<P: Protocol> {
+pub struct State<P: Runnable> {
     /// Every process, in the order of the setup.
     pub nodes: Vec<Node<P>>,
     /// The messages in flight, in canonical order.
@@ -33,7 +33,7 @@ pub struct State<P: Protocol> {
     pub(super) crashed: ProcessSet,
 }
 
-impl<P: Protocol> State<P> {
+impl<P: Runnable> State<P> {
     pub(super) fn new(nodes: Vec<Node<P>>, monitor: Monitor, left: Budget) -> Self {
         let (flights, lost) = (vec![], BTreeSet::new());
         Self { nodes, flights, monitor, left, cut: None, lost, crashed: ProcessSet::EMPTY }
@@ -95,7 +95,7 @@ impl Hasher for Fnv {
 
 /// Normalises timers by discarding their order and capping attempt counts where later attempts
 /// behave identically.
-pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &AttemptHorizons) {
+pub(super) fn forget_attempts<P: Runnable>(node: &mut Node<P>, horizons: &AttemptHorizons) {
     if let Some(running) = &mut node.running {
         running.cap_attempts(horizons);
         running.timers.sort_unstable();
@@ -103,14 +103,14 @@ pub(super) fn forget_attempts<P: Protocol>(node: &mut Node<P>, horizons: &Attemp
 }
 
 /// A state and its blocked processes.
-pub(super) struct Seen<'a, P: Protocol> {
+pub(super) struct Seen<'a, P: Runnable> {
     pub(super) target: &'a Target,
     pub(super) setup: &'a Setup,
     pub(super) state: &'a State<P>,
     pub(super) blocked: ProcessSet,
 }
 
-impl<P: Protocol> StateView for Seen<'_, P> {
+impl<P: Runnable> StateView for Seen<'_, P> {
     fn setup(&self) -> &Setup {
         self.setup
     }

@@ -10,7 +10,8 @@ use super::{
 use crate::{
     analysis::verdict::Monitor,
     event::Event,
-    protocol::{Names, ProcessId, ProcessSet, Reached, Setup},
+    program::Reached,
+    protocol::{Names, ProcessId, ProcessSet, Setup},
 };
 
 /// A transition of one process and its visible effects.

@@ -6,13 +6,13 @@
 
 use crate::{
     event::Event,
-    protocol::{Effect, Machine, MessageInfo, Note, OutcomeStatus, Status},
+    protocol::{Effect, Hooks, MessageInfo, Note, OutcomeStatus, Status},
     world::Node,
 };
 
 /// Returns whether others may act before the next effect of a process that has just caused these
 /// events.
-pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
+pub(in crate::explore) fn pauses<P: Hooks>(events: &[Event], process: &Node<P>) -> bool {
     let Some(running) = &process.running else { return false };
 
     let sent = events.iter().find_map(|event| match event {
@@ -43,7 +43,7 @@ pub(in crate::explore) fn pauses<P: Machine>(events: &[Event], process: &Node<P>
 /// Returns whether a paused handler may be partway through a broadcast, before a note or a vote
 /// whose timing can violate a property. Only the earlier receivers can react before that effect, so
 /// they are not interchangeable with the others.
-pub(super) fn splits_broadcast<P: Machine>(events: &[Event], process: &Node<P>) -> bool {
+pub(super) fn splits_broadcast<P: Hooks>(events: &[Event], process: &Node<P>) -> bool {
     let Some(running) = &process.running else { return false };
     let Some(Effect::Send { message: next, .. }) = process.next_effect() else { return false };
 

@@ -9,7 +9,8 @@ use crate::{
     event::Event,
     explore::{query::Query, replay::Plan},
     fault::{Budget, DiskFault},
-    protocol::{Names, ProcessId, ProcessSet, Reached, Setup, Status, Work, WorkOutcome},
+    program::Reached,
+    protocol::{Names, ProcessId, ProcessSet, Setup, Status, Work, WorkOutcome},
     scenario::{Invalid, Scenario},
     snapshot::Rival,
 };

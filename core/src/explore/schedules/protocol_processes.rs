@@ -21,10 +21,10 @@ use crate::{
         replay::{self, Plan, rival_flush},
     },
     fault::{Budget, Fault},
-    program::{AttemptHorizons, wire::EXTERNAL},
+    program::{self, AttemptHorizons, Reached, SetupExt, wire::EXTERNAL},
     protocol::{
-        Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId, ProcessSet, Protocol,
-        Reached, RefusalsLeft, Setup, Work, WorkOutcome,
+        Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId, ProcessSet, RefusalsLeft,
+        Runnable, Setup, Work, WorkOutcome,
     },
     scenario::{Invalid, Scenario},
     world::{Action, Node, World},
@@ -32,7 +32,7 @@ use crate::{
 
 /// A process, and the scheduling state that a search keeps with it.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Local<P: Protocol> {
+struct Local<P: Runnable> {
     node: Node<P>,
     is_paused: bool,
     overdue: Vec<u8>,
@@ -44,7 +44,7 @@ struct Local<P: Protocol> {
     capped_log: Option<CappedLog>,
 }
 
-impl<P: Protocol> Local<P> {
+impl<P: Runnable> Local<P> {
     fn timers(&self) -> Vec<u8> {
         self.node.running.iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect()
     }
@@ -110,7 +110,7 @@ impl<P: Protocol> Local<P> {
 
 /// The processes of a run of one protocol.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
-pub(in crate::explore) struct ProcessesOf<P: Protocol> {
+pub(in crate::explore) struct ProcessesOf<P: Runnable> {
     nodes: Interner<Local<P>>,
     /// The size of the logs, pending work and pending effects of all states, which a protocol may
     /// let grow without a bound.
@@ -129,7 +129,7 @@ pub(in crate::explore) struct ProcessesOf<P: Protocol> {
     bench: World<P>,
 }
 
-impl<P: Protocol> ProcessesOf<P> {
+impl<P: Runnable> ProcessesOf<P> {
     /// See [`MakeProcesses`](super::MakeProcesses).
     pub(in crate::explore) fn shared(
         setup: &Setup,
@@ -198,7 +198,9 @@ impl<P: Protocol> ProcessesOf<P> {
         let node = &self.nodes.value(node).node;
         let input = match (stimulus, &node.running) {
             _ if cx.setup.program.is_none() => None,
-            (Stimulus::Restart, None) => return P::reached_by_boot(cx, node.log.records()),
+            (Stimulus::Restart, None) => {
+                return program::reached(P::reached_by_boot(cx, node.log.records()));
+            }
             (Stimulus::Receive(envelope), Some(_)) => {
                 let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
                 Some(Input::Message { from, message })
@@ -211,19 +213,25 @@ impl<P: Protocol> ProcessesOf<P> {
             _ => None,
         };
         match (input, &node.running) {
-            (Some(input), Some(running)) => P::reached_by_step(cx, &running.state, &input),
+            (Some(input), Some(running)) => {
+                program::reached(P::reached_by_step(cx, &running.state, &input))
+            }
             _ => Reached::new(),
         }
     }
 }
 
-impl<P: Protocol> Processes for ProcessesOf<P> {
+impl<P: Runnable> Processes for ProcessesOf<P> {
     fn begin(&mut self, setup: &Setup) -> Beginning {
         let (mut world, mut reached) = (self.bench.clone(), Reached::new());
         for id in setup.ids() {
             if let Some(running) = &world.node(id).running {
                 let cx = Context::new(setup, id);
-                reached.extend(P::reached_by_step(cx, &running.state, &Input::Start));
+                reached.extend(program::reached(P::reached_by_step(
+                    cx,
+                    &running.state,
+                    &Input::Start,
+                )));
             }
         }
 
@@ -391,7 +399,7 @@ impl<P: Protocol> Processes for ProcessesOf<P> {
 }
 
 /// Applies a stimulus to a process. Returns `false` for a disk fault that is impossible.
-fn apply<P: Protocol>(
+fn apply<P: Runnable>(
     world: &mut World<P>,
     setup: &Setup,
     id: ProcessId,
@@ -431,7 +439,7 @@ fn apply<P: Protocol>(
 }
 
 /// Marks as down all other processes that could crash together with this one.
-fn alone<P: Protocol>(mut world: World<P>, setup: &Setup, id: ProcessId) -> World<P> {
+fn alone<P: Runnable>(mut world: World<P>, setup: &Setup, id: ProcessId) -> World<P> {
     for other in setup.ids().filter(|other| *other != id) {
         world.take_down(other);
     }

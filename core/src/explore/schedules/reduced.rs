@@ -127,7 +127,7 @@ mod tests {
             schedules::{Activity, Recipe},
         },
         lab::TEMPLATES,
-        protocol::Program,
+        program::Program,
         protocols::ProtocolId,
         scenario::Draft,
     };

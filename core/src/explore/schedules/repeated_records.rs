@@ -15,8 +15,11 @@ use core::iter::repeat_n;
 use super::{FIRST, Row, Schedules, node};
 use crate::{
     fault::Budget,
-    program::wire::{LogMode, MAX_RECORD_COPIES, PROBED_COPIES, Repeat},
-    protocol::{Context, Machine, Outbox, ProcessSet, Program, RecordInfo, Setup, recover},
+    program::{
+        Program, SetupExt,
+        wire::{LogMode, MAX_RECORD_COPIES, PROBED_COPIES, Repeat},
+    },
+    protocol::{Context, Hooks, Outbox, ProcessSet, RecordInfo, Setup, recover},
     world::{OLDEST_COPIES, StableLog},
 };
 
@@ -35,7 +38,7 @@ pub(super) enum RepeatRule {
 
 impl RepeatRule {
     pub(super) fn new(setup: &Setup, budget: &Budget) -> Self {
-        let Some(program) = &setup.program else { return Self::All };
+        let Some(program) = setup.program() else { return Self::All };
         if budget.log_restores > 0 {
             return Self::All;
         }
@@ -59,7 +62,7 @@ impl RepeatRule {
                 let removed = log.remove_repeats();
                 if self == Self::Compacted
                     && let Some(record) = removed
-                    && let Some(external) = setup.program.as_ref().and_then(Program::external)
+                    && let Some(external) = setup.program().and_then(Program::external)
                 {
                     external.observe_omitted(&record.name());
                 }
@@ -80,8 +83,8 @@ pub(in crate::explore) struct CappedLog {
 impl CappedLog {
     /// Compares the restart from a log with those from longer logs. Returns `None` if no record has
     /// reached the cap.
-    pub(super) fn probe<P: Machine>(cx: Context<'_, P>, log: &[P::Record]) -> Option<Self> {
-        let external = cx.setup.program.as_ref()?.external()?;
+    pub(super) fn probe<P: Hooks>(cx: Context<'_, P>, log: &[P::Record]) -> Option<Self> {
+        let external = cx.setup.program()?.external()?;
         let restart = |log: &[P::Record]| {
             let mut effects = Outbox::default();
             (recover(cx, log, &mut effects), effects)
@@ -117,7 +120,7 @@ impl CappedLog {
 
     /// Records that a search has restarted a process from this log.
     pub(super) fn observe_restart(self, setup: &Setup) {
-        if let Some(external) = setup.program.as_ref().and_then(Program::external) {
+        if let Some(external) = setup.program().and_then(Program::external) {
             external.observe(
                 if self.is_counted { Repeat::Counted } else { Repeat::Probed },
                 self.record,

@@ -9,6 +9,7 @@ use crate::{
         verdict::{Verdict, has_part},
     },
     export::design,
+    program::SetupExt,
     protocol::{Decision, ProcessId, ProtocolFamily, Role},
     trace::{End, Trace},
 };

@@ -11,7 +11,10 @@ use super::{
     source::source,
 };
 use crate::{
-    program::{ACCEPTORS, ANY_PROGRAM, STEPS, VOTES_AND_READ},
+    program::{
+        ANY_PROGRAM, STEPS,
+        lab_source::{ACCEPTORS, VOTES_AND_READ},
+    },
     protocol::{
         Assumption, BROADCAST_SHIFT, Costs, Decision, Note, OutcomeStatus, Phase, Process,
         ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo,

@@ -67,7 +67,7 @@ impl External {
         self.declarations.records.get(usize::from(index)).map(|(name, _)| name.as_str())
     }
 
-    /// See [`Program::log_bound`](crate::protocol::Program::log_bound).
+    /// See [`Program::log_bound`](crate::program::Program::log_bound).
     pub(crate) fn log_bound(&self) -> Option<String> {
         Some(match self.declarations.log {
             LogMode::Compacted => format!(

@@ -4,15 +4,7 @@ use alloc::{vec, vec::Vec};
 
 use super::{Formula, Key, Operand, Statement, Sum, Term, Workload};
 use crate::protocol::{Operation, Script};
-
-/// The keys of scripts without values. Links encode their order, and users' stores have the first
-/// three.
-pub(super) const NAMES: [&str; Workload::MAX_KEYS] =
-    ["x", "y", "z", STOCK, BALANCE, SHIPMENT, "a", "b"];
-
-const STOCK: &str = "stock";
-const BALANCE: &str = "balance";
-const SHIPMENT: &str = "shipment";
+use crate::vocabulary::store::{BALANCE, KEYS, SHIPMENT, STOCK};
 
 /// The price of an order in the shop, in dollars.
 const PRICE: i64 = 30;
@@ -54,7 +46,7 @@ pub(super) fn formula(key: &Key, keys: &[Key], transaction: u8, earlier: &[State
 /// script.
 pub(super) fn workload(script: &Script) -> Option<Workload> {
     let is_used = |index| script.transactions.iter().flatten().any(|it| it.object == index);
-    let used = (0..).zip(NAMES).filter(|(index, _)| is_used(*index));
+    let used = (0..).zip(KEYS).filter(|(index, _)| is_used(*index));
     let keys: Vec<Key> = used.map(|(index, name)| key(index, name)).collect();
 
     let mut transactions = Vec::new();

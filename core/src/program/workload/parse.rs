@@ -9,6 +9,7 @@ use super::{
     error::{Place, Problem},
     tokens::Tokens,
 };
+use crate::vocabulary::store::KEYS;
 use crate::{
     num::bounded,
     protocol::{ScriptError, quoted, transaction_number},
@@ -62,7 +63,7 @@ pub(super) fn workload(text: &str) -> Result<Workload, WorkloadError> {
     // The first pass only finds the keys, because indexes and default formulas depend on all of
     // them.
     parser.body(text)?;
-    let usual = |key: &Key| derived::NAMES.iter().position(|it| *it == key.name);
+    let usual = |key: &Key| KEYS.iter().position(|it| *it == key.name);
     if parser.keys.iter().all(|key| !key.is_declared && usual(key).is_some()) {
         for key in &mut parser.keys {
             key.index = usual(key).map_or(key.index, bounded);

@@ -87,7 +87,7 @@ impl Workload {
         }
     }
 
-    pub(super) fn name(&self, key: u8) -> &str {
+    pub(crate) fn name(&self, key: u8) -> &str {
         self.key(key).map_or("?", Key::name)
     }
 

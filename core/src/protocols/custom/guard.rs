@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use core::marker::PhantomData;
 
 use crate::protocol::{
-    Context, Effect, Input, Machine, Note, Outbox, ProcessSet, Protocol, Setup, Status, Timer, Work,
+    Context, Effect, Hooks, Input, Machine, Note, Outbox, ProcessSet, Protocol, Setup, Status,
+    Timer, Work,
 };
 
 const NO_RECEIVER: &str = "It sent a message to a process that `processes` did not return.";
@@ -71,6 +72,8 @@ impl<P: Protocol> Machine for Guarded<P> {
         P::awaits(inner(cx), &node.state, timer).intersection(cx.setup.ids().collect())
     }
 }
+
+impl<P: Protocol> Hooks for Guarded<P> {}
 
 impl<P: Protocol> Guarded<P> {
     /// Emits the effects or their error, and returns whether they were valid.

@@ -67,7 +67,9 @@ impl Machine for KeyValue {
     fn awaits(cx: Context<'_, Self>, node: &Node, timer: Wait) -> ProcessSet {
         node.awaits(cx.into(), timer)
     }
+}
 
+impl crate::protocol::Hooks for KeyValue {
     fn tally(cx: Context<'_, Self>, node: &Node, _awaited: ProcessSet) -> Option<Tally> {
         node.tally(cx.into())
     }

@@ -88,16 +88,18 @@ impl Machine for Multiversion {
         }
     }
 
+    fn forget_display(node: &mut Node) {
+        if let Node::Store(super::Node::Client(client)) = node {
+            client.forget_display();
+        }
+    }
+}
+
+impl crate::protocol::Hooks for Multiversion {
     fn tally(cx: Context<'_, Self>, node: &Node, _awaited: ProcessSet) -> Option<Tally> {
         match node {
             Node::Store(node) => node.tally(cx.into()),
             Node::Timestamps(_) => None,
-        }
-    }
-
-    fn forget_display(node: &mut Node) {
-        if let Node::Store(super::Node::Client(client)) = node {
-            client.forget_display();
         }
     }
 }

@@ -91,7 +91,7 @@ fn random_workloads_survive_text_json_and_links() {
 #[test]
 fn a_workload_is_not_a_users_code() {
     let (draft, other) = (store(DEPOSIT), store(&DEPOSIT.replace("10)", "20)")));
-    assert!(draft.program.is_some() && draft.user_program().is_none() && draft.is_built_in());
+    assert!(draft.workload.is_some() && draft.program.is_none() && draft.is_built_in());
     assert_eq!(draft.info().id, "kv");
     let setup = draft.setup();
     assert!(setup.program.is_none() && setup.is_built_in());
@@ -100,9 +100,9 @@ fn a_workload_is_not_a_users_code() {
 }
 
 #[test]
-fn a_script_without_values_has_no_program() {
+fn a_script_without_values_has_no_workload() {
     let plain = store("T1: r(x) w(stock)");
-    assert_eq!(plain.program, None);
+    assert_eq!(plain.workload, None);
     assert_eq!(plain.setup().key_name(3), "stock");
     assert_eq!(store("r( x )w(stock); order:"), plain);
     assert_eq!(store(DEPOSIT).with_script("r(x) w(stock)"), Ok(plain));
@@ -120,7 +120,7 @@ fn adding_and_removing_an_order_keeps_keys_shards_and_values() {
         assert_eq!(read.script, draft.script);
         let restored = Workload::of(&read.setup()).expect("a store has one");
         assert_eq!(restored.with_order(workload.order()).as_ref(), Ok(&workload));
-        plain += usize::from(draft.program.is_none());
+        plain += usize::from(draft.workload.is_none());
         assert_eq!(draft.clone().with_workload(workload), Ok(draft));
     }
     assert!(plain > 5);
@@ -153,7 +153,7 @@ fn a_script_must_agree_with_its_workload() {
     let mut longer = store(DEPOSIT);
     longer.script.transactions[0].push(Operation { verb: 0, object: 0 });
     assert!(error(longer).contains("differs from the script with values"));
-    assert!(error(Draft { program: None, ..store(DEPOSIT) }).contains("unknown verb `number 2`"));
+    assert!(error(Draft { workload: None, ..store(DEPOSIT) }).contains("unknown verb `number 2`"));
     for protocol in [protocol("2pc"), ProtocolId::LAB, ProtocolId::EXTERNAL] {
         let why = error(Draft { protocol, ..store(DEPOSIT) });
         assert!(why.starts_with("only the built-in stores take"), "{why}");

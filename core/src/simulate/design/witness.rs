@@ -10,8 +10,8 @@ use super::{Driver, Move, Simulation, without};
 use crate::{
     event::MessageId,
     num::bounded,
-    program::{MAX_DESIGN_STEPS, RunKind, Schedule, Turn},
-    protocol::{ProcessId, Program},
+    program::{MAX_DESIGN_STEPS, Program, RunKind, Schedule, Turn},
+    protocol::ProcessId,
     scenario::{Draft, Fault, Intervention, Invalid, MessageRef, Scenario, Trigger},
     simulate::simulate,
     trace::Trace,

@@ -239,7 +239,7 @@ fn trigger_instead(
     let (from, to) = (&before.scenario, &after.scenario);
     let is_other = from.protocol != to.protocol;
     let is_same =
-        !is_other && from.options == to.options && from.user_program() == to.user_program();
+        !is_other && from.options == to.options && from.program.as_ref() == to.program.as_ref();
     if is_same || matches!(there.trigger, Trigger::Tick(_)) {
         return None;
     }

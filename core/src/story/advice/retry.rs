@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::{
     analysis::{history::Transaction, verdict::Verdict},
     event::Event,
-    program::Workload,
+    program::{SetupExt, Workload},
     protocol::{Level, ProcessId, ProcessSet},
     scenario::{Notes, Scenario},
     simulate::{edited, in_order, simulate_to_end},

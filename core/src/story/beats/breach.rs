@@ -10,6 +10,7 @@ use crate::{
             SagaReason as Saga, TransactionReason as Store, Verdict,
         },
     },
+    program::SetupExt,
     protocol::Decision,
     story::{
         facts::order::{Count, GOODS, is_order},

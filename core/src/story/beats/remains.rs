@@ -5,6 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use crate::{
     analysis::verdict::{AtomicCommitReason, Reason, SagaReason, TransactionReason, Verdict},
     event::Event,
+    program::SetupExt,
     protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     story::{
         facts::order::{Count, GOODS, Order, Stock, is_order},

@@ -10,7 +10,8 @@ use super::suspects::{Run, is_first_yes};
 use crate::{
     analysis::verdict::{AtomicCommitReason as Commit, Reason, Verdict},
     event::Event,
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, Program, Purpose, Work, WorkOutcome},
+    program::{Program, SetupExt},
+    protocol::{Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome},
     story::{
         facts::{events::is_access, reaction::Reaction, saga::notes},
         outcome::{self, violating_step},
@@ -130,7 +131,7 @@ impl Run<'_> {
     /// Returns the reactions in which a service reports that it refuses its step, and later executes
     /// that step after all. A retriable step is meant to do that.
     fn withdrawn_refusal(self) -> Option<(usize, usize)> {
-        let retriable = self.trace.scenario.user_program().map_or(0, Program::retriable_steps);
+        let retriable = self.trace.scenario.program.as_ref().map_or(0, Program::retriable_steps);
         let ended = |reaction: &Reaction<'_>, wanted| match *reaction.input {
             Event::WorkEnded { process, work: Work::Step(step), outcome } if outcome == wanted => {
                 Some((process, step))

@@ -4,6 +4,7 @@ use super::{Link, suspects::Run};
 use crate::{
     event::Event,
     fault::Fault,
+    program::SetupExt,
     protocol::{Level, Phase, ProcessSet},
     story::{
         facts::{

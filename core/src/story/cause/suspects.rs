@@ -8,6 +8,7 @@ use crate::{
         TransactionReason as Store, Unfinished, Verdict,
     },
     event::Event,
+    program::SetupExt,
     protocol::{
         Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role,
         WorkOutcome,

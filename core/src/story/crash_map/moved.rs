@@ -5,7 +5,8 @@ use alloc::{borrow::Cow, vec::Vec};
 use super::{Crash, CrashMap, CrashMapError, CrashMapper, anchored_run};
 use crate::{
     fault::Fault,
-    protocol::{ProcessId, Program},
+    program::Program,
+    protocol::ProcessId,
     scenario::Scenario,
     simulate::simulate_to_end,
     story::{facts::faults::Taken, replay::redrafted},

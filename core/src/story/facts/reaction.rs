@@ -5,6 +5,7 @@ use alloc::{collections::BTreeMap, vec, vec::Vec};
 
 use crate::{
     event::{Event, Planned},
+    program::SetupExt,
     protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
     protocols::{three_phase, two_phase},
     simulate::SourceLines,
@@ -206,7 +207,7 @@ impl<'a> Reaction<'a> {
 
     /// Returns whether a line is in the handler's own text, judging by its indentation.
     fn contains(&self, trace: &Trace, line: u32) -> bool {
-        let (Some(program), Some(first)) = (&trace.setup.program, self.handler) else {
+        let (Some(program), Some(first)) = (trace.setup.program(), self.handler) else {
             return false;
         };
 

@@ -5,6 +5,7 @@ use alloc::{format, string::String};
 use super::{events::note_of, order::shop_action, reaction::Reaction};
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Note, ProcessId, Role, Work, WorkOutcome},
     trace::Trace,
     vocabulary::saga::Call,

@@ -7,7 +7,7 @@ use coordinator_design::{Act, Design, Halt, RuleKind, Story};
 use super::Ending;
 use crate::{
     analysis::verdict::design::{caveat, undecided_because},
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::DESIGN_RULES,
     trace::{DesignRun, End, RuleStatus, Trace},
 };
@@ -36,7 +36,7 @@ impl<'a> DesignNarrator<'a> {
         let design = match trace.setup.kind() {
             RunKind::BuiltIn
             | RunKind::Custom
-            | RunKind::Lab
+            | RunKind::Lab(_)
             | RunKind::External(_)
             | RunKind::Workflow(_) => return None,
             RunKind::Design(scheduled) => &scheduled.design,

@@ -9,6 +9,7 @@ use crate::{
         TransactionReason as Store, Unfinished, Verdict, failure, key,
     },
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Note, ProcessId, ProcessSet, Purpose, WorkOutcome},
     story::{
         facts::{

@@ -5,6 +5,7 @@ use alloc::{string::String, vec::Vec};
 use crate::{
     analysis::stored_votes::StoredVotes,
     event::{Event, Loss},
+    program::SetupExt,
     protocol::{Decision, Level, Note, Phase, ProcessSet, Purpose, Work, WorkOutcome},
     story::{
         facts::{

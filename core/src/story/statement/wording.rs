@@ -5,6 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use super::predicate::{Action, Input, Knew, Predicate, Response};
 use crate::{
     analysis::{narrate::awaited_in, verdict::key},
+    program::SetupExt,
     protocol::{Note, ProcessId, ProcessSet, Work},
     story::{
         facts::{order::shop_action, saga},

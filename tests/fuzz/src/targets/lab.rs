@@ -4,7 +4,7 @@ use std::hint::black_box;
 
 use coordinator_core::{
     lab::{self, Diagnostic, Span, TEMPLATES},
-    protocol::Program,
+    program::Program,
     scenario::{Draft, Scenario},
 };
 

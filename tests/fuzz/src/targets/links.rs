@@ -6,7 +6,10 @@
 use std::hint::black_box;
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use coordinator_core::scenario::{FIRST, Link};
+use coordinator_core::{
+    program::{Program, StoredWorkload},
+    scenario::{FIRST, Link},
+};
 use coordinator_input::{is_link, repair_link};
 use miniz_oxide::deflate::compress_to_vec;
 
@@ -71,8 +74,9 @@ fn compress(program: &[u8]) -> Vec<u8> {
 fn input(link: &Link) -> Vec<u8> {
     let bytes = URL_SAFE_NO_PAD.decode(&link.code()[1..]).expect("a code is base64url");
     let payload = &bytes[size_of::<u32>()..];
-    let Some(program) = &link.scenario.program else { return payload.to_vec() };
-    let program = program.text().as_bytes();
+    let workload = link.scenario.workload.as_ref().map(StoredWorkload::text);
+    let program = link.scenario.program.as_ref().map(Program::text).or(workload);
+    let Some(program) = program.map(str::as_bytes) else { return payload.to_vec() };
     let (before, after) = split_once(payload, &compress(program)).expect("it has the program");
     [before, program, after].join(SEPARATOR)
 }

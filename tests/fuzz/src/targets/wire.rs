@@ -9,8 +9,10 @@ use std::sync::{
 };
 
 use coordinator_core::{
-    program::wire::{Exchange, Replies, canonical},
-    protocol::Program,
+    program::{
+        Program,
+        wire::{Exchange, Replies, canonical},
+    },
     scenario::{Draft, Scenario},
     simulate::{recorded, simulate},
 };

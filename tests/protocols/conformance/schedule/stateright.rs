@@ -8,7 +8,7 @@ use coordinator_core::{
         fault_matrix::{FaultClass, ROWS},
     },
     fault::BUDGET_KINDS,
-    protocol::Protocol,
+    protocol::Runnable,
     protocols::Visit,
     scenario::Scenario,
 };
@@ -29,7 +29,7 @@ impl Visit for Theirs<'_> {
     /// Whether the goal is reachable, or `None` if the model is too large.
     type Out = Option<bool>;
 
-    fn visit<P: Protocol>(self) -> Self::Out {
+    fn visit<P: Runnable>(self) -> Self::Out {
         let model = Worlds::<P>::new(self.0).expect("it can be asked");
         let checker = model.checker().threads(1).target_state_count(MOST_TRANSITIONS);
         let checker = checker.spawn_bfs().join();

@@ -7,7 +7,7 @@ use coordinator_core::{
         reference_model::{ReferenceModel, Step},
     },
     fault::Fault,
-    protocol::{ProcessId, Protocol, WorkOutcome},
+    protocol::{ProcessId, Protocol, Runnable, WorkOutcome},
     protocols::{quorum_commit::QuorumCommit, three_phase::ThreePhase},
     scenario::{Latency, Link, Scenario, Trigger},
     simulate::simulate,
@@ -50,7 +50,7 @@ enum Rule {
 impl Rule {
     /// Returns a model that applies this rule to the states of [`Self::Ordered`]. A model infers
     /// past faults from its budget, so another budget makes it see a loss, or overlook a restart.
-    fn model<P: Protocol>(self, scenario: &Scenario) -> ReferenceModel<P> {
+    fn model<P: Runnable>(self, scenario: &Scenario) -> ReferenceModel<P> {
         let ample = Budget { crashes: 9, recoveries: 9, total_failure: true, ..Budget::NONE };
         let budget = match self {
             Self::Unordered => Budget { losses: 1, ..ample },
@@ -95,7 +95,7 @@ fn scenarios() -> impl Strategy<Value = Scenario> {
 }
 
 /// Returns the action that causes an event, and the same step of the model.
-fn cause<P: Protocol>(world: &World<P>, event: &Event) -> Option<(Action, Step<P>)> {
+fn cause<P: Runnable>(world: &World<P>, event: &Event) -> Option<(Action, Step<P>)> {
     Some(match *event {
         Event::Sent { from: process, .. }
         | Event::Wrote { process, .. }
@@ -145,7 +145,7 @@ impl Tally {
         tally
     }
 
-    fn replay<P: Protocol>(&mut self, rule: Rule, scenario: &Scenario) {
+    fn replay<P: Runnable>(&mut self, rule: Rule, scenario: &Scenario) {
         let [model, unordered, tested] =
             [Rule::Ordered, Rule::Unordered, rule].map(|rule| rule.model::<P>(scenario));
         let trace = simulate(scenario);

@@ -88,8 +88,14 @@ pub(super) fn preset_outcome(
 /// was checked.
 fn applies(answer: &Answer, asked: &Scenario, current: &Scenario) -> bool {
     let is_example = |link: &String| {
-        (asked.protocol, &asked.options, &asked.script, &asked.program)
-            == (current.protocol, &current.options, &current.script, &current.program)
+        (asked.protocol, &asked.options, &asked.script, &asked.workload, &asked.program)
+            == (
+                current.protocol,
+                &current.options,
+                &current.script,
+                &current.workload,
+                &current.program,
+            )
             || crate::routes::link::parse(link).is_ok_and(|link| link.scenario == *current)
     };
     asked == current || answer.link.as_ref().is_some_and(is_example)

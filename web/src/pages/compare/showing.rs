@@ -141,7 +141,7 @@ fn Sheet(props: &SheetProps) -> Html {
     let sheet = use_node_ref();
     let title = state.title();
     // Nobody expects a picture to contain the code that its runs execute.
-    let is_built_in = state.lineup.runs().iter().all(|run| run.user_program().is_none());
+    let is_built_in = state.lineup.runs().iter().all(|run| run.program.is_none());
     let address = if is_built_in { whole_address(state) } else { String::new() };
     {
         let (sheet, drawn, done) = (sheet.clone(), drawn.clone(), done.clone());

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{lab::Diagnostic, protocol::Program};
+use coordinator_core::{lab::Diagnostic, program::Program};
 use coordinator_input::unix_line_ends;
 
 use crate::editor::{saved::SavedDocument, versions::Versions};
@@ -95,7 +95,7 @@ impl Document {
         let read = Program::parse(&text);
         self.text = text;
         (self.problems, self.program) = match read {
-            Ok(program) => (program.checked().warnings().into(), Some(program)),
+            Ok(program) => (program.warnings().into(), Some(program)),
             Err(errors) => (errors.into(), None),
         };
     }

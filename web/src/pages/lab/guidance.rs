@@ -6,7 +6,7 @@ use std::rc::Rc;
 use coordinator_core::{
     explore::SearchSettings,
     lab::{Diagnostic, Severity},
-    protocol::Program,
+    program::Program,
 };
 use coordinator_learn::stage::Stage;
 
@@ -42,7 +42,7 @@ impl WarningFilter {
     pub(super) fn new(stage: &Stage) -> Self {
         let answer = Program::parse(&stage.answer);
         Self {
-            tolerated: answer.map(|it| it.checked().warnings().into()).unwrap_or_default(),
+            tolerated: answer.map(|it| it.warnings().into()).unwrap_or_default(),
             has_faults: stage
                 .checks
                 .iter()

@@ -7,7 +7,7 @@ use coordinator_core::{
         Cursors, FaultFate, Lock, Parting, Side, Under, aligned, divergence, first_other_effect,
     },
     fault::Nature,
-    protocol::Program,
+    program::Program,
 };
 
 use super::state::with_votes_of;

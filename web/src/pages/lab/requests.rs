@@ -3,7 +3,8 @@
 
 use coordinator_core::{
     explore::{Budget, SearchSettings},
-    protocol::{Program, ProtocolFamily},
+    program::Program,
+    protocol::ProtocolFamily,
     scenario::{Draft, Link},
 };
 use coordinator_learn::stage::PARTICIPANTS;

@@ -6,7 +6,7 @@ use coordinator_core::{
     analysis::narrate,
     explore::SearchSettings,
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::{Draft, Invalid, Link, Scenario},
     simulate::{Edited, edited},
 };

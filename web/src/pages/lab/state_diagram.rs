@@ -47,8 +47,7 @@ pub(crate) struct Arrow {
 
 /// Returns the state diagrams of the run's program, in source order. Built-in protocols have none.
 pub(crate) fn state_diagrams(at: &AtCursor) -> Vec<StateDiagram> {
-    let Some(program) = &at.run.scenario().program else { return vec![] };
-    let program = program.checked();
+    let Some(program) = at.run.trace.setup.lab() else { return vec![] };
     let before = at.cursor.checked_sub(1).map(|step| at.run.trace.snapshot(step));
     let setup = &at.run.trace.setup;
 
@@ -179,7 +178,7 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{lab::TEMPLATES, protocol::Program, scenario::Draft};
+    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Draft};
 
     use super::*;
     use crate::run::model::run::Run;

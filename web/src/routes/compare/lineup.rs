@@ -71,7 +71,7 @@ impl Lineup {
     /// Shows the built-in runs as they are given, until the next edit.
     pub(super) fn keep_exact(&mut self, runs: &[Scenario]) {
         for (under, run) in self.translated.iter_mut().zip(runs) {
-            if under.scenario != *run && run.user_program().is_none() {
+            if under.scenario != *run && run.program.is_none() {
                 *under = listed_in(run, &self.faults, under);
                 self.is_exact = true;
             }

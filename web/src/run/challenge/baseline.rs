@@ -27,8 +27,9 @@ pub(super) fn baseline(start: &Scenario, run: &Scenario) -> Option<Scenario> {
     if start.votes.iter().all(|vote| *vote == WorkOutcome::Done) {
         draft.votes.fill(WorkOutcome::Done);
     }
-    // A script's program holds the order of its statements.
+    // A workload holds the order of its statements.
     if start.script == run.script {
+        draft.workload.clone_from(&start.workload);
         draft.program.clone_from(&start.program);
     }
     draft.build().ok()

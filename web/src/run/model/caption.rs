@@ -95,7 +95,7 @@ fn commit_point(at: &AtCursor) -> Option<String> {
                 | FaultKind::UncertainWrite
         )
     };
-    let is_sound = scenario.user_program().is_none()
+    let is_sound = scenario.program.is_none()
         && scenario.info().id == "2pc"
         && !scenario.protocol.makes_mistake(scenario.options)
         && !scenario.interventions.iter().any(|given| damages_log(given.fault.kind()));
@@ -142,7 +142,7 @@ enum Term {
 impl Term {
     /// Returns the term that a built-in protocol's event depends on, if any.
     fn of(trace: &Trace, event: &Event) -> Option<Self> {
-        if trace.scenario.user_program().is_some() {
+        if trace.scenario.program.is_some() {
             return None;
         }
 

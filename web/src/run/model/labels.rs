@@ -5,9 +5,10 @@ use coordinator_core::{
     analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
+    program::Program,
     protocol::{
-        Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, Program, ProtocolFamily,
-        ProtocolInfo, Setup, Timer, Work,
+        Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo,
+        Setup, Timer, Work,
     },
     trace::Trace,
 };
@@ -164,10 +165,10 @@ pub(crate) fn work(work: Work) -> String {
 
 /// Describes local work, by the name of its task if the run is of a workflow.
 pub(crate) fn work_in(setup: &Setup, local: Work) -> String {
-    let workflow = setup.program.as_ref().and_then(|program| program.workflow());
+    let workflow = setup.workflow();
     let task = |step: u8| workflow?.definition().tasks.get(usize::from(step));
     // A program in another language counts its steps from 0.
-    let is_external = setup.program.as_ref().is_some_and(Program::is_external);
+    let is_external = setup.program().is_some_and(Program::is_external);
     let named = match local {
         Work::Prepare => None,
         Work::Step(step) if is_external => Some(format!("execute step {step}")),

@@ -112,7 +112,7 @@ pub(crate) fn label_of_fix(run: &Run, fix: &Fix) -> String {
 /// safeguard.
 pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
     let scenario = run.scenario();
-    if faults(run).next().is_none() || scenario.user_program().is_some() {
+    if faults(run).next().is_none() || scenario.program.is_some() {
         return None;
     }
 
@@ -261,7 +261,7 @@ mod tests {
     fn every_library_run_has_a_lesson_that_exists() {
         for entry in LIBRARY {
             let run = Run::of(&entry.scenario());
-            if run.scenario().user_program().is_none() {
+            if run.scenario().program.is_none() {
                 let url = lesson(&run).unwrap_or_else(|| panic!("{}", run.scenario().info().id));
                 let file = url.replace("learn/", "/../learn/course/").replace(".html", ".md");
                 assert!(

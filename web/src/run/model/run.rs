@@ -223,7 +223,7 @@ impl Run {
 
     /// Returns the name that the run's program declares, or else that of its protocol and variant.
     pub(crate) fn name(&self) -> &str {
-        self.scenario().user_program().map_or_else(|| self.protocol(), |program| program.name())
+        self.scenario().program.as_ref().map_or_else(|| self.protocol(), |program| program.name())
     }
 
     /// Returns the author's title, the library title, the name of a variation or a script, or else

@@ -155,8 +155,8 @@ pub(crate) fn is_same_search(a: &Scenario, b: &Scenario, settings: &SearchSettin
     let same_votes =
         if settings.budget.all_votes { a.votes.len() == b.votes.len() } else { a.votes == b.votes };
     same_votes
-        && (a.protocol, &a.options, &a.script, &a.program)
-            == (b.protocol, &b.options, &b.script, &b.program)
+        && (a.protocol, &a.options, &a.script, &a.workload, &a.program)
+            == (b.protocol, &b.options, &b.script, &b.workload, &b.program)
 }
 
 /// An update to a [`SearchState`].

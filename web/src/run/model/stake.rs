@@ -209,7 +209,7 @@ impl Stake {
 
     /// Returns the last writer of each key of a shard.
     fn keys(at: &AtCursor, id: ProcessId) -> Option<Self> {
-        if at.run.scenario().user_program().is_some() {
+        if at.run.scenario().program.is_some() {
             return None;
         }
 

@@ -175,8 +175,8 @@ fn transactions(run: &Run) -> Option<String> {
 /// Names the built-in protocol and the size of a run in which every participant agrees.
 fn system(run: &Run) -> Option<String> {
     let scenario = run.scenario();
-    let is_plain = scenario.user_program().is_none()
-        && scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done);
+    let is_plain =
+        scenario.program.is_none() && scenario.votes.iter().all(|vote| *vote == WorkOutcome::Done);
     is_plain.then(|| format!("{}, with {}", scenario.info().name, participants(run)))
 }
 
@@ -186,7 +186,7 @@ fn fault_title(run: &Run, beat: &Beat) -> String {
     let setup = &run.trace.setup;
     let is_commit = run.scenario().info().family == ProtocolFamily::AtomicCommit;
     if is_commit
-        && run.scenario().user_program().is_none()
+        && run.scenario().program.is_none()
         && let Some(coordinator) = setup.leaders().into_iter().next()
         && run.fault_of(beat) == Some(Fault::Crash(coordinator))
         && let Some(moment) = moment(run.trace.events_until(beat.first_step), coordinator)

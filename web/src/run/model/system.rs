@@ -34,7 +34,7 @@ impl Family {
 
     /// Returns the family of a run, or `None` if the user wrote its protocol.
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
-        if scenario.user_program().is_some() {
+        if scenario.program.is_some() {
             return None;
         }
 
@@ -386,7 +386,7 @@ mod tests {
     #[test]
     fn every_library_run_without_a_program_has_a_family() {
         for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
-            assert_eq!(Family::of(&scenario).is_some(), scenario.user_program().is_none());
+            assert_eq!(Family::of(&scenario).is_some(), scenario.program.is_none());
         }
     }
 

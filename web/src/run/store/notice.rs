@@ -115,7 +115,7 @@ pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Opti
 /// Names the interventions that an edit dropped, as the chips of the old run name them.
 fn dropped(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<String> {
     // The author of a program needs the reason, such as a timer that no longer exists.
-    if run.scenario().user_program().is_some() {
+    if run.scenario().program.is_some() {
         return narrate::left_out(old.scenario(), run.scenario(), left_out);
     }
     if left_out.is_empty() {

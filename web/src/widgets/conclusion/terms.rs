@@ -104,9 +104,9 @@ impl Terms {
     pub(super) fn new(run: &Run, new_tab: bool) -> Self {
         let scenario = run.scenario();
         // A program's own names may mean anything.
-        let own = TERMS.iter().filter(|term| {
-            term.family == scenario.info().family && scenario.user_program().is_none()
-        });
+        let own = TERMS
+            .iter()
+            .filter(|term| term.family == scenario.info().family && scenario.program.is_none());
         Self { left: own.collect::<Vec<_>>().into(), new_tab }
     }
 

@@ -32,7 +32,7 @@ pub(crate) fn share_button(onclick: Callback<MouseEvent>) -> Html {
 pub(crate) fn revealed<'a>(runs: impl IntoIterator<Item = &'a Scenario>) -> Option<&'static str> {
     let is_bare_recording = |run: &Scenario| {
         run.design().is_none()
-            && run.user_program().is_some_and(|it| !it.is_lab() && it.source().is_none())
+            && run.program.as_ref().is_some_and(|it| !it.is_lab() && it.source().is_none())
     };
     let revealing = runs.into_iter().filter(|run| run.capabilities().reveals_source());
     Some(if revealing.map(is_bare_recording).min()? { VALUES } else { SOURCE })
@@ -224,7 +224,7 @@ pub(crate) fn CopyButton(CopyButtonProps { label, text, about }: &CopyButtonProp
 #[cfg(test)]
 mod tests {
     use coordinator_core::{
-        protocol::Program,
+        program::Program,
         scenario::{Draft, entry},
     };
 

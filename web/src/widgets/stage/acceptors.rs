@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::run::model::at_cursor::AtCursor;
 
 fn acceptors(at: &AtCursor) -> ProcessSet {
-    let is_built_in = at.run.scenario().user_program().is_none();
+    let is_built_in = at.run.scenario().program.is_none();
     if is_built_in { at.run.trace.setup.acceptors() } else { ProcessSet::EMPTY }
 }
 
@@ -89,7 +89,7 @@ mod tests {
     use std::rc::Rc;
 
     use coordinator_core::{
-        protocol::Program,
+        program::Program,
         scenario::{Draft, Link, Scenario, entry},
     };
 

@@ -244,7 +244,7 @@ fn state(at: &AtCursor, id: ProcessId, density: Density) -> (Tone, String) {
     let leads = at.run.trace.setup.processes[id.index()].role.leads();
 
     // The author of a program knows its states by their own names.
-    let is_own = scenario.user_program().is_some_and(|program| program.workflow().is_none());
+    let is_own = scenario.program.as_ref().is_some_and(|program| program.workflow().is_none());
     let only_asks = view.status.facts.iter().any(|fact| fact.name == "recovered");
     let name = match &*view.status.state {
         name if is_own => name.into(),
@@ -325,7 +325,7 @@ fn brief(tone: Tone, state: &str, density: Density) -> &str {
 /// not reported its own to a later leader.
 fn has_taken_over(at: &AtCursor, id: ProcessId) -> bool {
     let trace = &at.run.trace;
-    if trace.scenario.user_program().is_some() || trace.setup.leaders().contains(id) {
+    if trace.scenario.program.is_some() || trace.setup.leaders().contains(id) {
         return false;
     }
 

@@ -58,7 +58,7 @@ impl Checking {
             bound.value = bound.value.replace("use --participants ", "set N to ");
         }
 
-        if let Some(program) = query.scenario.user_program()
+        if let Some(program) = query.scenario.program.as_ref()
             && checked.report.result == SearchResult::None
         {
             let (setup, reached) = (query.scenario.setup(), job.reached());

@@ -7,7 +7,8 @@ use coordinator_core::{
     },
     lab::Span,
     num::bounded,
-    protocol::{Program, Reached, Setup},
+    program::{Program, Reached, SetupExt},
+    protocol::Setup,
     report::WritesReport,
 };
 use coordinator_learn::{
@@ -24,7 +25,7 @@ fn remark(Span { at, start, end }: Span, words: String) -> Remark {
 
 /// Returns remarks for the code that no schedule reached.
 pub(super) fn unreached(program: &Program, reached: &Reached) -> Vec<Remark> {
-    let unreached = program.checked().unreached(reached).into_iter();
+    let unreached = program.lab().into_iter().flat_map(|source| source.unreached(reached));
     unreached.map(|span| remark(span, "This code never ran during the check.".into())).collect()
 }
 

@@ -7,7 +7,7 @@ use coordinator_core::{
     export::Format,
     fault::Budget,
     lab::TEMPLATES,
-    protocol::Program,
+    program::Program,
     scenario::{Draft, entry},
     simulate::simulate,
 };

@@ -11,6 +11,7 @@ use crate::{
         Summary, Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
     },
     event::Event,
+    program::SetupExt,
     protocol::{
         Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Purpose, Role,
         Setup, Status, WorkOutcome,

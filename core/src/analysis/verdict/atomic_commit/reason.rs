@@ -5,6 +5,7 @@ use alloc::{format, string::String};
 use crate::{
     analysis::verdict::{Ruling, Termination, subject},
     event::Event,
+    program::SetupExt,
     protocol::{Decision, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     trace::Trace,
 };

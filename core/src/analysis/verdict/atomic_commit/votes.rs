@@ -4,6 +4,7 @@
 use crate::{
     event::{Event, Planned},
     fault::Fault,
+    program::SetupExt,
     protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
 };
 

@@ -10,7 +10,7 @@ use crate::{
     analysis::verdict::{NonTriviality, Unfinished, disturbance::Disturbance, faults::Faults},
     event::Event,
     fault::Fault,
-    program::RunKind,
+    program::{RunKind, SetupExt},
     protocol::{
         Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
         Work, WorkOutcome,
@@ -228,7 +228,7 @@ impl Observations {
 
                 // Settling a step records no effect, so it cannot hide one.
                 let role = setup.processes[process.index()].role;
-                let is_program = matches!(setup.kind(), RunKind::Lab | RunKind::External(_));
+                let is_program = matches!(setup.kind(), RunKind::Lab(_) | RunKind::External(_));
                 if is_program && role.leads() && !matches!(note, Note::Settled { .. }) {
                     self.second_hand_recorder = Some(role);
                 }
@@ -262,7 +262,7 @@ impl Observations {
             }
             // A `goto` emits its note at once, but the saga ends only with the change of state, after
             // the handler's records. The note cannot move, because digests include it.
-            Note::Ended { .. } if matches!(setup.kind(), RunKind::Lab) => {}
+            Note::Ended { .. } if matches!(setup.kind(), RunKind::Lab(_)) => {}
             Note::Ended { transaction, decision } => self.end(setup, transaction, decision, at),
             Note::Read { transaction, key, of } => {
                 let open = of.filter(|writer| {

@@ -5,6 +5,7 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use super::steps::{HalfDone, Place};
 use crate::{
     analysis::verdict::{NonTriviality, Ruling, Termination},
+    program::SetupExt,
     protocol::Decision,
     trace::Trace,
 };

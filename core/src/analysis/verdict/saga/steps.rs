@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Note, Setup},
     trace::Trace,
 };

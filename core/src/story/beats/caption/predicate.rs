@@ -12,6 +12,7 @@ use super::action::{Action, Basis, Change, Meaning};
 use crate::{
     analysis::{narrate::awaited_in, verdict::key},
     event::Event,
+    program::SetupExt,
     protocol::{Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome},
     story::{
         facts::{order::shop_action, saga},

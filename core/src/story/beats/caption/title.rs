@@ -5,6 +5,7 @@ use alloc::{format, string::String};
 use super::action::{Action, Basis, Change, Meaning};
 use crate::{
     fault::FaultKind,
+    program::SetupExt,
     protocol::{Decision, Phase, Work, WorkOutcome},
     story::facts::order::shop_action,
     trace::Trace,

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::Selection;
 use crate::{
     event::Event,
+    program::SetupExt,
     protocol::ProcessSet,
     story::{
         beats::Beat,

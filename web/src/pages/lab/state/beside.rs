@@ -15,7 +15,7 @@ impl State {
         let model = if let Some(stage) = self.open_stage() {
             Model { name: "the model answer", text: &stage.answer }
         } else {
-            let name = self.document.program.as_ref()?.checked().name();
+            let name = self.document.program.as_ref()?.name();
             let template = TEMPLATES.iter().find(|template| template.name == name)?;
             Model { name: "the template", text: template.source }
         };

@@ -22,7 +22,7 @@ fn typed(state: &Rc<State>, text: &str) -> Rc<State> {
 
 fn name(state: &State) -> String {
     let program = state.run.run.scenario().program.as_ref();
-    program.expect("what is played has a text").checked().name().into()
+    program.expect("what is played has a text").name().into()
 }
 
 const CRASH: Fault = Fault::Crash(ProcessId(0));

@@ -40,7 +40,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
     let full = draft.votes.len();
     // A workflow has the participants that its definition names.
     let (fewest, most) = match most_participants(scenario).min(full) {
-        _ if draft.user_program().is_some() => (full, full),
+        _ if draft.program.is_some() => (full, full),
         // Readers that take no locks allow too many orders for a quick search of two shards with a
         // crash.
         most if Promise::of(&scenario.setup()).is_some() => (1, most),
@@ -91,7 +91,7 @@ pub(super) fn is_concurrent(scenario: &Scenario) -> bool {
 /// Returns whether the saga comes from a definition or a program. The searches do not try every
 /// error of its steps.
 pub(super) fn is_users_saga(scenario: &Scenario) -> bool {
-    scenario.user_program().is_some() && scenario.info().family == ProtocolFamily::Saga
+    scenario.program.is_some() && scenario.info().family == ProtocolFamily::Saga
 }
 
 /// Returns whether the searches allow each leader only one ballot.

@@ -40,7 +40,7 @@ pub(super) fn stopped() -> Answer {
 /// Returns the answer for a run that violates the safety property with this id, or else blocks.
 pub(super) fn shown_by_run(run: &Trace, property: Option<&str>) -> Answer {
     // A workflow's cancellations are timeouts too, so its faults cannot be named by their kinds.
-    let causes = run.scenario.user_program().is_none().then(|| causes(run, true));
+    let causes = run.scenario.program.is_none().then(|| causes(run, true));
     Answer {
         remarks: vec!["The current run shows it, so no search was needed.".into()],
         link: Some(Link::new(run.scenario.clone()).to_string()),

@@ -185,7 +185,7 @@ fn with_help(choices: &Choices, control: Html, button: Html) -> Html {
                 }
             </div>
             <p class="about">{ scenario.info().script.map(|info| info.about) }</p>
-            if scenario.user_program().is_none() {
+            if scenario.program.is_none() {
                 <details>
                     <summary>{ "Values, locking reads and order" }</summary>
                     <dl>

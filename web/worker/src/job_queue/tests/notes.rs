@@ -1,6 +1,6 @@
 //! Tests of the notes on timing and on scripts.
 
-use coordinator_core::{event::Event, protocol::Program, report::NoteKind};
+use coordinator_core::{event::Event, program::Program, report::NoteKind};
 
 use super::*;
 use crate::messages::Verdict;
