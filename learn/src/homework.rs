@@ -115,6 +115,7 @@ pub fn suggestions(start: &Scenario) -> Vec<String> {
             &["blocked(?)", "in_doubt(?)"],
             &["decided(commit) by ?", "decided(abort) by ?", "down(?)", "up(?)"],
         ),
+        ProtocolFamily::Design => (&[], &[]),
         // The service of a workflow shows only whether its work is in effect.
         ProtocolFamily::Saga if is_workflow => (
             &["state(?) = APPLIED", "not state(?) = APPLIED", "down(?)"],

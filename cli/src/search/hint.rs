@@ -31,7 +31,8 @@ pub(super) fn after_pass(job: &Job, report: &JobReport) -> Vec<String> {
 /// Returns advice if the protocol may block, which violates no property.
 fn unasked_blocking(query: &Query, scope: Scope) -> Option<String> {
     let (scenario, budget, goal) = (&query.scenario, &query.budget, &query.goal);
-    let family = scenario.capabilities().family()?.info();
+    scenario.capabilities().can_have_goal().ok()?;
+    let family = scenario.info().family.info();
     // A saga is never in doubt, and a store without faults is checked for its isolation.
     let has_faults = scope == Scope::Full || budget.can_fail();
     let is_relevant = family.participants_decide || !family.has_steps && has_faults;

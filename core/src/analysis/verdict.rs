@@ -220,6 +220,7 @@ pub fn has_part(trace: &Trace, snapshot: &Snapshot, id: ProcessId) -> bool {
             .get(id.index())
             .is_some_and(|process| process.status.outcome_status != OutcomeStatus::NotInvolved),
         ProtocolFamily::Transactions | ProtocolFamily::Saga => trace.setup.leaders().contains(id),
+        ProtocolFamily::Design => false,
     }
 }
 

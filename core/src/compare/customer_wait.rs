@@ -29,10 +29,8 @@ impl CustomerWait {
     /// one with an intervention or a mistake, and if the process never learns the outcome.
     pub fn of(trace: &Trace) -> Option<Self> {
         let Trace { scenario, setup, .. } = trace;
-        let is_order = matches!(
-            scenario.capabilities().family(),
-            Some(ProtocolFamily::AtomicCommit | ProtocolFamily::Saga)
-        );
+        let is_order =
+            matches!(scenario.info().family, ProtocolFamily::AtomicCommit | ProtocolFamily::Saga);
         let is_sound = scenario.interventions.is_empty()
             && scenario.protocol.mistakes(scenario.options).next().is_none();
         if !(scenario.is_built_in() && is_order && is_sound) {

@@ -177,7 +177,8 @@ impl Orders {
             return None;
         }
 
-        match scenario.capabilities().family()? {
+        match scenario.info().family {
+            ProtocolFamily::Design => None,
             ProtocolFamily::AtomicCommit => {
                 let votes = setup.workers().into_iter().zip(&scenario.votes);
                 let writers = votes.filter(|(_, vote)| **vote != WorkOutcome::ReadOnly);

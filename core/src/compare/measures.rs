@@ -137,8 +137,7 @@ pub(crate) fn measures_of(runs: &[Run<'_>]) -> Vec<Measure> {
         row("verdict", "Violated", &|run| words(run.violated())),
         row("promise", "Promises", &|run| {
             let own = Promise::of(&run.trace.setup).map(Promise::summary);
-            let family = run.trace.scenario.capabilities().family();
-            let of_family = family.map_or("its own rules", |family| family.info().promise);
+            let of_family = run.family().info().promise;
             words(own.unwrap_or_else(|| of_family.into()))
         }),
         row("messages", "Messages", &|run| Value::Count(run.total.messages)),

@@ -267,9 +267,8 @@ impl FullCheck {
         // A proof needs reductions, and crashes a process between any two effects.
         let can_prove = self.query.method == Method::Automatic && self.query.grain == Grain::Effect;
         let scenario = &self.query.scenario;
-        let capabilities = scenario.capabilities();
         let is_users_saga =
-            capabilities.has_source() && capabilities.family() == Some(ProtocolFamily::Saga);
+            scenario.capabilities().has_source() && scenario.info().family == ProtocolFamily::Saga;
 
         let rows = plan::rows(scenario).iter();
         let rows = rows.filter(|row| row.script.is_none() || !scenario.has_own_script());

@@ -15,7 +15,7 @@ use crate::{
     },
     fault::Fault,
     goal::Expression,
-    protocol::{Convention, Decision, ProtocolFamily},
+    protocol::{Convention, Decision},
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
     trace::Trace,
@@ -266,11 +266,7 @@ fn shown_run(trace: &Trace, is_reached: bool) -> String {
 
 /// Names the size of a run, and its protocol if that is built in.
 fn case(scenario: &Scenario) -> String {
-    let noun = match scenario.info().family {
-        ProtocolFamily::AtomicCommit => "participant",
-        ProtocolFamily::Saga => "service",
-        ProtocolFamily::Transactions => "shard",
-    };
+    let noun = scenario.info().family.info().participant;
     let protocol = if scenario.is_built_in() {
         format!("the built-in {} and ", scenario.info().name.to_lowercase())
     } else {

@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS, first_error};
 use crate::{
     num::bounded,
-    protocol::{Costs, Process, ProgramKind, ProtocolInfo, Role, Variant, states},
+    protocol::{Costs, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role, Variant, states},
 };
 
 /// The protocol id of all designs.
 pub(crate) const DESIGN: &str = "design";
 
-/// The metadata common to all designs. No family describes them, so `family` is meaningless here.
+/// The metadata common to all designs.
 pub(crate) const ANY_DESIGN: ProtocolInfo = ProtocolInfo {
     id: DESIGN,
     name: "Service design",
@@ -27,6 +27,7 @@ pub(crate) const ANY_DESIGN: ProtocolInfo = ProtocolInfo {
     assumptions: "Handlers can crash, calls can time out, and events can arrive repeatedly, unless the design \
                   assumes otherwise. Events and saved values are never lost.",
     how_it_fails: "Check the design in the Lab to see which of its rules can break.",
+    family: ProtocolFamily::Design,
     options: &[],
     variants: &[Variant { id: DESIGN, name: "Service design", set: &[] }],
     states: states!["IDLE", "RUNNING"],

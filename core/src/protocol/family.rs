@@ -13,6 +13,8 @@ pub enum ProtocolFamily {
     Transactions,
     /// Sagas: local transactions with compensations.
     Saga,
+    /// Service designs, which have rules instead of decisions.
+    Design,
 }
 
 /// The metadata shared by the protocols of a family.
@@ -24,6 +26,8 @@ pub struct FamilyInfo {
     pub promise: &'static str,
     /// The unit of work: `transaction` or `saga`.
     pub unit: &'static str,
+    /// The noun for a process that does the work: `participant`, `shard` or `service`.
+    pub participant: &'static str,
     /// The terms for a committed, an aborted and an undecided unit of work.
     pub ended: Ended,
     /// Whether every participant decides, rather than only the leaders. A saga's services never
@@ -60,8 +64,8 @@ pub struct PropertyInfo {
 }
 
 impl ProtocolFamily {
-    /// Every family.
-    pub const ALL: [Self; 3] = [Self::AtomicCommit, Self::Transactions, Self::Saga];
+    /// The families whose processes decide an outcome.
+    pub const DECIDING: [Self; 3] = [Self::AtomicCommit, Self::Transactions, Self::Saga];
 
     /// Returns the family's metadata.
     pub const fn info(self) -> &'static FamilyInfo {
@@ -69,6 +73,7 @@ impl ProtocolFamily {
             Self::AtomicCommit => &ATOMIC_COMMIT,
             Self::Transactions => &TRANSACTIONS,
             Self::Saga => &SAGA,
+            Self::Design => &DESIGN,
         }
     }
 
@@ -82,7 +87,7 @@ impl ProtocolFamily {
     /// Names of several words are quoted. A code that this family lacks is looked up in the others,
     /// and an unknown code is returned unchanged.
     pub fn property_label(self, id: &str) -> String {
-        let families = [self].into_iter().chain(Self::ALL);
+        let families = [self].into_iter().chain(Self::DECIDING);
         let others = ANOMALIES.iter().chain(&DESIGN_RULES).chain([&DURABLE]);
         let mut properties = families.flat_map(|family| family.info().properties).chain(others);
         match properties.find(|property| property.id == id) {
@@ -129,6 +134,7 @@ const ATOMIC_COMMIT: FamilyInfo = FamilyInfo {
     ],
     promise: "all or nothing, and isolated",
     unit: "transaction",
+    participant: "participant",
     ended: COMMITTED,
     participants_decide: true,
     has_steps: false,
@@ -147,6 +153,7 @@ const TRANSACTIONS: FamilyInfo = FamilyInfo {
         property("AC5", "all finish once failures are repaired"),
     ],
     promise: "all or nothing, and serialisable",
+    participant: "shard",
     participants_decide: false,
     ..ATOMIC_COMMIT
 };
@@ -166,6 +173,15 @@ pub(crate) const DESIGN_RULES: [PropertyInfo; 2] = [
     property("EVENTUALLY", "rules that must eventually hold"),
 ];
 
+const DESIGN: FamilyInfo = FamilyInfo {
+    properties: &DESIGN_RULES,
+    promise: "its own rules",
+    participant: "service",
+    participants_decide: false,
+    has_conventions: false,
+    ..ATOMIC_COMMIT
+};
+
 /// Garcia-Molina, Salem (1987).
 const SAGA: FamilyInfo = FamilyInfo {
     properties: &[
@@ -182,6 +198,7 @@ const SAGA: FamilyInfo = FamilyInfo {
     ],
     promise: "completed or compensated, but not isolated",
     unit: "saga",
+    participant: "service",
     ended: COMPLETED,
     participants_decide: false,
     has_steps: true,

@@ -193,10 +193,8 @@ fn refusals(scenario: &Scenario) -> Option<String> {
 
 pub(super) fn size(scenario: &Scenario) -> String {
     let noun = match scenario.info().family {
-        ProtocolFamily::AtomicCommit => "participant",
-        ProtocolFamily::Transactions => "shard",
-        ProtocolFamily::Saga if scenario.info().id == WORKFLOW => "service",
-        ProtocolFamily::Saga => "step",
+        ProtocolFamily::Saga if scenario.info().id != WORKFLOW => "step",
+        family => family.info().participant,
     };
     counted(scenario.votes.len(), noun)
 }

@@ -3,7 +3,7 @@
 use core::fmt;
 
 use super::Draft;
-use crate::{program::RunKind, protocol::ProtocolFamily};
+use crate::program::RunKind;
 
 /// The operations that apply to a run, as returned by [`Draft::capabilities`].
 ///
@@ -19,13 +19,12 @@ use crate::{program::RunKind, protocol::ProtocolFamily};
 #[derive(Clone, Copy)]
 pub struct Capabilities<'a> {
     kind: RunKind<'a>,
-    family: ProtocolFamily,
 }
 
 impl Draft {
     /// Returns the operations that apply to this run.
     pub fn capabilities(&self) -> Capabilities<'_> {
-        Capabilities { kind: self.kind(), family: self.info().family }
+        Capabilities { kind: self.kind() }
     }
 
     /// Returns the kind of the run.
@@ -35,15 +34,6 @@ impl Draft {
 }
 
 impl Capabilities<'_> {
-    /// Returns the family whose properties, words and picture apply, or `None` for a service
-    /// design.
-    ///
-    /// Ask here, and not in a protocol's metadata. The metadata of a design holds a placeholder,
-    /// because [`ProtocolFamily`] has no variant for designs.
-    pub const fn family(self) -> Option<ProtocolFamily> {
-        if self.kind.has_decisions() { Some(self.family) } else { None }
-    }
-
     /// Returns whether the costs of the run mean anything. They are counted up to a decision.
     pub const fn has_costs(self) -> bool {
         self.kind.has_decisions()
@@ -130,6 +120,6 @@ impl Capabilities<'_> {
 
 impl fmt::Debug for Capabilities<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Capabilities").field("family", &self.family()).finish_non_exhaustive()
+        f.debug_struct("Capabilities").finish_non_exhaustive()
     }
 }

@@ -153,7 +153,7 @@ fn every_suggestion_applies_to_its_protocol() {
             assert_eq!(error, None, "{}: {text}", entry.id);
         }
     }
-    for family in ProtocolFamily::ALL {
+    for family in ProtocolFamily::DECIDING {
         assert!(seen.iter().any(|(protocol, _)| protocol.info().family == family));
     }
 }

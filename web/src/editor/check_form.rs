@@ -6,7 +6,6 @@ use coordinator_core::{
     explore::{Budget, Condition, Goal, MAX_PROCESSES, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
     num::bounded,
-    protocol::ProtocolFamily,
     scenario::Scenario,
 };
 use coordinator_worker::messages::Request;
@@ -125,11 +124,7 @@ pub(crate) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
 
 /// Renders the number of participants.
 fn size(fields: &Form<'_>) -> Html {
-    let noun = match fields.run.info().family {
-        ProtocolFamily::AtomicCommit => "participant",
-        ProtocolFamily::Saga => "service",
-        ProtocolFamily::Transactions => "shard",
-    };
+    let noun = fields.run.info().family.info().participant;
     let Form { size, run, on_resize, on_error, .. } = fields;
     let (least, most) = searchable_sizes(run);
     // A link may have a larger size, which the user must be able to step down from.

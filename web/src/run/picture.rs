@@ -42,15 +42,13 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
-    match trace.scenario.capabilities().family() {
-        Some(ProtocolFamily::AtomicCommit) if StoredVotes::applies(&trace.setup) => {
-            Some(paxos::arrange)
-        }
-        Some(ProtocolFamily::AtomicCommit) if peers::applies(trace) => Some(peers::arrange),
-        Some(ProtocolFamily::AtomicCommit) => None,
-        Some(ProtocolFamily::Transactions) => Some(store::arrange),
-        Some(ProtocolFamily::Saga) => saga::arranger(trace),
-        None => Some(design::arrange),
+    match trace.scenario.info().family {
+        ProtocolFamily::AtomicCommit if StoredVotes::applies(&trace.setup) => Some(paxos::arrange),
+        ProtocolFamily::AtomicCommit if peers::applies(trace) => Some(peers::arrange),
+        ProtocolFamily::AtomicCommit => None,
+        ProtocolFamily::Transactions => Some(store::arrange),
+        ProtocolFamily::Saga => saga::arranger(trace),
+        ProtocolFamily::Design => Some(design::arrange),
     }
 }
 

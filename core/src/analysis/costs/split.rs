@@ -69,8 +69,7 @@ impl SplitCosts {
 
     /// Splits `costs`, which must have been measured at `cursor`.
     pub fn at(trace: &Trace, cursor: u32, costs: &MeasuredCosts) -> Self {
-        let is_commit =
-            trace.scenario.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
+        let is_commit = trace.scenario.info().family == ProtocolFamily::AtomicCommit;
         let split = |sum: u32, closing: u32| {
             if is_commit { Split { leading: sum - closing, closing } } else { Split::whole(sum) }
         };

@@ -45,7 +45,8 @@ impl Monitor {
     /// Creates a monitor that has seen no event. To judge a design, use [`Self::at`] instead.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let of_family = || match info.family {
-            ProtocolFamily::AtomicCommit => {
+            // A design's rules are judged from its trace, so its monitor only follows the faults.
+            ProtocolFamily::AtomicCommit | ProtocolFamily::Design => {
                 Memory::AtomicCommit(atomic_commit::Observations::new(info, setup))
             }
             ProtocolFamily::Transactions => {

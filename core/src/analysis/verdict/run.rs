@@ -33,7 +33,7 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
             blocked(),
             "prepared a transaction and cannot decide its outcome or release its locks alone",
         ),
-        ProtocolFamily::Saga => (Blocking::Impossible, ""),
+        ProtocolFamily::Saga | ProtocolFamily::Design => (Blocking::Impossible, ""),
     };
 
     Verdict {

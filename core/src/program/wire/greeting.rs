@@ -244,6 +244,7 @@ impl Declarations {
         let has = |role| self.role(role).is_some();
         let (is_complete, needs) = match self.family {
             ProtocolFamily::AtomicCommit => (has(Role::Participant), "`participant`"),
+            ProtocolFamily::Design => unreachable!("no `judge` names this family"),
             ProtocolFamily::Saga => (
                 has(Role::Service) && has(Role::Orchestrator) != has(Role::Bus),
                 "`service`, and either `orchestrator` or `bus`",

@@ -31,6 +31,8 @@ pub(in crate::story) fn of_data(
         }
         ProtocolFamily::AtomicCommit => of_commit(trace, lost_work(verdict)),
         ProtocolFamily::Saga => of_sagas(trace, verdict),
+        // A design's story has its own narrator.
+        ProtocolFamily::Design => String::new(),
         ProtocolFamily::Transactions => {
             store.map_or_else(|| of_users_store(trace, verdict), Store::consequence)
         }

@@ -30,7 +30,7 @@ fn scenarios() -> Vec<Scenario> {
 fn the_costs_before_and_after_the_outcome_add_up_to_the_measured_costs_at_every_step() {
     for (index, scenario) in scenarios().iter().enumerate() {
         let trace = simulate(scenario);
-        let is_commit = scenario.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
+        let is_commit = scenario.info().family == ProtocolFamily::AtomicCommit;
         let is_split = is_commit && scenario.info().id != "paxos-commit";
 
         for cursor in 0..=trace.len() {

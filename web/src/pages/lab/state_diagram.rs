@@ -3,6 +3,7 @@
 
 use coordinator_core::{
     lab,
+    program::SetupExt,
     protocol::{ProcessId, Role},
     snapshot::Snapshot,
 };

@@ -85,7 +85,7 @@ fn name_with_initiator(run: &Run) -> String {
 pub(crate) fn participants(run: &Run) -> String {
     let (one, many) = match run.scenario().info().family {
         ProtocolFamily::AtomicCommit => ("database", "databases"),
-        ProtocolFamily::Saga => ("service", "services"),
+        ProtocolFamily::Saga | ProtocolFamily::Design => ("service", "services"),
         ProtocolFamily::Transactions => ("shard", "shards"),
     };
     labels::count(run.scenario().votes.len(), one, many)

@@ -5,7 +5,7 @@ use coordinator_core::{
     analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
-    program::Program,
+    program::{Program, SetupExt},
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo,
         Setup, Timer, Work,

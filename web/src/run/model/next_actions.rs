@@ -3,6 +3,7 @@
 use coordinator_core::{
     compare::{FaultFate, ModelLimit, Side, Under, as_variant},
     fault::Nature,
+    program::SetupExt,
     protocol::{ProcessId, ProtocolFamily, Role, Setup},
     rule_sheet::{RuleId, RuleMarkKind, RuleSheet},
     scenario::{Draft, Fault, Notes, Scenario},
@@ -119,7 +120,7 @@ pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
     let variants: &[&str] = match scenario.info().family {
         ProtocolFamily::AtomicCommit => &[PAXOS_COMMIT, "2pc", "3pc"],
         ProtocolFamily::Saga => &["saga-orchestrated", "saga-choreographed"],
-        ProtocolFamily::Transactions => &[],
+        ProtocolFamily::Transactions | ProtocolFamily::Design => &[],
     };
 
     let own = Ending::of_run(&run.trace);

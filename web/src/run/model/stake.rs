@@ -146,7 +146,8 @@ impl Stake {
         match (at.run.scenario().info().family, database(&at.run, id)) {
             (ProtocolFamily::AtomicCommit, database) => Some(Self::row(at, id, place, database?)),
             (ProtocolFamily::Saga, database) => Self::steps(at, id, database),
-            _ => Self::keys(at, id),
+            (ProtocolFamily::Transactions, _) => Self::keys(at, id),
+            (ProtocolFamily::Design, _) => None,
         }
     }
 

@@ -12,6 +12,7 @@ use std::ops::Range;
 use coordinator_core::{
     event::{Event, Loss},
     num::bounded,
+    program::SetupExt,
     protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
     story::{Beat, BeatKind},
     trace::{Fate, MessageView, Trace},
@@ -158,7 +159,7 @@ fn reading_ms(text: &str) -> u32 {
 /// to end. `previous` is the last frame before the beat.
 fn stops_in_flight(trace: &Trace, beat: &Beat, previous: u32) -> Vec<u32> {
     // A store is about its data, so each statement and each commit is a single frame.
-    let is_store = trace.scenario.capabilities().family() == Some(ProtocolFamily::Transactions);
+    let is_store = trace.scenario.info().family == ProtocolFamily::Transactions;
     let mut stops = Vec::new();
     let mut seen = Vec::new();
 

@@ -2,7 +2,8 @@
 //! never sent.
 
 use coordinator_core::{
-    event::Event, num::bounded, protocol::ProcessId, story::design_story, trace::DesignRun,
+    event::Event, num::bounded, program::SetupExt, protocol::ProcessId, story::design_story,
+    trace::DesignRun,
 };
 use coordinator_design::{Design, Trigger, Unsent, Variable};
 

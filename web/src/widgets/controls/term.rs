@@ -158,7 +158,8 @@ pub(crate) mod tests {
 
     #[test]
     fn every_property_has_its_concept() {
-        for property in ProtocolFamily::ALL.iter().flat_map(|family| family.info().properties) {
+        for property in ProtocolFamily::DECIDING.iter().flat_map(|family| family.info().properties)
+        {
             assert!(exists(&of_property(property.id)), "{}", property.id);
         }
         for concept in

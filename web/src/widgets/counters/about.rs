@@ -26,7 +26,7 @@ use crate::{
 #[component]
 pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &CountersProps) -> Html {
     let run = &at.run;
-    let commits = run.capabilities().family() == Some(ProtocolFamily::AtomicCommit);
+    let commits = run.scenario().info().family == ProtocolFamily::AtomicCommit;
     let is_comparable =
         Family::of(run.scenario()).is_some_and(|family| family != Family::Isolation);
     // The formulas for a commit that a database starts are Gray and Lamport's.
@@ -75,7 +75,7 @@ pub(crate) fn AboutCosts(CountersProps { at, convention, only_messages }: &Count
             if let Some(note) = initiator::note(run) {
                 <p>{ note }</p>
             }
-            if run.capabilities().family() == Some(ProtocolFamily::Saga) {
+            if run.scenario().info().family == ProtocolFamily::Saga {
                 <p>{ "In a formula, N is the number of steps." }</p>
             }
             if is_derived {

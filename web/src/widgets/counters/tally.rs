@@ -130,7 +130,7 @@ pub(crate) fn retries(trace: &Trace, cursor: u32) -> u32 {
 /// messages travel. Both agree at the end of a run in which nothing goes wrong.
 pub(crate) fn hops(trace: &Trace, cursor: u32, convention: Convention) -> Split {
     let mut hops = Split::whole(longest_chain(trace, cursor, convention));
-    if trace.scenario.capabilities().family() == Some(ProtocolFamily::AtomicCommit) {
+    if trace.scenario.info().family == ProtocolFamily::AtomicCommit {
         // Bernstein et al. leave out the acknowledgements.
         hops.closing = hops.leading - longest_chain(trace, cursor, Convention::Bernstein);
         hops.leading -= hops.closing;
@@ -163,7 +163,7 @@ fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
     }
 
     // A saga releases its semantic locks after its outcome, so no chain ends with those messages.
-    let is_saga = trace.scenario.capabilities().family() == Some(ProtocolFamily::Saga);
+    let is_saga = trace.scenario.info().family == ProtocolFamily::Saga;
     let chains = trace.messages.iter().zip(of_message);
     let awaited = chains.filter(|(message, _)| !is_saga || message.phase != Phase::Decision);
     awaited.map(|(_, chain)| chain).max().unwrap_or(0)

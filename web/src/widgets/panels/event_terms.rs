@@ -3,7 +3,7 @@
 
 use coordinator_core::{
     event::Event,
-    protocol::{OutcomeStatus, Work},
+    protocol::{OutcomeStatus, ProtocolFamily, Work},
     scenario::{Entry, entry},
     trace::Trace,
 };
@@ -26,7 +26,7 @@ pub(crate) fn event_terms(at: &AtCursor) -> Html {
     let events = at.cursor.checked_sub(1).map(|step| trace.events_of(step));
     let mut terms = Vec::new();
 
-    if at.cursor == 0 && at.run.capabilities().family().is_some() {
+    if at.cursor == 0 && at.run.scenario().info().family != ProtocolFamily::Design {
         let scenario = at.run.scenario();
         let variant = scenario.info().variant_of(&scenario.options);
         terms.push((of_variant(variant.id), variant.name));
@@ -65,7 +65,7 @@ fn of_event<'a>(event: &'a Event, trace: &'a Trace) -> Option<(&'static str, &'a
     let family = trace.scenario.info().family.info();
     Some(match event {
         Event::Began | Event::Sent { .. } | Event::Received { .. } | Event::Wrote { .. }
-            if trace.scenario.capabilities().family().is_none() =>
+            if trace.scenario.info().family == ProtocolFamily::Design =>
         {
             return None;
         }

@@ -51,7 +51,7 @@ impl Doubt {
         let doubts = match trace.scenario.info().family {
             ProtocolFamily::AtomicCommit => Self::of_blocked(trace),
             ProtocolFamily::Saga => Self::of_unanswered_call(trace).map(|doubt| vec![doubt]),
-            ProtocolFamily::Transactions => None,
+            ProtocolFamily::Transactions | ProtocolFamily::Design => None,
         };
         match doubts {
             Some(doubts) if Verdict::at(trace, trace.len()).violated().is_none() => doubts,

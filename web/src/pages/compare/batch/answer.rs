@@ -112,9 +112,8 @@ fn legend(protocols: &[Counted]) -> Html {
 
 /// Explains a fate whose name is not enough.
 fn meaning(fate: Fate, protocols: &[Counted]) -> Option<String> {
-    let is_commit = |protocol: &Counted| {
-        protocol.like.capabilities().family() == Some(ProtocolFamily::AtomicCommit)
-    };
+    let is_commit =
+        |protocol: &Counted| protocol.like.info().family == ProtocolFamily::AtomicCommit;
     match fate {
         Fate::Waiting if protocols.iter().all(is_commit) => {
             Some("a database never learns the outcome".into())

@@ -363,12 +363,8 @@ fn causes(run: &Trace, may_be_slow: bool) -> Vec<String> {
 
 /// Returns the size of a case, such as `3 participants`.
 pub(super) fn size(case: &Scenario) -> String {
-    let (one, many) = match case.info().family {
-        ProtocolFamily::AtomicCommit => ("participant", "participants"),
-        ProtocolFamily::Transactions => ("shard", "shards"),
-        ProtocolFamily::Saga => ("service", "services"),
-    };
-    labels::count(case.votes.len(), one, many)
+    let one = case.info().family.info().participant;
+    labels::count(case.votes.len(), one, &format!("{one}s"))
 }
 
 /// Like [`size`], with the options that the case lowers from those of `scenario`.
@@ -388,6 +384,7 @@ fn subject(scenario: &Scenario) -> String {
     let info = scenario.info();
     match info.family {
         ProtocolFamily::Saga => "this saga".into(),
+        ProtocolFamily::Design => "this design".into(),
         ProtocolFamily::Transactions => "this store".into(),
         ProtocolFamily::AtomicCommit => {
             let variant = info.variant_of(&scenario.options);
