@@ -6,11 +6,11 @@ use std::{
     process::ExitCode,
 };
 
-pub(crate) use coordinator_core::checker::CheckStatus as Status;
-use coordinator_core::report::{Unplayable, legible};
+use coordinator_explain::report::{Unplayable, legible};
 use serde::Serialize;
 
 use crate::progress;
+pub(crate) use coordinator_checker::CheckStatus as Status;
 
 /// The output and exit status of a command.
 #[derive(Debug)]

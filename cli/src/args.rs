@@ -22,11 +22,9 @@ use clap::{
     Args as Arguments, Parser, Subcommand,
     builder::{PossibleValue, PossibleValuesParser, TypedValueParser},
 };
-use coordinator_core::{
-    export::Format,
-    protocol::Convention,
-    scenario::{Latency, MAX_TICK, Slow},
-};
+use coordinator_engine::scenario::{Latency, MAX_TICK, Slow};
+use coordinator_explain::export::Format;
+use coordinator_protocols::protocol::Convention;
 
 use crate::help::{self, Topic, text};
 use faults::Faults;

@@ -1,9 +1,7 @@
 //! `coordinator run --assert`: a run as a test.
 
-use coordinator_core::{
-    goal::{Expression, TraceCursor},
-    report::Played,
-};
+use coordinator_engine::goal::{Expression, TraceCursor};
+use coordinator_explain::report::Played;
 use serde::Serialize;
 
 use crate::answer::Problem;

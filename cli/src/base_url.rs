@@ -7,7 +7,7 @@ use std::{
     io::{self, IsTerminal},
 };
 
-use coordinator_core::export::Format;
+use coordinator_explain::export::Format;
 use fluent_uri::Iri;
 
 use crate::{answer::Problem, args::Links, input::ROUTE};

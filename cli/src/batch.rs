@@ -10,15 +10,19 @@ use std::{
     thread,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Promise,
-    batch::{Batch, Ending, FaultRates, Group, MachineFaults, Quantity, Statistics},
-    compare::MOST_RUNS,
     explore::{Query, Timing},
     fault::Budget,
+    scenario::{Draft, Latency, Link, Scenario, View},
+};
+use coordinator_explain::{
+    batch::{Batch, Ending, FaultRates, Group, MachineFaults, Quantity, Statistics},
+    compare::MOST_RUNS,
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Ended, ProtocolFamily},
-    scenario::{Draft, Latency, Link, Scenario, View},
 };
 use serde::Serialize;
 

@@ -2,17 +2,19 @@
 
 mod additions;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    compare::{MOST_RUNS, Side, Under, annotated_measures, as_variant, unequal_tests},
-    protocol::WorkOutcome,
-    protocols::ProtocolId,
-    report::{Comparison, NOT_RECORDED, Played},
+    registry::ProtocolId,
     scenario::{Draft, Link, Scenario},
     simulate::{is_recorded, simulate},
-    story::with_faults,
     trace::Trace,
 };
+use coordinator_explain::{
+    compare::{MOST_RUNS, Side, Under, annotated_measures, as_variant, unequal_tests},
+    fault_sentences::with_faults,
+    report::{Comparison, NOT_RECORDED, Played},
+};
+use coordinator_protocols::protocol::WorkOutcome;
 use serde::Serialize;
 
 use crate::{

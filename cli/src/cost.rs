@@ -1,16 +1,16 @@
 //! `coordinator cost`: the measured costs of a failure-free run, and their formulas.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::{Counts, MeasuredCosts},
         formulas::{are_derived, expected},
     },
-    protocol::{
-        Convention, Costs, Described, Formula, Options, ProtocolInfo, Variant, WorkOutcome,
-    },
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Invalid, Link, Scenario, View},
     simulate::simulate,
+};
+use coordinator_protocols::protocol::{
+    Convention, Costs, Described, Formula, Options, ProtocolInfo, Variant, WorkOutcome,
 };
 use serde::Serialize;
 

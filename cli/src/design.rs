@@ -2,18 +2,16 @@
 
 use std::{iter, path::Path};
 
-use coordinator_core::{
-    analysis::verdict::Ruling,
+use coordinator_design::{PATTERNS, pattern_source};
+use coordinator_engine::{analysis::verdict::Ruling, program::SetupExt, trace::RuleStatus};
+use coordinator_explain::{
     design::{
         self, Caveat, Counterexample, DesignLimit, DesignLink, DesignProgress, DesignReport,
         DesignResult, SearchLimits,
     },
-    lab::{Diagnostic, nearest},
-    program::SetupExt,
     report::{Played, grouped},
-    trace::RuleStatus,
 };
-use coordinator_design::{PATTERNS, pattern_source};
+use coordinator_lab::{Diagnostic, nearest};
 
 use crate::{
     answer::{Answer, Problem},

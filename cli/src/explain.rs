@@ -3,11 +3,11 @@
 
 use std::fmt::{Display, Write};
 
-use coordinator_core::{
+use coordinator_engine::scenario::Link;
+use coordinator_explain::{
     compare::ModelLimit,
     report::Played,
     rule_sheet::Demonstration,
-    scenario::Link,
     story::{AdvisedExplanation, Cause, CrashMap, Ending, Explanation},
 };
 use serde::Serialize;

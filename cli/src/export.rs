@@ -2,10 +2,10 @@
 
 use std::{fs, path::Path};
 
-use coordinator_core::{
+use coordinator_engine::scenario::Scenario;
+use coordinator_explain::{
     export::{Format, sql, tla},
     report::Played,
-    scenario::Scenario,
 };
 
 use crate::{

@@ -13,15 +13,15 @@ mod protocols;
 
 use std::path::{Path, is_separator};
 
-use coordinator_core::{
-    lab::Diagnostic,
+use coordinator_design::Design;
+use coordinator_engine::{
     program::Program,
-    protocols::ProtocolId,
-    report::{Played, Unplayable},
+    registry::ProtocolId,
     scenario::{Draft, Link, OverriddenSetting, Scenario, TextError, entry},
 };
-use coordinator_design::Design;
+use coordinator_explain::report::{Played, Unplayable};
 use coordinator_input::{FenceError, Kind, Language, clean, unix_line_ends};
+use coordinator_lab::Diagnostic;
 use coordinator_program::Task;
 
 use crate::{

@@ -4,18 +4,20 @@ pub(crate) mod story;
 
 use std::fmt::{Display, Write};
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Budget, Method,
         writes::{Need, Unjudged, WriteSearch},
     },
-    job::Lint,
-    lab::{Diagnostic, Span, TEMPLATES, Template, format},
     program::Program,
-    report::{SearchResult, WriteReport, WritesReport},
     scenario::{Draft, Link, Scenario},
 };
+use coordinator_explain::{
+    job::Lint,
+    report::{SearchResult, WriteReport, WritesReport},
+};
 use coordinator_input::Kind;
+use coordinator_lab::{Diagnostic, Span, TEMPLATES, Template, format};
 use serde::Serialize;
 
 use crate::{
@@ -69,7 +71,7 @@ pub(crate) fn warn_of_overrides(file: impl Display, program: &Program) {
     program
         .lab()
         .into_iter()
-        .flat_map(coordinator_core::lab::Program::overridden_settings)
+        .flat_map(coordinator_lab::Program::overridden_settings)
         .for_each(|it| warn(format_args!("{file}:{it}")));
 }
 

@@ -1,10 +1,10 @@
 //! `coordinator list`: lists the library runs and the protocols.
 
-use coordinator_core::{
-    protocol::{OptionKind, ProtocolInfo, Variant},
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Entry, find},
 };
+use coordinator_protocols::protocol::{OptionKind, ProtocolInfo, Variant};
 use serde::Serialize;
 
 use crate::{

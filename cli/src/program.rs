@@ -9,12 +9,11 @@ mod task;
 
 use std::{ffi::OsString, path::Path};
 
-use coordinator_core::{
-    job::Job,
-    report::SearchResult,
+use coordinator_engine::{
     scenario::{Draft, Link, Scenario},
     simulate::recorded,
 };
+use coordinator_explain::{job::Job, report::SearchResult};
 use coordinator_program::{Error, Session, Source};
 use serde::Serialize;
 

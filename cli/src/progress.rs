@@ -12,7 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use coordinator_core::report::grouped;
+use coordinator_explain::report::grouped;
 
 use crate::answer::printable;
 

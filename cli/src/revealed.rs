@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_engine::scenario::{Link, Scenario};
 
 use crate::{answer::note, input::ROUTE};
 

@@ -4,13 +4,15 @@ mod choices;
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
-    protocol::{ProcessId, Setup, WorkOutcome},
-    report::Played,
-    rule_sheet::{RuleFiring, RuleFirings, RuleHeading, RuleLine, RuleSheet},
+use coordinator_engine::{
     scenario::{Link, Scenario},
     trace::Trace,
 };
+use coordinator_explain::{
+    report::Played,
+    rule_sheet::{RuleFiring, RuleFirings, RuleHeading, RuleLine, RuleSheet},
+};
+use coordinator_protocols::protocol::{ProcessId, Setup, WorkOutcome};
 use serde::Serialize;
 
 use crate::{

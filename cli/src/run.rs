@@ -1,21 +1,22 @@
 //! `coordinator run`: simulates a run and prints its events, verdict and cost.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         formulas::expected,
         narrate,
         script_warning::ScriptWarning,
         verdict::{Occurrence, Ruling, has_part},
     },
-    compare::ModelLimit,
     program::Program,
-    protocol::{Level, OptionKind},
-    report::{self, IsolationReport, Measured, Played, Unplayable},
     scenario::{Link, Scenario, entry_of},
-    story::OneShard,
     trace::Trace,
 };
-
+use coordinator_explain::{
+    compare::ModelLimit,
+    report::{self, IsolationReport, Measured, Played, Unplayable},
+    story::OneShard,
+};
+use coordinator_protocols::protocol::{Level, OptionKind};
 use serde::Serialize;
 
 use crate::{

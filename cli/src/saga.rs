@@ -13,11 +13,9 @@ mod text;
 
 use std::{fmt::Display, path::Path};
 
-use coordinator_core::{
-    scenario::{Link, Scenario},
-    workflow::Bounds,
-};
+use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_saga::Settings;
+use coordinator_workflow::Bounds;
 
 use crate::{
     answer::{Answer, Problem},

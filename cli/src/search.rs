@@ -8,16 +8,18 @@ mod with;
 
 use std::time::Instant;
 
-use coordinator_core::{
+use coordinator_checker::Progress;
+use coordinator_engine::{
     analysis::verdict::{Anomaly, Promise},
-    checker::Progress,
     explore::{Goal, Query, QueryError, QueryLimit},
-    job::{Job, JobBuilder, JobReport},
-    protocol::Level,
-    report::SearchResult,
     simulate::simulate,
+};
+use coordinator_explain::{
+    job::{Job, JobBuilder, JobReport},
+    report::SearchResult,
     story::{AdvisedExplanation, Explanation},
 };
+use coordinator_protocols::protocol::Level;
 use serde::Serialize;
 
 use crate::{

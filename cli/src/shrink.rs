@@ -1,9 +1,7 @@
 //! `coordinator shrink`: finds the fewest interventions that lead to the same outcome.
 
-use coordinator_core::{
-    explore::shrink as shrunk,
-    report::{Played, ShrinkReport},
-};
+use coordinator_engine::explore::shrink as shrunk;
+use coordinator_explain::report::{Played, ShrinkReport};
 
 use crate::{
     answer::{Answer, Problem, interventions, json},

@@ -7,10 +7,8 @@
 
 use std::time::Instant;
 
-use coordinator_core::{
-    checker::{DescribedPath, DynSearch, Progress, SearchOutcome},
-    tla_models::{Instance, Specification, check},
-};
+use coordinator_checker::{DescribedPath, DynSearch, Progress, SearchOutcome};
+use coordinator_engine::tla_models::{Instance, Specification, check};
 use serde::Serialize;
 
 use crate::{

@@ -1,13 +1,12 @@
 //! An alternative engine that runs stateright's breadth-first checker on the same model, using
 //! every core.
 
-use coordinator_core::{
-    checker::{Progress, SearchOutcome},
+use coordinator_checker::{Progress, SearchOutcome};
+use coordinator_engine::{
     explore::{Check, Goal, Query, QueryLimit, QueryResult, Target, Witness},
-    num::bounded,
-    protocol::Runnable,
-    protocols::Visit,
+    registry::Visit,
 };
+use coordinator_protocols::{num::bounded, protocol::Runnable};
 use stateright::{Checker, Model};
 
 use crate::{answer::Problem, args::search::Schedules, worlds::Worlds};

@@ -3,14 +3,12 @@
 
 mod notes;
 
-use coordinator_core::{
-    checker::Limits,
-    explore::{
-        QueryError,
-        fault_matrix::{CellSearch, FaultClass, ROWS, Row},
-    },
-    report::CellReport,
+use coordinator_checker::Limits;
+use coordinator_engine::explore::{
+    QueryError,
+    fault_matrix::{CellSearch, FaultClass, ROWS, Row},
 };
+use coordinator_explain::report::CellReport;
 use serde::Serialize;
 
 use crate::{

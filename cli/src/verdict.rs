@@ -1,6 +1,6 @@
 //! Writes the verdict of a check as the first fields of its JSON.
 
-pub(crate) use coordinator_core::checker::CheckVerdict;
+pub(crate) use coordinator_checker::CheckVerdict;
 use serde::{Serialize, Serializer};
 
 use crate::answer::{self, Answer};

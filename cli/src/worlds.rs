@@ -3,13 +3,11 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use coordinator_core::{
-    explore::{
-        Query, QueryError,
-        reference_model::{ReferenceModel, State, Step},
-    },
-    protocol::Runnable,
+use coordinator_engine::explore::{
+    Query, QueryError,
+    reference_model::{ReferenceModel, State, Step},
 };
+use coordinator_protocols::protocol::Runnable;
 use stateright::{Model, Property};
 
 /// A stateright model of all schedules of a query.

@@ -3,11 +3,11 @@
 
 use std::{fs, path::Path};
 
-use coordinator_core::{
+use coordinator_design::Design;
+use coordinator_engine::{
     program::Program,
     scenario::{LIBRARY, Scenario},
 };
-use coordinator_design::Design;
 use coordinator_input::{Kind, clean};
 use coordinator_saga::{Assumptions, Model};
 

@@ -1,6 +1,6 @@
 //! Checks of service designs.
 
-use coordinator_core::design::{self, DesignReport};
+use coordinator_explain::design::{self, DesignReport};
 use coordinator_input::{Kind, clean};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;

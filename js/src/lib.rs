@@ -12,8 +12,8 @@ mod story;
 mod types;
 mod verdict;
 
-use coordinator_core::{
-    analysis::script_warning::ScriptWarning,
+use coordinator_engine::analysis::script_warning::ScriptWarning;
+use coordinator_explain::{
     job::{Job, JobReport},
     report::{self, IsolationReport, Played},
     story::{AdvisedExplanation, Explanation, OneShard},
@@ -193,7 +193,7 @@ impl Search {
         if !self.job.is_finished() {
             return Ok(JsValue::UNDEFINED);
         }
-        let run = self.job.witness().map(|it| coordinator_core::simulate::simulate(&it.scenario));
+        let run = self.job.witness().map(|it| coordinator_engine::simulate::simulate(&it.scenario));
         let mut search = self.job.report();
         if self.is_protocol {
             search.omit_given_run();

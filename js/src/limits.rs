@@ -2,13 +2,13 @@
 
 use std::fmt::{self, Formatter};
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Budget, Goal, Grain, Method, Query, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
-    job::JobBuilder,
     scenario::Scenario,
 };
+use coordinator_explain::job::JobBuilder;
 use serde::{
     Deserialize, Deserializer,
     de::{DeserializeOwned, Error, IntoDeserializer, MapAccess, Visitor},

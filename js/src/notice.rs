@@ -1,6 +1,6 @@
 //! Reports that a link was accepted although its checksum or step does not match its run.
 
-use coordinator_core::{scenario::Link, trace::Trace};
+use coordinator_engine::{scenario::Link, trace::Trace};
 use serde::Serialize;
 
 /// A result, with the notice that the site shows for the same link.

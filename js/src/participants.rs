@@ -1,10 +1,8 @@
 //! The `participants` and `votes` settings of `simulate`, `check` and `Search`.
 
-use coordinator_core::{
-    compare::resized,
-    protocol::WorkOutcome,
-    scenario::{Draft, Invalid, Link, Notes, Scenario, TextError},
-};
+use coordinator_engine::scenario::{Draft, Invalid, Link, Notes, Scenario, TextError};
+use coordinator_explain::compare::resized;
+use coordinator_protocols::protocol::WorkOutcome;
 use serde::Deserialize;
 use serde_json::Value;
 use tsify::Tsify;

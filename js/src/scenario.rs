@@ -1,7 +1,7 @@
 //! Parses the `scenario` argument.
 
-use coordinator_core::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Link, Scenario, entry},
 };
 use coordinator_input::{Kind, clean, repair_link};

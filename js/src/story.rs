@@ -1,10 +1,9 @@
 //! Explanations of a run, and its crash map.
 
-use coordinator_core::{
+use coordinator_engine::{scenario::Link, trace::Trace};
+use coordinator_explain::{
     report::Played,
-    scenario::Link,
     story::{AdvisedExplanation, CrashMap},
-    trace::Trace,
 };
 use serde::Deserialize;
 use tsify::Tsify;

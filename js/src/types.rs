@@ -1,6 +1,6 @@
 //! The parts of `coordinator.d.ts` that cannot be derived from a single Rust type.
 
-use coordinator_core::fault::BUDGET_KINDS;
+use coordinator_engine::fault::BUDGET_KINDS;
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(typescript_custom_section)]
@@ -61,10 +61,10 @@ const DECLARED_FAULT_BUDGET: &str = FAULT_BUDGET;
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::scenario::{Link, entry};
+    use coordinator_explain::{
         job::{Job, JobReport},
         report::{self, BoundReport, CheckReport, Played, PropertyReport, SearchReport},
-        scenario::{Link, entry},
     };
     use serde_json::Value;
     use tsify::Tsify;

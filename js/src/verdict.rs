@@ -1,6 +1,6 @@
 //! The verdict of a check, as the fields that the CLI prints without `--strict`.
 
-use coordinator_core::checker::{CheckStatus, CheckVerdict};
+use coordinator_checker::{CheckStatus, CheckVerdict};
 use serde::Serialize;
 use tsify::Tsify;
 

@@ -51,7 +51,7 @@ pub struct Predict {
     pub run: String,
     /// The question.
     pub ask: String,
-    /// The quantity to predict, in the syntax of [`coordinator_core::goal::Number::parse`].
+    /// The quantity to predict, in the syntax of [`coordinator_engine::goal::Number::parse`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answer: Option<String>,
     /// The choices, exactly one of which holds at the end of the run.

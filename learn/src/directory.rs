@@ -4,7 +4,7 @@ mod spelling;
 
 use std::cmp::Reverse;
 
-use coordinator_core::text_index::{Found, MAX_QUERY, Part, TextIndex};
+use coordinator_engine::text_index::{Found, MAX_QUERY, Part, TextIndex};
 use thiserror::Error;
 
 use self::spelling::Vocabulary;

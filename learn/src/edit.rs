@@ -1,6 +1,6 @@
 //! Changes a run's protocol or options while keeping its faults.
 
-use coordinator_core::scenario::{Scenario, TextError};
+use coordinator_engine::scenario::{Scenario, TextError};
 
 /// An edited run and the interventions that had to be dropped.
 #[derive(Clone, Debug, PartialEq, Eq)]

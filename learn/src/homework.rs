@@ -5,12 +5,12 @@ mod key;
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::FaultKind,
     goal::{Atom, Counter, Expression, Number, Predicate},
-    protocol::{ProcessSet, ProtocolFamily},
     scenario::{Link, Scenario, entry_of},
 };
+use coordinator_protocols::protocol::{ProcessSet, ProtocolFamily};
 
 use crate::{
     blocks::Break,

@@ -1,14 +1,14 @@
 //! Grades a run against the goal of an exercise.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::MeasuredCosts,
     fault::{FAULTS, FaultKind},
     goal::{Expression, Number, ParseError, TraceCursor},
-    protocol::Convention,
     scenario::{Environment, Scenario, TextError},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::Convention;
 use thiserror::Error;
 
 use crate::{

@@ -5,7 +5,7 @@
 //! page uses it to grade the learner's answers.
 //!
 //! ```
-//! use coordinator_core::simulate::simulate;
+//! use coordinator_engine::simulate::simulate;
 //! use coordinator_learn::{blocks::Break, run};
 //!
 //! let task: Break = toml::from_str(r#"

@@ -1,11 +1,11 @@
 //! Explains a missed goal by describing how the run ended instead.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     goal::{Atom, Expression, Number, Predicate, TraceCursor},
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet};
 
 use crate::judge::{self, JudgeError};
 
@@ -119,7 +119,7 @@ fn outcomes(
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::simulate::simulate;
+    use coordinator_engine::simulate::simulate;
 
     use super::*;
 

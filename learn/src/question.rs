@@ -1,12 +1,12 @@
 //! Generates the question that a learner answers before the checker runs. It uses only the query,
 //! so its wording cannot reveal the result.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, Grain, Query, Timing},
-    protocol::OptionKind,
-    report::goal_in_words,
     scenario::Scenario,
 };
+use coordinator_explain::report::goal_in_words;
+use coordinator_protocols::protocol::OptionKind;
 
 use crate::blocks::Prove;
 

@@ -1,6 +1,6 @@
 //! Resolves a page's references to runs.
 
-use coordinator_core::scenario::{Link, LinkError, Scenario, TextError};
+use coordinator_engine::scenario::{Link, LinkError, Scenario, TextError};
 use thiserror::Error;
 
 /// An error from resolving a run reference.
@@ -29,6 +29,6 @@ pub fn read(reference: &str) -> Result<Scenario, RunError> {
 /// Returns the relative URL of a run in Play, using its library name or a link code with a
 /// checksum.
 pub fn address(scenario: &Scenario, digest: u32) -> String {
-    let entry = coordinator_core::scenario::entry_of(scenario);
+    let entry = coordinator_engine::scenario::entry_of(scenario);
     Link { check: Some(digest), ..Link::new(scenario.clone()) }.address_as(entry)
 }

@@ -1,7 +1,7 @@
 //! Search settings for the course. By default, searches try every combination of votes, and Lab
 //! stages are checked with both two and three participants.
 
-use coordinator_core::explore::{SearchSettings, SettingsError};
+use coordinator_engine::explore::{SearchSettings, SettingsError};
 
 use crate::{
     blocks::{Check, Prove},

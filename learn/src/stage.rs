@@ -2,15 +2,15 @@
 
 mod search;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::Event,
-    job::hint_applies,
     program::Program,
     scenario::{Link, Scenario},
     simulate::{Edited, edited, simulate},
     trace::Trace,
 };
+use coordinator_explain::job::hint_applies;
 use serde::{Deserialize, Serialize};
 
 use crate::{

@@ -9,7 +9,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Draft, Link, LinkError, Notes, Scenario, entry_of},
     simulate::simulate,
     trace::Trace,

@@ -1,7 +1,7 @@
 //! Encodes a custom task in a URL, so that it can be shared without a server.
 
 use base64::{Engine as _, prelude::BASE64_URL_SAFE_NO_PAD};
-use coordinator_core::{scenario::Scenario, simulate::simulate};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
 use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;

@@ -1,12 +1,12 @@
 //! Explains from the run why a prediction is wrong, without stating the correct answer.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{ClosingWords, SplitCosts},
     event::Event,
     goal::{Atom, Counter, Expression, Number, TraceCursor},
-    protocol::Convention,
     trace::Trace,
 };
+use coordinator_protocols::protocol::Convention;
 
 use crate::{
     blocks::{Choice, Predict},
@@ -139,7 +139,7 @@ fn counted(number: &Number, trace: &Trace) -> Vec<Counted> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::simulate::simulate;
+    use coordinator_engine::simulate::simulate;
 
     use super::*;
 

@@ -9,12 +9,12 @@ mod single_faults;
 mod task_run;
 mod whole_runs;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
-    job::{self, JobBuilder, JobReport},
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
 };
+use coordinator_explain::job::{self, JobBuilder, JobReport};
 use serde::{Deserialize, Serialize};
 
 use crate::{Error, Language, Session, Task, rules::Marking};
@@ -290,12 +290,12 @@ pub(crate) fn sentence(error: impl std::fmt::Display) -> Error {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::{
         fault::Fault,
-        protocol::{ProcessId, WorkOutcome},
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::{Intervention, Trigger},
     };
+    use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 
     use super::*;
 

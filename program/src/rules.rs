@@ -29,10 +29,8 @@ mod sheet;
 mod slip;
 mod stray_timeout;
 
-use coordinator_core::{
-    protocol::ProtocolFamily,
-    scenario::{Draft, Scenario},
-};
+use coordinator_engine::scenario::{Draft, Scenario};
+use coordinator_protocols::protocol::ProtocolFamily;
 use serde_json::Value;
 
 use crate::{Error, Session, Task, job::sentence, words::listed};

@@ -9,7 +9,7 @@ mod table;
 
 use std::sync::Arc;
 
-use coordinator_core::program::{
+use coordinator_engine::program::{
     Program, ProgramSource,
     wire::{self, Replies},
 };

@@ -10,8 +10,9 @@ mod tests;
 
 use std::sync::LazyLock;
 
-use coordinator_core::{protocol::ProtocolFamily, scenario::Draft};
+use coordinator_engine::scenario::Draft;
 use coordinator_input::unix_line_ends;
+use coordinator_protocols::protocol::ProtocolFamily;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 
 use crate::{Error, Language};

@@ -1,11 +1,11 @@
 //! The URL stores the run, the step and the view, and opening a URL restores them.
 
-use coordinator_core::{
-    protocol::{Convention, ProcessId},
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Fault, Link, Scenario, Trigger, View},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Convention, ProcessId};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, hash, window};

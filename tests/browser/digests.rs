@@ -1,7 +1,7 @@
 //! A run has the same digest in the browser as in a native build. These tests read the same lists
 //! of links and digests as the native tests.
 
-use coordinator_core::{scenario::Link, simulate::simulate};
+use coordinator_engine::{scenario::Link, simulate::simulate};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]

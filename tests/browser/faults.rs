@@ -2,16 +2,15 @@
 
 mod bench;
 
-use bench::{Bench, HANDS, Hand, active, fire, focus, mouse, press, touch};
-use coordinator_core::{
-    protocol::{ProcessId, ProcessSet, WorkOutcome},
-    scenario::{Fault, Intervention, Label, MessageRef, Trigger},
-};
+use coordinator_engine::scenario::{Fault, Intervention, Label, MessageRef, Trigger};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, WorkOutcome};
 use coordinator_web::run::store::{Action, Selection};
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::{JsCast as _, closure::Closure};
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlElement};
+
+use bench::{Bench, HANDS, Hand, active, fire, focus, mouse, press, touch};
 
 const C: ProcessId = ProcessId(0);
 const P1: ProcessId = ProcessId(1);

@@ -1,6 +1,7 @@
 //! The ARIA live region, which announces the run to screen readers.
 
-use coordinator_core::{analysis::narrate, scenario::entry, simulate::simulate, story::Beat};
+use coordinator_engine::{analysis::narrate, scenario::entry, simulate::simulate};
+use coordinator_explain::story::Beat;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::Page;

@@ -1,9 +1,7 @@
 //! Messages between the page and its worker decode to the encoded value, or fail with an error.
 
-use coordinator_core::{
-    explore::{Goal, SearchSettings},
-    report::{CaseReport, CellReport, SearchResult},
-};
+use coordinator_engine::explore::{Goal, SearchSettings};
+use coordinator_explain::report::{CaseReport, CellReport, SearchResult};
 use coordinator_worker::messages::{
     Figures, Reply, Request, Ticket, Unread, VERSION, decode, encode,
 };

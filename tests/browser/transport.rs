@@ -1,6 +1,6 @@
 //! The keyboard shortcuts for playback.
 
-use coordinator_core::{scenario::entry, simulate::simulate};
+use coordinator_engine::{scenario::entry, simulate::simulate};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlSelectElement;

@@ -5,7 +5,7 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         narrate,
@@ -13,10 +13,12 @@ use coordinator_core::{
     },
     event::{Event, Loss, MessageId},
     fault::Fault,
-    protocol::{Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, Work},
     scenario::{Entry, Scenario},
     simulate::simulate,
     trace::{End, Trace},
+};
+use coordinator_protocols::protocol::{
+    Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, Work,
 };
 
 /// What stands between the run and what came of it.

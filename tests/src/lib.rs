@@ -4,10 +4,11 @@ pub mod golden;
 mod methods;
 pub mod reference;
 
-use coordinator_core::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Scenario, entry},
 };
+
 pub use methods::{disagreements, explore_with};
 
 /// A run of the library.

@@ -1,6 +1,6 @@
 //! Compares the search methods with each other.
 
-use coordinator_core::explore::{
+use coordinator_engine::explore::{
     Exploration, Method, Query, QueryError, QueryLimit, QueryResult, explore,
 };
 

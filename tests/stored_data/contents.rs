@@ -4,7 +4,7 @@
 
 use std::process::Command;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::{design_scenario, simulate},
 };

@@ -4,7 +4,7 @@ mod published;
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
 };

@@ -6,7 +6,7 @@ use crate::sources::Source;
 const QUESTIONS: [&str; 7] = ["which", "who", "whose", "what", "why", "how", "when"];
 
 pub(crate) fn vague_docs(source: &Source) -> Vec<Complaint> {
-    let is_library = ["core/src/", "checker/"].iter().any(|folder| source.path.starts_with(folder));
+    let is_library = ["core/", "checker/"].iter().any(|folder| source.path.starts_with(folder));
     if !is_library || !source.is("rs") {
         return Vec::new();
     }

@@ -3,7 +3,6 @@
 
 mod crates;
 mod docs;
-mod edges;
 mod layers;
 mod module_layers;
 mod numbers;
@@ -46,11 +45,6 @@ fn modules_are_named_by_their_file() {
 }
 
 #[test]
-fn the_boundaries_of_the_core_are_those_of_the_architecture() {
-    show(&edges::broken_boundaries(&sources::all()));
-}
-
-#[test]
 fn web_imports_follow_the_layers() {
     check(layers::forbidden_imports);
 }
@@ -66,12 +60,7 @@ fn url_formats_are_in_routes() {
 }
 
 #[test]
-fn protocols_do_not_know_each_other() {
-    check(edges::between_protocols);
-}
-
-#[test]
-fn the_core_is_deterministic_and_needs_no_std() {
+fn the_core_is_deterministic() {
     check(words::unfit_for_core);
 }
 

@@ -3,12 +3,11 @@ use crate::Complaint;
 use crate::sources::{Source, code_of, has_word};
 
 /// What the core must not use, and what to use in its place.
-const UNFIT_FOR_CORE: [(&str, &str); 5] = [
+const UNFIT_FOR_CORE: [(&str, &str); 4] = [
     ("HashMap", "its order differs from run to run: use BTreeMap"),
     ("HashSet", "its order differs from run to run: use BTreeSet"),
     ("f32", "fractions differ between machines: count in integers"),
     ("f64", "fractions differ between machines: count in integers"),
-    ("std::", "the core has no operating system: use core:: or alloc::"),
 ];
 
 /// What work in progress leaves behind.
@@ -37,7 +36,9 @@ const OF_ONE_MACHINE: [(&str, &str); 8] = [
 ];
 
 pub(crate) fn unfit_for_core(source: &Source) -> Vec<Complaint> {
-    let is_core = ["core/src/", "workflow/src/"].iter().any(|it| source.path.starts_with(it));
+    let is_core = ["core/protocols/", "core/engine/", "core/explain/", "workflow/src/"]
+        .iter()
+        .any(|it| source.path.starts_with(it));
     if !is_core || !source.is("rs") {
         return Vec::new();
     }

@@ -21,7 +21,7 @@ pub(crate) mod variants;
 
 use std::fmt::{self, Display, Formatter};
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
     scenario::{FIRST, Link, LinkError},
 };
@@ -346,7 +346,8 @@ pub(crate) fn ignored_setting(word: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Draft};
+    use coordinator_engine::{program::Program, scenario::Draft};
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
 

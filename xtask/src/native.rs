@@ -10,9 +10,11 @@ use crate::files::built;
 use crate::process::run;
 
 /// The packages of [`Build::Quick`]. The CLI is not compiled, but gives the dependencies the features that tests add.
-const QUICK_PACKAGES: [&str; 5] = [
+const QUICK_PACKAGES: [&str; 7] = [
     "--package=coordinator",
-    "--package=coordinator-core",
+    "--package=coordinator-engine",
+    "--package=coordinator-explain",
+    "--package=coordinator-protocols",
     "--package=coordinator-site",
     "--package=coordinator-tests",
     "--package=coordinator-web",

@@ -17,14 +17,17 @@ use crate::{browser, js, page};
 /// The tools that all packages together need.
 pub(crate) const PURPOSES: [Purpose; 3] = [Purpose::Build, Purpose::Pages, Purpose::Wheel];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-/// The CLI and the libraries that it depends on.
-const CRATES: [&str; 9] = [
+/// The CLI and the libraries.
+const CRATES: [&str; 12] = [
     "coordinator-checker",
     "coordinator-lab",
     "coordinator-workflow",
     "coordinator-design",
     "coordinator-saga",
     "coordinator-input",
+    "coordinator-protocols",
+    "coordinator-engine",
+    "coordinator-explain",
     "coordinator-core",
     "coordinator-program",
     "coordinator",

@@ -1,6 +1,6 @@
 //! Rejects the flags that `--unbounded` or `--no-reduction` would override.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Budget,
     fault::{BUDGET_KINDS, BudgetInfo},
 };

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args as Arguments, Subcommand};
-use coordinator_core::design::SearchLimits;
+use coordinator_explain::design::SearchLimits;
 
 use super::{heading, numbers};
 use crate::{

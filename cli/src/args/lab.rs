@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args as Arguments, Subcommand, ValueEnum};
-use coordinator_core::lab::Judge;
+use coordinator_lab::Judge;
 
 use super::{
     Faults, Judging, Participants,

@@ -2,7 +2,9 @@
 //! Lab commands share.
 
 use clap::Args as Arguments;
-use coordinator_core::{compare::resized, protocol::WorkOutcome, scenario::Scenario};
+use coordinator_engine::scenario::Scenario;
+use coordinator_explain::compare::resized;
+use coordinator_protocols::protocol::WorkOutcome;
 
 use super::{heading, numbers};
 use crate::{

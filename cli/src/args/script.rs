@@ -1,7 +1,7 @@
 //! `--script`, which `run`, `check`, `explain` and `crash-map` share.
 
 use clap::Args as Arguments;
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 
 use super::heading;
 use crate::{answer::Problem, input};

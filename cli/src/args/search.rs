@@ -4,14 +4,14 @@ use clap::{
     Arg, ArgAction, ArgMatches, Args as Arguments, Command, FromArgMatches, ValueEnum,
     parser::ValueSource,
 };
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Budget, Goal, Grain, Method, Query, SearchSettings, Timing},
     fault::{BUDGET_KINDS, FaultKind},
-    job::JobBuilder,
-    protocol::ProtocolFamily,
     scenario::Scenario,
 };
+use coordinator_explain::job::JobBuilder;
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::{Participants, StoreScript, heading, numbers};
 use crate::{answer::Problem, input::Origin, search::threads};

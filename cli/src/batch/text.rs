@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
-    batch::{Fate, Group, Quantity, headline},
-    protocol::ProtocolFamily,
-};
+use coordinator_explain::batch::{Fate, Group, Quantity, headline};
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::{Report, Seeds, Share, Summary};
 

@@ -3,14 +3,12 @@
 //! Every run reads the settings. The faults and votes are read in one run, their *origin*, and
 //! translated to the others, as a fault that is made in one pane of the site is.
 
-use coordinator_core::{
+use coordinator_engine::{scenario::Scenario, simulate::simulate, trace::Trace};
+use coordinator_explain::{
     compare::{Side, Under},
-    protocol::WorkOutcome,
-    scenario::Scenario,
-    simulate::simulate,
-    story::with_faults,
-    trace::Trace,
+    fault_sentences::with_faults,
 };
+use coordinator_protocols::protocol::WorkOutcome;
 
 use super::in_run;
 use crate::{answer::Problem, input};

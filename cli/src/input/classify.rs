@@ -13,7 +13,7 @@ use std::{
     path::Path,
 };
 
-use coordinator_core::protocols::ProtocolId;
+use coordinator_engine::registry::ProtocolId;
 use coordinator_input::{FenceError, Kind, clean};
 use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, resembles_definition};
 

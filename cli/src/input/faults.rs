@@ -1,12 +1,12 @@
 //! Applies the values of `--with`.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     fault::Nature,
-    protocol::Role,
     scenario::{Fault, Scenario, Trigger},
-    story::with_faults_noting,
 };
+use coordinator_explain::fault_sentences::with_faults_noting;
+use coordinator_protocols::protocol::Role;
 
 use crate::answer::{Problem, note, warn};
 

@@ -9,9 +9,9 @@ use std::{
     path::Path,
 };
 
-use coordinator_core::lab::Program;
 use coordinator_design::Design;
 use coordinator_input::{IgnoredLines, Kind, unix_line_ends};
+use coordinator_lab::Program;
 
 use super::{Decoded, link, preview};
 use crate::{

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Link};
+use coordinator_engine::{program::Program, scenario::Link};
 use coordinator_input::repair_link;
+use coordinator_lab::TEMPLATES;
 
 use super::{ROUTE, advice::SAGA_PAGE};
 use crate::{answer::Problem, shell::word};

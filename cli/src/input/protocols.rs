@@ -1,11 +1,11 @@
 //! Suggests protocols for an argument that names no run.
 
-use coordinator_core::{
-    lab::{TEMPLATES, Template, nearest},
-    protocol::Level,
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{LIBRARY, Link, LinkError},
 };
+use coordinator_lab::{TEMPLATES, Template, nearest};
+use coordinator_protocols::protocol::Level;
 
 use crate::answer::Problem;
 

@@ -2,16 +2,15 @@
 
 use std::{collections::BTreeSet, fmt::Write};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
     explore::Witness,
-    job::Job,
-    num::bounded,
-    report::Step,
     scenario::Scenario,
     simulate::simulate,
     trace::{End, Trace},
 };
+use coordinator_explain::{job::Job, report::Step};
+use coordinator_protocols::num::bounded;
 use serde::Serialize;
 
 /// The most steps shown after the last intervention of an endless run. A retry that carries a

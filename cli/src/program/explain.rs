@@ -1,11 +1,10 @@
 //! `coordinator program explain` and `crash-map`: like the commands of those names, but with the
 //! running program, which has the replies for every replay.
 
-use coordinator_core::{
+use coordinator_engine::{scenario::Link, trace::Trace};
+use coordinator_explain::{
     report::Played,
-    scenario::Link,
     story::{AdvisedExplanation, CrashMap},
-    trace::Trace,
 };
 
 use super::Connection;

@@ -8,7 +8,8 @@ mod text;
 
 use std::path::Path;
 
-use coordinator_core::{scenario::Link, simulate::simulate, story::Explanation};
+use coordinator_engine::{scenario::Link, simulate::simulate};
+use coordinator_explain::story::Explanation;
 use coordinator_program::{CheckOutcome, CheckResult, Error, Job, Task, TaskOutcome, TaskReport};
 use serde::Serialize;
 

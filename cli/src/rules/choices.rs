@@ -1,6 +1,6 @@
 //! `rules --choices`: the menus of a sheet, with the flags that make each choice.
 
-use coordinator_core::rule_sheet::{RuleChoice, RuleSheet};
+use coordinator_explain::rule_sheet::{RuleChoice, RuleSheet};
 
 use crate::{answer::wrapped, help::MAX_WIDTH};
 

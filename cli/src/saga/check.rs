@@ -6,7 +6,7 @@ mod json;
 mod save;
 pub(super) mod several;
 
-use coordinator_core::simulate::workflow_scenario;
+use coordinator_engine::simulate::workflow_scenario;
 use coordinator_saga::{Checker, Document, Review, SarifLog, Settings, suggest_fixes};
 
 use super::{

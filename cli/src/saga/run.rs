@@ -2,11 +2,9 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
-    simulate::workflow_scenario,
-    workflow::{Ending, Event, Run, TaskSet, Workflow},
-};
+use coordinator_engine::simulate::workflow_scenario;
 use coordinator_saga::Review;
+use coordinator_workflow::{Ending, Event, Run, TaskSet, Workflow};
 use serde::Serialize;
 
 use super::{

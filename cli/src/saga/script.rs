@@ -1,10 +1,10 @@
 //! Turns the flags of `saga run` into a run.
 
-use coordinator_core::workflow::{
+use coordinator_saga::Format;
+use coordinator_workflow::{
     Event, Failure, FailureKind, Injection, Interruption, Kind, Move, Run, Script, StateId, TaskId,
     Workflow,
 };
-use coordinator_saga::Format;
 
 use super::{problem, unknown};
 use crate::{answer::Problem, args::saga as args};

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use coordinator_core::workflow::Workflow;
 use coordinator_input::{Kind, clean, unix_line_ends};
 use coordinator_saga::{
     Assumptions, Checker, Contents, Document, Error, MAX_BYTES, Model, Review, Settings,
     check_size, contents,
 };
+use coordinator_workflow::Workflow;
 
 use super::{files, problem, text::plain, unknown};
 use crate::{

@@ -7,7 +7,7 @@ mod code;
 mod failures;
 pub(super) mod summary;
 
-use coordinator_core::report::grouped;
+use coordinator_explain::report::grouped;
 use coordinator_saga::{
     AssumptionRow, FindingReport, Fix, MachineReview, Review, Verdict, table::FailureTable,
 };

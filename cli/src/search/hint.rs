@@ -2,11 +2,13 @@
 
 use std::env;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Change, Goal, Grain, Method, Query, QueryLimit, Scope, SmallerCase},
+    scenario::Link,
+};
+use coordinator_explain::{
     job::{Job, JobReport},
     report::{CheckReport, SearchResult},
-    scenario::Link,
 };
 
 /// The flag that advice removes, because it is refused with most crashes and with a search for blocking.

@@ -3,14 +3,13 @@
 
 use std::iter::once;
 
-use coordinator_core::{
-    explore::Goal,
+use coordinator_engine::{explore::Goal, scenario::Link};
+use coordinator_explain::{
     job::{Caveat, CaveatKind, Lint},
     report::{
         BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
         SearchReport, grouped, ordering,
     },
-    scenario::Link,
     story::Fix,
 };
 

@@ -12,7 +12,8 @@ use std::{
     time::Duration,
 };
 
-use coordinator_core::{explore::PlannedSearch, job::Job};
+use coordinator_engine::explore::PlannedSearch;
+use coordinator_explain::job::Job;
 
 /// Each thread holds a search in memory, and a few searches take most of the time.
 const MAX_THREADS: usize = 4;

@@ -1,11 +1,8 @@
 //! Applies `check --with`. A value that the search would ignore is an error, because a pass would
 //! then seem to cover it.
 
-use coordinator_core::{
-    explore::Query,
-    scenario::Scenario,
-    story::{is_fault_sentence, with_faults},
-};
+use coordinator_engine::{explore::Query, scenario::Scenario};
+use coordinator_explain::fault_sentences::{is_fault_sentence, with_faults};
 
 use crate::{
     answer::{Problem, note},

@@ -3,7 +3,8 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{explore::fault_matrix::FaultClass, report::CellReport};
+use coordinator_engine::explore::fault_matrix::FaultClass;
+use coordinator_explain::report::CellReport;
 
 use super::Entry;
 

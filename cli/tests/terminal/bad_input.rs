@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use coordinator_core::scenario::{Link, entry};
+use coordinator_engine::scenario::{Link, entry};
 use serde_json::{Value, json};
 
 use crate::heard::{Heard, say, say_with};

@@ -1,8 +1,8 @@
 //! A passing check covers every order of events, and never contradicts the run that it was given.
 #![cfg(test)]
 
-use coordinator_core::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Environment, entry},
 };
 

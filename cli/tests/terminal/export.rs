@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use coordinator_core::export::Format;
+use coordinator_explain::export::Format;
 
 use crate::heard::{say, say_with};
 

@@ -8,14 +8,14 @@ mod families;
 mod round_trip;
 mod siblings;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    protocol::ProcessId,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Entry, Scenario, entry},
     simulate::simulate,
-    story::with_faults,
 };
+use coordinator_explain::fault_sentences::with_faults;
+use coordinator_protocols::protocol::ProcessId;
 
 use crate::{
     bad_input::file,

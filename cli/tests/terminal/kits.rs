@@ -19,7 +19,7 @@ use std::{
     process::{Child, ChildStdout, Command, Output, Stdio},
 };
 
-use coordinator_core::program::wire::canonical;
+use coordinator_engine::program::wire::canonical;
 use coordinator_program::{Language, Task};
 use serde_json::{Value, json};
 

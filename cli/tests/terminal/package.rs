@@ -4,7 +4,20 @@ use std::{fs, path::Path, process::Command};
 
 #[test]
 fn packages_contain_their_licences_and_every_file_that_they_include() {
-    let names = ["checker", "lab", "workflow", "design", "saga", "input", "core", "program", "cli"];
+    let names = [
+        "checker",
+        "lab",
+        "workflow",
+        "design",
+        "saga",
+        "input",
+        "core",
+        "core/protocols",
+        "core/engine",
+        "core/explain",
+        "program",
+        "cli",
+    ];
     for name in names {
         let folder = Path::new("..").join(name);
         let mut cargo = Command::new(env!("CARGO"));

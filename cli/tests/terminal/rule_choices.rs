@@ -1,9 +1,7 @@
 //! `rules --choices`, which lists alternative rules, and the `--with` flags that select them in other commands.
 
-use coordinator_core::{
-    rule_sheet::{RuleChoice, RuleSheet},
-    scenario::{Link, Scenario},
-};
+use coordinator_engine::scenario::{Link, Scenario};
+use coordinator_explain::rule_sheet::{RuleChoice, RuleSheet};
 use serde_json::Value;
 
 use crate::heard::{Heard, say};

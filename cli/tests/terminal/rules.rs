@@ -1,11 +1,10 @@
 //! `coordinator rules`.
 
-use coordinator_core::{
-    rule_sheet::RuleSheet,
+use coordinator_engine::{
     scenario::{LIBRARY, entry},
     simulate::simulate,
-    story::Fix,
 };
+use coordinator_explain::{rule_sheet::RuleSheet, story::Fix};
 use serde_json::{Value, json};
 
 use crate::heard::{command, say, say_with};

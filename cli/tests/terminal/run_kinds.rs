@@ -46,7 +46,7 @@ fn commands_that_take_a_run_accept_each_kind_of_run_or_say_why_not() {
     assert_eq!(runs.len(), ALL.len());
 
     for (column, (kind, link)) in runs.into_iter().enumerate() {
-        let scenario = coordinator_core::scenario::Link::parse(link).unwrap().scenario;
+        let scenario = coordinator_engine::scenario::Link::parse(link).unwrap().scenario;
         let process = scenario.setup().processes[0].name.clone();
 
         for (command, cells) in TABLE {

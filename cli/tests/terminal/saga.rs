@@ -16,7 +16,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use serde_json::{Value, json};
 
 use crate::heard::{Heard, program, say, say_with};

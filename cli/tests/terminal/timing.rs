@@ -1,11 +1,8 @@
 //! The notes that say which assumptions about timing a verdict depends on.
 #![cfg(test)]
 
-use coordinator_core::{
-    job::{Job, JobBuilder},
-    protocols::ProtocolId,
-    scenario::Draft,
-};
+use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+use coordinator_explain::job::{Job, JobBuilder};
 use coordinator_lab::TEMPLATES;
 use serde_json::Value;
 

@@ -2,13 +2,12 @@
 
 use alloc::{borrow::Cow, vec::Vec};
 
-use crate::{
-    fault::Fault,
-    protocol::{
-        Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work,
-        WorkOutcome,
-    },
+use coordinator_protocols::protocol::{
+    Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work,
+    WorkOutcome,
 };
+
+use crate::fault::Fault;
 
 /// The index of a message in [`crate::trace::Trace::messages`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -217,7 +216,7 @@ impl Event {
     }
 
     /// Returns the decision that a process reaches in this event, if its outcome changes to one.
-    pub(crate) fn new_decision(&self) -> Option<Decision> {
+    pub fn new_decision(&self) -> Option<Decision> {
         let Self::Changed { status, was, .. } = self else { return None };
         match status.outcome_status {
             now @ OutcomeStatus::Decided(decision) if now != *was => Some(decision),

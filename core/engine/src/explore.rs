@@ -1,7 +1,7 @@
 //! Exhaustive search of all schedules and faults within a budget, using the same
 //! [`World`](crate::world::World) as the simulator.
 //!
-//! Use [`Job`](crate::job::Job) to run a check; this module holds its inputs and its machinery. A
+//! Use `Job` to run a check; this module holds its inputs and its machinery. A
 //! [`Query`] is a scenario, a fault budget, a timing assumption and a [`Goal`]. If the goal is
 //! reachable, the result is a [`Witness`] that replays a shortest run to it. The searches are built
 //! on [`coordinator_checker`].
@@ -22,7 +22,7 @@ mod directed;
 mod early_timeouts;
 mod exploration;
 pub mod fault_matrix;
-pub(crate) mod full_check;
+pub mod full_check;
 mod goal;
 mod level_matrix;
 mod monotonic;
@@ -45,33 +45,37 @@ mod smaller_case;
 mod smaller_searches;
 mod strategy;
 mod sweep;
-pub(crate) mod timeouts;
+pub mod timeouts;
 mod votes;
 mod witness;
 pub mod writes;
 
-pub(crate) use allowed_anomalies::AllowedAnomalies;
+pub use allowed_anomalies::AllowedAnomalies;
 pub use check::Check;
-pub(crate) use check::{Finding, PropertyRow};
-pub(crate) use deadlock::{Deadlock, DeadlockSearch, Remedy};
-pub(crate) use directed::Directed;
-pub(crate) use early_timeouts::EarlyTimeouts;
+pub use check::Finding;
+pub use check::PropertyRow;
+pub use deadlock::Deadlock;
+pub use deadlock::DeadlockSearch;
+pub use deadlock::Remedy;
+pub use directed::Directed;
+pub use early_timeouts::EarlyTimeouts;
 pub use exploration::{Exploration, QueryLimit, QueryResult, explore};
 pub use full_check::{FinishedSearch, PlannedSearch};
 pub use goal::{Condition, Goal, Target};
 pub use level_matrix::LevelCell;
-pub(crate) use monotonic::Claim;
-pub(crate) use never_committing::NeverCommitting;
-pub(crate) use one_shard::OneShardSearch;
+pub use monotonic::Claim;
+pub use never_committing::NeverCommitting;
+pub use one_shard::OneShardSearch;
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};
-pub(crate) use random_runs::RandomRuns;
-pub(crate) use schedules::MAX_SPLIT_MACHINES;
+pub use random_runs::RandomRuns;
+pub use schedules::MAX_SPLIT_MACHINES;
 pub use schedules::{Envelope, MAX_PROCESSES, ScheduleStep};
-pub(crate) use search_settings::with_refusals;
+pub use search_settings::with_refusals;
 pub use search_settings::{Scope, SearchSettings, SettingsError, WrongSetting};
 pub use shrink::{Symptom, shrink};
-pub(crate) use skipped_writes::{Skipped, SkippedWrites};
+pub use skipped_writes::Skipped;
+pub use skipped_writes::SkippedWrites;
 pub use smaller_case::{Change, SmallerCase};
 pub use strategy::Method;
 pub use witness::Witness;

@@ -19,6 +19,7 @@ mod message_ref;
 
 use core::convert::Infallible;
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use serde::{Deserialize, Serialize};
 
 pub use action_error::ActionError;
@@ -26,8 +27,6 @@ pub(crate) use check::{bounded, counted, known};
 pub use info::{BudgetInfo, FaultInfo, Nature, Target};
 pub use kinds::{BUDGET_KINDS, Budget, FAULTS, FaultKind};
 pub use message_ref::{Label, MessageRef};
-
-use crate::protocol::{ProcessId, ProcessSet};
 
 /// The latest time that an intervention may name, and the longest delay, in ticks.
 pub const MAX_TICK: u32 = 10_000_000;
@@ -214,7 +213,7 @@ impl<P, S, M> Fault<P, S, M> {
     }
 
     /// Returns a mutable reference to the target message, if any.
-    pub(crate) const fn message_mut(&mut self) -> Option<&mut M> {
+    pub const fn message_mut(&mut self) -> Option<&mut M> {
         match self {
             Self::Deliver(message)
             | Self::Drop(message)

@@ -31,14 +31,14 @@
 //! because it already examines every state.
 //!
 //! ```
-//! use coordinator_core::{goal::{Expression, TraceCursor}, scenario, simulate::simulate};
+//! use coordinator_engine::{goal::{Expression, TraceCursor}, scenario, simulate::simulate};
 //!
 //! let run = scenario::entry("2pc-coordinator-crash").expect("it is in the library").scenario();
 //! let goal = Expression::parse("blocked(p1, p2) and not up(C)", &run)?;
 //! let trace = simulate(&run);
 //! assert!(goal.holds(&TraceCursor::at_end(&trace)));
 //! assert_eq!(goal.sentence(&trace.setup), "p1 and p2 are blocked, and C is not up");
-//! # Ok::<(), coordinator_core::goal::ParseError>(())
+//! # Ok::<(), coordinator_engine::goal::ParseError>(())
 //! ```
 
 mod evaluate;
@@ -53,13 +53,13 @@ mod text;
 
 use alloc::{borrow::Cow, boxed::Box, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, ProcessId};
+
 pub use evaluate::TraceCursor;
 pub(crate) use evaluate::{StateView, TraceState};
 pub use parse::{MAX_ATOMS, MAX_DEPTH, MAX_LENGTH};
 pub use scan::ParseError;
 pub use search::NotSearchable;
-
-use crate::protocol::{Decision, ProcessId};
 
 /// A condition that can be evaluated at any point in a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -87,7 +87,7 @@ pub enum Atom {
     /// A process that reversed its decision has made both.
     Decided(Decision, Option<ProcessId>),
     /// The process is up and in a state of this name, one of
-    /// [`ProtocolInfo::states`](crate::protocol::ProtocolInfo::states).
+    /// [`ProtocolInfo::states`](coordinator_protocols::protocol::ProtocolInfo::states).
     State(ProcessId, Cow<'static, str>),
     /// The property with this id holds at the cursor. Pending and inapplicable properties do not
     /// count as holding.

@@ -25,15 +25,15 @@ use core::{
 };
 
 use coordinator_lab::{self as lab, Diagnostic, Judge};
-use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
-
-use crate::protocol::{
+use coordinator_protocols::protocol::{
     Assumption, BROADCAST_SHIFT, Costs, Process, ProgramKind, ProtocolInfo, REFUSALS, Role,
     UserProgram, Variant, WorkOutcome, WorkOutcomeInfo,
 };
+use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
+
 pub use coordinator_lab::Reached;
 pub(crate) use design::{ANY_DESIGN, DESIGN, MAX_DESIGN_STEPS, Schedule, Scheduled, Turn};
-pub(crate) use kind::RunKind;
+pub use kind::RunKind;
 pub(crate) use lab_source::{LabSource, decision_of, reached, vote_of};
 use lab_source::{lab_processes, role_of};
 pub use script::StoredWorkload;
@@ -236,13 +236,13 @@ impl Program {
     }
 
     /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
-    pub(crate) fn retriable_steps(&self) -> u64 {
+    pub fn retriable_steps(&self) -> u64 {
         let of_kit = self.external().map(|it| it.declarations.retriable_steps);
         of_kit.or_else(|| self.lab().map(lab::Program::retriable_steps)).unwrap_or(0)
     }
 
     /// Returns the protocol's name as a TLA+ module name, such as `TwoPhaseCommit`.
-    pub(crate) fn name_in_tla(&self) -> String {
+    pub fn name_in_tla(&self) -> String {
         let words = self.name().split(|char: char| !char.is_ascii_alphanumeric());
         let capital = |word: &str| [&word[..1].to_ascii_uppercase(), &word[1..]].concat();
         let name: String = words.filter(|word| !word.is_empty()).map(capital).collect();
@@ -257,7 +257,7 @@ impl Program {
     ///
     /// # Errors
     /// Returns a sentence naming the construct that cannot be translated.
-    pub(crate) fn tla(&self) -> Result<String, String> {
+    pub fn tla(&self) -> Result<String, String> {
         let source =
             self.lab().ok_or("Only a program in the Lab's language can be exported to TLA+.")?;
         source.tla().map_err(|why| why.to_string())

@@ -1,18 +1,10 @@
-//! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Each
-//! protocol has its own module.
+//! The registry of built-in protocols, used by menus, tables, links, the checker and tests. Its
+//! modules are the machines that run users' programs.
 
-// The modules are declared outside the macro so that rustfmt finds them.
 mod custom;
 pub(crate) mod design;
 pub mod external;
-pub mod kv;
-pub mod paxos_commit;
-pub mod quorum_commit;
-pub mod saga_choreographed;
-pub mod saga_orchestrated;
 pub mod scripted;
-pub mod three_phase;
-pub mod two_phase;
 pub mod workflow;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
@@ -23,18 +15,20 @@ use core::{
     marker::PhantomData,
 };
 
-use custom::Custom;
-pub use custom::InvalidProtocol;
-
-use crate::vocabulary::sheet::Wording;
-use crate::{
-    program::{BY_PROGRAM, DESIGN, wire::EXTERNAL},
+use coordinator_protocols::{
+    kv, paxos_commit,
     protocol::{
         CUSTOM, Case, Code, Configuration, Configured, Convention, Costs, Erased, MistakeInfo,
         MistakeSetting, Options, Process, ProcessSet, Protocol, ProtocolInfo, Role, Runnable,
         Script, Setup, Variant, WORKFLOW, WorkOutcome,
     },
+    quorum_commit, saga_choreographed, saga_orchestrated, three_phase, two_phase,
+    vocabulary::sheet::Wording,
 };
+
+use crate::program::{BY_PROGRAM, DESIGN, wire::EXTERNAL};
+use custom::Custom;
+pub use custom::InvalidProtocol;
 
 /// Runs generic code for the protocol that an id names.
 pub trait Visit {
@@ -94,7 +88,7 @@ protocols! {
 /// Returns the rule sheet of a run with these options and votes, or `None` if its protocol has none.
 ///
 /// This is no method of the protocols, because a handle would then link its sheet into the first load.
-pub(crate) fn wording(id: ProtocolId, options: &Options, votes: &[WorkOutcome]) -> Option<Wording> {
+pub fn wording(id: ProtocolId, options: &Options, votes: &[WorkOutcome]) -> Option<Wording> {
     Some(if id.is::<two_phase::TwoPhase>() {
         two_phase::wording(Configuration::of(options), votes)
     } else if id.is::<three_phase::ThreePhase>() {
@@ -235,7 +229,7 @@ impl ProtocolId {
     }
 
     /// Returns whether the handle comes from [`Self::custom`].
-    pub(crate) fn is_custom(self) -> bool {
+    pub fn is_custom(self) -> bool {
         self.info().id == CUSTOM
     }
 
@@ -252,7 +246,7 @@ impl ProtocolId {
     /// Returns whether the protocol's timer lengths let a leader time out before its followers. A
     /// restarted process that takes part in elections breaks that order, because it arms its timer
     /// at an arbitrary time.
-    pub(crate) fn orders_timeouts(self, setup: &Setup, after_restart: bool) -> bool {
+    pub fn orders_timeouts(self, setup: &Setup, after_restart: bool) -> bool {
         if self == Self::of::<three_phase::ThreePhase>() {
             !after_restart || three_phase::recovers_passively(setup)
         } else {
@@ -296,7 +290,7 @@ impl ProtocolId {
 
     /// Returns the states that a role can have under any options, if the protocol is built in. They
     /// exclude IDLE and RECOVERING, which every process has.
-    pub(crate) fn role_states(self, role: Role) -> Option<&'static [&'static str]> {
+    pub fn role_states(self, role: Role) -> Option<&'static [&'static str]> {
         if self.is::<two_phase::TwoPhase>() {
             two_phase::role_states(role)
         } else if self.is::<three_phase::ThreePhase>() {
@@ -424,7 +418,7 @@ impl ProtocolId {
     }
 
     /// Returns the options with every mistake corrected.
-    pub(crate) fn without_mistakes(self, mut options: Options) -> Options {
+    pub fn without_mistakes(self, mut options: Options) -> Options {
         for setting in self.mistaken_settings(options) {
             options.set(setting.option, setting.right);
         }
@@ -432,17 +426,14 @@ impl ProtocolId {
     }
 
     /// Returns the settings among these options that make a mistake.
-    pub(crate) fn mistaken_settings(
-        self,
-        options: Options,
-    ) -> impl Iterator<Item = MistakeSetting> {
+    pub fn mistaken_settings(self, options: Options) -> impl Iterator<Item = MistakeSetting> {
         self.named_mistakes()
             .chain(self.unnamed_mistakes())
             .filter(move |setting| options.get(setting.option) == setting.wrong)
     }
 
     /// Returns the values of the option `mistake`, other than `none`.
-    pub(crate) fn named_mistakes(self) -> impl Iterator<Item = MistakeSetting> {
+    pub fn named_mistakes(self) -> impl Iterator<Item = MistakeSetting> {
         let option = self.info().option("mistake");
         // The option's first choice is `none`, and the others follow the catalogue.
         self.info().mistakes.iter().zip(1..=u8::MAX).filter_map(move |(info, wrong)| {

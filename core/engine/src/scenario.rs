@@ -11,7 +11,7 @@ mod link;
 mod link_format;
 mod map_ids;
 mod notes;
-pub(crate) mod phrases;
+pub mod phrases;
 mod program;
 pub mod query;
 mod scripted;
@@ -23,9 +23,18 @@ mod work_outcomes;
 use alloc::{format, string::String, vec, vec::Vec};
 use core::ops::Deref;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Options, ProcessId, ProcessSet, Script, ScriptError, Setup, WorkOutcome},
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+pub use crate::fault::{Fault, Label, MAX_TICK, MessageRef};
+use crate::{
+    program::{Program, StoredWorkload},
+    registry::ProtocolId,
+};
 pub use capabilities::Capabilities;
 pub(crate) use convert::Named;
 pub use convert::{LeftOut, NoPlace};
@@ -38,15 +47,6 @@ pub use notes::{
 };
 pub use text::{OverriddenSetting, TextError};
 pub use work_outcomes::WorkOutcomes;
-
-pub use crate::fault::{Fault, Label, MAX_TICK, MessageRef};
-
-use crate::{
-    num::bounded,
-    program::{Program, StoredWorkload},
-    protocol::{Options, ProcessId, ProcessSet, Script, ScriptError, Setup, WorkOutcome},
-    protocols::ProtocolId,
-};
 
 /// The maximum number of interventions in a run.
 pub const MAX_INTERVENTIONS: usize = 512;

@@ -13,7 +13,7 @@ mod continuation;
 mod design;
 mod edit;
 mod endless;
-mod forced_timeouts;
+pub mod forced_timeouts;
 mod inspect;
 mod interventions;
 mod local_work;
@@ -32,40 +32,51 @@ mod workflow;
 
 use alloc::{vec, vec::Vec};
 
-pub use anchor::{anchored, anchored_at};
-pub(crate) use anchor::{played, step_of};
-use blocked::Scope;
-pub use continuation::continued;
-pub(crate) use continuation::{EarlyStop, early_stop, simulate_patiently};
-pub use design::{design_scenario, witness_scenario};
-pub(crate) use edit::without_idle_interventions;
-pub use edit::{Edited, edited};
-use endless::Samples;
-pub(crate) use forced_timeouts::{ForcedTimeout, forced_timeouts};
-pub(crate) use inspect::SourceLines;
-pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
-use interventions::Interventions;
-pub(crate) use random::Random;
-use recorder::Recorder;
-pub use recording::{is_recorded, recorded};
-pub use reorder::{Turn, Turns, at_level, in_order};
-pub(crate) use reorder::{on_one_shard, with_timely_repairs, without_order};
-pub use repairs::{Repair, repairs};
-use scheduler::{Due, Entry, Scheduler};
-pub use to_interventions::steer;
-pub(crate) use translation::{Translation, canonical, coordinator, in_order_of_time};
-pub use workflow::workflow_scenario;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Setup, WorkOutcome},
+};
 
 use crate::{
     event::{Event, MessageId},
     fault::ActionError,
-    num::bounded,
     program::{RunKind, SetupExt},
-    protocol::{Effect, Erased, Note, OutcomeStatus, ProcessId, ProcessSet, Setup, WorkOutcome},
     scenario::{MAX_STEPS, Scenario},
     trace::{End, Tick, Trace},
     world::{Action, World},
 };
+pub use anchor::played;
+pub use anchor::step_of;
+pub use anchor::{anchored, anchored_at};
+use blocked::Scope;
+pub use continuation::EarlyStop;
+pub use continuation::continued;
+pub use continuation::early_stop;
+pub use continuation::simulate_patiently;
+pub use design::{design_scenario, witness_scenario};
+pub use edit::without_idle_interventions;
+pub use edit::{Edited, edited};
+use endless::Samples;
+pub use forced_timeouts::ForcedTimeout;
+pub use forced_timeouts::forced_timeouts;
+pub use inspect::SourceLines;
+pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
+use interventions::Interventions;
+pub use random::Random;
+use recorder::Recorder;
+pub use recording::{is_recorded, recorded};
+pub use reorder::on_one_shard;
+pub use reorder::with_timely_repairs;
+pub(crate) use reorder::without_order;
+pub use reorder::{Turn, Turns, at_level, in_order};
+pub use repairs::{Repair, repairs};
+use scheduler::{Due, Entry, Scheduler};
+pub use to_interventions::steer;
+pub use translation::Translation;
+pub use translation::canonical;
+pub use translation::coordinator;
+pub use translation::in_order_of_time;
+pub use workflow::workflow_scenario;
 
 /// The maximum number of log records, or pieces of pending work, that a process of a program may
 /// have before its run is cut off. Snapshots copy both, so their memory would grow quadratically.
@@ -75,7 +86,7 @@ const MAX_BACKLOG: usize = 4_096;
 /// Runs a scenario to its end and returns the trace.
 ///
 /// ```
-/// use coordinator_core::{scenario, simulate::simulate};
+/// # use coordinator_engine::{scenario, simulate::simulate};
 ///
 /// let blocks = scenario::entry("2pc-coordinator-crash").expect("it is in the library");
 /// let trace = simulate(&blocks.scenario());
@@ -89,14 +100,14 @@ pub fn simulate(scenario: &Scenario) -> Trace {
 /// Like [`simulate`], but determines the blocked processes only at the end of the run. Also returns
 /// an estimate of the work, of which an optimised build does ten to twenty million units in a
 /// second.
-pub(crate) fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
+pub fn simulate_to_end(scenario: &Scenario) -> (Trace, u64) {
     let (trace, looked_ahead) = Simulation::new(scenario).run(Scope::End);
     let work = work_of(&trace, looked_ahead);
     (trace, work)
 }
 
 /// Like [`simulate_to_end`], but returns `None` as soon as the steps of the run have taken `budget`.
-pub(crate) fn simulate_within(scenario: &Scenario, budget: u64) -> Option<(Trace, u64)> {
+pub fn simulate_within(scenario: &Scenario, budget: u64) -> Option<(Trace, u64)> {
     let mut simulation = Simulation::new(scenario);
     let limit = bounded(budget / (2 * work_of_action(&simulation.setup)));
     simulation.max_steps = simulation.max_steps.min(limit);
@@ -107,7 +118,7 @@ pub(crate) fn simulate_within(scenario: &Scenario, budget: u64) -> Option<(Trace
 }
 
 /// Estimates the work of a run whose analysis tried `looked_ahead` actions.
-pub(crate) fn work_of(trace: &Trace, looked_ahead: u64) -> u64 {
+pub fn work_of(trace: &Trace, looked_ahead: u64) -> u64 {
     let actions = u64::from(trace.len()) * 2 + looked_ahead;
     actions * work_of_action(&trace.setup) + 2 * trace.design_work()
 }
@@ -125,10 +136,7 @@ fn work_of_action(setup: &Setup) -> u64 {
 /// Runs a scenario with additional random losses between machines. The trace's scenario records
 /// each loss as an intervention, up to [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS) in
 /// total.
-pub(crate) fn simulate_with_losses(
-    scenario: &Scenario,
-    is_lost: &dyn Fn(MessageId) -> bool,
-) -> Trace {
+pub fn simulate_with_losses(scenario: &Scenario, is_lost: &dyn Fn(MessageId) -> bool) -> Trace {
     Simulation { is_lost: Some(is_lost), ..Simulation::new(scenario) }.run(Scope::Whole).0
 }
 

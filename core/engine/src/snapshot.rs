@@ -4,12 +4,13 @@
 
 use alloc::{borrow::Cow, collections::VecDeque, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work, WorkOutcome,
+};
+
 use crate::{
     event::{Event, MessageId, Planned, WorldFault},
     fault::Fault,
-    protocol::{
-        OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Status, Timer, Work, WorkOutcome,
-    },
 };
 
 /// The state of all processes and the network at one point in a run.

@@ -48,7 +48,7 @@ impl Part {
 /// it. A page fetches it as a file, and a search parses only the lines that it needs.
 ///
 /// ```
-/// use coordinator_core::text_index::{Part, TextIndex};
+/// use coordinator_engine::text_index::{Part, TextIndex};
 ///
 /// let texts = [
 ///     vec![(Part::Title, "When does two-phase commit block?")],

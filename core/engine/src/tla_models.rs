@@ -20,7 +20,7 @@ mod two_phase;
 
 use alloc::boxed::Box;
 
-use crate::checker::{DynSearch, Limits, Search};
+use coordinator_checker::{DynSearch, Limits, Search};
 
 pub use packed::RmState;
 pub use paxos_commit::{OfInstance, PaxosCommit, Sent, Value};

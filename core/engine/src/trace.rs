@@ -3,11 +3,14 @@
 use alloc::{borrow::Cow, vec::Vec};
 use core::ops::Range;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Citation, Phase, ProcessId, ProcessSet, Setup, WorkOutcome},
+};
+
 use crate::{
     event::{Event, Loss, MessageId},
     fault::ActionError,
-    num::bounded,
-    protocol::{Citation, Phase, ProcessId, ProcessSet, Setup, WorkOutcome},
     scenario::{Link, MessageRef, Scenario},
     snapshot::Snapshot,
 };
@@ -23,10 +26,11 @@ pub use cuts::Cut;
 pub use design::{DesignRun, RuleStatus};
 pub(crate) use design::{Judged, Moment};
 use digest::Fnv;
-pub(crate) use occurrences::{after, counts};
+pub use occurrences::after;
+pub use occurrences::counts;
 pub use waiting::{Countdown, Waiting};
 
-pub use crate::protocol::tally::{Tally, TallyKind};
+pub use coordinator_protocols::protocol::tally::{Tally, TallyKind};
 
 /// Simulated time. Ticks have no physical unit; only their order and ratios matter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -64,7 +68,7 @@ pub struct Trace {
     /// The time at which each message of a built-in protocol was due when it was sent.
     pub(crate) dues: Vec<Tick>,
     /// The clauses that a built-in protocol has applied, in order, each with the step of its input.
-    pub(crate) citations: Vec<(u32, ProcessId, Citation)>,
+    pub citations: Vec<(u32, ProcessId, Citation)>,
     /// The indices of the events that are [asides](crate::world::Observer::see_aside), ascending.
     pub(crate) asides: Vec<usize>,
     design: Option<design::Hidden>,
@@ -86,7 +90,7 @@ pub struct Step {
     /// first line executed. `None` for a built-in protocol.
     pub line: Option<u32>,
     /// Whether a timer fired while no message, work or effect was pending.
-    pub(crate) is_idle_timeout: bool,
+    pub is_idle_timeout: bool,
     first_event: u32,
 }
 
@@ -204,7 +208,7 @@ impl Trace {
     /// the run, but not its events.
     ///
     /// ```
-    /// use coordinator_core::{analysis::narrate, scenario, simulate::simulate};
+    /// use coordinator_engine::{analysis::narrate, scenario, simulate::simulate};
     ///
     /// let trace = simulate(&scenario::first_run()).with_shop_names();
     /// assert_eq!(narrate::step(&trace, 1), "Checkout sends VOTE-REQ to Inventory.");
@@ -216,7 +220,8 @@ impl Trace {
     }
 
     /// Uses the same display names as another run.
-    pub(crate) const fn named_like(mut self, other: &Self) -> Self {
+    #[must_use]
+    pub const fn named_like(mut self, other: &Self) -> Self {
         self.setup.set_shop(other.setup.is_shop());
         self
     }
@@ -258,7 +263,7 @@ impl Trace {
     }
 
     /// Returns the world before the first step.
-    pub(crate) const fn initial(&self) -> &Snapshot {
+    pub const fn initial(&self) -> &Snapshot {
         &self.initial
     }
 

@@ -14,6 +14,16 @@ mod stable_log;
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{
+    Context, Effect, Erased, Hooks, Input, MessageInfo, Outbox, ProcessId, Setup, Work, WorkOutcome,
+};
+
+use crate::{
+    event::{Event, Loss, MessageId, Planned},
+    fault::ActionError,
+    program::SetupExt,
+    snapshot::{Rival, Snapshot},
+};
 pub use action::{Action, Observer};
 pub use network::{Flight, Network};
 pub use node::{Node, Running};
@@ -21,17 +31,6 @@ pub(crate) use observed::{planned, unobserved};
 use observed::{reveal, wrote};
 pub(crate) use stable_log::OLDEST_COPIES;
 pub use stable_log::StableLog;
-
-use crate::{
-    event::{Event, Loss, MessageId, Planned},
-    fault::ActionError,
-    program::SetupExt,
-    protocol::{
-        Context, Effect, Erased, Hooks, Input, MessageInfo, Outbox, ProcessId, Setup, Work,
-        WorkOutcome,
-    },
-    snapshot::{Rival, Snapshot},
-};
 
 /// Every process of a run and the network between them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

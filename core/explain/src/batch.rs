@@ -6,11 +6,9 @@
 //! threads.
 //!
 //! ```
-//! use coordinator_core::{
-//!     batch::{Batch, FaultRates},
-//!     protocol::Convention,
-//!     scenario::entry,
-//! };
+//! use coordinator_explain::batch::{Batch, FaultRates};
+//! use coordinator_protocols::protocol::Convention;
+//! use coordinator_engine::scenario::entry;
 //!
 //! let scenario = entry("2pc-commit").expect("it is in the library").scenario();
 //! let rates = FaultRates { crashed: 100, ..FaultRates::default() };
@@ -30,24 +28,26 @@ mod waits;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-pub use fate::Fate;
-use serde::{Deserialize, Serialize};
-pub use statistics::{Statistics, headline};
-pub use tally::{Distribution, Ending, Group, Quantity, Tally, precision};
-use thiserror::Error;
-pub use waits::Waits;
-
-use crate::{
+use coordinator_engine::{
     event::{Event, MessageId},
     fault::Budget,
-    num::bounded,
-    protocol::{Convention, ProcessId, ProcessSet},
     scenario::{
         Draft, Environment, Fault, Intervention, MAX_INTERVENTIONS, MAX_TICK, Scenario, Trigger,
     },
     simulate::{EarlyStop, Random, early_stop, simulate, simulate_patiently, simulate_with_losses},
     trace::{Refused, Trace},
 };
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Convention, ProcessId, ProcessSet},
+};
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+pub use fate::Fate;
+pub use statistics::{Statistics, headline};
+pub use tally::{Distribution, Ending, Group, Quantity, Tally, precision};
+pub use waits::Waits;
 
 /// The denominator of a rate.
 const THOUSAND: u32 = 1000;
@@ -171,7 +171,7 @@ impl Batch {
 
     /// Simulates the run for a seed. Its scenario includes only the random faults that take effect,
     /// and that a design's assumptions allow. Its patience is lengthened if the run would stop
-    /// early, as by [`continued`](crate::simulate::continued).
+    /// early, as by [`continued`](coordinator_engine::simulate::continued).
     pub fn run(&self, seed: u32) -> Trace {
         self.play(seed).trace
     }

@@ -2,12 +2,9 @@
 //! steps. The comparison is most useful when all runs have the same faults.
 //!
 //! ```
-//! use coordinator_core::{
-//!     compare::{Under, as_variant, divergence, measures},
-//!     protocol::Convention,
-//!     scenario::entry,
-//!     simulate::simulate,
-//! };
+//! use coordinator_explain::compare::{Under, as_variant, divergence, measures};
+//! use coordinator_protocols::protocol::Convention;
+//! use coordinator_engine::{scenario::entry, simulate::simulate};
 //!
 //! // The coordinator crashes before it decides, in two-phase commit and in three-phase commit.
 //! let faults = entry("2pc-coordinator-crash").expect("it is in the library").scenario();

@@ -12,14 +12,14 @@ use alloc::{
 };
 
 use coordinator_design::{Design, Doubt, Limit, MarkKind, Report, Ruling, Witness};
-pub use coordinator_design::{SearchLimits, SearchProgress};
-use coordinator_lab::Diagnostic;
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use coordinator_engine::{
     scenario::{Invalid, Link, Scenario},
     simulate::{design_scenario, simulate, witness_scenario},
 };
+use coordinator_lab::Diagnostic;
+use serde::{Deserialize, Serialize};
+
+pub use coordinator_design::{SearchLimits, SearchProgress};
 
 /// Parses a design, searches its runs, and replays a counterexample to each broken rule in the simulator. If every
 /// rule holds as written, it also looks for [caveats](Caveat), any of which prevents a pass.

@@ -15,12 +15,12 @@ mod tla;
 
 use alloc::string::String;
 
+use coordinator_engine::trace::Trace;
+
 pub use diagram::{Diagram, Stroke};
 pub use sql::{NoSql, sql};
 pub use svg::{PAGE_WIDTH, PHONE_WIDTH, svg};
 pub use tla::{NoModule, Tla, tla};
-
-use crate::trace::Trace;
 
 /// Replaces a character that would end a line, or that XML forbids, with a space, and makes the
 /// others [`visible`].
@@ -83,7 +83,8 @@ macro_rules! formats {
             /// Exports a run in this format.
             ///
             /// ```
-            /// use coordinator_core::{export::Format, scenario, simulate::simulate};
+            /// use coordinator_explain::export::Format;
+            /// use coordinator_engine::{scenario, simulate::simulate};
             ///
             /// let entry = scenario::entry("2pc-commit").expect("it is in the library");
             /// let text = Format::Mermaid.write(&simulate(&entry.scenario()));
@@ -119,8 +120,10 @@ impl Format {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_engine::simulate::simulate;
+
     use super::*;
-    use crate::{design, simulate::simulate};
+    use crate::design;
 
     fn design_run(name: &str) -> Trace {
         let source = alloc::format!(

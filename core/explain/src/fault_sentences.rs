@@ -29,17 +29,17 @@ use alloc::{
     vec::Vec,
 };
 
-use activity::Activity;
-use grammar::{Request, When};
-use placement::{Placed, lacks_target, place};
-
-use crate::{
+use coordinator_engine::{
     analysis::narrate,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Draft, Fault, Intervention, Scenario, Trigger, phrases::Names},
     simulate::simulate_to_end,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use activity::Activity;
+use grammar::{Request, When};
+use placement::{Placed, lacks_target, place};
 
 /// The maximum number of faults in sentences. Each costs a replay.
 const MAX_REQUESTS: usize = 64;
@@ -53,7 +53,8 @@ const MAX_BRIEF_ERROR: usize = 500;
 /// lines.
 ///
 /// ```
-/// use coordinator_core::{scenario::entry, story::with_faults};
+/// # use coordinator_engine::scenario::entry;
+/// # use coordinator_explain::fault_sentences::with_faults;
 ///
 /// let run = entry("2pc-commit").expect("it is in the library").scenario();
 /// assert_eq!(

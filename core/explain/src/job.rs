@@ -6,7 +6,8 @@
 //! [`Job::assert_passes`]. A [`Grader`] runs a list of jobs against requirements.
 //!
 //! ```
-//! use coordinator_core::{explore::Goal, job::Job, protocols::ProtocolId, report::SearchResult, scenario::Draft};
+//! use coordinator_engine::{explore::Goal, registry::ProtocolId, scenario::Draft};
+//! use coordinator_explain::{job::Job, report::SearchResult};
 //!
 //! // Can one crash block two-phase commit with two participants?
 //! let protocol = ProtocolId::named("2pc").expect("it is in the registry");
@@ -32,19 +33,19 @@ mod verdict;
 
 use alloc::{boxed::Box, string::String, vec::Vec};
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use coordinator_checker::Progress;
+use coordinator_engine::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning},
-    checker::Progress,
     explore::{
         AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, NeverCommitting,
         PlannedSearch, Query, QueryError, QueryResult, Scope, Witness, full_check::FullCheck,
     },
     program::{Program, Reached},
-    report::{CaseReport, CheckReport, NoteKind, NoteReport},
     scenario::Scenario,
 };
+use serde::{Deserialize, Serialize};
+
+use crate::report::{CaseReport, CheckReport, NoteKind, NoteReport, full_check};
 pub use builder::JobBuilder;
 pub use caveats::{Caveat, CaveatKind};
 pub use grader::{Grader, Requirement};
@@ -261,9 +262,14 @@ impl Job {
             check: self
                 .full
                 .as_ref()
-                .map_or_else(|| CheckReport::stopped(&self.check), |it| it.report()),
+                .map_or_else(|| CheckReport::stopped(&self.check), |it| full_check::report(it)),
             scope: if self.full.is_some() { Scope::Full } else { Scope::Single },
-            notes: self.full.iter().flat_map(|full| full.notes()).chain(self.notes()).collect(),
+            notes: self
+                .full
+                .iter()
+                .flat_map(|full| full_check::notes(full))
+                .chain(self.notes())
+                .collect(),
             caveats: Vec::new(),
             warnings: Vec::new(),
             lints: self.lints(),
@@ -280,7 +286,7 @@ impl Job {
     pub fn why_inconclusive(&self) -> Option<String> {
         let QueryResult::Limit(limit) = &self.check.result else { return None };
         match &self.full {
-            Some(full) => full.why_inconclusive(),
+            Some(full) => full_check::why_inconclusive(full),
             None => Some(capitalized(&limit.explained(self.query())) + "."),
         }
     }

@@ -6,7 +6,7 @@ mod bounds;
 mod check;
 mod comparison;
 mod fault_matrix;
-mod full_check;
+pub(crate) mod full_check;
 mod isolation;
 mod notes;
 mod search;
@@ -15,18 +15,7 @@ mod writes;
 
 use alloc::{format, string::String, vec::Vec};
 
-pub use bounds::BoundReport;
-pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
-pub use comparison::Comparison;
-pub use isolation::{IsolationReport, UnpromisedProperty};
-pub use notes::{NoteKind, NoteReport};
-pub use search::{CellReport, SearchReport, SearchResult, goal_in_words, grouped};
-use serde::{Serialize, Serializer};
-pub use shrink::ShrinkReport;
-use thiserror::Error;
-pub use writes::{WriteReport, WritesReport};
-
-use crate::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         narrate,
@@ -34,11 +23,22 @@ use crate::{
     },
     fault::Nature,
     program::SetupExt,
-    protocol::Decision,
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
     trace::{self, End, Trace},
 };
+use coordinator_protocols::protocol::Decision;
+use serde::{Serialize, Serializer};
+use thiserror::Error;
+
+pub use bounds::BoundReport;
+pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
+pub use comparison::Comparison;
+pub use isolation::{IsolationReport, UnpromisedProperty};
+pub use notes::{NoteKind, NoteReport};
+pub use search::{CellReport, SearchReport, SearchResult, goal_in_words, grouped};
+pub use shrink::ShrinkReport;
+pub use writes::{WriteReport, WritesReport};
 
 /// A simulated run, analysed up to a cursor.
 #[derive(Clone, Debug)]
@@ -99,7 +99,7 @@ fn several(sentences: &[String]) -> String {
 /// Prepares untrusted text for a one-line message by escaping control characters and truncating long input.
 ///
 /// ```
-/// use coordinator_core::report::legible;
+/// use coordinator_explain::report::legible;
 ///
 /// assert_eq!(legible("no run is called `a\nb`"), "no run is called `a\\nb`");
 /// assert!(legible(&"x".repeat(900_000)).chars().count() < 1_000);

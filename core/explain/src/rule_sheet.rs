@@ -5,7 +5,8 @@
 //! Checkout, and its text may change in any release.
 //!
 //! ```
-//! use coordinator_core::{rule_sheet::RuleSheet, scenario::entry};
+//! use coordinator_explain::rule_sheet::RuleSheet;
+//! use coordinator_engine::scenario::entry;
 //!
 //! let run = entry("m2-commit-before-force").expect("it is in the library").scenario();
 //! let sheet = RuleSheet::of(&run).expect("two-phase commit has a sheet");
@@ -27,25 +28,26 @@ mod violation;
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
+use coordinator_engine::{
+    registry,
+    scenario::{Draft, Scenario},
+    simulate::simulate_prefix,
+};
+use coordinator_protocols::{
+    protocol::Options,
+    vocabulary::sheet::{Heading, Line, Wording},
+    words::alternatives,
+};
 use serde::Serialize;
 
 pub use change::RuleChange;
 pub use changed::ChangedRule;
+pub use coordinator_protocols::vocabulary::sheet::RuleWarning;
 pub use diagram::StateDiagram;
 pub use firings::{RuleFiring, RuleFirings};
 pub use marks::{RuleMark, RuleMarkKind};
 pub use menu::RuleChoice;
 pub use violation::Demonstration;
-
-pub use crate::vocabulary::sheet::RuleWarning;
-use crate::{
-    protocol::Options,
-    protocols,
-    scenario::{Draft, Scenario},
-    simulate::simulate_prefix,
-    vocabulary::sheet::{Heading, Line, Wording},
-    words::alternatives,
-};
 
 /// The rules of a run's protocol, under the run's own options and mistakes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -235,5 +237,5 @@ fn ends_within(run: Draft, steps: u32) -> bool {
 
 /// Words the sheet that a run would have under other options.
 fn wording_of(run: &Draft, options: &Options) -> Option<Wording> {
-    protocols::wording(run.protocol, options, &run.votes)
+    registry::wording(run.protocol, options, &run.votes)
 }

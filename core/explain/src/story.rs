@@ -4,7 +4,8 @@
 //! explained in the same way as the built-in protocols. All steps in this module count from 1.
 //!
 //! ```
-//! use coordinator_core::{scenario::entry, simulate::simulate, story::{Ending, Explanation}};
+//! use coordinator_engine::{scenario::entry, simulate::simulate};
+//! use coordinator_explain::story::{Ending, Explanation};
 //!
 //! let trace = simulate(&entry("2pc-coordinator-crash").expect("it is in the library").scenario());
 //! let explanation = Explanation::of(&trace);
@@ -23,13 +24,11 @@
 // - `cause`: the choice of statements
 // - `advice`: fixes, safeguards, alternatives and twins
 // - `crash_map`: the outcome of a crash at every moment
-// - `fault_sentences`: the reader of faults that are written as sentences
 mod advice;
 mod beats;
 mod cause;
 mod crash_map;
 mod facts;
-mod fault_sentences;
 mod outcome;
 mod replay;
 mod statement;
@@ -38,14 +37,14 @@ mod words;
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use serde::Serialize;
-
-use crate::{
+use coordinator_engine::{
     analysis::{script_warning::ScriptWarning, verdict::Verdict},
-    compare::ModelLimit,
     simulate::{early_stop, simulate_to_end},
     trace::Trace,
 };
+use serde::Serialize;
+
+use crate::compare::ModelLimit;
 pub use advice::{
     Advice,
     alternative::{Alternative, Alternatives},
@@ -59,18 +58,21 @@ pub use beats::{Beat, BeatKind};
 pub use cause::Cause;
 pub use crash_map::{CrashMap, CrashMapError, CrashMapper, Moment, MovedCrash};
 pub use facts::source_mark::{SourceMark, SourceMarkKind};
-pub use fault_sentences::{is_fault_sentence, with_faults, with_faults_noting};
 pub use outcome::Ending;
 use outcome::{design::DesignNarrator, store::Store};
+pub use words::push_new;
 pub(crate) use words::{after_comma, agree, group, message, subject};
 pub(crate) use {
     advice::{circumstances::circumstances, conclusion::Conclusion},
-    facts::faults::is_cut_off,
+    facts::{
+        events::crashed,
+        faults::{is_cut_off, stopped},
+    },
     replay::{
         as_written,
         variation::{Variation, is_safe_when_corrected},
     },
-    statement::blocked::repaired_runs,
+    statement::{blocked::repaired_runs, crash::record_clauses},
 };
 pub use {facts::order::has_usual_steps, outcome::design::design_story};
 

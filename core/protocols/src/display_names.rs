@@ -43,7 +43,7 @@ impl Setup {
     }
 
     /// Looks up a process by name, ignoring case, or by role if only one process has that role.
-    pub(crate) fn meant_by(&self, word: &str) -> Option<ProcessId> {
+    pub fn meant_by(&self, word: &str) -> Option<ProcessId> {
         if let Some(exact) = self.named(word) {
             return Some(exact);
         }
@@ -62,7 +62,8 @@ impl Setup {
         }
     }
 
-    pub(crate) fn story_role(&self, id: ProcessId) -> Option<StoryRole> {
+    /// Returns the part that a process has in the business example of the run, if it has one.
+    pub fn story_role(&self, id: ProcessId) -> Option<StoryRole> {
         let own = self.config.story.iter().find(|role| role.process == self.name(id));
         self.is_shop().then(|| self.shop_role(id)).flatten().or_else(|| own.copied())
     }

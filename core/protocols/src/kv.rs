@@ -54,8 +54,8 @@ mod store;
 use alloc::{borrow::Cow, format, vec::Vec};
 
 use client::Client;
-pub(super) use info::role_states;
-pub(super) use multiversion::Multiversion;
+pub use info::role_states;
+pub use multiversion::Multiversion;
 pub use options::Config;
 use shard::Shard;
 

@@ -1,8 +1,8 @@
 //! Integer conversions that cannot fail because the value is bounded.
 //!
 //! The bounds are checked on input. A scenario has at most 64 participants and
-//! [`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS), a run has at most
-//! [`MAX_STEPS`](crate::scenario::MAX_STEPS) with up to a few hundred events each, and searches use
+//! `MAX_INTERVENTIONS`, a run has at most
+//! `MAX_STEPS` with up to a few hundred events each, and searches use
 //! `u32` ids. A failed conversion is therefore a bug, and panics. Code whose values can really
 //! overflow does not use this module, but explicitly saturates or returns an error.
 

@@ -11,7 +11,7 @@
 //! | `Phase1a`, `Phase2a`, `Decide` | `leader.rs` |
 //! | `Phase1b`, `Phase2b` | `acceptor.rs` |
 //!
-//! The module itself is [`tla_models::PaxosCommit`](crate::tla_models::PaxosCommit), and
+//! The module itself is `tla_models::PaxosCommit`, and
 //! `tests/protocols/conformance/refinement.rs` tests every step of this protocol against it.
 //!
 //! Each RM's vote, `prepared` or `aborted`, is chosen by a separate consensus instance. The
@@ -63,13 +63,13 @@ mod values;
 use alloc::{format, vec::Vec};
 
 pub use acceptor::Acceptor;
-pub(super) use info::role_states;
+pub use info::role_states;
 pub use leader::{Leader, Leading};
 pub use message::{Message, Record};
 pub use options::Config;
 pub use participant::{Participant, RmState};
 use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::wording;
 pub use values::{Accepted, Answers, Values};
 
 use options::{Aborting, Machines};

@@ -39,7 +39,7 @@ mod script;
 mod setup;
 mod status;
 mod story;
-pub(crate) mod tally;
+pub mod tally;
 mod timer;
 mod work;
 
@@ -47,31 +47,38 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
 pub use assumption::Assumption;
-pub(crate) use broadcast_order::BROADCAST_SHIFT;
-pub(crate) use citation::{Citation, Citations, clauses};
-pub(crate) use compaction::{compacted, recover};
+pub use broadcast_order::BROADCAST_SHIFT;
+pub use citation::Citation;
+pub(crate) use citation::{Citations, clauses};
+pub use compaction::compacted;
+pub use compaction::recover;
 pub use config::{Configuration, Initiator, OptionValue};
-pub(crate) use config::{choices, mistakes, no_options, options};
+pub(crate) use config::{choices, mistakes, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
-pub(crate) use family::{ANOMALIES, DESIGN_RULES, DURABLE};
+pub use family::ANOMALIES;
+pub use family::DESIGN_RULES;
+pub use family::DURABLE;
 pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
 pub use hooks::{Hooks, Positions, Runnable};
-pub(crate) use info::{CUSTOM, INTERRUPT_TIMEOUTS, WORKFLOW, states};
+pub use info::{CUSTOM, INTERRUPT_TIMEOUTS, WORKFLOW, states};
 pub use info::{ProtocolInfo, Variant, WorkOutcomeInfo};
 pub use labels::{MessageInfo, RecordInfo};
 pub use level::Level;
-pub(crate) use options::MistakeSetting;
+pub use options::MistakeSetting;
 pub use options::{Choice, MAX_OPTIONS, MistakeInfo, OptionInfo, OptionKind, Options};
 pub use phase::{Phase, Purpose};
 pub use process::{Process, ProcessId, ProcessSet, Role};
 pub use program::{ProgramKind, ScriptValues, UserProgram};
-pub(crate) use read_back::READ_BACK;
-pub(crate) use refusals::{MAX_REFUSALS, REFUSALS, RefusalsLeft};
+pub use read_back::READ_BACK;
+pub use refusals::MAX_REFUSALS;
+pub use refusals::REFUSALS;
+pub use refusals::RefusalsLeft;
 pub use roles::RoleMachine;
 pub(crate) use roles::roles;
+pub use script::quoted;
+pub use script::transaction_number;
 pub use script::{Operation, Script, ScriptError, ScriptInfo};
-pub(crate) use script::{quoted, transaction_number};
 pub(crate) use setup::join_names;
 pub use setup::{Configured, Names, Setup};
 pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
@@ -125,7 +132,7 @@ pub trait Machine: Copy + Debug + Eq + Hash + Send + Sync + 'static {
 }
 
 /// A protocol: a state machine and its metadata.
-/// [`ProtocolId::custom`](crate::protocols::ProtocolId::custom) lets you run and check your own.
+/// `ProtocolId::custom` lets you run and check your own.
 pub trait Protocol: Machine<Config: Configuration> {
     /// Name, source, roles, options, assumptions and the published costs.
     const INFO: ProtocolInfo;
@@ -322,7 +329,7 @@ impl<M: Machine> Outbox<M> {
     }
 
     /// Returns the effects so far, in order, so that an enabled mistake can modify them.
-    pub(crate) const fn effects_mut(&mut self) -> &mut Vec<Effect<M::Message, M::Record>> {
+    pub const fn effects_mut(&mut self) -> &mut Vec<Effect<M::Message, M::Record>> {
         &mut self.effects
     }
 

@@ -56,11 +56,11 @@ mod site;
 
 use alloc::{borrow::Cow, vec::Vec};
 
-pub(super) use costs::leading_costs;
-pub(super) use info::role_states;
+pub use costs::leading_costs;
+pub use info::role_states;
 pub use options::Config;
 use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::wording;
 pub use site::Site;
 
 use crate::{

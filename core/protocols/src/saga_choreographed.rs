@@ -43,12 +43,12 @@ mod sheet;
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 use bus::Bus;
-pub(super) use info::role_states;
+pub use info::role_states;
 pub use options::Config;
 use options::{Delivery, Failure};
 use service::Service;
 use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::wording;
 
 use crate::protocol::{
     Context, Decision, MessageInfo, Outbox, Phase, Process, ProcessId, ProcessSet, Protocol,

@@ -41,12 +41,12 @@ mod shop;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-pub(super) use info::role_states;
+pub use info::role_states;
 pub use options::{Business, Config};
 use orchestrator::Orchestrator;
 use service::Service;
 use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::wording;
 
 use crate::{
     protocol::{

@@ -51,13 +51,13 @@ mod termination;
 use alloc::{borrow::Cow, vec::Vec};
 
 use coordinator::Coordinator;
-pub(super) use costs::leading_costs;
-pub(super) use info::role_states;
+pub use costs::leading_costs;
+pub use info::role_states;
 pub use options::Config;
-pub(super) use options::unnamed_mistakes;
+pub use options::unnamed_mistakes;
 use participant::Participant;
-pub(crate) use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::Clause;
+pub use sheet::wording;
 
 use crate::{
     protocol::{
@@ -166,7 +166,7 @@ impl Protocol for ThreePhase {
 }
 
 /// Returns whether a restarted participant only asks for the decision.
-pub(super) fn recovers_passively(setup: &Setup) -> bool {
+pub fn recovers_passively(setup: &Setup) -> bool {
     !setup.config.get::<Config>().lets_recovered_vote()
 }
 

@@ -31,7 +31,7 @@
 //! | `TMCommit`, `TMAbort` | `commit`, `abort` | |
 //! | `RMRcvCommitMsg`, `RMRcvAbortMsg` | | `commit`, `abort` |
 //!
-//! The module itself is [`tla_models::TwoPhase`](crate::tla_models::TwoPhase).
+//! The module itself is `tla_models::TwoPhase`.
 //! `tests/protocols/conformance/refinement.rs` checks that every step, in every schedule within a
 //! fault budget, is one of these actions or a stuttering step. In that test, participants in doubt
 //! ask only the coordinator, because cooperative termination has a rule that the module lacks.
@@ -55,12 +55,12 @@ mod sheet;
 use alloc::{borrow::Cow, vec::Vec};
 
 use coordinator::Coordinator;
-pub(super) use costs::leading_costs;
-pub(super) use info::role_states;
+pub use costs::leading_costs;
+pub use info::role_states;
 pub use options::Config;
 use participant::Participant;
-pub(crate) use sheet::Clause;
-pub(super) use sheet::wording;
+pub use sheet::Clause;
+pub use sheet::wording;
 
 use crate::protocol::{
     Context, Decision, Initiator, MessageInfo, Names, Outbox, Phase, Process, ProcessId,

@@ -5,13 +5,14 @@
 //! modules decode a name for the core. The web crate also matches names, to link them to the
 //! glossary (`web/src/widgets/panels/event_terms.rs`). Users' programs are never translated, since
 //! their names can mean anything.
+#![expect(missing_docs, reason = "most constants and variants are the words that they stand for")]
 
-pub(crate) mod commit;
-pub(crate) mod names;
-pub(crate) mod paxos;
-pub(crate) mod saga;
-pub(crate) mod sheet;
-pub(crate) mod store;
+pub mod commit;
+pub mod names;
+pub mod paxos;
+pub mod saga;
+pub mod sheet;
+pub mod store;
 
 use alloc::{borrow::Cow, format};
 
@@ -33,7 +34,7 @@ impl Setup {
     }
 
     /// Returns the label of a message for use in a sentence. A label of several words is quoted.
-    pub(crate) fn message_noun<'a>(&self, name: &'a str) -> Cow<'a, str> {
+    pub fn message_noun<'a>(&self, name: &'a str) -> Cow<'a, str> {
         match self.message_label(name) {
             Cow::Owned(label) if label.contains(' ') => format!("“{label}”").into(),
             label => label,

@@ -3,12 +3,12 @@
 use alloc::{format, string::String, vec::Vec};
 
 /// Joins items as in `a, b and c`. No items give an empty string.
-pub(crate) fn list(items: &[impl AsRef<str>]) -> String {
+pub fn list(items: &[impl AsRef<str>]) -> String {
     joined(items, "and")
 }
 
 /// Joins items as in `a, b or c`.
-pub(crate) fn alternatives(items: &[impl AsRef<str>]) -> String {
+pub fn alternatives(items: &[impl AsRef<str>]) -> String {
     joined(items, "or")
 }
 
@@ -21,7 +21,7 @@ fn joined(items: &[impl AsRef<str>], conjunction: &str) -> String {
 }
 
 /// Words how often something happens, as in `twice` and `3 times`.
-pub(crate) fn times(count: impl Into<u32>) -> String {
+pub fn times(count: impl Into<u32>) -> String {
     match count.into() {
         1 => "once".into(),
         2 => "twice".into(),
@@ -30,6 +30,6 @@ pub(crate) fn times(count: impl Into<u32>) -> String {
 }
 
 /// Formats a count with a noun whose plural adds an "s", as in `1 step` and `2 steps`.
-pub(crate) fn counted(count: usize, noun: &str) -> String {
+pub fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -6,14 +6,14 @@
 
 use std::collections::VecDeque;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, Goal, SearchSettings, Timing},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     goal::{Atom, Comparison, Counter, Expression, Number, Predicate},
-    protocol::ProtocolFamily,
     scenario::{Link, Scenario},
     simulate::anchored,
 };
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use crate::{
     judge::VOTE,

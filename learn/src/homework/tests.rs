@@ -1,8 +1,7 @@
 use std::fs;
 
-use coordinator_core::{
-    explore::SearchSettings, job::JobBuilder, scenario::LIBRARY, simulate::simulate,
-};
+use coordinator_engine::{explore::SearchSettings, scenario::LIBRARY, simulate::simulate};
+use coordinator_explain::job::JobBuilder;
 
 use super::*;
 use crate::{judge::Score, submissions::Assignment};

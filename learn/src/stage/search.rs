@@ -2,12 +2,12 @@
 
 use std::error::Error;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::QueryLimit,
-    job::{Grader, Mark, Requirement},
     program::{Program, Reached},
     scenario::{Draft, Link},
 };
+use coordinator_explain::job::{Grader, Mark, Requirement};
 
 use super::Failure;
 use crate::blocks::Check;

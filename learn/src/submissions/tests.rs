@@ -1,8 +1,8 @@
-use coordinator_core::{
-    lab::TEMPLATES,
+use coordinator_engine::{
     program::Program,
     scenario::{Draft, Link},
 };
+use coordinator_lab::TEMPLATES;
 
 use super::*;
 

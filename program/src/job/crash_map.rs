@@ -1,10 +1,10 @@
 //! The crash map of a running program, and the JSON interface of the browser's runner.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
-    story::CrashMap,
 };
+use coordinator_explain::story::CrashMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

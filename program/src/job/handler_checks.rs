@@ -10,11 +10,11 @@ use std::{
     ops::ControlFlow::{self, Break, Continue},
 };
 
-use coordinator_core::{
-    job::{Grade, Mark},
+use coordinator_engine::{
     scenario::{Draft, Link},
     simulate::recorded,
 };
+use coordinator_explain::job::{Grade, Mark};
 
 use super::{SLICE, hints, sentence, silence, single_faults::SingleFaults};
 use crate::{

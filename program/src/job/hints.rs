@@ -9,13 +9,9 @@ mod reaction;
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{
-    event::Event,
-    job::{Grade, Mark, hint_applies},
-    protocol::Note,
-    simulate::simulate,
-    trace::Trace,
-};
+use coordinator_engine::{event::Event, simulate::simulate, trace::Trace};
+use coordinator_explain::job::{Grade, Mark, hint_applies};
+use coordinator_protocols::protocol::Note;
 
 use crate::Hint;
 use reaction::Reaction;

@@ -1,13 +1,13 @@
 //! Runs the checks of a task that play the whole program: its searches, random runs, directed
 //! scenarios and costs.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Query, QueryLimit},
-    job::{Grade, Grader, Mark, Requirement},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
+use coordinator_explain::job::{Grade, Grader, Mark, Requirement};
 
 use super::{SLICE, sentence};
 use crate::{

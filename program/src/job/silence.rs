@@ -1,6 +1,6 @@
 //! Detects a run whose messages never stop, although its faults have been repaired.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     trace::{End, Trace},
 };

@@ -1,13 +1,13 @@
 //! Lists the runs of a program with at most one refusal and one fault.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     fault::{Budget, Fault},
-    protocol::WorkOutcome,
     scenario::{Draft, Intervention, Scenario, Trigger},
     simulate::simulate_prefix,
     trace::Trace,
 };
+use coordinator_protocols::protocol::WorkOutcome;
 
 use crate::rules::MAX_STEPS;
 

@@ -1,10 +1,8 @@
 //! Grades a program against the checks of a task.
 
-use coordinator_core::{
-    checker::CheckVerdict,
-    job::{Grade, Mark},
-    scenario::Link,
-};
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::scenario::Link;
+use coordinator_explain::job::{Grade, Mark};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -158,7 +156,7 @@ impl CheckOutcome {
     }
 
     /// Returns the reason to pass to
-    /// [`Explanation::about`](coordinator_core::story::Explanation::about). Most violations of a
+    /// [`Explanation::about`](coordinator_explain::story::Explanation::about). Most violations of a
     /// saga also break S1, so there is none in that case, and the explanation chooses a more
     /// telling one.
     pub fn asked_property(&self) -> Option<&str> {

@@ -3,7 +3,7 @@
 //! Simulated time does not move a real clock, so no check reaches the code behind a deadline. A
 //! program may only be logging the time, so the result is inconclusive and not a failure.
 
-use coordinator_core::program::ProgramSource;
+use coordinator_engine::program::ProgramSource;
 
 /// The functions that read a clock, in each language.
 const PYTHON: [&str; 16] = [

@@ -6,7 +6,7 @@ mod tests;
 
 use std::cmp::Reverse;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::{

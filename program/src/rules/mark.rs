@@ -14,7 +14,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use coordinator_core::program::{ProgramSource, wire::canonical};
+use coordinator_engine::program::{ProgramSource, wire::canonical};
 use serde_json::Value;
 
 use super::{

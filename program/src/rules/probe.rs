@@ -26,12 +26,12 @@ use std::{
     sync::Arc,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     program::wire::canonical,
-    protocol::Setup,
     scenario::Scenario,
     simulate::{exchanges, simulate_prefix},
 };
+use coordinator_protocols::protocol::Setup;
 use serde_json::Value;
 
 use super::{

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use coordinator_core::protocol::Setup;
+use coordinator_protocols::protocol::Setup;
 use serde_json::{Value, json};
 
 use super::{

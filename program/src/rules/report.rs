@@ -1,6 +1,6 @@
 //! Describes a broken rule: its sentence, the handler, and what the handler did instead.
 
-use coordinator_core::{program::ProgramSource, scenario::Link};
+use coordinator_engine::{program::ProgramSource, scenario::Link};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

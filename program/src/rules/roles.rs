@@ -12,7 +12,7 @@ mod relay;
 mod service;
 mod shard;
 
-use coordinator_core::protocol::{Decision, Setup};
+use coordinator_protocols::protocol::{Decision, Setup};
 
 use super::{
     process::Process,

@@ -4,15 +4,17 @@ mod search;
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    job::{Grade, Mark},
-    protocol::{FactValue, Note},
     scenario::{Draft, Link, Scenario},
     simulate::{exchanges, recorded, simulate, simulate_prefix},
-    story::Explanation,
     trace::Trace,
 };
+use coordinator_explain::{
+    job::{Grade, Mark},
+    story::Explanation,
+};
+use coordinator_protocols::protocol::{FactValue, Note};
 use serde_json::{Value, json};
 
 use super::{

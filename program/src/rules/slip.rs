@@ -1,6 +1,7 @@
 //! Turns a reply that the simulator would reject into an error, in the learner's terms.
 
-use coordinator_core::{program::wire, protocol::Setup};
+use coordinator_engine::program::wire;
+use coordinator_protocols::protocol::Setup;
 use serde_json::{Value, json};
 
 use super::{body::record_of, process::effects_of};

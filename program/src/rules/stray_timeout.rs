@@ -3,7 +3,7 @@
 //! Such a handler breaks no rule if it changes only variables, for example by letting a lock expire.
 //! The handler that then trusts those variables does, although its code is right.
 
-use coordinator_core::program::wire::canonical;
+use coordinator_engine::program::wire::canonical;
 use serde_json::Value;
 
 use super::{Finding, roles::Monitor};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::program::wire::Exchange;
+use coordinator_engine::program::wire::Exchange;
 
 use super::describe::situation;
 use crate::rules::MAX_STEPS;

@@ -11,7 +11,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use coordinator_core::program::wire::{Exchange, Replies};
+use coordinator_engine::program::wire::{Exchange, Replies};
 
 use super::{
     Error, Transport, describe::situation, endless::EndlessRuns, growth::Growth, numbered,
@@ -24,7 +24,7 @@ const MAX_BYTES: usize = 128 << 20;
 /// The maximum number of rows that only speculation has needed.
 const MAX_SPECULATIVE_ROWS: usize = 30_000;
 
-/// A [`Table`] that a [`Program`](coordinator_core::program::Program) can share.
+/// A [`Table`] that a [`Program`](coordinator_engine::program::Program) can share.
 pub(super) struct Shared(Mutex<Table>);
 
 pub(super) struct Table {

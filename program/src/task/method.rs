@@ -1,6 +1,6 @@
 //! Reads how a check is carried out from its `query`, and states the bounds of a task.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, SearchSettings, Timing},
     fault::BUDGET_KINDS,
 };

@@ -12,12 +12,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, Query},
-    protocol::Runnable,
-    protocols::Visit,
+    registry::Visit,
     tla_models::{Instance, PaxosCommit, Specification, TwoPhase},
 };
+use coordinator_protocols::protocol::Runnable;
 use stateright::{Checker, Model};
 
 use measure::{fastest, ours, worlds};

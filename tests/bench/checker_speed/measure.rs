@@ -1,13 +1,13 @@
 //! How long exhaustive searches take: the same specifications everywhere.
 
-use coordinator_core::{
-    checker::{Limits, Progress, SearchOutcome},
+use coordinator_checker::{Limits, Progress, SearchOutcome};
+use coordinator_engine::{
     explore::{Budget, Goal, Method, Query, QueryResult},
-    lab::TEMPLATES,
     program::Program,
     scenario::Draft,
     tla_models::{Instance, Specification, check},
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_tests::{draft, explore_with};
 
 /// How many states are expanded at a time: as the page does.

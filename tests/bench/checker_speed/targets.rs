@@ -1,10 +1,10 @@
 //! Times the checks of real protocols at realistic sizes, with and without reductions.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, Check, Exploration, Goal, Method, Query, QueryResult, Timing},
-    report::CaseReport,
     scenario::Draft,
 };
+use coordinator_explain::report::CaseReport;
 use coordinator_tests::{draft, explore_with};
 
 use crate::measure::{SLICE, fastest};

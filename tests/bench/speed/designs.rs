@@ -4,8 +4,8 @@
 
 use std::{fs, hint::black_box, process::Command, time::Instant};
 
-use coordinator_core::design::check;
 use coordinator_design::{Design, PATTERNS, Ruling, SearchLimits};
+use coordinator_explain::design::check;
 
 const ROUNDS: usize = 5;
 const TARGET_RATIO: f64 = 50.0;

@@ -1,11 +1,8 @@
 //! Simulated steps and counted runs a second: the same work everywhere, counted in the same way.
 
-use coordinator_core::{
-    batch::{Batch, FaultRates},
-    protocol::Convention,
-    scenario::Scenario,
-    simulate::simulate,
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_explain::batch::{Batch, FaultRates};
+use coordinator_protocols::protocol::Convention;
 use coordinator_tests::{library, two_phase};
 
 /// How long each workload is repeated, in milliseconds.

@@ -2,8 +2,8 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_core::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Intervention, Link},
     simulate::anchored,
 };

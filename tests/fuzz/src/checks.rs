@@ -2,12 +2,12 @@
 
 use std::{fmt::Display, hint::black_box};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{narrate, verdict::Verdict},
-    export::Format,
     scenario::{Fault, Link, Scenario, Trigger},
     simulate::simulate,
 };
+use coordinator_explain::export::Format;
 
 /// The step after which every process is crashed. A valid scenario can take 200,000 steps, which is too slow to fuzz.
 const LAST_STEP: u32 = 150;

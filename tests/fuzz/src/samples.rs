@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use coordinator_core::scenario::{Entry, LIBRARY, Scenario};
+use coordinator_engine::scenario::{Entry, LIBRARY, Scenario};
 
 /// The maximum length of a dictionary entry, in bytes.
 const MAX_KEYWORD: usize = 32;

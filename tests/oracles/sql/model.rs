@@ -4,15 +4,15 @@
 
 use std::{error::Error, io};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::history::{History, Statement},
     event::Event,
-    export,
-    protocol::{ProcessId, Role},
     scenario::{self, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_explain::export;
+use coordinator_protocols::protocol::{ProcessId, Role};
 use serde_json::{Value, json};
 
 fn main() -> Result<(), Box<dyn Error>> {

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use coordinator_core::{
-    checker::{Limits, SearchOutcome},
-    export::{Tla, tla},
-    protocol::WorkOutcome,
-    protocols::ProtocolId,
+use coordinator_checker::{Limits, SearchOutcome};
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::Draft,
     tla_models::{Instance, Specification, check},
 };
+use coordinator_explain::export::{Tla, tla};
+use coordinator_protocols::protocol::WorkOutcome;
 
 use crate::{StateSpace, state_space};
 

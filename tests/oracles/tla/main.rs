@@ -7,7 +7,7 @@ mod programs;
 
 use std::{fs, path::Path, thread};
 
-use coordinator_core::export::Tla;
+use coordinator_explain::export::Tla;
 use tla_checker::{
     checker::{CheckResult, check, check_result_to_json},
     load::prepare_from_path,

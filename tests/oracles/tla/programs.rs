@@ -7,21 +7,21 @@ use std::{
     path::Path,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Budget, Envelope, Query, ScheduleStep, Timing,
         reference_model::{ReferenceModel, State},
     },
-    export::{Tla, tla},
     fault::{Fault, FaultKind},
-    lab::TEMPLATES,
     program::Program,
-    protocol::{
-        Effect, ProcessId,
-        WorkOutcome::{self, Done, ReadOnly, Refused},
-    },
-    protocols::scripted::{Message, Scripted},
+    registry::scripted::{Message, Scripted},
     scenario::{Draft, Scenario},
+};
+use coordinator_explain::export::{Tla, tla};
+use coordinator_lab::TEMPLATES;
+use coordinator_protocols::protocol::{
+    Effect, ProcessId,
+    WorkOutcome::{self, Done, ReadOnly, Refused},
 };
 
 use crate::state_space;

@@ -2,7 +2,7 @@
 //! unsound.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     explore::{QueryLimit, QueryResult, SearchSettings, explore},
     scenario::{Draft, Scenario},

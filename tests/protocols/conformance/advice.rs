@@ -1,13 +1,13 @@
 //! Fixes, safeguards and moved crashes of the library's runs.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     fault::{Fault, FaultKind},
     scenario::{Draft, LIBRARY, Link, Scenario},
     simulate::simulate,
-    story::{Advice, Ending, Fix, MovedCrash, Safeguard},
     trace::Trace,
 };
+use coordinator_explain::story::{Advice, Ending, Fix, MovedCrash, Safeguard};
 use coordinator_tests::library;
 
 fn run(text: &str) -> Trace {

@@ -3,17 +3,19 @@
 mod hermitage;
 mod updates;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Anomaly, Occurrence, Verdict},
-    compare::measures,
     explore::{Goal, LevelCell, Method, QueryResult, SearchSettings, Symptom, shrink},
     goal::{Expression, TraceCursor},
-    job::{Job, JobBuilder, JobReport},
-    protocol::{Convention, Level},
-    report::{PropertyResult, SearchResult},
     scenario::{Link, Scenario},
     simulate::{in_order, simulate},
 };
+use coordinator_explain::{
+    compare::measures,
+    job::{Job, JobBuilder, JobReport},
+    report::{PropertyResult, SearchResult},
+};
+use coordinator_protocols::protocol::{Convention, Level};
 use coordinator_tests::{disagreements, draft, explore_with, library};
 
 fn has(run: &Scenario, anomaly: Anomaly) -> bool {

@@ -1,7 +1,7 @@
 //! A broadcast sends in a fixed order, so the search cannot assume that participants with the same code are
 //! interchangeable.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
     explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
     program::Program,

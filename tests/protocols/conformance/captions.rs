@@ -1,8 +1,8 @@
 //! The captions of a user's program assume nothing from the names of its messages.
 
-use coordinator_core::{
-    protocol::WorkOutcome, scenario::Draft, simulate::simulate, story::Explanation,
-};
+use coordinator_engine::{scenario::Draft, simulate::simulate};
+use coordinator_explain::story::Explanation;
+use coordinator_protocols::protocol::WorkOutcome;
 
 use crate::program::{changed, program, source};
 

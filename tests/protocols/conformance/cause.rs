@@ -1,15 +1,15 @@
 //! The cause in an explanation names the events that mattered, and points to the source lines of a program. The
 //! inspector shows all variables of a program.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Goal,
     fault::Fault,
-    protocol::{FactValue, ProcessId, WorkOutcome},
     scenario::{Draft, LIBRARY, Scenario, Trigger},
     simulate::{Variables, simulate},
-    story::{AdvisedExplanation, Explanation, SourceMarkKind},
     trace::Trace,
 };
+use coordinator_explain::story::{AdvisedExplanation, Explanation, SourceMarkKind};
+use coordinator_protocols::protocol::{FactValue, ProcessId, WorkOutcome};
 use coordinator_tests::library;
 
 use crate::program::{program, source};

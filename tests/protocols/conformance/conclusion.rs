@@ -1,15 +1,15 @@
 //! The conclusion of every library run is short enough for the page, and agrees with the run.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         script_warning::ScriptWarning,
         stored_votes::{Activity, StoredVotes},
     },
     scenario::{LIBRARY, Scenario},
     simulate::simulate,
-    story::{Explanation, Fix},
     trace::Trace,
 };
+use coordinator_explain::story::{Explanation, Fix};
 use coordinator_tests::library;
 
 /// The room in Play's side column in a window of 1440 × 900, in characters.

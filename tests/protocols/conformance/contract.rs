@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Property, Ruling, Verdict},
     event::Event,
     fault::{FAULTS, FaultKind, Nature},
-    protocol::{Decision, OptionKind, ProtocolFamily, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, LIBRARY},
     simulate::simulate,
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::{Decision, OptionKind, ProtocolFamily, WorkOutcome};
 use coordinator_tests::library;
 
 fn runs() -> impl Iterator<Item = Trace> {

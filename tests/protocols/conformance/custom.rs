@@ -5,11 +5,12 @@ mod invalid;
 mod search;
 mod twisted;
 
-use coordinator_core::{
-    job::{Job, JobBuilder},
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
+use coordinator_explain::job::{Job, JobBuilder};
+
 use twisted::{Twist, Twisted};
 
 fn handle<T: Twist>() -> ProtocolId {

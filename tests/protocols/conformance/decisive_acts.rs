@@ -1,10 +1,13 @@
 //! An explanation names the fault or timeout that decided the run, and blames no other event.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario, entry},
     simulate::simulate,
-    story::{Explanation, Twins, with_faults},
+};
+use coordinator_explain::{
+    fault_sentences::with_faults,
+    story::{Explanation, Twins},
 };
 
 const TOO_SHORT: &str = "was too short";

@@ -1,13 +1,13 @@
 //! The safety and blocking of the protocols when a log write fails, or a log is lost or restored from a backup.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     explore::{Budget, Goal, Query, QueryResult, Timing, Witness, explore},
     fault::FaultKind,
-    protocol::{Decision, Role},
     scenario::{Draft, Fault},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Decision, Role};
 use coordinator_tests::{draft, library};
 
 const RESTART: Budget = Budget { crashes: 1, recoveries: 1, ..Budget::NONE };

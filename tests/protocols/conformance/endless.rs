@@ -1,14 +1,16 @@
 //! Runs whose retries never end, and slow runs that only resemble them.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    batch::{Batch, Fate, FaultRates, Statistics},
-    protocol::{Convention, ProcessId},
     scenario::{Draft, Fault, Latency, MessageRef, Scenario, Trigger},
     simulate::{continued, simulate, simulate_prefix},
-    story::{Ending, Explanation},
     trace::End,
 };
+use coordinator_explain::{
+    batch::{Batch, Fate, FaultRates, Statistics},
+    story::{Ending, Explanation},
+};
+use coordinator_protocols::protocol::{Convention, ProcessId};
 use coordinator_tests::library;
 
 const REFUSED: &str = "protocol: saga-orchestrated\nvotes: yes, no\n";

@@ -2,15 +2,17 @@
 
 use std::{fs, path::PathBuf};
 
-use coordinator_core::{
-    checker::CheckVerdict,
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::{
     explore::Scope,
-    job::{Job, JobBuilder, JobReport},
     program::Program,
-    protocol::{Assumption, WorkOutcome},
-    report::NoteKind,
     scenario::{Draft, LIBRARY, Link, Scenario},
 };
+use coordinator_explain::{
+    job::{Job, JobBuilder, JobReport},
+    report::NoteKind,
+};
+use coordinator_protocols::protocol::{Assumption, WorkOutcome};
 use coordinator_tests::{draft, library};
 
 /// The one bug that needs more participants than the default.

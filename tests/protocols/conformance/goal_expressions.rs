@@ -6,18 +6,18 @@
 
 use std::collections::HashMap;
 
-use coordinator_core::{
-    checker::Progress,
+use coordinator_checker::Progress;
+use coordinator_engine::{
     explore::{
         Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryResult, explore,
         reference_model::{ReferenceModel, State},
     },
     goal::{Expression, TraceCursor},
-    protocol::{Convention, Decision, OutcomeStatus, ProcessSet, Runnable},
-    protocols::{ProtocolId, Visit},
+    registry::{ProtocolId, Visit},
     scenario::Draft,
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Convention, Decision, OutcomeStatus, ProcessSet, Runnable};
 use coordinator_tests::explore_with;
 
 const CALM: Budget = Budget::NONE;

@@ -5,16 +5,18 @@ use std::{
     sync::Arc,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Check, Exploration, QueryLimit, SearchSettings},
-    job::{Grader, Job, JobBuilder, Mark, Requirement},
     program::{
         Program,
         wire::{Exchange, Replies},
     },
-    protocols::ProtocolId,
-    report::{CheckReport, SearchResult},
+    registry::ProtocolId,
     scenario::{Draft, Link, Scenario},
+};
+use coordinator_explain::{
+    job::{Grader, Job, JobBuilder, Mark, Requirement},
+    report::{CheckReport, SearchResult},
 };
 use coordinator_tests::library;
 

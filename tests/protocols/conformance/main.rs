@@ -28,6 +28,7 @@ mod protocol;
 mod reductions;
 mod refinement;
 mod regressions;
+mod role_states;
 mod schedule;
 #[path = "../../oracles/second_opinion/lib.rs"]
 #[cfg_attr(playground, allow(dead_code, reason = "most of its users are left to the gate"))]

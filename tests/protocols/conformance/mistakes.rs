@@ -1,12 +1,12 @@
 //! Each mistake violates its listed property in its library run, and the same run is safe without the mistake.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::Scenario,
     simulate::simulate,
-    story::{Ending, Explanation},
 };
+use coordinator_explain::story::{Ending, Explanation};
 use coordinator_tests::library;
 
 #[test]

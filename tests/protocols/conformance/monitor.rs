@@ -1,19 +1,21 @@
 //! The monitor judges the behaviour of a Lab program, however its handlers are written.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Monitor, Verdict},
     explore::Timing,
-    job::{Job, JobReport},
-    lab::TEMPLATES,
     program::Program,
-    protocol::{Decision, WorkOutcome},
-    report::{PropertyResult, SearchResult},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
-    story::Explanation,
     trace::Trace,
 };
+use coordinator_explain::{
+    job::{Job, JobReport},
+    report::{PropertyResult, SearchResult},
+    story::Explanation,
+};
+use coordinator_lab::TEMPLATES;
+use coordinator_protocols::protocol::{Decision, WorkOutcome};
 
 const ABORTS_ALONE: &str = include_str!("../verdicts/wrong/aborts-alone.lab");
 const FORGETS: &str = include_str!("../verdicts/wrong/forgets-in-the-deciding-handler.lab");

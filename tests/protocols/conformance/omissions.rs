@@ -1,11 +1,11 @@
 //! An explanation omits true sentences that would mislead.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Draft, Link},
     simulate::simulate,
-    story::{Alternatives, Explanation},
     trace::Trace,
 };
+use coordinator_explain::story::{Alternatives, Explanation};
 use coordinator_tests::library;
 
 fn linked(link: &str) -> Trace {

@@ -1,13 +1,13 @@
 //! The templates of the lesson "Where this runs in production" behave as the lesson says.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::MeasuredCosts,
     explore::{Budget, Goal},
-    protocol::Convention,
     scenario::Draft,
     simulate::simulate,
 };
+use coordinator_protocols::protocol::Convention;
 
 use crate::{
     program::{program, source},

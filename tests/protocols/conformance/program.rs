@@ -1,19 +1,21 @@
 //! Compares protocols that are written in the Lab's language with their built-in counterparts.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{
         Budget, Goal, Query, QueryResult, Timing, explore,
         fault_matrix::{FaultClass, ROWS, Row},
     },
-    lab::TEMPLATES,
     program::Program,
-    protocol::WorkOutcome::{self, Done, Refused},
-    protocols::{ProtocolId, scripted::Scripted, two_phase::TwoPhase},
+    registry::{ProtocolId, scripted::Scripted},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
 };
-
+use coordinator_lab::TEMPLATES;
+use coordinator_protocols::{
+    protocol::WorkOutcome::{self, Done, Refused},
+    two_phase::TwoPhase,
+};
 use stateright::Checker;
 
 use crate::second_opinion::{Checkable, worlds::Worlds};

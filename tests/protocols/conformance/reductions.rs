@@ -4,7 +4,7 @@
 mod agreement;
 mod strategy;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Method, Query, QueryError, QueryLimit, QueryResult, SearchSettings},
     fault::FaultKind,
     scenario::{Draft, Scenario},

@@ -17,17 +17,17 @@ use std::{
     hash::Hash,
 };
 
-use coordinator_core::{
-    checker::{Invariant, Model},
+use coordinator_checker::{Invariant, Model};
+use coordinator_engine::{
     explore::{
         Budget, Envelope, Query, ScheduleStep, Timing,
         reference_model::{ReferenceModel, State, Step},
     },
     fault::Fault,
-    protocol::{Effect, Machine, Runnable, WorkOutcome},
     scenario::Draft,
     world::Node,
 };
+use coordinator_protocols::protocol::{Effect, Machine, Runnable, WorkOutcome};
 
 const YES: WorkOutcome = WorkOutcome::Done;
 const NO: WorkOutcome = WorkOutcome::Refused;

@@ -1,16 +1,18 @@
 //! Regression tests: schedules that once exposed a bug in a protocol, the simulator or a verdict.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         formulas::expected,
         verdict::{Blocking, Ruling, Termination, Verdict},
     },
     explore::{Budget, Query, QueryResult, explore},
-    protocol::{Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Draft, Fault, Link, MessageRef, Trigger},
     simulate::simulate,
     trace::{End, Trace},
+};
+use coordinator_protocols::protocol::{
+    Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, WorkOutcome,
 };
 use coordinator_tests::{draft, library, two_phase};
 
@@ -78,7 +80,7 @@ fn a_duplicate_does_not_shift_the_numbering_of_later_messages() {
     let lost = trace
         .messages
         .iter()
-        .filter(|message| matches!(message.fate, coordinator_core::trace::Fate::Lost(..)));
+        .filter(|message| matches!(message.fate, coordinator_engine::trace::Fate::Lost(..)));
     let lost: Vec<_> = lost.map(|message| (message.name.as_ref(), message.copy)).collect();
     assert_eq!(lost, [("VOTE-REQ", 1), ("COMMIT", 0)]);
 }
@@ -102,7 +104,7 @@ fn interventions_happen_in_tick_order_and_not_in_list_order() {
 #[test]
 fn the_patience_limit_does_not_end_a_run_with_a_pending_message_or_first_timeout() {
     let mut slow = two_phase(1);
-    slow.environment.latency = coordinator_core::scenario::Latency::Constant(700);
+    slow.environment.latency = coordinator_engine::scenario::Latency::Constant(700);
     slow.environment.timeout_ticks = 10_000;
     assert_eq!(play(slow).end, End::Quiet);
 
@@ -161,7 +163,7 @@ fn a_blocked_run_counts_no_message_delays_for_its_retries() {
 #[test]
 fn a_run_with_a_timeout_has_no_cost_formula() {
     let mut hasty = two_phase(1);
-    hasty.environment.latency = coordinator_core::scenario::Latency::Constant(100);
+    hasty.environment.latency = coordinator_engine::scenario::Latency::Constant(100);
     let costs = expected(&play(hasty), Convention::RStar);
     assert!(costs.messages.is_none() && costs.remark.is_some());
 }
@@ -240,7 +242,7 @@ fn a_quorum_3pc_leader_whose_participant_moved_to_a_later_election_still_termina
         .with(Trigger::Tick(487), Fault::Recover(P1))
         .with(Trigger::AfterWrite { process: P1, nth: 2 }, Fault::Crash(P1))
         .with(Trigger::Tick(530), Fault::Recover(P1));
-    draft.environment.latency = coordinator_core::scenario::Latency::Constant(1);
+    draft.environment.latency = coordinator_engine::scenario::Latency::Constant(1);
     (draft.environment.force_ticks, draft.environment.work_ticks) = (0, 0);
     (draft.environment.timeout_ticks, draft.environment.patience_ticks) = (21, 1_500);
     let trace = play(draft);

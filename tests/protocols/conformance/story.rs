@@ -1,15 +1,15 @@
 //! Explanations and crash maps agree with the runs that they describe.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::Event,
     fault::Fault,
-    protocol::Decision,
     scenario::{LIBRARY, Link, Scenario, Trigger, entry},
     simulate::simulate,
-    story::{Beat, CrashMap, Ending, Explanation},
     trace::Trace,
 };
+use coordinator_explain::story::{Beat, CrashMap, Ending, Explanation};
+use coordinator_protocols::protocol::Decision;
 use coordinator_tests::{golden::head_of, library};
 
 fn run(text: &str) -> Trace {

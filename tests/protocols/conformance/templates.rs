@@ -1,12 +1,12 @@
 //! The Lab's templates have the guarantees and the weaknesses that the literature gives them.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, Exploration, Goal, Queries, Query, QueryResult},
-    lab::TEMPLATES,
     program::Program,
     scenario::Draft,
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_tests::every_vote;
 
 /// The property that is violated, or `blocked`, or nothing: under every combination of votes.

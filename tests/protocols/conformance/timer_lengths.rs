@@ -1,6 +1,7 @@
 //! On a reliable network, a program's timers fire in the order of their declared lengths.
 
-use coordinator_core::{job::JobBuilder, protocol::Assumption};
+use coordinator_explain::job::JobBuilder;
+use coordinator_protocols::protocol::Assumption;
 
 use crate::trusted::{edited, template, violated};
 

@@ -1,15 +1,17 @@
 //! A verdict observes what a program does, and a search adds no harm that a real system lacks.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Timing,
-    job::{Job, JobBuilder},
-    lab::TEMPLATES,
     program::Program,
-    report::SearchResult,
     scenario::{Draft, Scenario},
     simulate::simulate,
+};
+use coordinator_explain::{
+    job::{Job, JobBuilder},
+    report::SearchResult,
     story::Explanation,
 };
+use coordinator_lab::TEMPLATES;
 
 const RUNS_AGAIN: &str = include_str!("../full_check/trusted/step-runs-again-unrecorded.lab");
 const LEAVES_PARKED: &str = include_str!("../full_check/trusted/leaves-parked.lab");

@@ -1,20 +1,20 @@
 //! The verdict table reports that a property holds only if the search covered that property.
 
-use coordinator_core::{
+use coordinator_checker::Limits;
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    checker::Limits,
     explore::{
         Budget, Check, Exploration, Query, QueryError, QueryLimit, QueryResult, SearchSettings,
         Timing, explore,
     },
     fault::Fault,
-    protocols::ProtocolId,
-    report::{
-        CheckReport,
-        PropertyResult::{self, Holds, NotChecked, Violated},
-    },
+    registry::ProtocolId,
     scenario::{Draft, LIBRARY, Link, Scenario},
     simulate::simulate,
+};
+use coordinator_explain::report::{
+    CheckReport,
+    PropertyResult::{self, Holds, NotChecked, Violated},
 };
 use coordinator_tests::library;
 

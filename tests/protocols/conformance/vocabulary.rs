@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     scenario::{Draft, LIBRARY},
     simulate::simulate,
@@ -50,7 +50,7 @@ fn different_messages_of_a_saga_have_different_labels() {
             let scenario = library(id);
             let mut draft = Draft::new(scenario.protocol, services);
             draft.votes[usize::from(services) - 1] =
-                coordinator_core::protocol::WorkOutcome::Refused;
+                coordinator_protocols::protocol::WorkOutcome::Refused;
             let trace = simulate(&draft.build().expect("it is valid")).with_shop_names();
             let mut names = BTreeMap::new();
             for (label, message) in labels(&trace).into_iter().zip(&trace.messages) {

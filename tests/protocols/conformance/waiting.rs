@@ -1,13 +1,15 @@
 //! An explanation says why a blocked run cannot continue, and never blames the protocol for a limit of the model.
 
-use coordinator_core::{
-    batch::{Batch, FaultRates, Statistics},
-    compare::ModelLimit,
-    protocol::Convention,
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::simulate,
+};
+use coordinator_explain::{
+    batch::{Batch, FaultRates, Statistics},
+    compare::ModelLimit,
     story::{AdvisedExplanation, Ending, Explanation, Fix},
 };
+use coordinator_protocols::protocol::Convention;
 use coordinator_tests::library;
 
 const EVEN_SPLIT: &str = "after step 26: cut the network between C, p1 and p2, p3";

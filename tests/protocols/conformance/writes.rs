@@ -1,15 +1,15 @@
 //! Which log writes are needed: a search finds the savings that the literature gives to each presumption.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Budget, Query,
         writes::{Need, Unjudged, WriteSearch},
     },
-    lab::TEMPLATES,
     program::Program,
     scenario::Draft,
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_tests::every_vote;
 
 fn source(id: &str) -> &'static str {

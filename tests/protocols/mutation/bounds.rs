@@ -1,13 +1,13 @@
 //! Chooses the size, votes, fault budget and timing under which a mutant is tested.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Query, Timing},
     fault::{BUDGET_KINDS, Budget, FaultKind},
     program::Program,
-    protocol::{ProtocolFamily, WorkOutcome},
     scenario::Draft,
 };
+use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
 
 use crate::random::Random;
 

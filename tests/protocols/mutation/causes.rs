@@ -9,14 +9,14 @@
 
 use std::{collections::BTreeSet, fmt};
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{QueryResult, SearchSettings, explore},
     program::Program,
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
-    story::Explanation,
 };
+use coordinator_explain::story::Explanation;
 use coordinator_program::{Job, Language, Outcome, Task, WrongAnswer};
 use similar::{DiffTag, TextDiff};
 

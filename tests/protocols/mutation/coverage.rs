@@ -6,15 +6,15 @@
 
 use std::collections::{BTreeSet, HashSet, VecDeque};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Monitor, Ruling, Verdict},
     event::Event,
     explore::{Budget, Goal, Query, QueryResult, Timing, explore, reference_model::ReferenceModel},
-    protocol::{Decision, ProcessId, Runnable, Status},
-    protocols::Visit,
+    registry::Visit,
     scenario::{Link, Scenario},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId, Runnable, Status};
 
 use crate::{bounds, random::Random, runs, setting, systems};
 

@@ -1,15 +1,15 @@
 //! The crash map of a running Python program, as the browser's runner computes it.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Scope,
-    protocol::{FactValue, ProcessId},
     scenario::{Link, Scenario},
     simulate::{Variables, simulate},
-    story::{Ending, Explanation, SourceMarkKind},
 };
+use coordinator_explain::story::{Ending, Explanation, SourceMarkKind};
 use coordinator_program::{
     CrashMapReply, CrashMapRequest, Error, JsonJob, Language, Outcome, Request, Task,
 };
+use coordinator_protocols::protocol::{FactValue, ProcessId};
 
 use crate::programs::{replies, start};
 

@@ -37,13 +37,13 @@ use std::{
     str::FromStr,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Query,
     fault::{BUDGET_KINDS, Budget},
-    lab::TEMPLATES,
     program::Program,
     scenario::Draft,
 };
+use coordinator_lab::TEMPLATES;
 
 use crate::{random::Random, report::Tally, trial::Trial};
 

@@ -2,7 +2,8 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use coordinator_core::{lab, program::Program};
+use coordinator_engine::program::Program;
+use coordinator_lab as lab;
 use similar::TextDiff;
 
 use crate::{operators::OPERATORS, random::Random};

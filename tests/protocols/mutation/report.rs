@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fmt, fs, io, path::Path};
 
-use coordinator_core::{explore::Query, scenario::Link};
+use coordinator_engine::{explore::Query, scenario::Link};
 
 use crate::{mutants::Mutant, trial::Trial};
 

@@ -2,16 +2,16 @@
 //!
 //! A run grows one intervention at a time: play it, pick a later step, and add a fault that is possible there.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
     explore::{Query, Timing},
     fault::{BUDGET_KINDS, Budget, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet},
     scenario::{Draft, Environment, Latency, Slow, Trigger},
     simulate::simulate,
     snapshot::{Rival, Snapshot},
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use crate::random::Random;
 

@@ -8,13 +8,13 @@ mod bugs;
 mod outline;
 mod rewrites;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Check, Exploration, SearchSettings},
-    lab::TEMPLATES,
     program::Program,
-    report::{CheckReport, PropertyResult},
     scenario::Draft,
 };
+use coordinator_explain::report::{CheckReport, PropertyResult};
+use coordinator_lab::TEMPLATES;
 
 use crate::{random::Random, setting};
 use bugs::Bug;

@@ -2,9 +2,8 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
-    program::Program, protocol::OptionKind, protocols::ProtocolId, scenario::Draft,
-};
+use coordinator_engine::{program::Program, registry::ProtocolId, scenario::Draft};
+use coordinator_protocols::protocol::OptionKind;
 
 use crate::random::Random;
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::{
+use coordinator_checker::Limits;
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    checker::Limits,
     explore::{Budget, Goal, Method, Query, QueryLimit, QueryResult, Witness, explore},
     fault::{BUDGET_KINDS, Fault},
     scenario::{Link, Scenario},

@@ -1,12 +1,12 @@
 //! The link of a fix or a safeguard of a random run replays with the outcome that the advice claims.
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::{Fault, FaultKind},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
-    story::{Advice, Ending},
     trace::Trace,
 };
+use coordinator_explain::story::{Advice, Ending};
 use coordinator_tests::draft;
 use proptest::{prelude::*, test_runner::RngSeed};
 

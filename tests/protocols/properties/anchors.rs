@@ -1,17 +1,17 @@
 //! A fault that is triggered by an event has the same effect as the fault at the equivalent step. After a change of
 //! protocol or size, the fault takes effect or is reported.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::{Counts, MeasuredCosts},
         verdict::{Ruling, Verdict},
     },
-    protocol::Convention,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Link, Scenario},
     simulate::{anchored, edited, simulate},
     trace::Trace,
 };
+use coordinator_protocols::protocol::Convention;
 use proptest::prelude::*;
 
 use crate::{

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Anomaly, Occurrence, Ruling, Verdict},
     event::Event,
-    protocol::{Decision, Level, Note, OutcomeStatus},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, Level, Note, OutcomeStatus};
 use coordinator_tests::draft;
 use proptest::{collection::vec, prelude::*, sample::select};
 

@@ -1,11 +1,8 @@
 //! The random runs of a batch replay from their links, and the statistics do not depend on how the seeds are divided.
 
-use coordinator_core::{
-    batch::{Batch, FaultRates, MachineFaults},
-    protocol::Convention,
-    scenario::Link,
-    simulate::simulate,
-};
+use coordinator_engine::{scenario::Link, simulate::simulate};
+use coordinator_explain::batch::{Batch, FaultRates, MachineFaults};
+use coordinator_protocols::protocol::Convention;
 use proptest::prelude::*;
 
 use crate::{cases, strategies::any_run};

@@ -3,15 +3,15 @@
 //! The oracles use none of the explanation's replays. They edit a scenario's text, or read its trace.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     fault::{Fault, Nature},
-    protocol::ProcessId,
     scenario::{Link, Scenario},
     simulate::simulate,
-    story::{Cause, Ending, Explanation},
     trace::Trace,
 };
+use coordinator_explain::story::{Cause, Ending, Explanation};
+use coordinator_protocols::protocol::ProcessId;
 
 use crate::causes::{Dice, fault_of, random_run, without_faults};
 

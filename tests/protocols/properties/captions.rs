@@ -1,14 +1,14 @@
 //! A caption states only what has happened by its cursor.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Fault, LIBRARY, Trigger},
     simulate::simulate,
-    story::{Beat, Ending},
     trace::Trace,
 };
+use coordinator_explain::story::{Beat, Ending};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use coordinator_tests::{draft, library};
 
 fn text_at(trace: &Trace, cursor: u32) -> String {

@@ -1,12 +1,12 @@
 //! The causal past of a process contains exactly the events that happened before its current state.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::causal_past::CausalPast,
     event::{Event, MessageId},
-    protocol::ProcessId,
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::ProcessId;
 use proptest::{prelude::*, sample::Index};
 
 use crate::{cases, strategies::any_run};

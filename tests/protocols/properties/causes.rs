@@ -4,16 +4,16 @@
 //! fault to be kept on its target. `CAUSE_RUNS` sets the number of runs.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Reason, Ruling, SagaReason, Verdict},
     event::{Event, Loss},
     fault::{Fault, Nature},
-    protocol::{Decision, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Draft, LIBRARY, Link, Notes, Scenario, Trigger},
     simulate::{repairs, simulate},
-    story::{Cause, Ending, Explanation, Safeguard},
     trace::{Fate, MessageView, Trace},
 };
+use coordinator_explain::story::{Cause, Ending, Explanation, Safeguard};
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, WorkOutcome};
 
 /// A seeded linear congruential generator.
 pub(crate) struct Dice(pub(crate) u64);

@@ -1,10 +1,12 @@
 //! A changed rule has the same name everywhere, and can be reverted.
 
-use coordinator_core::{
-    protocols::ProtocolId,
-    rule_sheet::{ChangedRule, RuleChoice, RuleSheet},
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Scenario, entry},
     simulate::simulate,
+};
+use coordinator_explain::{
+    rule_sheet::{ChangedRule, RuleChoice, RuleSheet},
     story::Fix,
 };
 

@@ -1,10 +1,7 @@
 //! An explanation claims only what the run or a replay shows.
 
-use coordinator_core::{
-    scenario::Scenario,
-    simulate::simulate,
-    story::{AdvisedExplanation, Fix},
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_explain::story::{AdvisedExplanation, Fix};
 use coordinator_tests::library;
 
 fn file(name: &str) -> Scenario {

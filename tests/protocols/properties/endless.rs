@@ -1,13 +1,13 @@
 //! Retries that repeat forever end a run, even if they overlap so that the network is never quiet.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{narrate, verdict::Verdict},
     scenario::Scenario,
     simulate::{simulate, simulate_prefix},
-    story::{Ending, Explanation},
     trace::{End, Trace},
 };
+use coordinator_explain::story::{Ending, Explanation};
 
 const OVERLAPS: [&str; 4] = [
     "timeout-ticks: 2",

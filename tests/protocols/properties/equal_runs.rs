@@ -1,14 +1,14 @@
 //! The translation of faults to another protocol or size depends on the events of a run, and not on the triggers that
 //! its scenario uses.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    compare::{Under, as_variant},
-    protocol::{OutcomeStatus, ProcessId, ProtocolFamily, WorkOutcome},
     scenario::{Draft, Fault, LIBRARY, Scenario, Trigger},
     simulate::{edited, simulate},
     trace::Trace,
 };
+use coordinator_explain::compare::{Under, as_variant};
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProtocolFamily, WorkOutcome};
 use coordinator_tests::draft;
 
 use super::cases;

@@ -1,13 +1,15 @@
 //! Translates faults between commit protocols and sagas, such as from a coordinator to an orchestrator and back.
 
-use coordinator_core::{
-    compare::{Side, Under, as_variant, divergence},
-    protocol::{ProcessId, ProcessSet},
+use coordinator_engine::{
     scenario::{Draft, Fault, Scenario, Trigger},
     simulate::{edited, simulate},
-    story::{Ending, Explanation},
     trace::Trace,
 };
+use coordinator_explain::{
+    compare::{Side, Under, as_variant, divergence},
+    story::{Ending, Explanation},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use coordinator_tests::{draft, library};
 
 const LEADER: ProcessId = ProcessId(0);

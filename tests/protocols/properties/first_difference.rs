@@ -2,14 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
-    batch::{Batch, FaultRates, MachineFaults},
-    compare::{Parting, Under, as_variant, divergence},
+use coordinator_engine::{
     event::Event,
-    protocol::{Convention, Decision, Note, OutcomeStatus, ProcessId, WorkOutcome},
     scenario::{Scenario, entry},
     simulate::simulate,
     trace::Trace,
+};
+use coordinator_explain::{
+    batch::{Batch, FaultRates, MachineFaults},
+    compare::{Parting, Under, as_variant, divergence},
+};
+use coordinator_protocols::protocol::{
+    Convention, Decision, Note, OutcomeStatus, ProcessId, WorkOutcome,
 };
 use coordinator_tests::draft;
 

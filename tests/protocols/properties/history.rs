@@ -1,13 +1,13 @@
 //! The values that transactions read and write in random store runs, at every isolation level and under every fault
 //! class.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::history::{History, State, Verb, VersionState},
-    export,
-    protocol::{Decision, Level},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
+use coordinator_explain::export;
+use coordinator_protocols::protocol::{Decision, Level};
 use coordinator_tests::draft;
 use proptest::{collection::vec, prelude::*, sample::select};
 

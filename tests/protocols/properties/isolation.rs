@@ -7,14 +7,14 @@ mod runs;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::Event,
     fault::{FAULTS, FaultKind, Target},
-    protocol::{Decision, Note, OutcomeStatus, Role},
     scenario::{Draft, Link},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, Note, OutcomeStatus, Role};
 use coordinator_tests::draft;
 
 use definition::{Access, History};

@@ -1,13 +1,13 @@
 //! The key-value store under each fault class: with locks it is serialisable and has no dirty reads, and every
 //! transaction ends once all faults are repaired.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Monitor, Ruling, Verdict},
-    protocol::{Operation, Script, WorkOutcome},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
     trace::End,
 };
+use coordinator_protocols::protocol::{Operation, Script, WorkOutcome};
 use coordinator_tests::draft;
 use proptest::{collection::vec, prelude::*};
 

@@ -37,16 +37,16 @@ mod two_phase;
 mod waiting;
 mod whole_causes;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         narrate,
         verdict::{AtomicCommitReason, Monitor, NonTriviality, Reason, Ruling, Verdict},
     },
-    protocol::Convention,
     scenario::Link,
     simulate::simulate,
 };
+use coordinator_protocols::protocol::Convention;
 use proptest::prelude::*;
 
 use strategies::{any_run, faulty_run};

@@ -1,13 +1,13 @@
 //! In Paxos Commit, every running participant that can reach a majority of the acceptors decides.
 #![cfg(not(playground))]
 
-use coordinator_core::{
-    compare::ModelLimit,
-    protocol::{OutcomeStatus, ProcessId, ProcessSet, Role},
+use coordinator_engine::{
     scenario::{Draft, Fault, Latency, Link, Trigger},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_explain::compare::ModelLimit;
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet, Role};
 use coordinator_tests::draft;
 
 use crate::causes::Dice;

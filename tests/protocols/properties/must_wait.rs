@@ -3,14 +3,14 @@
 //! The explanation reads the states of the processes. These checks read their logs, and replay the run under cooperative termination.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    protocol::{ProcessId, ProcessSet, Purpose},
     scenario::{Latency, Scenario},
     simulate::simulate,
-    story::{Ending, Explanation, Twins},
     trace::Trace,
 };
+use coordinator_explain::story::{Ending, Explanation, Twins};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Purpose};
 
 use crate::twins::{COMMITS, runs};
 

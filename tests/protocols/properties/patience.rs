@@ -1,14 +1,14 @@
 //! More patience never changes the outcome of a saga, unless its run says that it stopped early.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    protocol::{ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Fault, Trigger},
     simulate::{continued, simulate},
-    story::{Ending, Explanation},
     trace::Trace,
 };
+use coordinator_explain::story::{Ending, Explanation};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, ProtocolFamily, WorkOutcome};
 use coordinator_tests::draft;
 use proptest::{
     collection::vec,

@@ -1,16 +1,18 @@
 //! Paxos Commit under each class of faults: never unsafe, and blocked exactly while no leader can
 //! reach a majority of the acceptors.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         stored_votes::StoredVotes,
         verdict::{Ruling, Verdict},
     },
     event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::{Draft, LIBRARY, Link},
     simulate::simulate,
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Decision, OutcomeStatus, ProcessId, ProcessSet, Role, WorkOutcome,
 };
 use coordinator_tests::draft;
 use proptest::prelude::*;

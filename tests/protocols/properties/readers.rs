@@ -2,21 +2,20 @@
 
 mod changed;
 
-use coordinator_core::{
-    protocol::Convention,
+use coordinator_engine::{
     scenario::{LIBRARY, Link, Scenario, View},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::Convention;
 use proptest::{
     collection::vec, prelude::*, sample::select, strategy::ValueTree, test_runner::TestRunner,
 };
-
-use changed::{changed_file, edited, edits, of_a_text, of_the_shape};
 
 use crate::{
     cases,
     strategies::{code_of, faulty_run, payload_of},
 };
+use changed::{changed_file, edited, edits, of_a_text, of_the_shape};
 
 /// A run of any protocol: one of the library, or one with anything in it.
 fn any_run() -> impl Strategy<Value = Scenario> {

@@ -1,12 +1,12 @@
 //! After every fault is repaired, a run continues to its end, where no process waits unless a limit was reached.
 
-use coordinator_core::{
-    protocol::{OutcomeStatus, ProcessId, ProcessSet},
+use coordinator_engine::{
     scenario::{Fault, LIBRARY, Link, Scenario, Trigger},
     simulate::{continued, edited, repairs, simulate},
-    story::{AdvisedExplanation, Beat, Ending, Explanation},
     trace::{End, Trace},
 };
+use coordinator_explain::story::{AdvisedExplanation, Beat, Ending, Explanation};
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet};
 use coordinator_tests::draft;
 use proptest::{
     collection::vec,

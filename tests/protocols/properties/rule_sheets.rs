@@ -9,16 +9,18 @@ mod writes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    protocol::{OptionKind, WorkOutcome},
-    protocols::ProtocolId,
-    rule_sheet::{RuleChange, RuleFirings, RuleId, RuleSheet},
+    registry::ProtocolId,
     scenario::{Draft, Entry, Fault, LIBRARY, Link, Scenario},
     simulate::simulate,
-    story::Ending,
     trace::Trace,
 };
+use coordinator_explain::{
+    rule_sheet::{RuleChange, RuleFirings, RuleId, RuleSheet},
+    story::Ending,
+};
+use coordinator_protocols::protocol::{OptionKind, WorkOutcome};
 use proptest::{
     collection::vec,
     prelude::*,

@@ -1,12 +1,12 @@
 //! Sagas under each fault class: the safety properties S1 to S4 and the isolation of the checkout always hold, and a
 //! saga ends once all faults are repaired.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Monitor, Ruling, Verdict},
-    protocol::WorkOutcome,
     scenario::{Draft, Fault, Intervention, Link, Scenario},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::WorkOutcome;
 use coordinator_tests::draft;
 use proptest::{collection::vec, prelude::*};
 

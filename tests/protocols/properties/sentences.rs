@@ -1,18 +1,20 @@
 //! The sentences of an explanation agree with the events of runs that have one to three random faults.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         stored_votes::StoredVotes,
         verdict::{ON_REQUEST, Occurrence, Verdict},
     },
     event::Event,
     fault::{Fault, Nature},
-    protocol::{Decision, Level, Phase, ProcessSet, Work},
     scenario::{Draft, Notes, Scenario, Trigger},
     simulate::simulate,
-    story::{Alternative, Alternatives, Beat, BeatKind, Cause, Ending, Explanation, Fix},
     trace::{Fate, MessageView, Trace},
 };
+use coordinator_explain::story::{
+    Alternative, Alternatives, Beat, BeatKind, Cause, Ending, Explanation, Fix,
+};
+use coordinator_protocols::protocol::{Decision, Level, Phase, ProcessSet, Work};
 use proptest::{
     collection::vec,
     prelude::*,

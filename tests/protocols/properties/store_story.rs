@@ -2,17 +2,19 @@
 
 mod order_and_blame;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         history::{Failure, History},
         verdict::{ON_REQUEST, Occurrence, Verdict},
     },
-    protocol::{Decision, Level},
     scenario::{Draft, Fault, Link, Scenario, Trigger},
     simulate::simulate,
-    story::{Alternative, Alternatives, BeatKind, CrashMap, Ending, Explanation},
     trace::Trace,
 };
+use coordinator_explain::story::{
+    Alternative, Alternatives, BeatKind, CrashMap, Ending, Explanation,
+};
+use coordinator_protocols::protocol::{Decision, Level};
 use proptest::{collection::vec, prelude::*, sample::select, test_runner::RngSeed};
 
 use crate::strategies::{FaultClass, faulted};

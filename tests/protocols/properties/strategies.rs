@@ -1,14 +1,14 @@
 //! Generates random runs through the validating constructor of scenarios, so that a shrunk failure has a valid link.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use coordinator_core::{
+use coordinator_engine::{
     fault::{FAULTS, FaultInfo, FaultKind, Target},
-    protocol::{ProcessId, ProcessSet, WorkOutcome},
     scenario::{
         Draft, Environment, Fault, Intervention, Label, Latency, MessageRef, Scenario, Slow,
         Trigger,
     },
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, WorkOutcome};
 use coordinator_tests::draft;
 use crc::{CRC_32_ISO_HDLC, Crc};
 use proptest::{collection::vec, prelude::*, strategy::Union};

@@ -1,14 +1,14 @@
 //! The variants of three-phase commit are safe and non-blocking under the fault classes for which the literature claims
 //! it.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
     event::Event,
-    protocol::{OutcomeStatus, ProcessSet},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessSet};
 use proptest::{prelude::*, test_runner::TestCaseResult};
 
 use crate::strategies::{COURSE, ELECTED, FaultClass, faulted, quorum_commit, three_phase};

@@ -1,14 +1,14 @@
 //! A fault that is translated to another commit protocol, a saga or another size hits the corresponding processes.
 
-use coordinator_core::{
-    compare::{FaultFate, Side, Under, as_variant},
+use coordinator_engine::{
     event::Event,
-    protocol::{
-        OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role, Setup, WorkOutcome,
-    },
     scenario::{Draft, Fault, Trigger},
     simulate::simulate,
     trace::Trace,
+};
+use coordinator_explain::compare::{FaultFate, Side, Under, as_variant};
+use coordinator_protocols::protocol::{
+    OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role, Setup, WorkOutcome,
 };
 use coordinator_tests::draft;
 use proptest::{prelude::*, sample::Index, strategy::ValueTree, test_runner::TestRunner};

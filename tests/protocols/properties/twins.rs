@@ -4,16 +4,20 @@
 //! The search compares events. This check replays each run on a bare `World`, and compares whole messages and nodes.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    compare::ModelLimit,
     event::{Event, Loss, MessageId},
-    protocol::{Decision, Erased, Machine, Note, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Draft, Fault, LIBRARY, Latency, Link, Scenario, Trigger},
     simulate::{simulate, simulate_prefix},
-    story::{Ending, Explanation, Twins},
     trace::Trace,
     world::{Action, Node, World},
+};
+use coordinator_explain::{
+    compare::ModelLimit,
+    story::{Ending, Explanation, Twins},
+};
+use coordinator_protocols::protocol::{
+    Decision, Erased, Machine, Note, ProcessId, ProcessSet, WorkOutcome,
 };
 use coordinator_tests::{draft, library};
 

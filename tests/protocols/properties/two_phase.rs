@@ -1,7 +1,7 @@
 //! Two-phase commit is safe under every fault class, and blocks no process under the classes for which the literature
 //! claims it.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
     scenario::Link,
     simulate::simulate,

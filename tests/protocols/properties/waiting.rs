@@ -1,13 +1,13 @@
 //! The tallies and the timers that a trace records agree with its events.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{FactValue, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Draft, LIBRARY},
     simulate::simulate,
     snapshot::ProcessView,
     trace::{Fate, MessageView, TallyKind, Trace},
 };
+use coordinator_protocols::protocol::{FactValue, ProcessId, ProcessSet, WorkOutcome};
 use proptest::{prelude::*, sample::select};
 
 use crate::{

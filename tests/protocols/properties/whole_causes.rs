@@ -2,15 +2,15 @@
 //! faults.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Loss},
     fault::Fault,
-    protocol::{OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
     scenario::{Link, Scenario, Trigger},
     simulate::simulate,
-    story::{Explanation, Twins},
     trace::{Fate, Trace},
 };
+use coordinator_explain::story::{Explanation, Twins};
+use coordinator_protocols::protocol::{OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome};
 
 fn text(lines: &str) -> Scenario {
     Scenario::from_text(&lines.replace(" / ", "\n")).expect("the run is valid")

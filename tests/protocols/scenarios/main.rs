@@ -7,13 +7,15 @@ use std::{
     process::ExitCode,
 };
 
-use coordinator_core::{
-    export::Format,
-    protocol::Level,
+use coordinator_engine::{
     scenario::{Entry, LIBRARY, Scenario, entry},
     simulate::simulate,
+};
+use coordinator_explain::{
+    export::Format,
     story::{Alternatives, BeatKind, Explanation},
 };
+use coordinator_protocols::protocol::Level;
 use coordinator_tests::{
     golden::{LINE, golden, head_of},
     library,

@@ -1,6 +1,6 @@
 //! The search, the simulator and the general model checker must agree about generated workflows.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         verdict::{Ruling, Verdict},
         workflow_progress::visited,
@@ -8,7 +8,9 @@ use coordinator_core::{
     explore::{Budget, Goal, Query, QueryLimit, QueryResult, explore},
     scenario::{Link, Scenario},
     simulate::{simulate, workflow_scenario},
-    workflow::{Event, FindingKind, Injection, Interruption, Run, Script, StateId, Workflow},
+};
+use coordinator_workflow::{
+    Event, FindingKind, Injection, Interruption, Run, Script, StateId, Workflow,
 };
 
 use crate::{

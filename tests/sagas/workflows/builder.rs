@@ -1,6 +1,6 @@
 //! Builds definitions from the last state to the first.
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Bounds, Branch, Catcher, Definition, Errors, Failure, FailureKind, Finding, Kind, Lane,
     Retrier, Role, Search, State, StateId, Task, TaskId, Workflow,
 };

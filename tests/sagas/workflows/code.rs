@@ -1,11 +1,11 @@
 //! The search and the simulator must agree about generated recordings of code.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::workflow_scenario,
-    workflow::{FindingKind, Injection, Move, Run, Script, Workflow},
 };
 use coordinator_saga::{Checker, MachineReview, Settings, Verdict};
+use coordinator_workflow::{FindingKind, Injection, Move, Run, Script, Workflow};
 use serde_json::{Value, json};
 
 use crate::{

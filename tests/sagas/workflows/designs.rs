@@ -6,14 +6,14 @@ mod stories;
 
 use std::{env, fs, path::Path, process::Command, sync::LazyLock};
 
-use coordinator_core::{
-    protocol::{ProcessId, ProcessSet},
+use coordinator_design::{Act, ActKind, Design, Report, Ruling, SearchLimits};
+use coordinator_engine::{
     scenario::{Draft, Fault, Link, Scenario, Trigger},
     simulate::{design_scenario, simulate, witness_scenario},
-    story::MovedCrash,
     trace::{End, RuleStatus, Trace},
 };
-use coordinator_design::{Act, ActKind, Design, Report, Ruling, SearchLimits};
+use coordinator_explain::story::MovedCrash;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 /// The patterns, the seeds and their mutants, each with its name and the result of its search.
 static SEARCHED: LazyLock<Vec<(String, Design, Report)>> = LazyLock::new(|| {
@@ -147,7 +147,7 @@ fn faults_within_the_assumptions_break_no_rule_that_the_search_passes() {
                 if statuses.contains(&RuleStatus::Broken) {
                     wrong.push(format!(
                         "{name}: {:?}",
-                        coordinator_core::report::interventions(&next.scenario)
+                        coordinator_explain::report::interventions(&next.scenario)
                     ));
                     break;
                 }

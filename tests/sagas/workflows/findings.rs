@@ -1,6 +1,6 @@
 //! The findings of small workflows whose defects are known.
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Bounds, Catcher, Errors, FailureKind, FindingKind, Guard, Interrupt, Kind, Retrier, Role,
     Search, TaskId,
 };

@@ -1,6 +1,6 @@
 //! Generates workflows from a seed. Most parts are well built, so that some workflows have no defect.
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Branch, Catcher, Errors, Interrupt, Kind, Retrier, Role, Scope, StateId, TaskId, Workflow,
 };
 

@@ -1,10 +1,10 @@
 //! The findings of workflows that go on after a failure or repeat their steps.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, Query, QueryResult, explore},
     simulate::workflow_scenario,
-    workflow::{Branch, Catcher, Interrupt, Kind, Role, Script, Workflow},
 };
+use coordinator_workflow::{Branch, Catcher, Interrupt, Kind, Role, Script, Workflow};
 
 use crate::{
     agreement::play,

@@ -1,10 +1,10 @@
 //! Links can contain any model, so an invalid one must be rejected and a valid one must run.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::Scenario,
     simulate::{simulate, workflow_scenario},
-    workflow::{Bounds, Definition, Kind, Script, Search, StateId, Workflow},
 };
+use coordinator_workflow::{Bounds, Definition, Kind, Script, Search, StateId, Workflow};
 
 use crate::{
     builder::{Builder, STEP},

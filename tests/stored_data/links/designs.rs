@@ -1,10 +1,8 @@
 //! Links to runs of service designs.
 
-use coordinator_core::{
-    design::{DesignReport, DesignResult},
-    simulate::design_scenario,
-};
 use coordinator_design::{Design, Ruling, SearchLimits, pattern_source};
+use coordinator_engine::simulate::design_scenario;
+use coordinator_explain::design::{DesignReport, DesignResult};
 
 #[test]
 fn a_finding_that_does_not_replay_gets_no_link_and_is_no_pass() {

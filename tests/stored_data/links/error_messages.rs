@@ -1,6 +1,6 @@
 //! The messages that the page shows for invalid links and scenarios.
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_engine::scenario::{Link, Scenario};
 
 /// The code of a valid link to a run with faults.
 const CODE: &str = "1-CujaAcBQAUFBgUIoJwBCgIAAQQAC4JEDqrEvvYE";

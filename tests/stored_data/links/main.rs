@@ -11,14 +11,14 @@ mod published;
 mod scenario_file;
 mod schema;
 
-use coordinator_core::{
-    protocol::{Convention, ProcessId, WorkOutcome},
+use coordinator_engine::{
     scenario::{
         Draft, Entry, Fault, FileError, LIBRARY, Link, LinkError, MessageRef, Scenario, Trigger,
         View,
     },
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Convention, ProcessId, WorkOutcome};
 use coordinator_tests::library;
 
 /// A run with something of everything in it.
@@ -27,7 +27,7 @@ fn elaborate() -> Scenario {
     draft.votes =
         vec![WorkOutcome::Done, WorkOutcome::ReadOnly, WorkOutcome::Refused, WorkOutcome::Done];
     draft.seed = 77;
-    draft.environment.latency = coordinator_core::scenario::Latency::Exponential(12);
+    draft.environment.latency = coordinator_engine::scenario::Latency::Exponential(12);
     draft.build().expect("it is valid")
 }
 
@@ -209,7 +209,7 @@ fn an_intervention_that_names_a_message_that_is_not_there_is_refused_with_a_sent
     let message = MessageRef::new(ProcessId(2), ProcessId(1), 4);
     let draft = library("2pc-commit").draft().with(Trigger::Step(9), Fault::Drop(message));
     let trace = simulate(&draft.build().expect("it is valid"));
-    let sentence = coordinator_core::analysis::narrate::refused(&trace, &trace.refused[0]);
+    let sentence = coordinator_engine::analysis::narrate::refused(&trace, &trace.refused[0]);
     assert_eq!(
         sentence,
         "Intervention 1 (after step 9: drop the 4th message from p2 to p1) has no effect after step 9: message 4 from p2 to p1 has not been sent yet."

@@ -2,11 +2,11 @@
 //!
 //! Both `links` and `stored_data` have this module, so that the first level of tests notices a changed link format.
 
-use coordinator_core::{
-    design::check,
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::simulate,
 };
+use coordinator_explain::design::check;
 use serde_json::{Value, json};
 
 #[test]

@@ -1,6 +1,6 @@
 //! The manual of scenario files: it is complete, and its examples play.
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::FAULTS,
     scenario::{Entry, LIBRARY, Scenario},
     simulate::simulate,

@@ -1,15 +1,15 @@
 //! Verifies a page's inline claims: numbers, conditions and cells of the fault matrix.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::fault_matrix::{FaultClass, ROWS},
     goal::{Number, TraceCursor},
-    lab::TEMPLATES,
-    protocol::Convention,
-    report::CellReport,
     scenario::Draft,
     trace::Trace,
 };
+use coordinator_explain::report::CellReport;
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::judge;
+use coordinator_protocols::protocol::Convention;
 
 use crate::{page::Page, programs, runs::Runs, statements};
 

@@ -2,14 +2,14 @@
 
 use std::fmt::Write as _;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    lab::TEMPLATES,
     scenario::{Draft, Link},
     simulate::simulate,
-    story::{CrashMap, Ending, Moment},
     trace::Trace,
 };
+use coordinator_explain::story::{CrashMap, Ending, Moment};
+use coordinator_lab::TEMPLATES;
 use serde::Deserialize;
 
 use crate::{body::escaped, programs, references::TO_ROOT, runs::Runs};

@@ -4,7 +4,7 @@ pub(crate) mod phrases;
 mod sheets;
 mod symptoms;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Entry as Run, LIBRARY},
     text_index::Part,
 };

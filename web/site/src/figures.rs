@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{analysis::narrate, export, scenario::entry_of, trace::Trace};
+use coordinator_engine::{analysis::narrate, scenario::entry_of, trace::Trace};
+use coordinator_explain::export;
 
 use crate::body::escaped;
 
@@ -96,7 +97,7 @@ pub(crate) fn words(trace: &Trace) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     use super::*;
 

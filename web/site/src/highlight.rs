@@ -1,6 +1,6 @@
 //! Highlights the code blocks of a rendered page.
 
-use coordinator_core::lab::{self, Class, Span};
+use coordinator_lab::{self as lab, Class, Span};
 use hl_lite::{Kind, Lang};
 
 use crate::body::escaped;

@@ -3,11 +3,11 @@
 
 use std::{cmp::Ordering, fmt::Write as _};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::saga_progress::{self, Backward, Forward},
-    protocol::{Decision, OutcomeStatus, ProcessId},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId};
 use serde::Deserialize;
 
 use crate::{body::escaped, references::References};

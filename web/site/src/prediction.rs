@@ -1,6 +1,6 @@
 //! The reason why each wrong choice of a prediction fails.
 
-use coordinator_core::trace::Trace;
+use coordinator_engine::trace::Trace;
 use coordinator_learn::blocks::Predict;
 
 use crate::{

@@ -2,18 +2,18 @@
 
 use std::{fs, path::Path};
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, Grain, Timing},
     fault::BUDGET_KINDS,
-    lab::TEMPLATES,
     program::Program,
-    protocol::ProtocolFamily,
     scenario::Draft,
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::{
     blocks::{Check, Write, WrongAnswer},
     stage::{Failure, KnownMistake, StageSearch},
 };
+use coordinator_protocols::protocol::ProtocolFamily;
 
 /// Loads a program from `learn/course/stages` or from a Lab template.
 pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {

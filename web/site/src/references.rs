@@ -2,12 +2,12 @@
 
 use std::{fs, path::Path};
 
-use coordinator_core::{
-    lab::TEMPLATES,
-    protocols::ProtocolId,
+use coordinator_design::find_pattern;
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Link, Scenario},
 };
-use coordinator_design::find_pattern;
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::run;
 
 use crate::{

@@ -1,7 +1,7 @@
 //! Finds the exercises that repeat an earlier one of the course. They are optional, and are folded
 //! as *Review*.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
     goal::{Expression, Number},
     scenario::{Draft, Notes},

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use coordinator_core::{
-    rule_sheet::{RuleLine, RuleSheet, RuleText, RuleWarning, StateDiagram},
+use coordinator_engine::{
     scenario::{Link, View, entry_of},
     trace::Trace,
 };
+use coordinator_explain::rule_sheet::{RuleLine, RuleSheet, RuleText, RuleWarning, StateDiagram};
 use serde::Deserialize;
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
-use coordinator_core::{scenario::Scenario, simulate::simulate, trace::Trace};
+use coordinator_engine::{scenario::Scenario, simulate::simulate, trace::Trace};
 use coordinator_learn::run::{self, RunError};
 
 /// A cache of traces, keyed by run reference.

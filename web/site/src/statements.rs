@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::history::{Failure, History, State, Statement, Verb},
     trace::Trace,
 };
@@ -101,7 +101,7 @@ const fn reason(failure: Failure) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     use super::*;
 

@@ -88,7 +88,7 @@ fn prerequisites_come_first_and_the_fast_track_includes_its_own() {
 
 #[test]
 fn the_aliases_of_a_mistake_find_its_run_in_the_library() {
-    use coordinator_core::{
+    use coordinator_engine::{
         scenario::{Entry, LIBRARY, entry},
         text_index::TextIndex,
     };

@@ -1,12 +1,11 @@
 //! Verifies that each exercise is valid and has the answer that its page gives.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    job::JobBuilder,
-    report::SearchResult,
     scenario::{Intervention, Scenario},
     trace::Trace,
 };
+use coordinator_explain::{job::JobBuilder, report::SearchResult};
 use coordinator_learn::{
     blocks::{Block, Break, Figure, Fix, Hint, Hunt, Predict, Prove, Write},
     judge::{self, JudgeError, Judged},

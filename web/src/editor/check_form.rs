@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, Condition, Goal, MAX_PROCESSES, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
-    num::bounded,
     scenario::Scenario,
 };
+use coordinator_protocols::num::bounded;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 
@@ -261,11 +261,11 @@ fn ask<T: 'static>(
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        lab::TEMPLATES,
+    use coordinator_engine::{
         program::Program,
         scenario::{Draft, Link},
     };
+    use coordinator_lab::TEMPLATES;
     use coordinator_worker::messages::Reply;
 
     use super::*;

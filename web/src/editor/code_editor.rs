@@ -6,10 +6,8 @@ mod source;
 use core::{cell::RefCell, ops::Range};
 use std::rc::Rc;
 
-use coordinator_core::{
-    lab::Diagnostic,
-    story::{SourceMark, SourceMarkKind},
-};
+use coordinator_explain::story::{SourceMark, SourceMarkKind};
+use coordinator_lab::Diagnostic;
 use gloo_timers::callback::Timeout;
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;

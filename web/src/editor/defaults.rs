@@ -1,6 +1,6 @@
 //! The search settings that a protocol starts with.
 
-use coordinator_core::explore::{Scope, SearchSettings};
+use coordinator_engine::explore::{Scope, SearchSettings};
 
 use crate::routes::lab::CheckSetup;
 

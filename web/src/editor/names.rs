@@ -2,7 +2,7 @@
 //!
 //! The checker reports short names such as `p1`, because its results are also printed by the CLI.
 
-use coordinator_core::protocol::Setup;
+use coordinator_protocols::protocol::Setup;
 use coordinator_worker::messages::Checked;
 
 /// Replaces each word of `text` that is the short name of a process with its display name.
@@ -48,7 +48,7 @@ pub(crate) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
 #[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::first_run, simulate::simulate};
+    use coordinator_engine::{scenario::first_run, simulate::simulate};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::{ops::Range, rc::Rc};
 
-use coordinator_core::lab::{Diagnostic, Severity};
+use coordinator_lab::{Diagnostic, Severity};
 use yew::prelude::*;
 
 use super::code_editor;

@@ -1,6 +1,6 @@
 //! The run in the Lab: its story or another drawing, its conclusion and its crash map.
 
-use coordinator_core::story::SourceMark;
+use coordinator_explain::story::SourceMark;
 use yew::prelude::*;
 
 use super::frame::{Player, tabs};

@@ -1,6 +1,6 @@
 //! The step at which the Lab opens or pauses a run.
 
-use coordinator_core::analysis::verdict::{AtomicCommitReason, Property, Reason, Verdict};
+use coordinator_engine::analysis::verdict::{AtomicCommitReason, Property, Reason, Verdict};
 
 use crate::run::model::{markers::MarkerKind, run::Run};
 

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::verdict::Verdict, explore::Scope, report::PropertyResult};
+use coordinator_engine::{analysis::verdict::Verdict, explore::Scope};
+use coordinator_explain::report::PropertyResult;
 use coordinator_worker::messages::{self, Checked};
 use yew::prelude::*;
 

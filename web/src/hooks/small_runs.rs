@@ -5,11 +5,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    scenario::Scenario,
-    simulate::simulate,
-    story::{CrashMapper, SafeguardSearch},
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_explain::story::{CrashMapper, SafeguardSearch};
 use coordinator_worker::safeguard::Safeguard;
 
 use super::use_crash_map::{MapQuery, MapResult};
@@ -95,11 +92,9 @@ mod tests {
         task::{Context, Poll, Waker},
     };
 
-    use coordinator_core::{
-        compare::as_variant,
-        protocol::ProcessId,
-        scenario::{Draft, entry, first_run},
-    };
+    use coordinator_engine::scenario::{Draft, entry, first_run};
+    use coordinator_explain::compare::as_variant;
+    use coordinator_protocols::protocol::ProcessId;
     use coordinator_worker::{JobQueue, messages::Request};
 
     use super::*;

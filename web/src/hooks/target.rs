@@ -1,11 +1,8 @@
 //! Tags elements with the process, message or link they show, so that one listener can serve a
 //! whole drawing.
 
-use coordinator_core::{
-    event::MessageId,
-    protocol::{ProcessId, Setup},
-    trace::Trace,
-};
+use coordinator_engine::{event::MessageId, trace::Trace};
+use coordinator_protocols::protocol::{ProcessId, Setup};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event};
 

@@ -2,11 +2,9 @@
 
 use std::rc::{Rc, Weak};
 
-use coordinator_core::{
-    protocol::ProcessId,
-    scenario::Scenario,
-    story::{CrashMap, CrashMapError, MovedCrash},
-};
+use coordinator_engine::scenario::Scenario;
+use coordinator_explain::story::{CrashMap, CrashMapError, MovedCrash};
+use coordinator_protocols::protocol::ProcessId;
 use coordinator_worker::{
     crash_map,
     messages::{Reply, Request},

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use coordinator_core::explore::fault_matrix::FaultClass;
+use coordinator_engine::explore::fault_matrix::FaultClass;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use std::{rc::Rc, task::Poll};
 
-use coordinator_core::story::{Ending, Fix, FixSearch};
+use coordinator_explain::story::{Ending, Fix, FixSearch};
 use yew::prelude::*;
 
 use super::use_sliced::{Slices, use_sliced};

@@ -1,6 +1,6 @@
 //! Validates goal expressions in the worker, so that the page needs no parser.
 
-use coordinator_core::explore::{Goal, SearchSettings};
+use coordinator_engine::explore::{Goal, SearchSettings};
 use coordinator_worker::messages::{Reply, Request, Unread};
 use yew::prelude::*;
 

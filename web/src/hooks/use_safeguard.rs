@@ -5,11 +5,8 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_core::{
-    scenario::Scenario,
-    simulate::simulate,
-    story::{self, Fix},
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_explain::story::{self, Fix};
 use coordinator_worker::safeguard::{self, Safeguard};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -184,7 +181,7 @@ fn search_latest() {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Runs the page's model check in a dedicated worker.
 
-use coordinator_core::explore::{Change, SearchSettings};
+use coordinator_engine::explore::{Change, SearchSettings};
 use coordinator_worker::messages::{Request, SmallerCase};
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Asks the worker for a smaller case when a search takes too long.
 
-use coordinator_core::explore::SearchSettings;
+use coordinator_engine::explore::SearchSettings;
 use coordinator_worker::messages::{Reply, Request, SmallerCase};
 use yew::prelude::*;
 

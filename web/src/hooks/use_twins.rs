@@ -2,7 +2,7 @@
 
 use std::{rc::Rc, task::Poll};
 
-use coordinator_core::story::{TwinSearch, Twins};
+use coordinator_explain::story::{TwinSearch, Twins};
 use yew::prelude::*;
 
 use super::use_sliced::{Slices, use_sliced};

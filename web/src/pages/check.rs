@@ -10,7 +10,7 @@ mod questions;
 mod table;
 mod witness;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Scope, SearchSettings},
     scenario::Link,
 };

@@ -25,7 +25,7 @@ mod toolbar;
 mod views;
 mod walk;
 
-use coordinator_core::rule_sheet::ChangedRule;
+use coordinator_explain::rule_sheet::ChangedRule;
 use yew::prelude::*;
 
 use crate::{
@@ -240,7 +240,7 @@ fn tabs(state: &UseReducerHandle<State>) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::Scenario;
+    use coordinator_engine::scenario::Scenario;
 
     use super::*;
 

@@ -6,7 +6,7 @@ mod state;
 mod toolbar;
 mod verdict;
 
-use coordinator_core::{
+use coordinator_explain::{
     design::Counterexample,
     story::{SourceMark, SourceMarkKind},
 };

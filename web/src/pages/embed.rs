@@ -3,7 +3,7 @@
 
 pub(crate) mod state;
 
-use coordinator_core::scenario::query::decoded;
+use coordinator_engine::scenario::query::decoded;
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;

@@ -19,7 +19,7 @@ mod writes;
 
 use std::rc::Rc;
 
-use coordinator_core::lab::TEMPLATES;
+use coordinator_lab::TEMPLATES;
 use coordinator_worker::input::Destination;
 use yew::prelude::*;
 

@@ -21,7 +21,7 @@ mod toolbar;
 
 use std::rc::Rc;
 
-use coordinator_core::simulate::Variables;
+use coordinator_engine::simulate::Variables;
 use coordinator_learn::solution::{Language, Slot};
 use coordinator_worker::input::Destination;
 use yew::prelude::*;

@@ -18,7 +18,7 @@ mod origins;
 pub(crate) mod settings;
 pub(crate) mod unfollowed;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{LevelCell, SearchSettings},
     scenario::{Link, Scenario},
 };

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 
 use super::{DESIGN_ROUTE, LAB_PAGE, LAB_ROUTE};
 

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 
 use crate::routes::{EMBED_PAGE, EMBED_ROUTE, Screen, theme::Theme};
 

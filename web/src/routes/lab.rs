@@ -6,12 +6,12 @@ mod source;
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    lab::TEMPLATES,
+use coordinator_engine::{
     program::Program,
     scenario::{Link, LinkError, Scenario},
     simulate::is_recorded,
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::solution::Slot;
 
 use crate::routes::{
@@ -261,7 +261,7 @@ pub(crate) fn of_stage(name: &str) -> String {
 }
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{program::Program, scenario::Draft};
+    use coordinator_engine::{program::Program, scenario::Draft};
     use coordinator_learn::solution::MAX_SOURCE;
 
     use super::*;

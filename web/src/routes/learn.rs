@@ -1,6 +1,6 @@
 //! URLs of Learn. They are relative to the site's root unless stated otherwise.
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_engine::scenario::{Link, Scenario};
 
 /// The search index.
 pub(crate) const DIRECTORY: &str = "learn/directory.txt";

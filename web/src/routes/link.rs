@@ -6,7 +6,7 @@
 
 use std::cell::Cell;
 
-use coordinator_core::scenario::{Link, LinkError};
+use coordinator_engine::scenario::{Link, LinkError};
 
 type Parser = fn(&str) -> Result<Link, LinkError>;
 
@@ -55,8 +55,9 @@ fn has_unknown_design(address: &str, parse: Parser) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{design, scenario::first_run};
     use coordinator_design::pattern_source;
+    use coordinator_engine::scenario::first_run;
+    use coordinator_explain::design;
 
     use super::*;
 

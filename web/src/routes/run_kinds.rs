@@ -1,6 +1,6 @@
 //! Tests which pages open each kind of run.
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 
 use super::{LAB_PAGE, compare::Address, embed::Embedding, other_page};
 

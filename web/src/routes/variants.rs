@@ -1,9 +1,7 @@
 //! The variants that the site offers.
 
-use coordinator_core::{
-    protocol::{ProtocolFamily, ProtocolInfo, Variant},
-    scenario::{Draft, Scenario},
-};
+use coordinator_engine::scenario::{Draft, Scenario};
+use coordinator_protocols::protocol::{ProtocolFamily, ProtocolInfo, Variant};
 
 /// The variant that the site means by Paxos Commit.
 pub(crate) const PAXOS_COMMIT: &str = "paxos-commit-replicated";

@@ -11,22 +11,20 @@ pub(crate) mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    compare::ModelLimit,
+use coordinator_engine::{
     explore::{Goal, SearchSettings},
     fault::{FAULTS, FaultKind},
     goal::{Expression, TraceCursor},
-    protocol::{Convention, WorkOutcome},
-    report::SearchResult,
-    rule_sheet::ChangedRule,
     scenario::{Draft, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_explain::{compare::ModelLimit, report::SearchResult, rule_sheet::ChangedRule};
 use coordinator_learn::{
     judge::{self, Breach, VOTE},
     progress::Mark,
 };
+use coordinator_protocols::protocol::{Convention, WorkOutcome};
 use coordinator_worker::messages::Checked;
 
 use super::model::{labels, run::Run, system::Family};

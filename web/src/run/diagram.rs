@@ -13,7 +13,7 @@ pub(crate) mod stroke;
 pub(crate) mod thumbnail;
 pub(crate) mod wall;
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 
 /// A point in a drawing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -3,8 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{
-    protocol::{ProcessId, ProcessSet},
+use coordinator_engine::{
     scenario::{Fault, Intervention, Scenario, Trigger},
     simulate::simulate,
     trace::Trace,
@@ -13,6 +12,7 @@ use coordinator_learn::{
     blocks::{Break, Hint, Hunt},
     judge, run,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::model::run::Run;
 

@@ -2,9 +2,9 @@
 //!
 //! This module refers to every protocol and library run, so it is loaded as a separate chunk.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{SearchSettings, WrongSetting},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Link, LinkError, Scenario, entry, query::overridden_setting},
 };
 
@@ -161,7 +161,8 @@ fn misfit(received: &str, route: &Route, scenario: &Scenario) -> Option<Problem>
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::FIRST};
+    use coordinator_engine::{program::Program, scenario::FIRST};
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
 

@@ -10,11 +10,8 @@ mod peers;
 mod saga;
 mod store;
 
-use coordinator_core::{
-    analysis::stored_votes::StoredVotes,
-    protocol::{ProcessId, ProcessSet, ProtocolFamily},
-    trace::Trace,
-};
+use coordinator_engine::{analysis::stored_votes::StoredVotes, trace::Trace};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, ProtocolFamily};
 
 use super::{
     diagram::{

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::causal_past::CausalPast, event::MessageId, protocol::ProcessId};
+use coordinator_engine::{analysis::causal_past::CausalPast, event::MessageId};
+use coordinator_protocols::protocol::ProcessId;
 use yew::prelude::*;
 
 use super::{

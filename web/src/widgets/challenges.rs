@@ -6,10 +6,8 @@ mod row;
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    scenario::Link,
-    story::{Ending, Explanation},
-};
+use coordinator_engine::scenario::Link;
+use coordinator_explain::story::{Ending, Explanation};
 use coordinator_learn::{judge::Breach, progress::Mark};
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The notes on the timing that a verdict depends on, on allowed anomalies and on a store's script.
 
-use coordinator_core::report::{NoteKind, NoteReport};
+use coordinator_explain::report::{NoteKind, NoteReport};
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 

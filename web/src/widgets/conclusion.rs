@@ -8,11 +8,9 @@ mod terms;
 
 use std::{rc::Rc, task::Poll};
 
-use coordinator_core::{
-    protocol::Decision,
-    story::{Alternatives, Cause, Ending, Explanation, Fix, Retry, Safeguard},
-    trace::Trace,
-};
+use coordinator_engine::trace::Trace;
+use coordinator_explain::story::{Alternatives, Cause, Ending, Explanation, Fix, Retry, Safeguard};
+use coordinator_protocols::protocol::Decision;
 use yew::prelude::*;
 
 use crate::{

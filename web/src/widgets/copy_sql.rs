@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::export;
+use coordinator_explain::export;
 use yew::prelude::*;
 
 use super::controls::share::{self, CopyButton};

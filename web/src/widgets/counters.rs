@@ -6,13 +6,13 @@ pub(crate) mod tally;
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{ClosingWords, Split, closing_writes},
     event::Event,
-    protocol::{Convention, Phase, WorkOutcome},
     scenario::{Scenario, View},
     trace::{MessageView, Trace},
 };
+use coordinator_protocols::protocol::{Convention, Phase, WorkOutcome};
 use yew::prelude::*;
 
 use super::lazy::{Lazy, lazy};
@@ -234,7 +234,7 @@ pub(crate) fn closing_part(words: &ClosingWords, measure: Measure, count: Split)
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::Link;
+    use coordinator_engine::scenario::Link;
 
     use super::*;
 

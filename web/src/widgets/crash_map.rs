@@ -5,16 +5,15 @@ pub(crate) mod tool;
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_design::{Assumption, Design};
+use coordinator_engine::{
     analysis::narrate,
     fault::Nature,
-    num::bounded,
-    protocol::ProcessId,
     scenario::{Draft, Link, Scenario},
     simulate::{continued, simulate},
-    story::{Beat, CrashMap, Moment},
 };
-use coordinator_design::{Assumption, Design};
+use coordinator_explain::story::{Beat, CrashMap, Moment};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 use yew::prelude::*;
 
 use super::{
@@ -459,7 +458,8 @@ fn tooltip(run: &Run, moment: &Moment, position: u32, stride: u32) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, story::Explanation};
+    use coordinator_engine::scenario::entry;
+    use coordinator_explain::story::Explanation;
 
     use super::*;
 

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    analysis::narrate, fault::Nature, protocol::WorkOutcome, rule_sheet::ChangedRule,
-    scenario::Fault,
-};
+use coordinator_engine::{analysis::narrate, fault::Nature, scenario::Fault};
+use coordinator_explain::rule_sheet::ChangedRule;
+use coordinator_protocols::protocol::WorkOutcome;
 use yew::prelude::*;
 
 use super::{
@@ -203,7 +202,7 @@ impl Chip {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
 

@@ -13,7 +13,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::Convention;
+use coordinator_protocols::protocol::Convention;
 use yew::prelude::*;
 
 use super::{

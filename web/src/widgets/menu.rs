@@ -12,15 +12,11 @@ mod placement;
 #[cfg(test)]
 pub(crate) mod tests;
 
-use coordinator_core::{num::bounded, protocol::ProcessId};
 use std::rc::Rc;
 
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 use web_sys::Element;
 use yew::prelude::*;
-
-use backdrop::Backdrop;
-pub(crate) use entries::{Act, Entry, Group, Page, groups, on_page, only};
-use message_menu::MessageMenu;
 
 use crate::{
     hooks::target,
@@ -34,6 +30,9 @@ use crate::{
         space_time::OWN_KEYS,
     },
 };
+use backdrop::Backdrop;
+pub(crate) use entries::{Act, Entry, Group, Page, groups, on_page, only};
+use message_menu::MessageMenu;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("menu.css");

@@ -1,10 +1,7 @@
 //! The state of the run at the cursor in one line: decided, in doubt, blocked, violated.
 
-use coordinator_core::{
-    analysis::verdict::Property,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
-    snapshot::ProcessView,
-};
+use coordinator_engine::{analysis::verdict::Property, snapshot::ProcessView};
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet};
 use yew::prelude::*;
 
 use super::controls::{

@@ -211,7 +211,7 @@ fn by_step(action: Action, shift: bool) -> Action {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::{Draft, Link, Scenario, entry};
+    use coordinator_engine::scenario::{Draft, Link, Scenario, entry};
     use yew::Reducible;
 
     use super::*;

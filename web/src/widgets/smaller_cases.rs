@@ -1,7 +1,7 @@
 //! The smaller cases that an unfinished or inconclusive check has answered. Shared by Check and the
 //! Lab.
 
-use coordinator_core::report::{CaseReport, SearchResult};
+use coordinator_explain::report::{CaseReport, SearchResult};
 use yew::prelude::*;
 
 use super::verdict_table::{Counterexamples, run_link};

@@ -11,7 +11,7 @@ mod scroll;
 use core::ops::Range;
 use std::rc::Rc;
 
-use coordinator_core::export::Diagram;
+use coordinator_explain::export::Diagram;
 use web_sys::Element;
 use yew::prelude::*;
 

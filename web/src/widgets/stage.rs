@@ -26,12 +26,8 @@ mod wording;
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    event::MessageId,
-    fault::FaultKind,
-    protocol::{ProcessId, ProcessSet},
-    trace::MessageView,
-};
+use coordinator_engine::{event::MessageId, fault::FaultKind, trace::MessageView};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use yew::prelude::*;
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 use yew::prelude::*;
 
 use super::{

@@ -7,7 +7,7 @@ mod preview;
 
 use std::rc::Rc;
 
-use coordinator_core::fault::{FAULTS, Nature};
+use coordinator_engine::fault::{FAULTS, Nature};
 use coordinator_learn::{
     homework::suggestions,
     judge::{VOTE, expression, offer},

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{scenario::Link, story::Twins};
+use coordinator_engine::scenario::Link;
+use coordinator_explain::story::Twins;
 use yew::prelude::*;
 
 use super::{conclusion::leave, window::show_picture};

@@ -1,10 +1,8 @@
 //! The verdict of a check: one row per property, then the bounds. Shared by Check, the Lab and
 //! Learn.
 
-use coordinator_core::{
-    explore::{Condition, Goal},
-    report::{NoteKind, PropertyReport, PropertyResult, SearchResult},
-};
+use coordinator_engine::explore::{Condition, Goal};
+use coordinator_explain::report::{NoteKind, PropertyReport, PropertyResult, SearchResult};
 use coordinator_worker::messages::{Checked, Verdict};
 use yew::prelude::*;
 
@@ -179,7 +177,8 @@ pub(crate) fn run_link(label: String, link: &str, runs: &Counterexamples) -> Htm
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{explore::SearchSettings, job::JobBuilder, scenario::Scenario};
+    use coordinator_engine::{explore::SearchSettings, scenario::Scenario};
+    use coordinator_explain::job::JobBuilder;
     use coordinator_worker::messages::Figures;
 
     use super::*;

@@ -1,10 +1,10 @@
 //! Requests for crash maps.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::simulate,
-    story::{CrashMap, MovedCrash},
 };
+use coordinator_explain::story::{CrashMap, MovedCrash};
 
 use crate::{
     job_queue::parse_scenario,
@@ -40,7 +40,8 @@ fn encode(map: &CrashMap) -> Result<Reply, String> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::first_run, story::Ending};
+    use coordinator_engine::scenario::first_run;
+    use coordinator_explain::story::Ending;
 
     use super::*;
     use crate::JobQueue;

@@ -1,9 +1,7 @@
 //! Requests to check a service design.
 
-use coordinator_core::{
-    design::{DesignProgress, DesignReport, SearchLimits, check_with},
-    lab::Diagnostic,
-};
+use coordinator_explain::design::{DesignProgress, DesignReport, SearchLimits, check_with};
+use coordinator_lab::Diagnostic;
 
 use crate::{
     job_queue::PROGRESS_MS,

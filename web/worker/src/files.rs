@@ -1,6 +1,7 @@
 //! The requests of the [file worker](crate::messages::WorkerKind::File), which need no queue.
 
-use coordinator_core::{export::Format, simulate::simulate};
+use coordinator_engine::simulate::simulate;
+use coordinator_explain::export::Format;
 
 use crate::{
     design, input,

@@ -1,6 +1,6 @@
 //! Reads the text that users import, and finds the page for text that belongs elsewhere.
 
-use coordinator_core::scenario::{Link, Scenario};
+use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_input::{self as input, FenceError, Kind, clean, repair_link, unix_line_ends};
 use coordinator_learn::solution::Language;
 use serde::{Deserialize, Serialize};

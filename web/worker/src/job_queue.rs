@@ -6,16 +6,18 @@ mod programs;
 
 use std::{collections::VecDeque, mem::take, ops::Range};
 
-use coordinator_core::{
-    batch::{Batch, FaultRates, MachineFaults, Statistics},
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{
         Budget, Scope, SearchSettings,
         fault_matrix::{CellSearch, FaultClass, ROWS, Row},
         shrink,
     },
-    report::{CellReport, ShrinkReport, goal_in_words},
     scenario::{Link, Scenario},
+};
+use coordinator_explain::{
+    batch::{Batch, FaultRates, MachineFaults, Statistics},
+    report::{CellReport, ShrinkReport, goal_in_words},
 };
 
 #[cfg(feature = "saga")]

@@ -7,12 +7,11 @@
 
 mod envelope;
 
-use coordinator_core::{
+use coordinator_checker::{CheckStatus, CheckVerdict, Progress, SearchOutcome};
+use coordinator_engine::explore::{Change, Grain, Scope, SearchSettings};
+use coordinator_explain::{
     batch::{FaultRates, MachineFaults, Statistics},
-    checker::{CheckStatus, CheckVerdict, Progress, SearchOutcome},
-    explore::{Change, Grain, Scope, SearchSettings},
     job::JobReport,
-    protocol::Convention,
     report::{
         BoundReport, CaseReport, CellReport, CheckReport, NoteKind, NoteReport, PropertyReport,
         SearchReport, SearchResult, ShrinkReport,
@@ -22,8 +21,10 @@ use coordinator_learn::{
     blocks::Check,
     stage::{Failure, KnownMistake},
 };
-pub use envelope::{Unread, decode, encode};
+use coordinator_protocols::protocol::Convention;
 use serde::{Deserialize, Serialize};
+
+pub use envelope::{Unread, decode, encode};
 
 #[cfg(feature = "saga")]
 use crate::saga;
@@ -44,9 +45,9 @@ pub type Ticket = u32;
 pub enum Request {
     /// Exports a run as text.
     Write {
-        /// The run, encoded by [`coordinator_core::scenario::Link::code`].
+        /// The run, encoded by [`coordinator_engine::scenario::Link::code`].
         link: String,
-        /// The id of an [export format](coordinator_core::export::Format).
+        /// The id of an [export format](coordinator_explain::export::Format).
         format: String,
     },
     /// Imports a run from a scenario file or a link.
@@ -246,7 +247,7 @@ pub enum Reply {
     },
     /// The result of [`Request::CrashMap`] or [`Request::MovedCrashMap`].
     CrashMap {
-        /// The encoded [map](coordinator_core::story::CrashMap). Only the view that asked for it
+        /// The encoded [map](coordinator_explain::story::CrashMap). Only the view that asked for it
         /// links in the decoder.
         json: String,
     },
@@ -261,7 +262,7 @@ pub enum Reply {
     /// The design of a [`Request::Design`] passes as written, and may still have caveats. More
     /// replies follow.
     PassesAsWritten {
-        /// The encoded [report](coordinator_core::design::DesignReport), without its caveats.
+        /// The encoded [report](coordinator_explain::design::DesignReport), without its caveats.
         json: String,
     },
 }

@@ -1,10 +1,10 @@
 //! Requests for the safeguard of a run.
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::simulate,
-    story,
 };
+use coordinator_explain::story;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -48,7 +48,7 @@ pub(crate) fn answer(link: &str) -> Result<Reply, String> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
     use crate::JobQueue;

@@ -1,14 +1,12 @@
 //! Checks a saga one slice at a time, and then looks for fixes.
 
-use coordinator_core::{
-    scenario::Link,
-    workflow::{Definition, FindingKind, Reactions},
-};
+use coordinator_engine::scenario::Link;
 use coordinator_input::{Kind, clean};
 use coordinator_saga::{
     Assumptions, Attachment, Checker, Error, Machine, MachineReview, Review, Settings, Verdict,
     suggest_fixes,
 };
+use coordinator_workflow::{Definition, FindingKind, Reactions};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -246,7 +244,7 @@ fn qualify_bare(review: &mut MachineReview, is_code: bool) {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::simulate::workflow_scenario;
+    use coordinator_engine::simulate::workflow_scenario;
     use coordinator_saga::{TEMPLATES, review};
 
     use super::*;

@@ -106,9 +106,13 @@ fn run(
     })
 }
 
+/// The crates of the core that have unit tests.
+const CORE: [&str; 3] = ["protocols", "engine", "explain"];
+
 fn compile_all(environment: &Environment) -> Result<Vec<Target>> {
     let mut cargo = Build::Optimised.cargo(environment, "test")?;
-    let mut targets = Target::compile(cargo.args(["--exclude=coordinator-core", "--tests"]))?;
+    cargo.args(CORE.map(|name| format!("--exclude=coordinator-{name}")));
+    let mut targets = Target::compile(cargo.arg("--tests"))?;
     targets.extend(Target::compile(&mut core_tests(environment)?)?);
 
     targets.retain(|target| target.name != TIDY);
@@ -120,8 +124,9 @@ fn compile_all(environment: &Environment) -> Result<Vec<Target>> {
 /// than they run.
 fn core_tests(environment: &Environment) -> Result<Command> {
     let mut cargo = environment.own("cargo")?;
-    cargo.args(["test", "--locked", "--package=coordinator-core", "--lib", "--all-features"]);
-    for package in ["checker", "core", "design", "lab", "workflow"] {
+    cargo.args(["test", "--locked", "--lib", "--all-features"]);
+    cargo.args(CORE.map(|name| format!("--package=coordinator-{name}")));
+    for package in CORE.into_iter().chain(["checker", "design", "lab", "workflow"]) {
         cargo.arg(format!("--config=profile.dev.package.coordinator-{package}.opt-level=0"));
     }
     Ok(cargo)

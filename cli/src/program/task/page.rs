@@ -2,11 +2,10 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
+use coordinator_engine::{simulate::simulate, trace::Trace};
+use coordinator_explain::{
     export::{PAGE_WIDTH, PHONE_WIDTH, svg},
-    simulate::simulate,
     story::Explanation,
-    trace::Trace,
 };
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, LineStatus};
 

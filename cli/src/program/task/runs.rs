@@ -1,6 +1,6 @@
 //! Chooses the runs that a grade ends with.
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use coordinator_program::CheckOutcome;
 
 use super::{Text, failed_check};

@@ -3,10 +3,8 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{
-    scenario::Link,
-    story::{Ending, Explanation},
-};
+use coordinator_engine::scenario::Link;
+use coordinator_explain::story::{Ending, Explanation};
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Hint, Task};
 
 use super::{Graded, checklist::Checklist, failed_check};

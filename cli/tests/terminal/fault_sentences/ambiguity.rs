@@ -1,6 +1,6 @@
 //! An ambiguous fault sentence is refused, and a sentence that is easy to misread gets a note.
 
-use coordinator_core::story::with_faults;
+use coordinator_explain::fault_sentences::with_faults;
 
 use super::{means, run};
 use crate::heard::say;

@@ -1,9 +1,7 @@
 //! A fault sentence is refused unless the numbers and the consequences that it states are true of its run.
 
-use coordinator_core::{
-    simulate::simulate,
-    story::{Explanation, with_faults},
-};
+use coordinator_engine::simulate::simulate;
+use coordinator_explain::{fault_sentences::with_faults, story::Explanation};
 
 use super::{means, run};
 use crate::heard::say;

@@ -1,6 +1,6 @@
 //! A fault sentence is refused if the parser does not understand every word of it.
 
-use coordinator_core::story::with_faults;
+use coordinator_explain::fault_sentences::with_faults;
 
 use super::{means, run};
 use crate::heard::say;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{simulate::simulate, story::with_faults};
+use coordinator_engine::simulate::simulate;
+use coordinator_explain::fault_sentences::with_faults;
 
 use super::{means, run};
 use crate::heard::{command, say};

@@ -1,6 +1,6 @@
 //! Fault sentences with names and phrases that are specific to one family of protocols.
 
-use coordinator_core::story::with_faults;
+use coordinator_explain::fault_sentences::with_faults;
 
 use super::{means, run};
 use crate::heard::say;

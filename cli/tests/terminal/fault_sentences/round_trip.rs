@@ -1,15 +1,18 @@
 //! Sentences that the product prints about a run can be parsed as faults, and reproduce that run.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    batch::{Batch, FaultRates},
     event::Event,
-    protocol::{Convention, ProcessId},
     scenario::{Draft, Fault, LIBRARY, Scenario},
     simulate::simulate,
-    story::{Explanation, with_faults},
     trace::Trace,
 };
+use coordinator_explain::{
+    batch::{Batch, FaultRates},
+    fault_sentences::with_faults,
+    story::Explanation,
+};
+use coordinator_protocols::protocol::{Convention, ProcessId};
 
 use super::run;
 

@@ -1,6 +1,6 @@
 //! Related faults accept the same wordings, and an error suggests a sentence for the same kind of fault.
 
-use coordinator_core::story::with_faults;
+use coordinator_explain::fault_sentences::with_faults;
 
 use super::{claims::refuses, means, run};
 use crate::heard::{Heard, say};

@@ -1,6 +1,6 @@
 //! Solutions of tasks whose searches would never end, or only after minutes.
 
-use coordinator_core::{scenario::Link, simulate::simulate, trace::End};
+use coordinator_engine::{scenario::Link, simulate::simulate, trace::End};
 use coordinator_program::{Language, Task};
 use serde_json::Value;
 

@@ -1,6 +1,7 @@
 //! Repeated log records: full logs, compacted logs, and the declaration that repeats are ignored.
 
-use coordinator_core::{explore::Method, job::Job, report::SearchResult, scenario::Draft};
+use coordinator_engine::{explore::Method, scenario::Draft};
+use coordinator_explain::{job::Job, report::SearchResult};
 use coordinator_lab as lab;
 use coordinator_program::{Error, Session, Source, Transport};
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use coordinator_program::{Language, Task};
 use serde_json::Value;
 

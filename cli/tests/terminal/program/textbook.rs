@@ -3,7 +3,9 @@
 
 use std::fs;
 
-use coordinator_core::{lab::TEMPLATES, scenario::Link, simulate::simulate, story::Explanation};
+use coordinator_engine::{scenario::Link, simulate::simulate};
+use coordinator_explain::story::Explanation;
+use coordinator_lab::TEMPLATES;
 use coordinator_program::Language;
 use serde_json::Value;
 

@@ -9,10 +9,11 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Work, WorkOutcome};
+
 use crate::{
     event::Event,
     program::SetupExt,
-    protocol::{Decision, ProcessId, ProcessSet, Work, WorkOutcome},
     trace::{Fate, MessageView, Trace},
 };
 
@@ -29,7 +30,7 @@ impl CausalPast {
     /// Returns the causal past of a process after `cursor` steps.
     ///
     /// ```
-    /// use coordinator_core::{analysis::causal_past::CausalPast, scenario, simulate::simulate};
+    /// use coordinator_engine::{analysis::causal_past::CausalPast, scenario, simulate::simulate};
     ///
     /// let trace = simulate(&scenario::entry("2pc-commit").expect("it is in the library").scenario());
     /// let (coordinator, first) = (trace.setup.ids().next(), trace.setup.workers().into_iter().next());

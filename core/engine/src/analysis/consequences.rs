@@ -3,15 +3,11 @@
 use alloc::{format, string::String, vec::Vec};
 use core::cell::LazyCell;
 
+use coordinator_protocols::protocol::{Decision, Note, ProcessId, Setup};
 use coordinator_workflow::{TaskId, TaskSet, Workflow};
 
 use super::verdict::{AtomicCommitReason, Monitor, Reason, SagaReason, Verdict};
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::{Decision, Note, ProcessId, Setup},
-    trace::Trace,
-};
+use crate::{event::Event, program::SetupExt, trace::Trace};
 
 /// The effect of a property violation on one process.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,15 +5,17 @@ mod split;
 
 use alloc::{vec, vec::Vec};
 
-use provisional::Provisional;
-pub use split::{ClosingWords, Split, SplitCosts, closing_hops, closing_messages, closing_writes};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Convention, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Role, Status},
+};
 
 use crate::{
     event::{Event, MessageId},
-    num::bounded,
-    protocol::{Convention, OutcomeStatus, Phase, ProcessId, ProcessSet, Purpose, Role, Status},
     trace::{Tick, Trace},
 };
+use provisional::Provisional;
+pub use split::{ClosingWords, Split, SplitCosts, closing_hops, closing_messages, closing_writes};
 
 /// The costs of a run up to a cursor, under a counting convention.
 #[derive(Clone, Debug, PartialEq, Eq)]

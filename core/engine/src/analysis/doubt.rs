@@ -3,17 +3,14 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use crate::{
-    event::Event,
-    protocol::{OutcomeStatus, ProcessId, ProcessSet, Purpose},
-    snapshot::ProcessView,
-    trace::Trace,
-};
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet, Purpose};
+
+use crate::{event::Event, snapshot::ProcessView, trace::Trace};
 
 /// Returns sentences about the processes that are blocked after `cursor` steps, if any.
 ///
 /// ```
-/// use coordinator_core::{analysis::doubt, scenario, simulate::simulate};
+/// use coordinator_engine::{analysis::doubt, scenario, simulate::simulate};
 ///
 /// let blocks = scenario::entry("2pc-coordinator-crash").expect("it is in the library");
 /// let trace = simulate(&blocks.scenario());

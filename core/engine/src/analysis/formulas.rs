@@ -1,12 +1,11 @@
 //! Evaluates a protocol's cost formulas for a run.
 
-use crate::{
-    event::Event,
+use coordinator_protocols::{
     num::bounded,
     protocol::{Case, Convention, Costs, WorkOutcome},
-    scenario::Draft,
-    trace::Trace,
 };
+
+use crate::{event::Event, scenario::Draft, trace::Trace};
 
 /// Returns whether the formulas for a run were derived for Coordinator, rather than taken from the
 /// convention's source.
@@ -30,10 +29,8 @@ pub fn are_derived(run: &Draft, convention: Convention) -> bool {
 /// published.
 ///
 /// ```
-/// use coordinator_core::{
-///     protocol::Convention, protocols::ProtocolId, scenario::Draft, simulate::simulate,
-///     analysis::formulas::expected,
-/// };
+/// use coordinator_protocols::protocol::Convention;
+/// use coordinator_engine::{registry::ProtocolId, scenario::Draft, simulate::simulate, analysis::formulas::expected};
 ///
 /// let protocol = ProtocolId::named("2pc").expect("it is in the registry");
 /// let run = Draft::new(protocol, 5).build().expect("it is valid");

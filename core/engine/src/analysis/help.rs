@@ -5,25 +5,24 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, WorkOutcome},
+    vocabulary::commit::Keyword,
+};
+
 use super::{
     shortage::{Shortage, has_site_quorums, majority, peers, reachable},
     stored_votes::StoredVotes,
     verdict::Bound,
 };
-use crate::{
-    event::Event,
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, WorkOutcome},
-    snapshot::Snapshot,
-    trace::Trace,
-    vocabulary::commit::Keyword,
-};
+use crate::{event::Event, snapshot::Snapshot, trace::Trace};
 
 /// The maximum number of groups whose help is described.
 const MAX_GROUPS: usize = 3;
 
 /// Running processes that some blocked ones can reach, and what they could do for them.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Help {
+pub struct Help {
     means: Means,
     helpers: ProcessSet,
     waiting: ProcessSet,
@@ -55,7 +54,7 @@ enum Means {
 
 impl Help {
     /// Returns the most direct help for each connected group of the `blocked` processes that has any.
-    pub(crate) fn all(trace: &Trace, cursor: u32, blocked: ProcessSet) -> Vec<Self> {
+    pub fn all(trace: &Trace, cursor: u32, blocked: ProcessSet) -> Vec<Self> {
         let is_spent = has_site_quorums(&trace.scenario) && Bound::reached(trace, cursor).is_some();
         let moment = Moment { trace, cursor, now: trace.snapshot(cursor), is_spent };
         let mut all = Vec::new();
@@ -80,17 +79,17 @@ impl Help {
     }
 
     /// Returns whether these processes could end the wait, rather than only seem able to.
-    pub(crate) fn is_real(&self) -> bool {
+    pub fn is_real(&self) -> bool {
         self.means != Means::HasForgotten
     }
 
     /// Returns whether only a limit of the model withholds this help.
-    pub(crate) const fn is_beyond_model(self) -> bool {
+    pub const fn is_beyond_model(self) -> bool {
         matches!(self.means, Means::Elects | Means::Retries)
     }
 
     /// Returns a sentence without its full stop.
-    pub(crate) fn words(self, trace: &Trace) -> String {
+    pub fn words(self, trace: &Trace) -> String {
         let setup = &trace.setup;
         let who = setup.display_names(self.helpers);
         let agree = |one, many| if self.helpers.len() == 1 { one } else { many };

@@ -14,14 +14,11 @@ mod waits;
 
 use alloc::vec::Vec;
 
-pub(crate) use replay::Replay;
-pub use serial::SerialRun;
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
 
-use crate::{
-    program::Workload,
-    protocol::{Decision, ProcessId, ProcessSet},
-    trace::Trace,
-};
+use crate::{program::Workload, trace::Trace};
+pub use replay::Replay;
+pub use serial::SerialRun;
 
 /// The state of a store's transactions and rows at one cursor. A transaction is identified by its
 /// client.
@@ -237,7 +234,7 @@ impl History {
     }
 
     /// Returns the transaction that a client retries, if any.
-    pub(crate) fn original_of(&self, client: ProcessId) -> Option<&Transaction> {
+    pub fn original_of(&self, client: ProcessId) -> Option<&Transaction> {
         self.transactions.get(self.workload.original_of(client.index())?)
     }
 }

@@ -13,25 +13,27 @@ use alloc::{
     vec::Vec,
 };
 
-pub use counted::Counted;
-pub use timers::awaited_in;
-pub(crate) use timers::timeout_in;
+use coordinator_protocols::protocol::{
+    Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
+};
 
 use super::verdict::failure;
 use crate::{
     event::{Event, Loss, MessageId},
     fault::Fault,
     program::Program,
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup},
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
         phrases::{self, Names},
     },
     trace::{Cut, End, Refused, Trace},
 };
+pub use counted::Counted;
+pub use timers::awaited_in;
+pub use timers::timeout_in;
 
 /// Returns a qualification for a partition whose sides share a machine, or else an empty string.
-pub(crate) fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {
+pub fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {
     let is_shared = |one| to.into_iter().any(|other| setup.share_host(one, other));
     if from.into_iter().any(is_shared) { " (except within a machine)" } else { "" }
 }
@@ -268,7 +270,8 @@ pub fn cut(setup: &Setup, cut: &Cut) -> String {
     format!("cut {} {between} {}", names(cut.from), names(cut.to))
 }
 
-pub(crate) fn capitalized(words: &str) -> String {
+/// Returns the words with an initial capital.
+pub fn capitalized(words: &str) -> String {
     let mut chars = words.chars();
     let first = chars.next().map_or_else(String::new, |first| first.to_uppercase().to_string());
     first + chars.as_str()

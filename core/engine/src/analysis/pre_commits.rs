@@ -1,6 +1,8 @@
 //! Recognises the protocols that have a PRE-COMMIT phase.
 
-use crate::{trace::Trace, vocabulary::commit::three_phase};
+use coordinator_protocols::vocabulary::commit::three_phase;
+
+use crate::trace::Trace;
 
 /// Returns whether a run is of a built-in three-phase commit.
 pub fn applies(trace: &Trace) -> bool {

@@ -10,21 +10,18 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::{
+    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
+    vocabulary::saga::ids,
+};
 use coordinator_workflow::Workflow;
+
+use super::workflow_progress::called;
+use crate::{event::Event, program::SetupExt, scenario::Scenario, trace::Trace};
 pub use events::{Choreography, Delivery, SagaEvent};
 pub use keys::{Key, KeyState, keys};
 pub use plan::{PlanStep, Reply, Request};
 pub use stock::Stock;
-
-use super::workflow_progress::called;
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::{Decision, Note, Phase, ProcessId, ProtocolFamily, Work},
-    scenario::Scenario,
-    trace::Trace,
-    vocabulary::saga::ids,
-};
 
 /// The progress of a saga at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -137,7 +134,7 @@ impl Backward {
 /// Returns the progress of each saga at a cursor. Empty for other protocol families.
 ///
 /// ```
-/// use coordinator_core::{analysis::saga_progress, scenario, simulate::simulate};
+/// use coordinator_engine::{analysis::saga_progress, scenario, simulate::simulate};
 ///
 /// let trace = simulate(&scenario::entry("saga-refused").expect("it is in the library").scenario());
 /// let [saga] = &saga_progress::at(&trace, trace.len())[..] else { panic!("one saga runs") };

@@ -93,7 +93,8 @@ impl ScriptWarning {
         Some(Self { kind: ScriptWarningKind::NeedlessRetry, sentence })
     }
 
-    pub(crate) fn of_false_conditions(trace: &Trace, cursor: u32) -> Option<Self> {
+    /// Returns a warning if the conditions of writes were false in the first `cursor` steps.
+    pub fn of_false_conditions(trace: &Trace, cursor: u32) -> Option<Self> {
         let has_conditions = !trace.setup.workload()?.conditional_writes().is_empty();
         let history = has_conditions.then(|| History::at(trace, cursor))??;
 

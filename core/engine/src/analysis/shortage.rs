@@ -1,17 +1,17 @@
 //! Finds what a blocked process of a built-in quorum protocol lacks.
 
-use super::stored_votes::StoredVotes;
-use crate::{
+use coordinator_protocols::{
     protocol::{ProcessId, ProcessSet, Setup, Status},
-    scenario::Scenario,
-    snapshot::Snapshot,
-    trace::Trace,
     vocabulary::commit::three_phase::{QUORUM_ID, QUORUM_PRE_ABORTED, QUORUM_PRE_COMMITTED},
 };
 
+use super::stored_votes::StoredVotes;
+use crate::{scenario::Scenario, snapshot::Snapshot, trace::Trace};
+
 /// A reason to wait that no further election or ballot would remove.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Shortage {
+#[expect(missing_docs, reason = "each variant describes its fields")]
+pub enum Shortage {
     /// The process reaches only this many processes, including itself.
     Sites(u32),
     /// The best-connected leader that the process reaches, or else the process itself, reaches only
@@ -22,21 +22,22 @@ pub(crate) enum Shortage {
 }
 
 /// Returns the size of a majority of `count` processes.
-pub(crate) const fn majority(count: u32) -> u32 {
+pub const fn majority(count: u32) -> u32 {
     count / 2 + 1
 }
 
 /// Returns whether a run is one of Q3PC or E3PC.
-pub(crate) fn has_site_quorums(scenario: &Scenario) -> bool {
+pub fn has_site_quorums(scenario: &Scenario) -> bool {
     scenario.is_built_in() && scenario.info().id == QUORUM_ID
 }
 
-pub(crate) fn is_e3pc(scenario: &Scenario) -> bool {
+/// Returns whether the run is one of enhanced three-phase commit.
+pub fn is_e3pc(scenario: &Scenario) -> bool {
     has_site_quorums(scenario) && scenario.info().variant_of(&scenario.options).id == "e3pc"
 }
 
 /// Returns the running processes with which `id` can exchange messages, including itself.
-pub(crate) fn peers(setup: &Setup, now: &Snapshot, id: ProcessId) -> ProcessSet {
+pub fn peers(setup: &Setup, now: &Snapshot, id: ProcessId) -> ProcessSet {
     let is_linked = |other| {
         setup.share_host(id, other) || (now.connected(id, other) && now.connected(other, id))
     };
@@ -44,7 +45,7 @@ pub(crate) fn peers(setup: &Setup, now: &Snapshot, id: ProcessId) -> ProcessSet 
 }
 
 /// Returns a process, and the running ones with which it can exchange messages, directly or not.
-pub(crate) fn reachable(setup: &Setup, now: &Snapshot, first: ProcessId) -> ProcessSet {
+pub fn reachable(setup: &Setup, now: &Snapshot, first: ProcessId) -> ProcessSet {
     let mut group = ProcessSet::one(first);
     let mut visited = ProcessSet::EMPTY;
     while let Some(member) = group.without(visited).into_iter().next() {
@@ -57,7 +58,7 @@ pub(crate) fn reachable(setup: &Setup, now: &Snapshot, first: ProcessId) -> Proc
 impl Shortage {
     /// Returns what the blocked process `id` lacks, or `None` if it has a usable quorum or its
     /// protocol needs none.
-    pub(crate) fn of(trace: &Trace, now: &Snapshot, id: ProcessId) -> Option<Self> {
+    pub fn of(trace: &Trace, now: &Snapshot, id: ProcessId) -> Option<Self> {
         if StoredVotes::applies(&trace.setup) {
             return Self::of_acceptors(&trace.setup, now, id);
         }

@@ -5,7 +5,7 @@
 //! run up to the cursor.
 //!
 //! ```
-//! use coordinator_core::{analysis::stored_votes::StoredVotes, scenario, simulate::simulate};
+//! use coordinator_engine::{analysis::stored_votes::StoredVotes, scenario, simulate::simulate};
 //!
 //! let trace = simulate(&scenario::entry("paxos-commit-two-leaders").unwrap().scenario());
 //! let votes = StoredVotes::at(&trace, trace.len()).unwrap();
@@ -15,16 +15,19 @@
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
-use crate::{
-    event::{Event, MessageId, Planned},
-    fault::Fault,
+use coordinator_protocols::{
     num::bounded,
     protocol::{
         Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, Purpose, Role, Setup, Status,
         WorkOutcome,
     },
-    trace::Trace,
     vocabulary::paxos::{PaxosMessage, facts, leading},
+};
+
+use crate::{
+    event::{Event, MessageId, Planned},
+    fault::Fault,
+    trace::Trace,
 };
 
 /// The state of the consensus on each participant's vote, at one cursor.
@@ -336,7 +339,7 @@ impl Acceptor {
 
 impl Leader {
     /// Returns the participants for which the leader is proposing Abort.
-    pub(crate) const fn proposed_aborts(&self) -> ProcessSet {
+    pub const fn proposed_aborts(&self) -> ProcessSet {
         self.proposal.no
     }
 

@@ -7,7 +7,7 @@ mod atomic_commit;
 mod blind_spots;
 mod blocking;
 mod decisions;
-pub(crate) mod design;
+pub mod design;
 mod disturbance;
 mod faults;
 mod misdeclared;
@@ -23,29 +23,32 @@ mod workflow;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-pub(crate) use atomic_commit::no_forgetting;
-pub use atomic_commit::{AtomicCommitReason, NonTriviality};
-pub(crate) use blind_spots::BlindSpots;
-pub use blocking::{Blocking, Bound};
-pub use faults::Unrepaired;
-pub use monitor::Monitor;
-pub use program::ProgramReason;
-pub(crate) use program::{RUNS, failure};
-pub(crate) use rule::{PropertyKind, PropertySet};
-pub use saga::{HalfDone, Place, SagaReason, StepCounts};
-pub(crate) use summary::{Conflicts, Summary};
-pub use termination::{Termination, Unfinished};
-pub(crate) use transactions::key;
-pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason};
-
+use coordinator_protocols::protocol::{
+    Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
+};
 use serde::Serialize;
 
 use crate::{
     program::{RunKind, SetupExt},
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily},
     snapshot::Snapshot,
     trace::Trace,
 };
+pub use atomic_commit::no_forgetting;
+pub use atomic_commit::{AtomicCommitReason, NonTriviality};
+pub use blind_spots::BlindSpots;
+pub use blocking::{Blocking, Bound};
+pub use faults::Unrepaired;
+pub use monitor::Monitor;
+pub use program::ProgramReason;
+pub(crate) use program::RUNS;
+pub use program::failure;
+pub use rule::PropertyKind;
+pub(crate) use rule::PropertySet;
+pub use saga::{HalfDone, Place, SagaReason, StepCounts};
+pub(crate) use summary::{Conflicts, Summary};
+pub use termination::{Termination, Unfinished};
+pub use transactions::key;
+pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason};
 
 /// The ids of the properties that any store can be [asked for](Verdict::asking), although it may
 /// not promise them.
@@ -58,7 +61,7 @@ pub const ON_REQUEST: [&str; 5] = {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     /// The family's properties, in the order of
-    /// [`FamilyInfo::properties`](crate::protocol::FamilyInfo). A store whose level is weaker by
+    /// [`FamilyInfo::properties`](coordinator_protocols::protocol::FamilyInfo). A store whose level is weaker by
     /// design has the anomalies that it prevents instead of `SER`.
     pub properties: Vec<Property>,
     /// The first decision of each process, in the order of the setup, even if it was reversed.
@@ -149,7 +152,7 @@ impl Reason {
     }
 
     /// Returns the reader, the key and the writer of a dirty read, if that is the evidence.
-    pub(crate) const fn dirty_read(&self) -> Option<(ProcessId, u8, ProcessId)> {
+    pub const fn dirty_read(&self) -> Option<(ProcessId, u8, ProcessId)> {
         match *self {
             Self::Transactions(TransactionReason::DirtyRead { reader, key, writer, .. }) => {
                 Some((reader, key, writer))

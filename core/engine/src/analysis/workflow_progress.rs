@@ -2,9 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::ProcessId;
 use coordinator_workflow::{StateId, TaskId};
 
-use crate::{event::Event, program::SetupExt, protocol::ProcessId, trace::Trace};
+use crate::{event::Event, program::SetupExt, trace::Trace};
 
 /// Returns the states whose tasks were called in the first `cursor` steps, in order. Empty unless a
 /// workflow runs.

@@ -17,18 +17,18 @@ const STATES: u64 = 50_000;
 
 /// The searches for the anomalies that a level allows.
 #[derive(Default)]
-pub(crate) struct AllowedAnomalies {
+pub struct AllowedAnomalies {
     /// The searches that have not finished, last first.
     searches: Vec<(Anomaly, Box<Strategy>)>,
     /// A run for each anomaly that has been found, and whether it is the run of the query's own
     /// scenario.
-    pub(crate) found: Vec<(Anomaly, Witness, bool)>,
+    pub found: Vec<(Anomaly, Witness, bool)>,
 }
 
 impl AllowedAnomalies {
     /// Starts the searches for a finished check. There are none unless it has found no violation of
     /// any property.
-    pub(crate) fn after(Check { query, target, result, .. }: &Check) -> Self {
+    pub fn after(Check { query, target, result, .. }: &Check) -> Self {
         let mut all = Self::default();
         if *result != QueryResult::None || !matches!(target, Target::Violated | Target::Safety) {
             return all;
@@ -52,12 +52,13 @@ impl AllowedAnomalies {
         all
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether the search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.searches.is_empty()
     }
 
     /// Searches about `states` more states.
-    pub(crate) fn advance(&mut self, states: u32) {
+    pub fn advance(&mut self, states: u32) {
         let Some((anomaly, mut search)) = self.searches.pop() else { return };
 
         // A fixed slice size makes the result independent of how the caller divides the work.

@@ -2,6 +2,9 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
+use coordinator_checker::Progress;
+use coordinator_protocols::protocol::{PropertyInfo, ProtocolFamily};
+
 use super::{
     Claim, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
     progress::NO_PROGRESS,
@@ -11,9 +14,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertyKind, PropertySet, Verdict},
-    checker::Progress,
     program::Reached,
-    protocol::{PropertyInfo, ProtocolFamily},
     simulate::simulate,
 };
 
@@ -24,7 +25,7 @@ const EXTRA_STATES: u64 = 300_000;
 /// fourfold for each of the next three cases, because a conclusive search discards them all.
 const LARGE: u64 = 40_000;
 
-/// The searches behind a [`Job`](crate::job::Job), which produce a result for each property.
+/// The searches behind a `Job`, which produce a result for each property.
 ///
 /// Fault-free runs are searched first, because they give the simplest counterexamples. Once a
 /// violation is found, the remaining properties are searched for a limited number of states. The
@@ -35,48 +36,57 @@ const LARGE: u64 = 40_000;
 /// reaches a limit, a monotonic proof is still attempted for the safety properties.
 pub struct Check {
     /// The query, without symmetry reduction if the main search has given that up.
-    pub(crate) query: Query,
-    pub(crate) asked_for_symmetry: bool,
-    pub(crate) target: Target,
+    pub query: Query,
+    /// Whether the original query had symmetry reduction.
+    pub asked_for_symmetry: bool,
+    /// The resolved form of the goal.
+    pub target: Target,
     /// The result for each property. Empty unless the goal is a property violation.
-    pub(crate) properties: Vec<PropertyRow>,
+    pub properties: Vec<PropertyRow>,
     /// The scenario's own run, once for each property that it violates, or once if it reaches another
     /// goal. It is left out if the query skips runs.
     given_runs: Vec<Witness>,
     /// Whether the result is a run that was given or replayed, rather than found by a search.
-    pub(crate) is_replayed: bool,
+    pub is_replayed: bool,
     /// The result of the main search.
-    pub(crate) result: QueryResult,
-    pub(crate) progress: Progress,
+    pub result: QueryResult,
+    /// The statistics of the main search.
+    pub progress: Progress,
     /// The searches that have not finished, last first.
     searches: Vec<(Phase, Strategy)>,
     smaller: SmallerSearches,
     /// The claim that a monotonic search has proved, and the ids of the properties that hold
     /// because of it.
-    pub(crate) proof: Option<(Claim, Vec<&'static str>)>,
+    pub proof: Option<(Claim, Vec<&'static str>)>,
     /// The blind spots of every run so far.
-    pub(crate) blind_spots: BlindSpots,
+    pub blind_spots: BlindSpots,
     /// The work of the finished searches in [`Phase::Others`].
     spent: u64,
     pub(crate) reached: Reached,
 }
 
 /// A property and its result.
-pub(crate) struct PropertyRow {
-    pub(crate) info: PropertyInfo,
-    pub(crate) kind: PropertyKind,
-    pub(crate) finding: Finding,
+pub struct PropertyRow {
+    /// The id and the name of the property.
+    pub info: PropertyInfo,
+    /// Whether it is a safety or a liveness property.
+    pub kind: PropertyKind,
+    /// The result so far.
+    pub finding: Finding,
 }
 
 /// The result for one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Finding {
+pub enum Finding {
     /// The goal is about other properties.
     NotAsked,
     /// No search has reached a result.
     Open,
+    /// No run within the bounds violates the property.
     Holds,
+    /// This run violates the property.
     Violated(Box<Witness>),
+    /// The search reached this limit first.
     Inconclusive(QueryLimit),
 }
 
@@ -90,7 +100,7 @@ enum Phase {
 }
 
 impl Check {
-    /// Starts a check without the searches that follow it in a [`Job`](crate::job::Job).
+    /// Starts a check without the searches that follow it in a `Job`.
     ///
     /// # Errors
     /// Fails in the same cases as [`explore`](super::explore).
@@ -99,7 +109,7 @@ impl Check {
     }
 
     /// Starts a check. Without `has_table`, only the search for the goal runs.
-    pub(crate) fn planned(query: &Query, has_table: bool) -> Result<Self, QueryError> {
+    pub fn planned(query: &Query, has_table: bool) -> Result<Self, QueryError> {
         let mut check = Self::unsearched(query, has_table)?;
         check.searches.push((Phase::Query, Strategy::new(query, check.target.clone())?));
         if !has_table {
@@ -188,7 +198,8 @@ impl Check {
         })
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether every search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.searches.is_empty() && (!self.is_too_large() || self.smaller.is_finished())
     }
 
@@ -200,7 +211,7 @@ impl Check {
     }
 
     /// Returns the smaller cases that have been answered, the smallest first.
-    pub(crate) fn smaller_cases(&self) -> &[(Query, QueryResult, Progress)] {
+    pub fn smaller_cases(&self) -> &[(Query, QueryResult, Progress)] {
         &self.smaller.answered
     }
 

@@ -10,49 +10,52 @@ mod tests;
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
-use locks::Locks;
+use coordinator_protocols::protocol::{Level, OptionKind, WorkOutcome};
 
 use crate::{
     analysis::history::{Replay, Wait},
     program::Workload,
-    protocol::{Level, OptionKind, WorkOutcome},
     scenario::{Draft, Environment, Link, Notes, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use locks::Locks;
 
 /// The result of the search for a deadlock.
-pub(crate) enum DeadlockSearch {
+pub enum DeadlockSearch {
     /// The transactions cannot deadlock without a fault, or the run is not one of a built-in store.
     None,
+    /// The simulator has reproduced a deadlock.
     Found(Box<Deadlock>),
     /// The locks allow a cycle of waits, but the simulator has not reproduced it.
     Unconfirmed,
 }
 
 /// A simulated run in which transactions wait for each other.
-pub(crate) struct Deadlock {
-    pub(crate) trace: Trace,
+pub struct Deadlock {
+    /// The record of the run.
+    pub trace: Trace,
     /// The first cursor at which the cycle stands.
-    pub(crate) cursor: u32,
-    pub(crate) cycle: Vec<Wait>,
+    pub cursor: u32,
+    /// The waits that form the cycle.
+    pub cycle: Vec<Wait>,
     /// A change after which the search finds no cycle.
-    pub(crate) remedy: Option<Remedy>,
+    pub remedy: Option<Remedy>,
 }
 
 /// A change to the locks of a script.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Remedy {
+pub struct Remedy {
     /// The keys that every transaction must lock in this order. It is empty if the order can stay.
-    pub(crate) lock_order: Vec<u8>,
+    pub lock_order: Vec<u8>,
     /// The keys to read `for update`, each with the transactions that would otherwise upgrade a
     /// shared lock on it.
-    pub(crate) for_update: Vec<(u8, Vec<u8>)>,
+    pub for_update: Vec<(u8, Vec<u8>)>,
 }
 
 impl DeadlockSearch {
     /// Searches every order of a scenario's statements, at its level and with its shards.
-    pub(crate) fn of(scenario: &Scenario) -> Self {
+    pub fn of(scenario: &Scenario) -> Self {
         let setup = scenario.setup();
         let Some(level) = Level::of(&setup) else { return Self::None };
         if uses_wait_die(scenario) {
@@ -74,7 +77,7 @@ impl DeadlockSearch {
 
 impl Deadlock {
     /// Returns a link that opens the run where the cycle stands.
-    pub(crate) fn link(&self) -> Link {
+    pub fn link(&self) -> Link {
         let (cursor, check) = (Some(self.cursor), Some(self.trace.digest()));
         Link { cursor, check, ..Link::new(self.trace.scenario.clone()) }
     }

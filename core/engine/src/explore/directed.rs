@@ -7,16 +7,17 @@ use crate::simulate::simulate;
 
 /// The scenario of a query with its own interventions, once for each combination of votes that the
 /// query covers.
-pub(crate) struct Directed {
+pub struct Directed {
     target: Target,
     /// The runs that have not been played, last first.
     waiting: Vec<Query>,
     /// Whether every intervention has taken effect in some run.
-    pub(crate) has_occurred: bool,
+    pub has_occurred: bool,
 }
 
 impl Directed {
-    pub(crate) fn new(query: &Query) -> Result<Self, QueryError> {
+    /// Prepares the search for the goal of a query.
+    pub fn new(query: &Query) -> Result<Self, QueryError> {
         let target = query.target()?;
         let mut waiting = voted_queries(query, &target, false)?;
         waiting.reverse();
@@ -24,7 +25,7 @@ impl Directed {
     }
 
     /// Plays one more run.
-    pub(crate) fn advance(&mut self) -> QueryResult {
+    pub fn advance(&mut self) -> QueryResult {
         let Some(query) = self.waiting.pop() else { return QueryResult::None };
         let witness = Witness::of(&self.target, query.scenario.clone(), 0);
         self.has_occurred = self.has_occurred || simulate(&witness.scenario).refused.is_empty();

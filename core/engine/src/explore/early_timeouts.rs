@@ -40,17 +40,17 @@ const CASES: [Case; 5] = [
 const SLICE: u32 = 256;
 
 /// The search for a violation that needs an early timeout.
-pub(crate) struct EarlyTimeouts {
+pub struct EarlyTimeouts {
     /// The searches that have not finished, last first, each with its limit.
     searches: Vec<(Query, Box<Strategy>, u64)>,
     /// The violation, once one has been found, and the query that it answers.
-    pub(crate) found: Option<(Query, Box<Witness>)>,
+    pub found: Option<(Query, Box<Witness>)>,
 }
 
 impl EarlyTimeouts {
     /// Starts the search for a finished check. Returns `None` unless the check has shown safety
     /// only for synchronous timing.
-    pub(crate) fn after(check: &Check) -> Option<Self> {
+    pub fn after(check: &Check) -> Option<Self> {
         let Check { query, target, result, proof, .. } = check;
         let holds_for_any_timing = query.timing == Timing::Asynchronous
             || query.budget.unbounded
@@ -83,12 +83,13 @@ impl EarlyTimeouts {
         Some(Self { searches, found: None })
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether the search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.searches.is_empty()
     }
 
     /// Searches about `states` more states.
-    pub(crate) fn advance(&mut self, states: u32) {
+    pub fn advance(&mut self, states: u32) {
         for _ in 0..states.div_ceil(SLICE) {
             let Some((query, mut search, limit)) = self.searches.pop() else { return };
             let mut work = || _ = search.advance(SLICE);

@@ -6,13 +6,11 @@ use alloc::{
 };
 use core::fmt;
 
+use coordinator_checker::{Limit, Progress};
 use serde::{Deserialize, Serialize};
 
 use super::{Query, QueryError, Witness, schedules::MAX_COPIES, strategy::Strategy};
-use crate::{
-    checker::{Limit, Progress},
-    program::{Program, Reached},
-};
+use crate::program::{Program, Reached};
 
 /// An incremental search for the goal of a [`Query`].
 pub trait Exploration {
@@ -59,9 +57,9 @@ pub enum QueryResult {
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub enum QueryLimit {
-    /// The search reached [`Limits::states`](crate::checker::Limits::states).
+    /// The search reached [`Limits::states`](coordinator_checker::Limits::states).
     States,
-    /// The search reached [`Limits::bytes`](crate::checker::Limits::bytes) or ran out of memory.
+    /// The search reached [`Limits::bytes`](coordinator_checker::Limits::bytes) or ran out of memory.
     Memory,
     /// The witness needs more interventions than a scenario may have
     /// ([`MAX_INTERVENTIONS`](crate::scenario::MAX_INTERVENTIONS)).
@@ -93,12 +91,12 @@ pub enum QueryLimit {
 
 impl QueryLimit {
     /// Returns the reason why the search of `query` was inconclusive. It is more specific than the [`Display`](fmt::Display) form.
-    pub(crate) fn explained(self, query: &Query) -> String {
+    pub fn explained(self, query: &Query) -> String {
         self.specific_reason(query).unwrap_or_else(|| self.to_string())
     }
 
     /// Returns a reason and a fix that concern the user's program rather than the settings, if there are any.
-    pub(crate) fn specific_reason(self, query: &Query) -> Option<String> {
+    pub fn specific_reason(self, query: &Query) -> Option<String> {
         let external = query.scenario.program.as_ref().and_then(Program::external)?;
         match self {
             Self::Copies => external.why_counted(),
@@ -108,7 +106,7 @@ impl QueryLimit {
     }
 
     /// Returns the general reason, without advice.
-    pub(crate) fn reason(self) -> String {
+    pub fn reason(self) -> String {
         String::from(match self {
             Self::States => "too many states",
             Self::Engine => {

@@ -6,15 +6,15 @@ mod search_bounds;
 
 use alloc::vec::Vec;
 
-pub use cell::{Cell, CellSearch};
-pub use search_bounds::SearchBounds;
+use coordinator_checker::Limits;
 
 use super::{Budget, Goal, Query, Timing};
 use crate::{
-    checker::Limits,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
+pub use cell::{Cell, CellSearch};
+pub use search_bounds::SearchBounds;
 
 /// A class of faults that an adversary may inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -13,6 +13,9 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_checker::{Limits, Progress};
+use coordinator_protocols::protocol::{Assumption, ProtocolFamily};
+
 use super::{
     Budget, Check, Grain, Method, Query, QueryError, QueryLimit, QueryResult, Target,
     progress::{NO_PROGRESS, together},
@@ -22,21 +25,23 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, RUNS},
-    checker::{Limits, Progress},
     program::Reached,
-    protocol::{Assumption, ProtocolFamily},
     scenario::Scenario,
 };
-pub(crate) use failure::{Failure, Source, is_run, judged_mistakes};
+pub use failure::Failure;
+pub use failure::Source;
+pub use failure::is_run;
+pub use failure::judged_mistakes;
 use plan::{BRIEF, Effort, Row, Size};
 use search::RunningSearch;
 pub use search::{FinishedSearch, PlannedSearch};
 
 /// A full check in progress.
-pub(crate) struct FullCheck {
+pub struct FullCheck {
     /// The given scenario, without faults.
-    pub(crate) query: Query,
-    pub(crate) assumptions: Vec<Assumption>,
+    pub query: Query,
+    /// The assumptions that exclude some of the searches.
+    pub assumptions: Vec<Assumption>,
     /// Whether the protocol can be checked with fewer participants than were given.
     has_small_case: bool,
     /// The searches that have no result yet.
@@ -44,15 +49,16 @@ pub(crate) struct FullCheck {
     /// The first of them, once it has begun.
     running: Option<RunningSearch>,
     /// The searches that found no violation, before any did.
-    pub(crate) finished: Vec<FinishedSearch>,
-    pub(crate) failure: Option<Failure>,
+    pub finished: Vec<FinishedSearch>,
+    /// The first violation, once there is one.
+    pub failure: Option<Failure>,
     /// The assumption under which the failure would not occur, until another violation shows that
     /// it is not enough.
     suggestion: Option<Assumption>,
     /// The size that a failing program probably needs.
-    pub(crate) larger_case: Option<Scenario>,
+    pub larger_case: Option<Scenario>,
     /// The steps for which `retriable` would exclude the failure.
-    pub(crate) endlessly_refused: BTreeSet<u8>,
+    pub endlessly_refused: BTreeSet<u8>,
     blind_spots: BlindSpots,
     reached: Reached,
     /// The statistics of the searches that have a result.
@@ -61,7 +67,7 @@ pub(crate) struct FullCheck {
 
 impl FullCheck {
     /// Starts the check of a query that allows no faults.
-    pub(crate) fn new(query: &Query, assumptions: Vec<Assumption>) -> Result<Self, QueryError> {
+    pub fn new(query: &Query, assumptions: Vec<Assumption>) -> Result<Self, QueryError> {
         if query.skip > 0 {
             return Err(QueryError::SkipInFullCheck);
         }
@@ -95,22 +101,23 @@ impl FullCheck {
         Ok(check)
     }
 
-    pub(crate) fn is_finished(&self) -> bool {
+    /// Returns whether no search is left to run.
+    pub fn is_finished(&self) -> bool {
         self.waiting.is_empty()
     }
 
     /// Returns the searches that will be needed unless one finds a violation, in order.
-    pub(crate) fn waiting(&self) -> impl Iterator<Item = &PlannedSearch> {
+    pub fn waiting(&self) -> impl Iterator<Item = &PlannedSearch> {
         self.waiting.iter()
     }
 
     /// Returns the statistics of all searches together.
-    pub(crate) fn progress(&self) -> Progress {
+    pub fn progress(&self) -> Progress {
         self.running.as_ref().map_or(self.progress, |it| together(&self.progress, it.progress))
     }
 
     /// Returns the first search whose limit makes the check inconclusive.
-    pub(crate) fn unfinished(&self) -> Option<&FinishedSearch> {
+    pub fn unfinished(&self) -> Option<&FinishedSearch> {
         self.finished.iter().find(|search| match search.result {
             QueryResult::Limit(limit) => search.planned.is_required || limit == QueryLimit::NoReply,
             QueryResult::None | QueryResult::Found(_) | QueryResult::Unfinished => false,
@@ -118,17 +125,18 @@ impl FullCheck {
     }
 
     /// Returns whether the program has shown that it needs all the participants that were given.
-    pub(crate) fn needs_given_size(&self) -> bool {
+    pub fn needs_given_size(&self) -> bool {
         !self.has_small_case && self.query.scenario.votes.len() > FEWEST
     }
 
     /// Returns the assumption that would exclude the failure, once nothing has refuted it.
-    pub(crate) fn suggestion(&self) -> Option<Assumption> {
+    pub fn suggestion(&self) -> Option<Assumption> {
         self.suggestion.filter(|_| self.is_finished())
     }
 
     /// Returns the result so far as a check of the failing search, or else of `passed`.
-    pub(crate) fn as_check(&self, passed: &Query) -> Check {
+    #[expect(clippy::missing_panics_doc, reason = "the check has validated its queries")]
+    pub fn as_check(&self, passed: &Query) -> Check {
         let (query, result) = match (&self.failure, self.unfinished()) {
             (Some(failure), _) => (&failure.query, QueryResult::Found(failure.run.clone())),
             (None, _) if !self.is_finished() => (passed, QueryResult::Unfinished),
@@ -144,7 +152,7 @@ impl FullCheck {
     }
 
     /// Searches about `states` more states.
-    pub(crate) fn advance(&mut self, states: u32) {
+    pub fn advance(&mut self, states: u32) {
         let Some(next) = self.waiting.front() else { return };
         if let Some(finished) = self.running.get_or_insert_with(|| next.start()).advance(states) {
             self.adopt(finished);
@@ -152,7 +160,7 @@ impl FullCheck {
     }
 
     /// Takes the result of a search. Returns `false`, and does nothing, unless it is the next one.
-    pub(crate) fn adopt(&mut self, search: FinishedSearch) -> bool {
+    pub fn adopt(&mut self, search: FinishedSearch) -> bool {
         if self.waiting.pop_front_if(|next| *next == search.planned).is_none() {
             return false;
         }

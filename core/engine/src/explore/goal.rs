@@ -5,16 +5,16 @@ mod condition;
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 use core::fmt;
 
-pub use condition::Condition;
+use coordinator_protocols::protocol::{Decision, ProtocolFamily, ProtocolInfo, Setup};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
     analysis::verdict::{Anomaly, Monitor, ON_REQUEST, PropertyKind, PropertySet},
     goal::{Expression, StateView},
-    protocol::{Decision, ProtocolFamily, ProtocolInfo, Setup},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::Scenario,
 };
+pub use condition::Condition;
 
 /// The condition that a search looks for. Its text form is an id (`violated`, `blocked`, `commit`, `none-knows`,
 /// `state:READY`) or an [`Expression`] such as `blocked(p1) and up(C)`.
@@ -290,7 +290,7 @@ impl Target {
     }
 
     /// Returns whether the target includes liveness violations.
-    pub(crate) const fn is_about_liveness(&self) -> bool {
+    pub const fn is_about_liveness(&self) -> bool {
         matches!(self, Self::Violated | Self::Properties(_) | Self::Undecided)
     }
 

@@ -3,9 +3,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{Level, WorkOutcome};
+
 use crate::{
     analysis::verdict::{Anomaly, Occurrence},
-    protocol::{Level, WorkOutcome},
     scenario::{Notes, Scenario, entry},
     simulate::{at_level, in_order, simulate},
 };

@@ -33,7 +33,8 @@ mod way_out;
 
 use alloc::{boxed::Box, rc::Rc, vec::Vec};
 
-use search::MonotonicSearch;
+use coordinator_checker::{Limits, Progress};
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::{
     Budget, Exploration, Grain, Query, QueryLimit, QueryResult, Target, Timing,
@@ -42,17 +43,12 @@ use super::{
     schedules::{Recipe, Reduction},
     votes::EveryVote,
 };
-use crate::{
-    analysis::verdict::BlindSpots,
-    checker::{Limits, Progress},
-    fault::BUDGET_KINDS,
-    program::Reached,
-    protocol::ProtocolFamily,
-};
+use crate::{analysis::verdict::BlindSpots, fault::BUDGET_KINDS, program::Reached};
+use search::MonotonicSearch;
 
 /// A statement that the monotonic search can prove.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Claim {
+pub enum Claim {
     /// No safety property of the target is violated.
     Safety,
     /// No process is ever blocked.
@@ -253,7 +249,7 @@ impl Exploration for Proof {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{explore::reduction::Tabulation, protocols::ProtocolId, scenario::Draft};
+    use crate::{explore::reduction::Tabulation, registry::ProtocolId, scenario::Draft};
 
     fn proof(draft: Draft) -> Proof {
         let budget = Budget { unbounded: true, ..Budget::NONE };

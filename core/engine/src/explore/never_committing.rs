@@ -5,13 +5,14 @@
 
 use alloc::{boxed::Box, format, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Role, WorkOutcome};
+
 use super::{
     Check, Exploration, Goal, Method, Query, QueryResult, Target, Witness, strategy::Strategy,
 };
 use crate::{
     analysis::verdict::Monitor,
     program::{Program, SetupExt},
-    protocol::{Decision, ProcessId, ProcessSet, Role, WorkOutcome},
     scenario::Draft,
     simulate::simulate,
 };
@@ -21,22 +22,22 @@ const SLICE: u32 = 256;
 
 /// The searches for a run in which each transaction commits.
 #[derive(Default)]
-pub(crate) struct NeverCommitting {
+pub struct NeverCommitting {
     /// The transactions that have no result yet, each with its query.
     waiting: Vec<(ProcessId, Query)>,
     /// The search for the last of those transactions, once it has begun.
     search: Option<Box<Strategy>>,
     /// The transactions that commit in no run without faults.
-    pub(crate) found: ProcessSet,
+    pub found: ProcessSet,
     /// One of those runs, if there is such a transaction.
-    pub(crate) run: Option<Witness>,
+    pub run: Option<Witness>,
     /// The transactions whose searches have reached a limit.
-    pub(crate) undecided: ProcessSet,
+    pub undecided: ProcessSet,
 }
 
 impl NeverCommitting {
     /// Prepares the searches for a finished check. There are none unless a user's store has passed.
-    pub(crate) fn after(Check { query, target, result, .. }: &Check) -> Self {
+    pub fn after(Check { query, target, result, .. }: &Check) -> Self {
         let setup = query.scenario.setup();
         if *result != QueryResult::None || !target.is_about_properties() || !setup.has_source() {
             return Self::default();
@@ -59,12 +60,13 @@ impl NeverCommitting {
         Self { waiting: clients.map(|id| (id, query_for(id))).collect(), ..Self::default() }
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether the search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.waiting.is_empty()
     }
 
     /// Searches about `states` more states.
-    pub(crate) fn advance(&mut self, states: u32) {
+    pub fn advance(&mut self, states: u32) {
         for _ in 0..states.div_ceil(SLICE) {
             let Some(&(client, ref query)) = self.waiting.last() else { return };
             let program = query.scenario.program.clone();

@@ -2,30 +2,33 @@
 
 use alloc::boxed::Box;
 
+use coordinator_checker::Progress;
+use coordinator_protocols::protocol::{Level, WorkOutcome};
+
 use super::{
     Check, Exploration, Query, QueryResult, Witness, early_timeouts::has_early_timeout,
     strategy::Strategy,
 };
 use crate::{
     analysis::verdict::Anomaly,
-    checker::Progress,
     fault::Nature,
-    protocol::{Level, WorkOutcome},
     scenario::{Draft, Environment, Notes},
     simulate::{on_one_shard, simulate},
 };
 
 /// The search of a store's script on one shard, with the same goal, faults and timing.
-pub(crate) struct OneShardSearch {
-    pub(crate) query: Query,
+pub struct OneShardSearch {
+    /// The query, with all keys on one shard.
+    pub query: Query,
     search: Option<Box<Strategy>>,
-    pub(crate) result: QueryResult,
+    /// The result so far.
+    pub result: QueryResult,
 }
 
 impl OneShardSearch {
     /// Starts the search for a finished check, if that has found an anomaly of a built-in store
     /// with several shards. There is none if a replay already shows that one shard is enough.
-    pub(crate) fn after(check: &Check) -> Option<Self> {
+    pub fn after(check: &Check) -> Option<Self> {
         let QueryResult::Found(run) = &check.result else { return None };
         let is_anomaly = run.property.is_some_and(|id| id == "SER" || Anomaly::named(id).is_some());
         let scenario = &check.query.scenario;
@@ -55,12 +58,13 @@ impl OneShardSearch {
         Some(Self { query, search, result: QueryResult::Unfinished })
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether the search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.search.is_none()
     }
 
     /// Searches about `states` more states.
-    pub(crate) fn advance(&mut self, states: u32) -> Option<Progress> {
+    pub fn advance(&mut self, states: u32) -> Option<Progress> {
         let search = self.search.as_mut()?;
         let progress = search.advance(states);
         self.result = search.answer();

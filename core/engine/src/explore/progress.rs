@@ -1,6 +1,6 @@
 //! Combines the statistics of searches that run one after another.
 
-use crate::checker::{Progress, SearchOutcome};
+use coordinator_checker::{Progress, SearchOutcome};
 
 /// The statistics before any search has run.
 pub(super) const NO_PROGRESS: Progress = Progress {

@@ -2,11 +2,13 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
+use coordinator_checker::Progress;
+
 use super::{
     Exploration, Query, QueryError, QueryResult, explore,
     progress::{NO_PROGRESS, together},
 };
-use crate::{checker::Progress, program::Reached};
+use crate::program::Reached;
 
 /// A search that tries several queries in order and stops at the first witness. If there is no
 /// witness, it reports the first limit reached, if any. Statistics are summed over the queries,

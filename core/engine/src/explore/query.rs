@@ -6,16 +6,18 @@ use core::{
     ops::Deref,
 };
 
+use coordinator_checker::Limits;
+use coordinator_protocols::protocol::{
+    ProcessId, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome,
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{Condition, Goal, Method, SearchSettings, Target};
 use crate::{
     analysis::verdict::{Monitor, Promise, PropertyKind},
-    checker::Limits,
     fault::{BUDGET_KINDS, Budget, FaultKind},
     goal::{Atom, Expression, NotSearchable, ParseError},
-    protocol::{ProcessId, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome},
     scenario::Scenario,
 };
 
@@ -24,7 +26,7 @@ use crate::{
 pub struct Query {
     /// The protocol, options and votes to search. Interventions, environment and seed are ignored.
     pub scenario: Scenario,
-    /// The settings that a user can choose. Only a [`JobBuilder`](crate::job::JobBuilder) reads
+    /// The settings that a user can choose. Only a `JobBuilder` reads
     /// their scope and refusals.
     pub settings: SearchSettings,
     /// Whether synchronous timing fires a program's timers in the order of their declared lengths.
@@ -36,7 +38,7 @@ pub struct Query {
     /// program in another language as early as that of a built-in protocol. Preparing the reductions
     /// calls the program far more often than a small search does.
     pub is_large: bool,
-    /// Whether a store must be serialisable, even if its level promises less. A [`Job`](crate::job::Job)
+    /// Whether a store must be serialisable, even if its level promises less. A `Job`
     /// sets this unless the scenario is a bare protocol, because a user asks about the transactions.
     pub judges_script: bool,
 }
@@ -383,7 +385,7 @@ impl Query {
     }
 
     /// Returns whether the declared lengths of a program's timers decide when they fire.
-    pub(crate) fn follows_timer_lengths(&self) -> bool {
+    pub fn follows_timer_lengths(&self) -> bool {
         self.trusts_timer_lengths
             && self.timing == Timing::Synchronous
             && !self.budget.unbounded
@@ -396,7 +398,7 @@ impl Query {
     /// Real timers keep that order only if they were armed at about the same time, which a fault of
     /// the network or of a log can prevent. The past faults are read from the budget, because no
     /// reduction erases it.
-    pub(crate) fn orders_timeouts(&self, setup: &Setup, left: &Budget) -> bool {
+    pub fn orders_timeouts(&self, setup: &Setup, left: &Budget) -> bool {
         let has_occurred = |kind| left.count(kind) < self.budget.count(kind);
         let keeps_order = |kind: FaultKind| {
             kind.info().halts

@@ -9,21 +9,23 @@ mod walker;
 
 use alloc::{boxed::Box, vec::Vec};
 
-use archive::Archive;
-use walker::{Ending, Walk, Walker};
+use coordinator_checker::Model;
+use coordinator_protocols::num::bounded;
 
 use super::{
     Query, QueryError, QueryLimit, QueryResult, ScheduleStep, Target, Witness,
     schedules::{MAX_COPIES, Packed, Recipe, Schedules},
     votes::{EveryVote, voted_queries},
 };
-use crate::{checker::Model, num::bounded, simulate::Random};
+use crate::simulate::Random;
+use archive::Archive;
+use walker::{Ending, Walk, Walker};
 
 /// The size at which the caches of the model and the archive are discarded.
 const MAX_BYTES: u64 = 96 << 20;
 
 /// A fixed number of random runs. A result of [`QueryResult::None`] is not a proof.
-pub(crate) struct RandomRuns {
+pub struct RandomRuns {
     target: Target,
     /// The queries for the remaining combinations of votes, last first, each with its remaining
     /// number of runs.
@@ -31,13 +33,13 @@ pub(crate) struct RandomRuns {
     model: Option<(Packed<32>, Archive)>,
     seed: u32,
     /// The number of steps taken so far.
-    pub(crate) steps: u64,
+    pub steps: u64,
 }
 
 impl RandomRuns {
     /// Prepares the runs. Half of them have only YES votes, because most of a protocol runs only
     /// then.
-    pub(crate) fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
+    pub fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
         let target = query.target()?;
         if query.budget.unbounded || query.symmetry || query.skip > 0 {
             let why = "random runs need a fault budget, and support neither symmetry nor skipping";
@@ -61,7 +63,7 @@ impl RandomRuns {
     }
 
     /// Takes about this number of steps.
-    pub(crate) fn advance(&mut self, steps: u32) -> QueryResult {
+    pub fn advance(&mut self, steps: u32) -> QueryResult {
         let until = self.steps + u64::from(steps);
         while self.steps < until {
             let Some((query, runs)) = self.waiting.pop() else { return QueryResult::None };

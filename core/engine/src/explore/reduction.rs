@@ -16,11 +16,12 @@ mod tabulation;
 
 use alloc::{boxed::Box, vec::Vec};
 
-use dead_messages::LiveMessages;
-pub(super) use tabulation::{Tabulated, Tabulation};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::schedules::{Activity, Interner, SharedProcesses, Stimulus};
-use crate::{event::Event, program::Reached, protocol::ProcessId};
+use crate::{event::Event, program::Reached};
+use dead_messages::LiveMessages;
+pub(super) use tabulation::{Tabulated, Tabulation};
 
 /// The minimised transition tables of all processes, for every vote and every fault that a budget
 /// allows.

@@ -24,8 +24,10 @@ mod state;
 
 use alloc::{vec, vec::Vec};
 
-pub use state::State;
-use state::{Seen, forget_attempts, in_order};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Context, Machine, ProcessId, ProcessSet, Runnable, Setup, WorkOutcome},
+};
 
 use super::{
     Envelope, Grain, ScheduleStep, Target, Timing,
@@ -35,12 +37,12 @@ use super::{
 use crate::{
     event::{Event, MessageId},
     fault::{FAULTS, Fault, FaultKind},
-    num::bounded,
     program::{AttemptHorizons, SetupExt},
-    protocol::{Context, Machine, ProcessId, ProcessSet, Runnable, Setup, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
     world::{Action, World},
 };
+pub use state::State;
+use state::{Seen, forget_attempts, in_order};
 
 /// A simple model of all schedules of protocol `P`, used to test the optimised search.
 #[derive(Clone, Debug)]
@@ -63,7 +65,7 @@ impl<P: Runnable> ReferenceModel<P> {
     /// If the goal has no [target](Query::target), or the scenario limits its refusals.
     pub fn new(query: &Query) -> Result<Self, QueryError> {
         let setup = query.scenario.setup();
-        if crate::protocol::RefusalsLeft::new(&setup).limits_any() {
+        if coordinator_protocols::protocol::RefusalsLeft::new(&setup).limits_any() {
             let why =
                 "this engine does not support `refusals` or `retriable`: use the default engine";
             return Err(QueryError::Conflict(why));

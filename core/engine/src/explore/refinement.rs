@@ -13,6 +13,9 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
+use coordinator_checker::{Limit, Progress, Search, SearchOutcome};
+use coordinator_protocols::num::bounded;
+
 use super::{
     Exploration, Query, QueryLimit, QueryResult, Target, Witness,
     progress::{NO_PROGRESS, together},
@@ -21,8 +24,6 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
-    checker::{Limit, Progress, Search, SearchOutcome},
-    num::bounded,
     program::Reached,
     scenario::{Draft, Environment},
     simulate::steer,

@@ -2,6 +2,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    ProcessId, ProcessSet, RefusalsLeft, Runnable, Setup, Work, WorkOutcome,
+};
+
 use super::{
     query::Query,
     schedules::{Envelope, ScheduleStep, pauses},
@@ -9,7 +13,6 @@ use super::{
 use crate::{
     event::{Event, MessageId},
     fault::{Budget, Fault},
-    protocol::{ProcessId, ProcessSet, RefusalsLeft, Runnable, Setup, Work, WorkOutcome},
     scenario::{Invalid, Scenario, WorkOutcomes},
     simulate::{steer, without_order},
     world::{Action, World},

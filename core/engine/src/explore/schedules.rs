@@ -37,25 +37,7 @@ mod undeliverable;
 use alloc::{boxed::Box, vec::Vec};
 use core::{convert::Infallible, fmt};
 
-use environment::{EnvironmentState, EnvironmentStep, EnvironmentTable};
-use node_transitions::{Change, NodeTransitions};
-use repeated_records::RepeatRule;
-use searched::Searched;
-use symmetry::Symmetry;
-
-pub(super) use copies::Copies;
-pub(crate) use copies::MAX_COPIES;
-pub(crate) use cuts::MAX_SPLIT_MACHINES;
-pub(super) use interner::{Interner, Memo};
-pub(super) use obligations::Obligations;
-pub(super) use packed::{Move, Packed};
-pub(super) use pause::pauses;
-pub use processes::Envelope;
-pub(super) use processes::{
-    Activity, Beginning, Detail, MakeProcesses, NodeView, Processes, SharedProcesses, Stimulus,
-};
-pub(super) use protocol_processes::ProcessesOf;
-pub(super) use reduced::Reduction;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Runnable, Setup, Work};
 
 use super::{
     goal::Target,
@@ -66,10 +48,27 @@ use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     fault::{Budget, Fault, FaultKind},
     program::Reached,
-    protocol::{ProcessId, ProcessSet, Runnable, Setup, Work},
-    protocols::Visit,
+    registry::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
+pub(super) use copies::Copies;
+pub(crate) use copies::MAX_COPIES;
+pub use cuts::MAX_SPLIT_MACHINES;
+use environment::{EnvironmentState, EnvironmentStep, EnvironmentTable};
+pub(super) use interner::{Interner, Memo};
+use node_transitions::{Change, NodeTransitions};
+pub(super) use obligations::Obligations;
+pub(super) use packed::{Move, Packed};
+pub(super) use pause::pauses;
+pub use processes::Envelope;
+pub(super) use processes::{
+    Activity, Beginning, Detail, MakeProcesses, NodeView, Processes, SharedProcesses, Stimulus,
+};
+pub(super) use protocol_processes::ProcessesOf;
+pub(super) use reduced::Reduction;
+use repeated_records::RepeatRule;
+use searched::Searched;
+use symmetry::Symmetry;
 
 /// The slot of the network in a row. The network and environment precede the processes.
 const NETWORK: usize = 0;

@@ -8,16 +8,18 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_checker::Limits;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{MAX_REFUSALS, ProtocolInfo, REFUSALS},
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{Budget, Goal, Grain, Method, Query, Timing, query::not_applicable};
 use crate::{
     analysis::verdict::Anomaly,
-    checker::Limits,
     fault::BUDGET_KINDS,
-    num::bounded,
-    protocol::{MAX_REFUSALS, ProtocolInfo, REFUSALS},
     scenario::{
         Scenario,
         query::{escaped, unescaped},
@@ -330,7 +332,7 @@ impl SearchSettings {
 
 /// Returns a scenario whose refusals end after this many, so that a witness replays with them.
 /// Returns `None` if the protocol's refusals cannot end.
-pub(crate) fn with_refusals(scenario: &Scenario, refusals: u8) -> Option<Scenario> {
+pub fn with_refusals(scenario: &Scenario, refusals: u8) -> Option<Scenario> {
     let mut draft = scenario.draft();
     match draft.set_option(REFUSALS.id, refusals) {
         Err(_) if refusals > 0 => None,
@@ -359,7 +361,7 @@ fn within(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocols::ProtocolId;
+    use crate::registry::ProtocolId;
 
     #[test]
     fn settings_come_back_from_their_text() {

@@ -2,11 +2,14 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Decision, ProcessSet},
+};
+
 use crate::{
     analysis::verdict::{Occurrence, Ruling, Verdict},
     event::Event,
-    num::bounded,
-    protocol::{Decision, ProcessSet},
     scenario::{Fault, Intervention, Scenario, Trigger},
     simulate::{is_recorded, simulate},
     trace::Trace,

@@ -9,6 +9,9 @@ mod orders;
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
+use coordinator_checker::Progress;
+use coordinator_protocols::protocol::Level;
+
 use super::{
     Check, Exploration, Query, QueryLimit, QueryResult, Target, Witness, strategy::Strategy,
 };
@@ -17,9 +20,7 @@ use crate::{
         history::History,
         script_warning::{false_writes, holds_after},
     },
-    checker::Progress,
     program::{SetupExt, Workload, workload::ConditionalWrite},
-    protocol::Level,
     scenario::{Draft, Notes, Scenario},
     simulate::simulate,
 };
@@ -28,7 +29,7 @@ use crate::{
 const STATES_PER_ORDER: u32 = 256;
 
 /// The result of leaving out some writes.
-pub(crate) enum Skipped {
+pub enum Skipped {
     /// No run without the writes reaches the goal.
     Harmless,
     /// A run reaches the goal without these writes, and all their conditions are false in it.
@@ -40,16 +41,18 @@ pub(crate) enum Skipped {
 }
 
 /// The searches without each conditional write.
-pub(crate) struct SkippedWrites {
+pub struct SkippedWrites {
     query: Query,
     target: Target,
-    pub(crate) workload: Workload,
+    /// The script, with all its writes.
+    pub workload: Workload,
     /// The number of writes whose conditions may be false.
     candidates: usize,
     /// The sets of writes that have no result yet. The first is being searched.
-    pub(crate) waiting: Vec<Vec<ConditionalWrite>>,
+    pub waiting: Vec<Vec<ConditionalWrite>>,
     stage: Stage,
-    pub(crate) results: Vec<(Vec<ConditionalWrite>, Skipped)>,
+    /// The result for each set of omitted writes.
+    pub results: Vec<(Vec<ConditionalWrite>, Skipped)>,
 }
 
 enum Stage {
@@ -62,10 +65,10 @@ enum Stage {
 impl SkippedWrites {
     /// The largest number of conditional writes whose combinations are searched, which takes 11
     /// more searches.
-    pub(crate) const MAX_COMBINED: usize = 4;
+    pub const MAX_COMBINED: usize = 4;
 
     /// Prepares the searches for a finished check, if that has shown that no run reaches its goal.
-    pub(crate) fn after(check: &Check) -> Option<Self> {
+    pub fn after(check: &Check) -> Option<Self> {
         let workload = check.query.scenario.setup().workload()?.clone();
         if check.result != QueryResult::None || check.query.skip > 0 {
             return None;
@@ -87,13 +90,14 @@ impl SkippedWrites {
         })
     }
 
-    pub(crate) const fn is_finished(&self) -> bool {
+    /// Returns whether the search has ended.
+    pub const fn is_finished(&self) -> bool {
         self.waiting.is_empty()
     }
 
     /// Returns whether each write is harmless alone, but there are too many to search their
     /// combinations.
-    pub(crate) fn has_too_many_writes(&self) -> bool {
+    pub fn has_too_many_writes(&self) -> bool {
         self.is_finished()
             && self.candidates > Self::MAX_COMBINED
             && self.results.iter().all(|(_, result)| matches!(result, Skipped::Harmless))
@@ -101,7 +105,7 @@ impl SkippedWrites {
 
     /// Searches about `states` more states, and returns the progress of the current search, if
     /// there is one.
-    pub(crate) fn advance(&mut self, states: u32) -> Option<Progress> {
+    pub fn advance(&mut self, states: u32) -> Option<Progress> {
         let writes = self.waiting.first()?.clone();
         let mut progress = None;
         let result = match core::mem::replace(&mut self.stage, Stage::Idle) {

@@ -6,13 +6,11 @@ use alloc::{
 };
 use core::fmt::{self, Display, Formatter};
 
+use coordinator_protocols::protocol::WorkOutcome;
 use serde::{Deserialize, Serialize};
 
 use super::{Goal, Grain, Query};
-use crate::{
-    protocol::WorkOutcome,
-    scenario::{Draft, Scenario},
-};
+use crate::scenario::{Draft, Scenario};
 
 /// A reduced version of a query, with the same protocol, goal and fault budget but fewer states.
 /// Its result does not necessarily hold for the original query.
@@ -71,7 +69,7 @@ pub(super) const FEWEST: usize = 2;
 
 impl Query {
     /// Returns a case with fewer states: two participants, few retries
-    /// ([`small_search`](crate::protocol::ProtocolInfo::small_search)), and crashes only between
+    /// ([`small_search`](coordinator_protocols::protocol::ProtocolInfo::small_search)), and crashes only between
     /// inputs. A query that is already this small is reduced to one participant; after that, the
     /// result is `None`.
     pub fn smaller_case(&self) -> Option<SmallerCase> {
@@ -149,7 +147,7 @@ mod tests {
     use super::*;
     use crate::{
         explore::{Budget, SearchSettings},
-        protocols::ProtocolId,
+        registry::ProtocolId,
     };
 
     fn query(protocol: &str, votes: &[WorkOutcome]) -> Query {

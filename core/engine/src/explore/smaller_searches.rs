@@ -3,15 +3,14 @@
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
+use coordinator_checker::{Limits, Progress};
+use coordinator_protocols::num::bounded;
+
 use super::{
     Exploration, Method, Query, QueryLimit, QueryResult, Target, smaller_case::FEWEST,
     strategy::Strategy,
 };
-use crate::{
-    checker::{Limits, Progress},
-    num::bounded,
-    scenario::Draft,
-};
+use crate::scenario::Draft;
 
 /// The searches of ever larger cases of a query. They end at the first case that has a witness or
 /// is inconclusive.

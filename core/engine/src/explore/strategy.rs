@@ -13,6 +13,7 @@
 
 use alloc::{boxed::Box, rc::Rc};
 
+use coordinator_checker::Progress;
 use coordinator_workflow::Workflow;
 
 use super::{
@@ -25,7 +26,6 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet, RUNS},
-    checker::Progress,
     program::{Program, Reached},
 };
 

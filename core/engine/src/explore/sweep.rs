@@ -7,8 +7,9 @@
 
 use alloc::vec::Vec;
 
+use coordinator_checker::Search;
+
 use super::schedules::{Move, Obligations, Packed};
-use crate::checker::Search;
 
 #[derive(Default)]
 pub(super) struct Sweep {

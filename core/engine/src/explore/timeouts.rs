@@ -5,35 +5,37 @@
 
 use alloc::collections::BTreeMap;
 
-use crate::{
-    event::Event,
-    protocol::{ProcessId, ProcessSet},
-    simulate::forced_timeouts,
-    trace::Trace,
-};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use crate::{event::Event, simulate::forced_timeouts, trace::Trace};
 
 /// A timer of a process, identified by its kind.
-pub(crate) type ProcessTimer = (ProcessId, u8);
+pub type ProcessTimer = (ProcessId, u8);
 
 /// A timer that fires although a shorter one is due first.
-pub(crate) struct Overtaking {
-    pub(crate) step: u32,
-    pub(crate) longer: ProcessTimer,
-    pub(crate) shorter: ProcessTimer,
+pub struct Overtaking {
+    /// The step at which the timer fires.
+    pub step: u32,
+    /// The timer that fires.
+    pub longer: ProcessTimer,
+    /// The timer that was due first.
+    pub shorter: ProcessTimer,
 }
 
 /// A timeout that a perfect failure detector would not cause.
-pub(crate) struct Suspicion {
-    pub(crate) step: u32,
-    pub(crate) process: ProcessId,
+pub struct Suspicion {
+    /// The step at which the timer fires.
+    pub step: u32,
+    /// The process that owns the timer.
+    pub process: ProcessId,
     /// The awaited processes that are wrongly suspected.
-    pub(crate) suspected: ProcessSet,
+    pub suspected: ProcessSet,
     /// Whether a message from each of them is in flight. Otherwise they are up and reachable.
-    pub(crate) is_in_flight: bool,
+    pub is_in_flight: bool,
 }
 
 /// Returns the first forced timeout that overtakes a shorter timer.
-pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
+pub fn overtaking(trace: &Trace) -> Option<Overtaking> {
     let info = trace.scenario.info();
     let length = |kind: u8| u32::from(info.timers[usize::from(kind)].timeouts);
 
@@ -70,7 +72,7 @@ pub(crate) fn overtaking(trace: &Trace) -> Option<Overtaking> {
 
 /// Returns the first forced timeout that suspects a live process, other than the one in the step
 /// `except`.
-pub(crate) fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion> {
+pub fn suspicion(trace: &Trace, except: Option<u32>) -> Option<Suspicion> {
     let mut others = forced_timeouts(trace).into_iter().filter(|it| except != Some(it.step));
     others.find_map(|it| Suspicion::of(trace, it.step, it.process, it.awaited))
 }

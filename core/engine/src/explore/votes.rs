@@ -2,6 +2,9 @@
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
+use coordinator_checker::Progress;
+use coordinator_protocols::protocol::{Runnable, Setup, WorkOutcome};
+
 use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
     progress::{NO_PROGRESS, together},
@@ -10,10 +13,8 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
-    checker::Progress,
     program::{Program, Reached},
-    protocol::{Runnable, Setup, WorkOutcome},
-    protocols::Visit,
+    registry::Visit,
     scenario::{Draft, Scenario},
 };
 

@@ -2,11 +2,12 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
+
 use super::Target;
 use crate::{
     analysis::verdict::{Monitor, Property, Ruling, Verdict},
     goal::TraceState,
-    protocol::{Decision, ProcessId, ProcessSet},
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
     trace::Trace,

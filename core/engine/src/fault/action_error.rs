@@ -5,10 +5,10 @@ use alloc::{
     string::{String, ToString},
 };
 
+use coordinator_protocols::protocol::{ProcessId, Setup};
 use thiserror::Error;
 
 use super::{Label, MessageRef};
-use crate::protocol::{ProcessId, Setup};
 
 /// The reason why an action is impossible. If the error has an [`ActionError::subject`], its text
 /// is meant to follow that process's name. Otherwise the text is a complete sentence.

@@ -2,12 +2,13 @@
 
 use alloc::{format, string::String};
 
-use super::{Fault, MAX_TICK, MessageRef, Target};
-use crate::{
+use coordinator_protocols::{
     num,
-    program::SetupExt,
     protocol::{ProcessId, ProcessSet, ProtocolInfo, Setup},
 };
+
+use super::{Fault, MAX_TICK, MessageRef, Target};
+use crate::program::SetupExt;
 
 impl Fault {
     /// Checks that the fault is possible in some run of the protocol. The error is a sentence

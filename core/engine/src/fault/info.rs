@@ -2,8 +2,9 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::ProcessId;
+
 use super::{DiskFault, FaultKind};
-use crate::protocol::ProcessId;
 
 /// The metadata of a kind of fault.
 #[derive(Clone, Copy, Debug)]

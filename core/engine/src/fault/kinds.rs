@@ -320,7 +320,7 @@ impl Budget {
     }
 
     /// Returns whether the budget allows a message to be lost, duplicated or cut off.
-    pub(crate) const fn disturbs_network(&self) -> bool {
+    pub const fn disturbs_network(&self) -> bool {
         self.unbounded || self.losses > 0 || self.duplicates > 0 || self.cuts > 0
     }
 

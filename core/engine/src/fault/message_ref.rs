@@ -3,9 +3,8 @@
 use alloc::{format, string::String};
 
 use arrayvec::ArrayString;
+use coordinator_protocols::protocol::ProcessId;
 use serde::{Deserialize, Serialize};
-
-use crate::protocol::ProcessId;
 
 /// A reference to a message that stays valid across runs. It identifies the message by position (the 2nd message
 /// from p1 to C) or by label (the 1st YES from p1 to C).

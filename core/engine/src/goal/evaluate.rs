@@ -3,6 +3,11 @@
 use alloc::vec::Vec;
 use core::cell::OnceCell;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, Setup, Status},
+};
+
 use super::{Atom, Comparison, Counter, Expression, Number, Predicate};
 use crate::{
     analysis::{
@@ -10,8 +15,6 @@ use crate::{
         verdict::{Monitor, Ruling, Verdict},
     },
     fault::Nature,
-    num::bounded,
-    protocol::{Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, Setup, Status},
     snapshot::Snapshot,
     trace::Trace,
 };
@@ -210,7 +213,7 @@ impl Expression {
 
     /// Returns the first cursor at which the expression holds, if any. It must be
     /// [searchable](Self::searchable).
-    pub(crate) fn first_cursor(&self, trace: &Trace) -> Option<u32> {
+    pub fn first_cursor(&self, trace: &Trace) -> Option<u32> {
         TraceState::first(trace, trace.len(), |state| self.holds_in(state))
     }
 

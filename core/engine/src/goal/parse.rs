@@ -2,6 +2,11 @@
 
 use alloc::{borrow::ToOwned, boxed::Box, format, string::String, vec, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{Decision, ProcessId, ProtocolInfo, Setup},
+    words::alternatives,
+};
+
 use super::{
     Atom, Comparison, Counter, Expression, Number, ParseError, Predicate, role_states,
     scan::{CONDITIONS, Scanner, Token, unknown},
@@ -9,9 +14,7 @@ use super::{
 use crate::{
     analysis::verdict::{Monitor, ON_REQUEST},
     nearest::nearest,
-    protocol::{Decision, ProcessId, ProtocolInfo, Setup},
     scenario::Scenario,
-    words::alternatives,
 };
 
 /// The maximum length of an expression, in bytes.
@@ -39,7 +42,7 @@ impl Expression {
 
     /// Returns the kind (`state` or `process`) and the name, if parsing fails on a name that the
     /// scenario does not have.
-    pub(crate) fn undeclared<'a>(text: &'a str, scenario: &'a Scenario) -> Option<Name<'a>> {
+    pub fn undeclared<'a>(text: &'a str, scenario: &'a Scenario) -> Option<Name<'a>> {
         let mut parser = Parser::bounded(text, scenario).ok()?;
         parser.or(0).err().and(parser.undeclared)
     }

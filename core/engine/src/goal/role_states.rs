@@ -3,13 +3,14 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{Atom, Expression};
-use crate::{
+use coordinator_protocols::{
     protocol::Role,
-    scenario::Scenario,
     vocabulary::{names::states_named, sheet::State},
     words::list,
 };
+
+use super::{Atom, Expression};
+use crate::scenario::Scenario;
 
 /// Returns a clause that lists a process's states as a goal spells them.
 pub(super) fn in_words(states: &[&str]) -> String {
@@ -53,7 +54,7 @@ pub(super) fn meant_by<'a>(scenario: &'a Scenario, role: Role, name: &str) -> Ve
 
 impl Expression {
     /// Returns a sentence for each state that the expression asks of a process that lacks it.
-    pub(crate) fn lacking_states(&self, scenario: &Scenario) -> Vec<String> {
+    pub fn lacking_states(&self, scenario: &Scenario) -> Vec<String> {
         let setup = scenario.setup();
         let mut sentences = Vec::new();
         self.any_atom(&mut |atom| {
@@ -70,43 +71,5 @@ impl Expression {
             false
         });
         sentences
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use alloc::collections::{BTreeMap, BTreeSet};
-
-    use super::*;
-    use crate::{
-        batch::{Batch, FaultRates},
-        event::Event,
-        protocol::Convention,
-        scenario::{Entry, LIBRARY},
-        simulate::simulate,
-    };
-
-    #[test]
-    fn each_role_has_exactly_the_listed_states_in_simulations() {
-        let rates = FaultRates { lost: 100, crashed: 300, recover_after: Some(40) };
-        let mut seen = BTreeMap::<_, BTreeSet<String>>::new();
-        let library = LIBRARY.iter().map(Entry::scenario).filter(|run| run.is_built_in());
-        let initiated = Scenario::from_text("protocol: 3pc\ninitiator: participant").unwrap();
-        for scenario in library.chain([initiated]) {
-            let batch = Batch::new(&scenario, rates, Convention::RStar).unwrap();
-            for trace in (0..4).map(|seed| batch.run(seed)).chain([simulate(&scenario)]) {
-                for event in &trace.events {
-                    let Event::Changed { process, status, .. } = event else { continue };
-                    let role = trace.setup.processes[process.index()].role;
-                    let listed = scenario.protocol.role_states(role).expect("every role is listed");
-                    if !matches!(status.state.as_ref(), "IDLE" | "RECOVERING") {
-                        seen.entry(listed).or_default().insert(status.state.as_ref().into());
-                    }
-                }
-            }
-        }
-
-        seen.retain(|listed, found| *found != listed.iter().map(|name| (*name).into()).collect());
-        assert!(seen.is_empty(), "{seen:?}");
     }
 }

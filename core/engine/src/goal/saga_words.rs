@@ -3,8 +3,9 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProtocolFamily, Role, Setup};
+
 use super::{Atom, Expression};
-use crate::protocol::{Decision, ProcessId, ProtocolFamily, Role, Setup};
 
 /// The states of a service, and what each says about its step.
 const STEP_STATES: [(&str, &str); 6] = [

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::ProcessSet;
 use thiserror::Error;
 
 use super::{Atom, Counter, Expression, Number, Predicate};
-use crate::protocol::ProcessSet;
 
 /// A part of an expression that a search cannot evaluate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
@@ -54,7 +54,7 @@ impl Expression {
     }
 
     /// Returns whether the expression contains `violated`.
-    pub(crate) fn is_about_violations(&self) -> bool {
+    pub fn is_about_violations(&self) -> bool {
         self.any_atom(&mut |atom| matches!(atom, Atom::Violated(_)))
     }
 

@@ -4,11 +4,12 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{Convention, Decision};
+
 use super::{Expression, MAX_ATOMS, MAX_DEPTH, MAX_LENGTH, Number, TraceCursor};
 use crate::{
     analysis::verdict::{Anomaly, Promise, Ruling, Verdict},
     program::Program,
-    protocol::{Convention, Decision},
     scenario::{self, Draft, LIBRARY, Scenario},
     simulate::simulate,
 };

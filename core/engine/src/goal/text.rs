@@ -6,8 +6,9 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, ProtocolFamily, Setup};
+
 use super::{Atom, Comparison, Counter, Expression, Number, Predicate, saga_words};
-use crate::protocol::{Decision, ProcessId, ProcessSet, ProtocolFamily, Setup};
 
 impl Expression {
     /// Returns the source text of the expression. The inverse of [`Expression::parse`].

@@ -7,13 +7,13 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::Design;
-use serde::{Deserialize, Serialize};
-
-use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS, first_error};
-use crate::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{Costs, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role, Variant, states},
 };
+use serde::{Deserialize, Serialize};
+
+use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS, first_error};
 
 /// The protocol id of all designs.
 pub(crate) const DESIGN: &str = "design";
@@ -91,7 +91,7 @@ impl Schedule {
 
 /// A design and the schedule of one run.
 pub struct Scheduled {
-    pub(crate) design: Design,
+    pub design: Design,
     /// Without a schedule, each instance of a `may` job starts once.
     pub(crate) schedule: Option<Schedule>,
     pub(super) processes: Vec<Process>,

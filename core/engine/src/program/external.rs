@@ -2,6 +2,7 @@
 
 use alloc::{string::String, sync::Arc, vec::Vec};
 
+use coordinator_protocols::protocol::ProgramKind;
 use serde_json::Value;
 
 use super::{
@@ -11,7 +12,6 @@ use super::{
         canonical,
     },
 };
-use crate::protocol::ProgramKind;
 
 impl Content for External {
     fn kind(&self) -> RunKind<'_> {
@@ -93,7 +93,8 @@ impl Program {
         self.external().is_some_and(|it| it.declarations.log == LogMode::IgnoresRepeats)
     }
 
-    pub(crate) fn external(&self) -> Option<&External> {
+    /// Returns the declarations and the replies, if the program is written in another language.
+    pub fn external(&self) -> Option<&External> {
         if let RunKind::External(external) = self.kind() { Some(external) } else { None }
     }
 

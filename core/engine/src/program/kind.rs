@@ -38,7 +38,7 @@ impl<'a> RunKind<'a> {
 
     /// Returns whether the processes decide the outcome of transactions or sagas. A design has only
     /// rules.
-    pub(crate) const fn has_decisions(self) -> bool {
+    pub const fn has_decisions(self) -> bool {
         match self {
             Self::BuiltIn | Self::Custom | Self::Lab(_) | Self::External(_) | Self::Workflow(_) => {
                 true

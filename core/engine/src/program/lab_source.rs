@@ -3,12 +3,12 @@
 use alloc::{borrow::Cow, format, vec::Vec};
 
 use coordinator_lab::{self as lab, Judge, Reached};
-
-use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
-use crate::protocol::{
+use coordinator_protocols::protocol::{
     Decision, Positions, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role, TimerInfo,
     WorkOutcome, WorkOutcomeInfo,
 };
+
+use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
 
 /// A Lab program, with the queries that need the Lab's evaluator. They are pointers, so that a page
 /// that plays no Lab source does not link the evaluator.
@@ -69,7 +69,7 @@ pub(super) fn lab_processes(program: &lab::Program, participants: u8) -> Vec<Pro
         };
 
         for number in 1..=count {
-            let host = crate::num::bounded(processes.len());
+            let host = coordinator_protocols::num::bounded(processes.len());
             processes.push(Process { name: short_name(role, number), role: role_of(role), host });
         }
     }

@@ -9,8 +9,9 @@ use alloc::{
 };
 use core::any::Any;
 
+use coordinator_protocols::protocol::{Script, ScriptValues};
+
 use super::{PACK, Pack, Workload};
-use crate::protocol::{Script, ScriptValues};
 
 /// A shared handle to a [`Workload`]. Code that only passes it on links none of the workload's code.
 #[derive(Clone, Debug, Eq)]

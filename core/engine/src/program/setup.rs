@@ -5,6 +5,10 @@ use core::any::Any;
 
 use coordinator_design::Design;
 use coordinator_lab as lab;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Decision, Note, ProcessId, Role, Setup, WorkOutcome},
+};
 use coordinator_workflow::{Task, Workflow};
 
 use super::{
@@ -12,10 +16,6 @@ use super::{
     lab_source::{ROLES, lab_processes, role_of},
     script::Stored,
     vote_of,
-};
-use crate::{
-    num::bounded,
-    protocol::{Decision, Note, ProcessId, Role, Setup, WorkOutcome},
 };
 
 /// For each timer, the attempt from which all later attempts behave alike.

@@ -7,12 +7,13 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::Assumption;
+
 use super::Program;
-use crate::protocol::Assumption;
 
 impl Program {
     /// Returns an instruction that declares an assumption, without a full stop.
-    pub(crate) fn how_to_assume(&self, assumption: Assumption) -> String {
+    pub fn how_to_assume(&self, assumption: Assumption) -> String {
         let name = assumption.name();
         match self.source().map(|source| source.language.as_str()) {
             _ if self.is_lab() => format!("add `assume {name}` after the `judge` line"),
@@ -25,7 +26,7 @@ impl Program {
     }
 
     /// Returns an instruction that declares steps retriable, without a full stop.
-    pub(crate) fn how_to_retry(&self, steps: &BTreeSet<u8>) -> String {
+    pub fn how_to_retry(&self, steps: &BTreeSet<u8>) -> String {
         let steps = steps.iter().map(u8::to_string).collect::<Vec<_>>().join(", ");
         match self.source().map(|source| source.language.as_str()) {
             _ if self.is_lab() => {

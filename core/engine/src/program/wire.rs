@@ -19,7 +19,9 @@ use alloc::{
     vec::Vec,
 };
 
-use crate::{program::SetupExt, protocol::Setup};
+use coordinator_protocols::protocol::Setup;
+
+use crate::program::SetupExt;
 pub(crate) use greeting::{ANY_EXTERNAL, Declarations, EXTERNAL, LogMode};
 pub use json::canonical;
 pub(crate) use parsed::{Occasion, ParsedReplies};

@@ -2,19 +2,19 @@
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
-use coordinator_workflow::{
-    Definition, Interruption, Move, Reactions, Run, StateId, TaskId, Workflow,
-};
-use serde::{Deserialize, Serialize};
-
-use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
-use crate::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{
         Costs, INTERRUPT_TIMEOUTS, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role,
         TimerInfo, Variant, WORKFLOW, states,
     },
 };
+use coordinator_workflow::{
+    Definition, Interruption, Move, Reactions, Run, StateId, TaskId, Workflow,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
 
 /// The metadata common to all workflows.
 pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
@@ -66,7 +66,7 @@ pub(crate) struct Decisions {
 
 /// A workflow and the decisions of one run.
 pub struct Plan {
-    pub(crate) workflow: Workflow,
+    pub workflow: Workflow,
     pub(crate) decisions: Decisions,
     text: String,
 }

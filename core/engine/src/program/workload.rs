@@ -25,15 +25,13 @@ mod tokens;
 
 use alloc::{string::String, vec::Vec};
 
-pub(crate) use conditional::ConditionalWrite;
+use coordinator_protocols::protocol::{Operation, Script, ScriptError, Setup};
+
+use crate::program::SetupExt;
+pub use conditional::ConditionalWrite;
 use error::Problem;
 pub use error::WorkloadError;
 pub use formula::{Comparison, Condition, Formula, Operand, Sum, Term};
-
-use crate::{
-    program::SetupExt,
-    protocol::{Operation, Script, ScriptError, Setup},
-};
 
 /// The keys, transactions and order of statements of a store's run.
 ///
@@ -129,7 +127,7 @@ impl Workload {
     ///
     /// # Errors
     /// If the order names a transaction that does not exist, or gives one more turns than its statements and its commit.
-    pub(crate) fn with_order(&self, order: &[u8]) -> Result<Self, WorkloadError> {
+    pub fn with_order(&self, order: &[u8]) -> Result<Self, WorkloadError> {
         let transactions = self.transactions.len();
         let mut turns = [0; Self::MAX_TRANSACTIONS];
         for transaction in order.iter().copied().map(usize::from) {
@@ -147,10 +145,7 @@ impl Workload {
     /// Returns a copy in which some reads are `FOR UPDATE`. `is_chosen` receives the transaction,
     /// the position and the key of each plain read.
     #[must_use]
-    pub(crate) fn with_reads_for_update(
-        &self,
-        is_chosen: impl Fn(usize, usize, u8) -> bool,
-    ) -> Self {
+    pub fn with_reads_for_update(&self, is_chosen: impl Fn(usize, usize, u8) -> bool) -> Self {
         let mut copy = self.clone();
         for (transaction, statements) in copy.transactions.iter_mut().enumerate() {
             for (place, statement) in statements.iter_mut().enumerate() {

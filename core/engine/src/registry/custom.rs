@@ -4,7 +4,7 @@
 //! custom protocol therefore gets the id `custom`, which no parser accepts, and handles are told
 //! apart by their types.
 //!
-//! A search visits [`Erased`], which runs the code in the run's [`Setup`]. It passes on none of the
+//! A search visits [`Erased`](coordinator_protocols::protocol::Erased), which runs the code in the run's [`Setup`]. It passes on none of the
 //! declarations that reductions trust: `interchangeable`, the renaming methods and
 //! `forget_display`.
 
@@ -14,15 +14,15 @@ mod validation;
 use alloc::{format, string::String, vec::Vec};
 use core::marker::PhantomData;
 
-use guard::Guarded;
+use coordinator_protocols::protocol::{
+    CUSTOM, Code, Configuration, Configured, Options, Process, Protocol, ProtocolInfo, Setup,
+    Variant,
+};
 use thiserror::Error;
 
-use crate::protocol::{
-    CUSTOM, Code, Configuration, Configured, Erased, Options, Process, Protocol, ProtocolInfo,
-    Setup, Variant,
-};
+use guard::Guarded;
 
-/// An error in the [`ProtocolInfo`] of a [custom](crate::protocols::ProtocolId::custom) protocol.
+/// An error in the [`ProtocolInfo`] of a [custom](crate::registry::ProtocolId::custom) protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("{0}")]
 pub struct InvalidProtocol(String);
@@ -69,15 +69,5 @@ impl<P: Protocol> Custom<P> {
         validation::processes(&processes, setup.participants)
             .and_then(|()| validation::first_boot::<P>(setup))
             .map_err(|why| in_protocol(Self::INFO, &why))
-    }
-}
-
-/// The type that `ProtocolId::with` visits for a custom protocol.
-impl Protocol for Erased {
-    const INFO: ProtocolInfo = ProtocolInfo::CUSTOM;
-
-    /// Returns no processes, because they depend on the handle.
-    fn processes((): &(), _participants: u8) -> Vec<Process> {
-        Vec::new()
     }
 }

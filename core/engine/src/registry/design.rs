@@ -8,15 +8,15 @@
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 use coordinator_design::{Advance, Design, Stop, Value};
-
-use crate::{
+use coordinator_protocols::{
     num::bounded,
-    program::{ANY_DESIGN, SetupExt},
     protocol::{
         self, Fact, FactValue, Input, MessageInfo, OutcomeStatus, Phase, Process, ProcessId,
         ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Status,
     },
 };
+
+use crate::program::{ANY_DESIGN, SetupExt};
 
 /// The protocol that runs any design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -24,11 +24,6 @@ pub(crate) struct Services;
 
 type Cx<'a> = protocol::Context<'a, Services>;
 type Out = protocol::Outbox<Services>;
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Config;
-
-protocol::no_options!(Config);
 
 /// The label of an event, a request or a reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -104,7 +99,7 @@ impl RecordInfo for Record {
 }
 
 impl protocol::Machine for Services {
-    type Config = Config;
+    type Config = ();
     type Node = Node;
     type Message = Envelope;
     type Record = Record;
@@ -141,7 +136,7 @@ impl Protocol for Services {
     const INFO: ProtocolInfo = ANY_DESIGN;
 
     /// Returns no processes, because they depend on the design (`Program::processes`).
-    fn processes(_config: &Config, _participants: u8) -> Vec<Process> {
+    fn processes((): &(), _participants: u8) -> Vec<Process> {
         Vec::new()
     }
 }

@@ -8,15 +8,14 @@
 use alloc::{format, string::String, sync::Arc, vec::Vec};
 use core::hash::{Hash, Hasher};
 
-use crate::{
-    program::{
-        SetupExt,
-        wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Occasion, Reply, State},
-    },
-    protocol::{
-        self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
-        Protocol, ProtocolInfo, Purpose, RecordInfo, Status, WorkOutcome,
-    },
+use coordinator_protocols::protocol::{
+    self, Effect, Fact, FactValue, Input, Note, OutcomeStatus, Phase, Process, ProcessSet,
+    Protocol, ProtocolInfo, Purpose, RecordInfo, Status, WorkOutcome,
+};
+
+use crate::program::{
+    Program, SetupExt,
+    wire::{self, ANY_EXTERNAL, Body, Failure, LogMode, Occasion, Reply, State},
 };
 
 /// The protocol that runs any program in another language.
@@ -27,12 +26,6 @@ type Cx<'a> = protocol::Context<'a, External>;
 type Out = protocol::Outbox<External>;
 type Message = Body<(Phase, Option<WorkOutcome>)>;
 type Record = Body<Purpose>;
-
-/// The options that the processes of a program can read, of which there are none.
-#[derive(Clone, Copy, Debug)]
-pub struct Config;
-
-protocol::no_options!(Config);
 
 /// The volatile state of a process.
 #[derive(Clone, Debug)]
@@ -93,7 +86,7 @@ fn forbidden_at_first_boot(effects: &[Effect<Message, Record>]) -> Option<Failur
 }
 
 impl protocol::Machine for External {
-    type Config = Config;
+    type Config = ();
     type Node = Node;
     type Message = Message;
     type Record = Record;
@@ -101,10 +94,10 @@ impl protocol::Machine for External {
 
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Node {
         let request =
-            wire::boot_request(&cx.external().declarations, cx.setup, cx.me, &cx.given(log));
+            wire::boot_request(&program_of(cx).declarations, cx.setup, cx.me, &given_log(cx, log));
         let mut node = Node { state: None, halt: None, timers: 0, line: None };
 
-        match cx.exchange(request, 0) {
+        match exchange(cx, request, 0) {
             reply if !log.is_empty() => node.apply(reply, out),
             // Nothing may happen before the transaction starts, so the failure is reported then.
             Err(halt) => node.halt = Some(halt),
@@ -128,7 +121,7 @@ impl protocol::Machine for External {
             return;
         };
 
-        let declarations = &cx.external().declarations;
+        let declarations = &program_of(cx).declarations;
         let request = wire::step_request(declarations, cx.setup, cx.me, &state.json, &input);
 
         let mut attempt = 0;
@@ -136,7 +129,7 @@ impl protocol::Machine for External {
             attempt = timer.attempt;
             node.timers &= !bit(timer.kind);
         }
-        node.apply(cx.exchange(request, attempt), out);
+        node.apply(exchange(cx, request, attempt), out);
         out.shift_broadcasts(cx.setup);
     }
 
@@ -179,7 +172,7 @@ impl Protocol for External {
     const INFO: ProtocolInfo = ANY_EXTERNAL;
 
     /// Returns no processes, because they depend on the program (`Program::processes`).
-    fn processes(_config: &Config, _participants: u8) -> Vec<Process> {
+    fn processes((): &(), _participants: u8) -> Vec<Process> {
         Vec::new()
     }
 }
@@ -233,35 +226,33 @@ const fn bit(timer: u8) -> u64 {
     1 << timer
 }
 
-impl<'a> protocol::Context<'a, External> {
-    fn external(self) -> &'a wire::External {
-        let external = self.setup.program().and_then(crate::program::Program::external);
-        external.expect("no scenario is built without its program")
-    }
+fn program_of(cx: Cx<'_>) -> &wire::External {
+    let external = cx.setup.program().and_then(Program::external);
+    external.expect("no scenario is built without its program")
+}
 
-    /// Returns the records of a log that the program's greeting asks for.
-    fn given(self, log: &[Record]) -> Vec<Record> {
-        let (external, mut given) = (self.external(), Vec::new());
-        for (place, record) in log.iter().enumerate() {
-            if external.declarations.log != LogMode::Full && log[place + 1..].contains(record) {
-                external.observe_omitted(&record.name());
-            } else {
-                given.push(record.clone());
-            }
+/// Returns the records of a log that the program's greeting asks for.
+fn given_log(cx: Cx<'_>, log: &[Record]) -> Vec<Record> {
+    let (external, mut given) = (program_of(cx), Vec::new());
+    for (place, record) in log.iter().enumerate() {
+        if external.declarations.log != LogMode::Full && log[place + 1..].contains(record) {
+            external.observe_omitted(&record.name());
+        } else {
+            given.push(record.clone());
         }
-        given
     }
+    given
+}
 
-    fn exchange(self, request: String, attempt: u8) -> Result<Arc<Reply>, Halt> {
-        let wire::External { declarations, replies, parsed, .. } = self.external();
-        // Ask even if the reply has been parsed, because its source records and limits each use.
-        let text = replies.reply(&request).ok_or(Halt::NoReply)?;
+fn exchange(cx: Cx<'_>, request: String, attempt: u8) -> Result<Arc<Reply>, Halt> {
+    let wire::External { declarations, replies, parsed, .. } = program_of(cx);
+    // Ask even if the reply has been parsed, because its source records and limits each use.
+    let text = replies.reply(&request).ok_or(Halt::NoReply)?;
 
-        let occasion = Occasion { request, attempt, participants: self.setup.participants };
-        let reply = parsed.get(occasion, &text, || {
-            let reply = Reply::parse(&text, declarations, (self.setup, self.me), attempt);
-            reply.map(Arc::new).map_err(Arc::new)
-        });
-        reply.map_err(Halt::Broken)
-    }
+    let occasion = Occasion { request, attempt, participants: cx.setup.participants };
+    let reply = parsed.get(occasion, &text, || {
+        let reply = Reply::parse(&text, declarations, (cx.setup, cx.me), attempt);
+        reply.map(Arc::new).map_err(Arc::new)
+    });
+    reply.map_err(Halt::Broken)
 }

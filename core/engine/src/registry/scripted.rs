@@ -14,15 +14,13 @@ use alloc::{
 use core::hash::{Hash, Hasher};
 
 use coordinator_lab::{self as lab, Position};
-
-use crate::{
-    program::{ANY_PROGRAM, SetupExt, decision_of, vote_of},
-    protocol::{
-        self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Positions,
-        Process, ProcessId, ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, Status,
-        Timer, Work, WorkOutcome,
-    },
+use coordinator_protocols::protocol::{
+    self, Fact, FactValue, Input, MessageInfo, Names, Note, OutcomeStatus, Phase, Positions,
+    Process, ProcessId, ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, Status,
+    Timer, Work, WorkOutcome,
 };
+
+use crate::program::{ANY_PROGRAM, SetupExt, decision_of, vote_of};
 
 /// The protocol that runs any Lab program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -30,12 +28,6 @@ pub struct Scripted;
 
 type Cx<'a> = protocol::Context<'a, Scripted>;
 type Out = protocol::Outbox<Scripted>;
-
-/// The options that the processes of a program can read, of which there are none.
-#[derive(Clone, Copy, Debug)]
-pub struct NoOptions;
-
-protocol::no_options!(NoOptions);
 
 /// A message or log record, with its name, kind and source line.
 #[derive(Clone, Debug)]
@@ -101,7 +93,7 @@ impl RecordInfo for Record {
 }
 
 impl protocol::Machine for Scripted {
-    type Config = NoOptions;
+    type Config = ();
     type Node = lab::Node;
     type Message = Message;
     type Record = Record;
@@ -109,11 +101,11 @@ impl protocol::Machine for Scripted {
 
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> lab::Node {
         let mut effects = lab::Outbox::new();
-        let node = cx.program().boot(&cx.cast(), &log_to(log), &mut effects);
+        let node = source(cx).boot(&cast(cx), &log_to(log), &mut effects);
 
         // A process that boots with an empty log must have no effects until the transaction starts.
         if !log.is_empty() {
-            cx.emit(effects, out);
+            emit(cx, effects, out);
             tell_failure(&node, out);
         }
         node
@@ -129,16 +121,16 @@ impl protocol::Machine for Scripted {
         }
 
         let mut effects = lab::Outbox::new();
-        cx.program().step(&cx.cast(), node, input_to(&input), &mut effects);
-        cx.emit(effects, out);
+        source(cx).step(&cast(cx), node, input_to(&input), &mut effects);
+        emit(cx, effects, out);
         tell_failure(node, out);
     }
 
     fn status(cx: Cx<'_>, node: &lab::Node) -> Status {
-        let program = cx.program();
+        let program = source(cx);
         let state = program.state(node).expect("a process is in a state of its program");
         let mut facts: Vec<Fact> =
-            program.facts(node).into_iter().map(|(name, value)| cx.fact(name, value)).collect();
+            program.facts(node).into_iter().map(|(name, value)| fact_of(cx, name, value)).collect();
         if let Some(failure) = node.failure() {
             facts.push(Fact::new("broken at", FactValue::Word(failure.to_string().into())));
         }
@@ -147,7 +139,7 @@ impl protocol::Machine for Scripted {
     }
 
     fn awaits(cx: Cx<'_>, node: &lab::Node, timer: u8) -> ProcessSet {
-        ProcessSet::from_bits(cx.program().awaits(&cx.cast(), node, timer).0)
+        ProcessSet::from_bits(source(cx).awaits(&cast(cx), node, timer).0)
     }
 
     fn rename_node(node: &mut lab::Node, names: &Names) {
@@ -159,31 +151,31 @@ impl protocol::Hooks for Scripted {
     fn restart_empty(cx: Cx<'_>, node: &mut lab::Node, out: &mut Out) {
         if node.failure().is_none() {
             let mut effects = lab::Outbox::new();
-            cx.program().step(&cx.cast(), node, lab::Input::EmptyRestart, &mut effects);
-            cx.emit(effects, out);
+            source(cx).step(&cast(cx), node, lab::Input::EmptyRestart, &mut effects);
+            emit(cx, effects, out);
             tell_failure(node, out);
         }
     }
 
     fn take_passed_states(cx: Cx<'_>, node: &mut lab::Node) -> Vec<Status> {
-        let passed = cx.program().take_passed_states(node);
+        let passed = source(cx).take_passed_states(node);
         passed.map(|state| status_of(state, Vec::new())).collect()
     }
 
     fn variables(cx: Cx<'_>, node: &lab::Node) -> Vec<Fact> {
-        let mut roles = cx.program().roles().iter();
+        let mut roles = source(cx).roles().iter();
         let role =
-            roles.find(|it| ProcessSet::from_bits(cx.cast().with_role(it.role).0).contains(cx.me));
+            roles.find(|it| ProcessSet::from_bits(cast(cx).with_role(it.role).0).contains(cx.me));
         let variables = role.iter().flat_map(|role| &role.variables).zip(node.values());
-        variables.map(|(variable, value)| cx.fact(&variable.name, *value)).collect()
+        variables.map(|(variable, value)| fact_of(cx, &variable.name, *value)).collect()
     }
 
     fn reached_by_boot(cx: Cx<'_>, log: &[Record]) -> Positions {
-        positions(&cx.program().reached_by_boot(&cx.cast(), &log_to(log)))
+        positions(&source(cx).reached_by_boot(&cast(cx), &log_to(log)))
     }
 
     fn reached_by_step(cx: Cx<'_>, node: &lab::Node, input: &Input<Message, u8>) -> Positions {
-        positions(&cx.program().reached_by_step(&cx.cast(), node, input_to(input)))
+        positions(&source(cx).reached_by_step(&cast(cx), node, input_to(input)))
     }
 }
 
@@ -195,7 +187,7 @@ impl Protocol for Scripted {
     const INFO: ProtocolInfo = ANY_PROGRAM;
 
     /// Returns no processes, because they depend on the program (`Program::processes`).
-    fn processes(_config: &NoOptions, _participants: u8) -> Vec<Process> {
+    fn processes((): &(), _participants: u8) -> Vec<Process> {
         Vec::new()
     }
 
@@ -214,100 +206,96 @@ impl Protocol for Scripted {
     }
 }
 
-impl<'a> protocol::Context<'a, Scripted> {
-    fn program(self) -> &'a lab::Program {
-        self.setup.lab().expect("no scenario is built without its program")
-    }
+fn source(cx: Cx<'_>) -> &lab::Program {
+    cx.setup.lab().expect("no scenario is built without its program")
+}
 
-    /// Returns the assignment of roles that is passed to the program.
-    fn cast(self) -> lab::Context {
-        self.setup.lab_context(self.me)
-    }
+/// Returns the assignment of roles that is passed to the program.
+fn cast(cx: Cx<'_>) -> lab::Context {
+    cx.setup.lab_context(cx.me)
+}
 
-    fn emit(self, effects: lab::Outbox, out: &mut Out) {
-        for lab::Emitted { effect, at: Position { line, .. } } in effects {
-            match effect {
-                lab::Effect::Send { to, message, again } => {
-                    let (to, message) = (ProcessId(to), self.message(message, line));
-                    if again {
-                        out.repeat(ProcessSet::one(to), &message);
-                    } else {
-                        out.send(to, message);
-                    }
+fn emit(cx: Cx<'_>, effects: lab::Outbox, out: &mut Out) {
+    for lab::Emitted { effect, at: Position { line, .. } } in effects {
+        match effect {
+            lab::Effect::Send { to, message, again } => {
+                let (to, message) = (ProcessId(to), sent(cx, message, line));
+                if again {
+                    out.repeat(ProcessSet::one(to), &message);
+                } else {
+                    out.send(to, message);
                 }
-                lab::Effect::Force(record) => out.force(self.record(record, line)),
-                lab::Effect::Append(record) => out.append(self.record(record, line)),
-                lab::Effect::Perform(work) => out.perform(work_of(work)),
-                lab::Effect::Arm { timer, attempt } => out.arm(Timer { kind: timer, attempt }),
-                lab::Effect::Disarm(timer) => out.disarm(timer),
-                lab::Effect::Note(note) => out.note(note_of(note)),
             }
+            lab::Effect::Force(record) => out.force(written(cx, record, line)),
+            lab::Effect::Append(record) => out.append(written(cx, record, line)),
+            lab::Effect::Perform(work) => out.perform(work_of(work)),
+            lab::Effect::Arm { timer, attempt } => out.arm(Timer { kind: timer, attempt }),
+            lab::Effect::Disarm(timer) => out.disarm(timer),
+            lab::Effect::Note(note) => out.note(note_of(note)),
         }
-        out.shift_broadcasts(self.setup);
     }
+    out.shift_broadcasts(cx.setup);
+}
 
-    fn fact(self, name: &str, value: lab::Value) -> Fact {
-        let value = match value {
-            lab::Value::Number(number) => FactValue::Number(number),
-            lab::Value::Process(process) => {
-                FactValue::Processes(ProcessSet::one(ProcessId(process)))
-            }
-            lab::Value::Processes(lab::Processes::NONE) => FactValue::Word("{}".into()),
-            lab::Value::Processes(set) => FactValue::Processes(ProcessSet::from_bits(set.0)),
-            lab::Value::Truth(_) | lab::Value::Word(_) => {
-                FactValue::Word(self.program().value_text(value, &|id| self.name(id)).into())
-            }
-        };
-        Fact { name: Cow::Owned(name.into()), value }
-    }
+fn fact_of(cx: Cx<'_>, name: &str, value: lab::Value) -> Fact {
+    let value = match value {
+        lab::Value::Number(number) => FactValue::Number(number),
+        lab::Value::Process(process) => FactValue::Processes(ProcessSet::one(ProcessId(process))),
+        lab::Value::Processes(lab::Processes::NONE) => FactValue::Word("{}".into()),
+        lab::Value::Processes(set) => FactValue::Processes(ProcessSet::from_bits(set.0)),
+        lab::Value::Truth(_) | lab::Value::Word(_) => {
+            FactValue::Word(source(cx).value_text(value, &|id| process_name(cx, id)).into())
+        }
+    };
+    Fact { name: Cow::Owned(name.into()), value }
+}
 
-    fn name(self, process: u8) -> String {
-        self.setup.name(ProcessId(process)).into()
-    }
+fn process_name(cx: Cx<'_>, process: u8) -> String {
+    cx.setup.name(ProcessId(process)).into()
+}
 
-    fn message(self, value: lab::Message, line: u32) -> Message {
-        let program = self.program();
-        let declared = &program.messages()[usize::from(value.declaration)];
-        let phase = match declared.phase {
-            lab::Phase::Request => Phase::Request,
-            lab::Phase::Voting => Phase::Voting,
-            lab::Phase::PreCommit => Phase::PreCommit,
-            lab::Phase::Forward => Phase::Forward,
-            lab::Phase::Compensation => Phase::Compensation,
-            lab::Phase::Decision => Phase::Decision,
-            lab::Phase::Acknowledgement => Phase::Acknowledgement,
-            lab::Phase::Recovery => Phase::Recovery,
-            lab::Phase::Receipt => Phase::Receipt,
-        };
-        let vote = declared.vote.map(vote_of);
+fn sent(cx: Cx<'_>, value: lab::Message, line: u32) -> Message {
+    let program = source(cx);
+    let declared = &program.messages()[usize::from(value.declaration)];
+    let phase = match declared.phase {
+        lab::Phase::Request => Phase::Request,
+        lab::Phase::Voting => Phase::Voting,
+        lab::Phase::PreCommit => Phase::PreCommit,
+        lab::Phase::Forward => Phase::Forward,
+        lab::Phase::Compensation => Phase::Compensation,
+        lab::Phase::Decision => Phase::Decision,
+        lab::Phase::Acknowledgement => Phase::Acknowledgement,
+        lab::Phase::Recovery => Phase::Recovery,
+        lab::Phase::Receipt => Phase::Receipt,
+    };
+    let vote = declared.vote.map(vote_of);
 
-        let name = program.message_text(&value, &|id| self.name(id)).into();
-        Described { value, name, kind: (phase, vote), line }
-    }
+    let name = program.message_text(&value, &|id| process_name(cx, id)).into();
+    Described { value, name, kind: (phase, vote), line }
+}
 
-    fn record(self, value: lab::Record, line: u32) -> Record {
-        let program = self.program();
-        let kind = match program.records()[usize::from(value.declaration)].purpose {
-            lab::Purpose::Begin => Purpose::Begin,
-            lab::Purpose::Prepare => Purpose::Prepare,
-            lab::Purpose::Decision => Purpose::Decision,
-            lab::Purpose::End => Purpose::End,
-            lab::Purpose::PreCommit => Purpose::PreCommit,
-            lab::Purpose::Accept => Purpose::Accept,
-            lab::Purpose::Promise => Purpose::Promise,
-            lab::Purpose::Progress => Purpose::Progress,
-            lab::Purpose::Receipt => Purpose::Receipt,
-            lab::Purpose::Applies
-            | lab::Purpose::Compensates
-            | lab::Purpose::Refuses
-            | lab::Purpose::Settles
-            | lab::Purpose::Reserves
-            | lab::Purpose::Releases => Purpose::Effect,
-        };
+fn written(cx: Cx<'_>, value: lab::Record, line: u32) -> Record {
+    let program = source(cx);
+    let kind = match program.records()[usize::from(value.declaration)].purpose {
+        lab::Purpose::Begin => Purpose::Begin,
+        lab::Purpose::Prepare => Purpose::Prepare,
+        lab::Purpose::Decision => Purpose::Decision,
+        lab::Purpose::End => Purpose::End,
+        lab::Purpose::PreCommit => Purpose::PreCommit,
+        lab::Purpose::Accept => Purpose::Accept,
+        lab::Purpose::Promise => Purpose::Promise,
+        lab::Purpose::Progress => Purpose::Progress,
+        lab::Purpose::Receipt => Purpose::Receipt,
+        lab::Purpose::Applies
+        | lab::Purpose::Compensates
+        | lab::Purpose::Refuses
+        | lab::Purpose::Settles
+        | lab::Purpose::Reserves
+        | lab::Purpose::Releases => Purpose::Effect,
+    };
 
-        let name = program.record_text(&value, &|id| self.name(id)).into();
-        Described { value, name, kind, line }
-    }
+    let name = program.record_text(&value, &|id| process_name(cx, id)).into();
+    Described { value, name, kind, line }
 }
 
 fn status_of(state: &lab::StateInfo, facts: Vec<Fact>) -> Status {

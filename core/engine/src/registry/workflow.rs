@@ -11,18 +11,16 @@ mod service;
 
 use alloc::{borrow::Cow, boxed::Box, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    self, Input, MessageInfo, Phase, Process, ProcessId, ProcessSet, Protocol, ProtocolInfo,
+    Purpose, RecordInfo, Status,
+};
 use coordinator_workflow::{TaskId, Workflow};
+
+use crate::program::{ANY_WORKFLOW, Plan, Program, SetupExt};
 use orchestrator::Orchestrator;
 pub(crate) use reply::Reply;
 use service::Service;
-
-use crate::{
-    program::{ANY_WORKFLOW, Plan, SetupExt},
-    protocol::{
-        self, Input, MessageInfo, Phase, Process, ProcessId, ProcessSet, Protocol, ProtocolInfo,
-        Purpose, RecordInfo, Status,
-    },
-};
 
 /// The protocol that runs any workflow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -32,12 +30,6 @@ type Cx<'a> = protocol::Context<'a, Orchestration>;
 type Out = protocol::Outbox<Orchestration>;
 
 const ORCHESTRATOR: ProcessId = ProcessId(0);
-
-/// The empty options of a workflow.
-#[derive(Clone, Copy, Debug)]
-pub struct Config;
-
-protocol::no_options!(Config);
 
 /// An attempt at a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -142,7 +134,7 @@ impl RecordInfo for Record {
 }
 
 impl protocol::Machine for Orchestration {
-    type Config = Config;
+    type Config = ();
     type Node = Node;
     type Message = Message;
     type Record = Record;
@@ -156,7 +148,7 @@ impl protocol::Machine for Orchestration {
         };
 
         if let Part::Orchestrator(orchestrator) = &mut node.0 {
-            orchestrator.resume(cx.plan(), out);
+            orchestrator.resume(plan_of(cx), out);
         }
 
         node
@@ -164,13 +156,13 @@ impl protocol::Machine for Orchestration {
 
     fn step(cx: Cx<'_>, node: &mut Node, input: Input<Message, u8>, out: &mut Out) {
         match &mut node.0 {
-            Part::Orchestrator(orchestrator) => orchestrator.step(cx.plan(), &input, out),
-            Part::Service(service) => service.step(&cx.plan().workflow, &input, out),
+            Part::Orchestrator(orchestrator) => orchestrator.step(plan_of(cx), &input, out),
+            Part::Service(service) => service.step(&plan_of(cx).workflow, &input, out),
         }
     }
 
     fn status(cx: Cx<'_>, node: &Node) -> Status {
-        let workflow = &cx.plan().workflow;
+        let workflow = &plan_of(cx).workflow;
         match &node.0 {
             Part::Orchestrator(orchestrator) => orchestrator.status(workflow),
             Part::Service(service) => service.status(workflow),
@@ -178,7 +170,7 @@ impl protocol::Machine for Orchestration {
     }
 
     fn awaits(cx: Cx<'_>, _node: &Node, timer: u8) -> ProcessSet {
-        let workflow = &cx.plan().workflow;
+        let workflow = &plan_of(cx).workflow;
         let task = workflow.task_ids().nth(timer.into());
         task.map(|task| service_of(workflow, task)).into_iter().collect()
     }
@@ -190,16 +182,14 @@ impl Protocol for Orchestration {
     const INFO: ProtocolInfo = ANY_WORKFLOW;
 
     /// Returns no processes, because they depend on the workflow (`Program::processes`).
-    fn processes(_config: &Config, _participants: u8) -> Vec<Process> {
+    fn processes((): &(), _participants: u8) -> Vec<Process> {
         Vec::new()
     }
 }
 
-impl<'a> protocol::Context<'a, Orchestration> {
-    fn plan(self) -> &'a Plan {
-        let plan = self.setup.program().and_then(crate::program::Program::plan);
-        plan.expect("no scenario is built without its program")
-    }
+fn plan_of(cx: Cx<'_>) -> &Plan {
+    let plan = cx.setup.program().and_then(Program::plan);
+    plan.expect("no scenario is built without its program")
 }
 
 fn service_of(workflow: &Workflow, task: TaskId) -> ProcessId {

@@ -3,14 +3,13 @@
 use alloc::{format, string::String};
 use core::str::FromStr;
 
+use coordinator_protocols::protocol::{ProtocolInfo, Setup};
+
 use super::{
     Environment, Intervention, Invalid, Latency, MAX_PATIENCE, MAX_STEPS, MAX_TICK,
     MOST_TIMES_SLOWER, MessageRef, Slow, Trigger,
 };
-use crate::{
-    fault::{bounded, counted, known},
-    protocol::{ProtocolInfo, Setup},
-};
+use crate::fault::{bounded, counted, known};
 
 /// The range of a number, and the words that describe it.
 #[derive(Clone, Copy)]

@@ -11,7 +11,8 @@ use crate::program::RunKind;
 /// place where the user can do this instead.
 ///
 /// ```
-/// let scenario = coordinator_core::scenario::first_run();
+/// # use coordinator_engine::scenario::first_run;
+/// let scenario = first_run();
 /// let capabilities = scenario.capabilities();
 /// assert!(capabilities.has_costs());
 /// assert_eq!(capabilities.can_compare(), Ok(()));
@@ -28,7 +29,7 @@ impl Draft {
     }
 
     /// Returns the kind of the run.
-    pub(crate) fn kind(&self) -> RunKind<'_> {
+    pub fn kind(&self) -> RunKind<'_> {
         RunKind::of(self.program.as_ref(), self.protocol.is_custom())
     }
 }

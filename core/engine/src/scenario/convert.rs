@@ -2,13 +2,13 @@
 
 use alloc::string::String;
 
-use super::{Draft, Fault, Intervention, MessageRef};
-use crate::{
+use coordinator_protocols::{
     num::bounded,
-    program::Program,
     protocol::{OptionKind, ProcessId, ProcessSet, Setup},
-    protocols::ProtocolId,
 };
+
+use super::{Draft, Fault, Intervention, MessageRef};
+use crate::{program::Program, registry::ProtocolId};
 
 /// The options that have the same meaning in all protocols, and so are preserved.
 const SHARED_OPTIONS: [&str; 1] = ["initiator"];
@@ -163,8 +163,10 @@ fn moved(
 mod tests {
     use alloc::vec::Vec;
 
+    use coordinator_protocols::protocol::WorkOutcome;
+
     use super::*;
-    use crate::{protocol::WorkOutcome, scenario::Trigger};
+    use crate::scenario::Trigger;
 
     fn protocol(name: &str) -> ProtocolId {
         ProtocolId::named(name).expect("it is in the registry")

@@ -15,28 +15,24 @@ use alloc::{
     vec,
     vec::Vec,
 };
-
 use core::fmt::Formatter;
 
+use coordinator_protocols::protocol::{
+    BROADCAST_SHIFT, OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo,
+    READ_BACK, REFUSALS, Setup, WorkOutcome,
+};
 use serde::{
     Deserialize, Deserializer, Serialize,
     de::{Error, MapAccess, Visitor},
 };
-
-pub use error::FileError;
 
 use super::{
     Draft, Environment, Intervention, Invalid, MessageRef, Note, Notes, Scenario,
     link_format::DEFAULT_PARTICIPANTS,
     program::{LANGUAGE, Language, protocol_of},
 };
-use crate::{
-    protocol::{
-        BROADCAST_SHIFT, OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo,
-        READ_BACK, REFUSALS, Setup, WorkOutcome,
-    },
-    protocols::ProtocolId,
-};
+use crate::registry::ProtocolId;
+pub use error::FileError;
 
 /// The version that is written, and the only one that is read.
 const VERSION: u32 = 1;

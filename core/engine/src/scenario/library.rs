@@ -10,15 +10,13 @@
 
 mod search;
 
-pub use search::find;
-
 use alloc::vec::Vec;
 
+use coordinator_protocols::two_phase::TwoPhase;
+
 use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS};
-use crate::{
-    program::SetupExt,
-    protocols::{ProtocolId, two_phase::TwoPhase},
-};
+use crate::{program::SetupExt, registry::ProtocolId};
+pub use search::find;
 
 /// A named run.
 #[derive(Clone, Copy, Debug)]

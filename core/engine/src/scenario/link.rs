@@ -5,6 +5,7 @@
 use alloc::{format, string::String};
 
 use base64::{DecodeError, Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use coordinator_protocols::protocol::Convention;
 use crc::{CRC_32_ISO_HDLC, Crc, NoTable};
 use thiserror::Error;
 
@@ -13,7 +14,7 @@ use super::{
     link_format::{self, Wrong},
     program::{LANGUAGE, Language, RECORDINGS, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
 };
-use crate::{nearest::nearest, protocol::Convention};
+use crate::nearest::nearest;
 
 /// The checksum of a code: the CRC-32 of gzip and PNG.
 const CRC: Crc<u32, NoTable> = Crc::<u32, NoTable>::new(&CRC_32_ISO_HDLC);
@@ -291,7 +292,7 @@ impl Link {
     }
 
     /// Like `address`, but returns `None` if the link would be too long to parse, as with a long
-    /// program, or if the protocol is a [custom](crate::protocols::ProtocolId::custom) one.
+    /// program, or if the protocol is a [custom](crate::registry::ProtocolId::custom) one.
     pub fn shareable(&self) -> Option<String> {
         let opens = !self.scenario.protocol.is_custom();
         opens.then(|| self.address()).filter(|address| address.len() <= MAX_LENGTH)

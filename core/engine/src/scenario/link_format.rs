@@ -3,17 +3,17 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Convention, Operation, ProcessId, ProcessSet, Script, WorkOutcome},
+};
 use serde::{Deserialize, Serialize};
 
 use super::{
     Draft, Environment, Intervention, Label, Latency, Link, MessageRef, Note, Slow, Trigger, View,
     program::{Language, protocol_of},
 };
-use crate::{
-    num::bounded,
-    program::Program,
-    protocol::{Convention, Operation, ProcessId, ProcessSet, Script, WorkOutcome},
-};
+use crate::program::Program;
 
 /// The default number of participants.
 pub(super) const DEFAULT_PARTICIPANTS: u8 = 3;

@@ -6,11 +6,11 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{ProcessId, Setup};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{Draft, MessageRef, Scenario, Trigger};
-use crate::protocol::{ProcessId, Setup};
 
 /// The maximum length of a title, in characters.
 pub const MAX_TITLE: usize = 120;
@@ -159,7 +159,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::{Fault, Invalid, Label, Link, MAX_INTERVENTIONS},
         simulate::simulate,
     };

@@ -7,17 +7,18 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, ProtocolInfo, Setup, WORKFLOW};
+
 use super::{Fault, Label, MAX_STEPS, MAX_TICK, MessageRef, Trigger, bounds::Limit};
-use crate::{
-    program::{BY_PROGRAM, DESIGN, wire::EXTERNAL},
-    protocol::{ProcessId, ProcessSet, ProtocolInfo, Setup, WORKFLOW},
-};
+use crate::program::{BY_PROGRAM, DESIGN, wire::EXTERNAL};
 
 /// The processes and timers that phrases name.
 #[derive(Clone, Copy)]
-pub(crate) struct Names<'a> {
-    pub(crate) setup: &'a Setup,
-    pub(crate) info: &'a ProtocolInfo,
+pub struct Names<'a> {
+    /// The processes of the run.
+    pub setup: &'a Setup,
+    /// The metadata of its protocol.
+    pub info: &'a ProtocolInfo,
 }
 
 /// The values of a template's placeholders. Each template uses a subset.
@@ -59,7 +60,7 @@ macro_rules! phrases {
 
         /// Parses a phrase. The error describes the closest template's mismatch, or is `None` if no
         /// template is close.
-        pub(crate) fn $read(text: &str, names: Names<'_>) -> Result<$type, Option<String>> {
+        pub fn $read(text: &str, names: Names<'_>) -> Result<$type, Option<String>> {
             let mut nearest = None;
             $(match match_template(worded($phrase, names), text, names) {
                 Ok(Some(Holes { $($hole,)* .. })) => return Ok($($shape)+),
@@ -237,7 +238,8 @@ fn limit_after(words: &str) -> Limit {
     }
 }
 
-pub(crate) fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
+/// Returns the process that a name denotes, or an error that lists the processes.
+pub fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
     setup.meant_by(name).ok_or_else(|| {
         let known: Vec<&str> = setup.ids().map(|id| setup.name(id)).collect();
         format!("unknown process `{name}`; the processes are {}", known.join(", "))
@@ -334,7 +336,8 @@ fn suffix(nth: u16) -> &'static str {
     }
 }
 
-pub(crate) fn read_ordinal(text: &str) -> Result<u16, String> {
+/// Parses an ordinal, such as `second`.
+pub fn read_ordinal(text: &str) -> Result<u16, String> {
     let words = "first second third fourth fifth sixth seventh eighth ninth tenth".split(' ');
     if let Some((nth, _)) = (1..).zip(words).find(|(_, word)| word.eq_ignore_ascii_case(text)) {
         return Ok(nth);

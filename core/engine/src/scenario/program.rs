@@ -2,12 +2,15 @@
 
 use alloc::{format, string::String, sync::Arc, vec::Vec};
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Initiator, OptionInfo, ProgramKind, ProtocolInfo, Setup, UserProgram},
+};
+
 use super::{Draft, Invalid, scripted};
 use crate::{
-    num::bounded,
     program::{Program, StoredWorkload},
-    protocol::{Initiator, OptionInfo, ProgramKind, ProtocolInfo, Setup, UserProgram},
-    protocols::ProtocolId,
+    registry::ProtocolId,
 };
 
 /// The programs that a scenario parser accepts.
@@ -66,7 +69,7 @@ impl Draft {
     }
 
     /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
-    pub(crate) fn is_built_in(&self) -> bool {
+    pub fn is_built_in(&self) -> bool {
         self.program.is_none() && !self.protocol.is_custom()
     }
 

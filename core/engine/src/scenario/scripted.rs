@@ -5,11 +5,12 @@ mod tests;
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo};
+
 use super::{Draft, Invalid, Scenario};
 use crate::{
     nearest::nearest,
     program::{StoredWorkload, Workload, WorkloadError, workload::Key},
-    protocol::{ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo},
 };
 
 impl Draft {
@@ -126,13 +127,14 @@ impl Draft {
 
 impl Scenario {
     /// Returns whether the script differs from the protocol's default.
-    pub(crate) fn has_own_script(&self) -> bool {
+    pub fn has_own_script(&self) -> bool {
         self.workload.is_some() || self.script != initial(self.info())
     }
 
     /// Returns this scenario with a read-back, if it is an undisturbed run of a user's running store.
     /// The extra client would change the processes that an intervention names.
-    pub(crate) fn with_read_back(self) -> Self {
+    #[must_use]
+    pub fn with_read_back(self) -> Self {
         let is_running = self.program.as_ref().is_some_and(|it| !it.is_recording());
         let mut draft = self.draft();
         if is_running && self.is_undisturbed() && draft.set_option(READ_BACK.id, 1).is_ok() {

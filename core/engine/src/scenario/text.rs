@@ -36,7 +36,7 @@ use core::{
     str::FromStr,
 };
 
-pub use overridden::OverriddenSetting;
+use coordinator_protocols::protocol::{OptionKind, WorkOutcome};
 use thiserror::Error;
 
 use super::{
@@ -48,10 +48,8 @@ use super::{
     phrases::{self, Names},
     program::{self, LANGUAGE, Language, WORKFLOWS_AND_DESIGNS},
 };
-use crate::{
-    protocol::{OptionKind, WorkOutcome},
-    protocols::ProtocolId,
-};
+use crate::registry::ProtocolId;
+pub use overridden::OverriddenSetting;
 
 /// An error from parsing a text scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]

@@ -2,8 +2,9 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ProcessId, Setup, Work, WorkOutcome};
+
 use super::Scenario;
-use crate::protocol::{ProcessId, Setup, Work, WorkOutcome};
 
 /// The result of each process's local work, unless an intervention makes it fail.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,11 +4,11 @@
 use alloc::vec::Vec;
 use core::mem::{Discriminant, discriminant};
 
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
+
 use super::Simulation;
 use crate::{
     event::Event,
-    num::bounded,
-    protocol::ProcessId,
     scenario::{Fault, Intervention, MessageRef, Scenario, Trigger},
     trace::{Fate, Trace, after, counts},
 };
@@ -36,7 +36,7 @@ pub(super) fn cost(trace: &Trace) -> u64 {
 }
 
 /// Simulates a run without analysing blocking.
-pub(crate) fn played(scenario: &Scenario) -> Trace {
+pub fn played(scenario: &Scenario) -> Trace {
     let mut simulation = Simulation::new(scenario);
     simulation.trace.end = simulation.play();
     for refused in simulation.interventions.unmet() {
@@ -93,7 +93,7 @@ impl Anchoring {
 }
 
 /// Returns the step in which an intervention took effect.
-pub(crate) fn step_of(trace: &Trace, place: usize) -> Option<u32> {
+pub fn step_of(trace: &Trace, place: usize) -> Option<u32> {
     let step =
         trace.steps.iter().position(|step| step.intervention.map(usize::from) == Some(place))?;
     Some(bounded(step))

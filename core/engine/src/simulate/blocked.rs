@@ -11,12 +11,15 @@
 use alloc::{vec, vec::Vec};
 use core::cell::Cell;
 
+use coordinator_protocols::protocol::{
+    Erased, OutcomeStatus, ProcessId, ProcessSet, Role, Setup, WorkOutcome,
+};
+
 use super::local_work::LocalWork;
 use crate::{
     event::Event,
     fault::ActionError,
     program::SetupExt,
-    protocol::{Erased, OutcomeStatus, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     scenario::Scenario,
     trace::Trace,
     world::{Action, World},

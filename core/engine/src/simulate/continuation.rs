@@ -8,11 +8,12 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{Erased, Note};
+
 use super::{Simulation, simulate_to_end};
 use crate::{
     event::Event,
     program::{RunKind, SetupExt},
-    protocol::{Erased, Note},
     scenario::{MAX_PATIENCE, Scenario},
     trace::{End, Tick, Trace},
     world::Node,
@@ -30,9 +31,9 @@ const EXTRA_STEPS: u32 = 10_000;
 const PATIENCE_UNIT: u32 = 100;
 
 /// A run's end before a retry that makes progress.
-pub(crate) struct EarlyStop {
+pub struct EarlyStop {
     /// The scenario with enough patience, unless that retry is beyond the limits of a replay.
-    pub(crate) longer: Option<Scenario>,
+    pub longer: Option<Scenario>,
 }
 
 /// Returns the scenario of a run that stopped early, with enough patience to reach its end. The
@@ -46,7 +47,7 @@ pub(crate) struct EarlyStop {
 /// recordings end with the run. Also returns `None` if that retry is too far away to replay.
 ///
 /// ```
-/// use coordinator_core::{scenario, simulate::{continued, simulate}};
+/// # use coordinator_engine::{scenario, simulate::{continued, simulate}};
 ///
 /// let blocks = scenario::entry("2pc-coordinator-crash").expect("it is in the library");
 /// assert_eq!(continued(&simulate(&blocks.scenario())), None, "no retry reaches the coordinator");
@@ -56,7 +57,7 @@ pub fn continued(trace: &Trace) -> Option<Scenario> {
 }
 
 /// Returns `Some` if a run stopped early, even if it cannot be [`continued`].
-pub(crate) fn early_stop(trace: &Trace) -> Option<EarlyStop> {
+pub fn early_stop(trace: &Trace) -> Option<EarlyStop> {
     if !may_continue(trace) {
         return None;
     }
@@ -95,7 +96,7 @@ pub(crate) fn early_stop(trace: &Trace) -> Option<EarlyStop> {
 }
 
 /// Like [`simulate_to_end`], but continues a run that stops early.
-pub(crate) fn simulate_patiently(scenario: &Scenario) -> (Trace, u64) {
+pub fn simulate_patiently(scenario: &Scenario) -> (Trace, u64) {
     let (trace, work) = simulate_to_end(scenario);
     let Some(longer) = continued(&trace) else { return (trace, work) };
 

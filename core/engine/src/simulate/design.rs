@@ -16,18 +16,17 @@ mod witness;
 use alloc::{vec, vec::Vec};
 
 use coordinator_design::{Act, Assumption, Budget, Design, Frame, Halt, Message, Value};
-use schedule::{Next, Rounds};
-pub use witness::{design_scenario, witness_scenario};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::Simulation;
 use crate::{
     event::MessageId,
-    num::bounded,
     program::{MAX_DESIGN_STEPS, Scheduled},
-    protocol::ProcessId,
     trace::{DesignRun, End, Judged, Tick},
     world::Action,
 };
+use schedule::{Next, Rounds};
+pub use witness::{design_scenario, witness_scenario};
 
 /// The work after which a run is cut off.
 const MAX_OPERATIONS: usize = 4_000_000;

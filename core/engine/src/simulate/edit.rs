@@ -83,7 +83,7 @@ fn carried(scenario: &Scenario, anchored: &Scenario, mut draft: Draft) -> Edited
 
 /// Removes the interventions that have no effect, because the command line rejects a link that has
 /// one.
-pub(crate) fn without_idle_interventions(replay: Trace) -> Option<Trace> {
+pub fn without_idle_interventions(replay: Trace) -> Option<Trace> {
     if replay.refused.is_empty() {
         return Some(replay);
     }

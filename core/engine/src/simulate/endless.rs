@@ -17,6 +17,10 @@
 
 use alloc::{collections::VecDeque, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    AnyMessage, Effect, Erased, ProcessId, ProtocolFamily, Status,
+};
+
 use super::{
     Simulation,
     interventions::TriggerCounts,
@@ -25,7 +29,6 @@ use super::{
 };
 use crate::{
     program::{RunKind, SetupExt},
-    protocol::{AnyMessage, Effect, Erased, ProcessId, ProtocolFamily, Status},
     scenario::Latency,
     trace::Tick,
     world::{Node, Running},

@@ -2,24 +2,27 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{Erased, ProcessId, ProcessSet};
+
 use crate::{
     event::Event,
     fault::Fault,
-    protocol::{Erased, ProcessId, ProcessSet},
     trace::Trace,
     world::{Action, World},
 };
 
 /// A timeout whose moment the scenario chooses.
-pub(crate) struct ForcedTimeout {
-    pub(crate) step: u32,
-    pub(crate) process: ProcessId,
+pub struct ForcedTimeout {
+    /// The step at which the timer fires.
+    pub step: u32,
+    /// The process that owns the timer.
+    pub process: ProcessId,
     /// The other processes that the timer awaits.
-    pub(crate) awaited: ProcessSet,
+    pub awaited: ProcessSet,
 }
 
 /// Returns the forced timeouts of a run, in order.
-pub(crate) fn forced_timeouts(trace: &Trace) -> Vec<ForcedTimeout> {
+pub fn forced_timeouts(trace: &Trace) -> Vec<ForcedTimeout> {
     let mut all = Vec::new();
     let is_forced = |step: &u32| {
         trace.steps[*step as usize].intervention.is_some()

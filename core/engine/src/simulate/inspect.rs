@@ -7,12 +7,15 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{
+    Context, Effect, Erased, Fact, Hooks, Input, Note, ProcessId, ProcessSet, Setup,
+};
+
 use super::Simulation;
 use crate::{
     event::Event,
     fault::Fault,
     program::{self, Program, Reached, SetupExt, wire::Exchange},
-    protocol::{Context, Effect, Erased, Fact, Hooks, Input, Note, ProcessId, ProcessSet, Setup},
     scenario::{MAX_STEPS, Scenario, first_run},
     trace::Trace,
     world::{Action, World, planned},
@@ -108,7 +111,7 @@ pub fn exchanges(trace: &Trace) -> Vec<(u32, Exchange)> {
 
 /// All variables of a program's processes during a run.
 ///
-/// Unlike [`Status::facts`](crate::protocol::Status::facts), they include those that are empty,
+/// Unlike [`Status::facts`](coordinator_protocols::protocol::Status::facts), they include those that are empty,
 /// false or null. A built-in protocol has none.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variables {
@@ -156,17 +159,18 @@ impl Variables {
 /// The source lines of a run that are not in [`Step::line`](crate::trace::Step::line), and the
 /// processes that its timers awaited, by step and process.
 #[derive(Default)]
-pub(crate) struct SourceLines {
+pub struct SourceLines {
     /// The first line of the handler that took an input.
-    pub(crate) handlers: BTreeMap<(u32, ProcessId), u32>,
+    pub handlers: BTreeMap<(u32, ProcessId), u32>,
     /// The line of each effect that was pending at a crash, in the order of the process's plan.
-    pub(crate) pending: BTreeMap<(u32, ProcessId), Vec<Option<u32>>>,
+    pub pending: BTreeMap<(u32, ProcessId), Vec<Option<u32>>>,
     /// The other processes that a timer awaited when it fired.
-    pub(crate) awaited: BTreeMap<(u32, ProcessId), ProcessSet>,
+    pub awaited: BTreeMap<(u32, ProcessId), ProcessSet>,
 }
 
 impl SourceLines {
-    pub(crate) fn of(trace: &Trace) -> Self {
+    /// Replays a run to find the source line of each step.
+    pub fn of(trace: &Trace) -> Self {
         let setup = &trace.setup;
         let mut world = World::<Erased>::new(setup);
         let handlers = lab_handlers(setup);

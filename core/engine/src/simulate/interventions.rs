@@ -2,12 +2,15 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Effect, Erased, ProcessId},
+};
+
 use super::{Simulation, endless::Samples};
 use crate::{
     event::{Event, MessageId},
     fault::ActionError,
-    num::bounded,
-    protocol::{Effect, Erased, ProcessId},
     scenario::{Draft, Fault, Intervention, MAX_INTERVENTIONS, MessageRef, Scenario, Trigger},
     trace::{Refused, Tick, Trace, counts},
     world::{Action, World},

@@ -2,10 +2,11 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessId, RefusalsLeft, Setup, Work, WorkOutcome};
+
 use crate::{
     event::Event,
     fault::Fault,
-    protocol::{ProcessId, RefusalsLeft, Setup, Work, WorkOutcome},
     scenario::{Scenario, WorkOutcomes},
     world::Observer,
 };

@@ -8,10 +8,11 @@
 use alloc::vec::Vec;
 use core::iter;
 
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet, Script, Setup};
+
 use crate::{
     event::{Event, MessageId, Planned},
     program::SetupExt,
-    protocol::{OutcomeStatus, ProcessId, ProcessSet, Script, Setup},
     trace::Trace,
 };
 

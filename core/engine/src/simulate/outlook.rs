@@ -7,11 +7,14 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    AnyMessage, Erased, ProcessId, RefusalsLeft, Setup, Work, WorkOutcome,
+};
+
 use super::local_work::LocalWork;
 use crate::{
     event::Event,
     program::{AttemptHorizons, SetupExt},
-    protocol::{AnyMessage, Erased, ProcessId, RefusalsLeft, Setup, Work, WorkOutcome},
     world::{Action, Node, Observer, StableLog, World},
 };
 

@@ -1,18 +1,18 @@
 //! A pseudo-random number generator whose output is stable across versions, so that shared runs
 //! replay exactly.
 
-use crate::{
-    num::{bounded, low_half},
-    scenario::Latency,
-};
+use coordinator_protocols::num::{bounded, low_half};
+
+use crate::scenario::Latency;
 
 /// An xorshift32 generator (Marsaglia, "Xorshift RNGs", 2003). The seed is hashed first, so that
 /// similar seeds give unrelated runs. A test pins the first outputs.
 #[derive(Clone, Debug)]
-pub(crate) struct Random(u32);
+pub struct Random(u32);
 
 impl Random {
-    pub(crate) fn new(seed: u32) -> Self {
+    /// Creates a generator whose numbers depend only on the seed.
+    pub fn new(seed: u32) -> Self {
         let mut mixed = seed.wrapping_add(0x9e37_79b9);
         mixed = (mixed ^ (mixed >> 16)).wrapping_mul(0x85eb_ca6b);
         mixed = (mixed ^ (mixed >> 13)).wrapping_mul(0xc2b2_ae35);
@@ -28,7 +28,7 @@ impl Random {
     }
 
     /// Returns a number below `bound`, which must not be zero. The slight bias is irrelevant here.
-    pub(crate) fn below(&mut self, bound: u32) -> u32 {
+    pub fn below(&mut self, bound: u32) -> u32 {
         let wide = u64::from(self.next()) * u64::from(bound);
         low_half(wide >> 32)
     }

@@ -1,11 +1,8 @@
 //! Adds the events and citations of a step to the trace.
 
-use crate::{
-    event::Event,
-    protocol::{Citation, ProcessId},
-    trace::Trace,
-    world::Observer,
-};
+use coordinator_protocols::protocol::{Citation, ProcessId};
+
+use crate::{event::Event, trace::Trace, world::Observer};
 
 /// An observer that writes to the open step of a trace.
 pub(super) struct Recorder<'a> {

@@ -3,12 +3,13 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{Level, Note, Phase, ProcessId, ProcessSet, WorkOutcome};
+
 use super::{Edited, anchored, edited, order::Order, played, step_of};
 use crate::{
     event::{Event, MessageId},
     program::Workload,
-    protocol::{Level, Note, Phase, ProcessId, ProcessSet, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Fault, Intervention, MAX_TICK, Notes, Scenario, Trigger},
     trace::{Fate, Trace},
 };
@@ -136,7 +137,7 @@ fn with_order(draft: Draft, order: &[u8]) -> Option<Scenario> {
 
 /// Moves each repair whose tick now precedes its fault, or that no longer happens, so that the fault
 /// lasts as long as in the `original` run.
-pub(crate) fn with_timely_repairs(mut draft: Draft, original: &Trace) -> Draft {
+pub fn with_timely_repairs(mut draft: Draft, original: &Trace) -> Draft {
     for place in 0..draft.interventions.len() {
         let fault @ (Fault::Recover(_) | Fault::Heal) = draft.interventions[place].fault else {
             continue;
@@ -200,7 +201,7 @@ pub fn at_level(trace: &Trace, level: Level) -> Option<Edited> {
 
 /// Converts a run of a built-in store to one shard, with the same [order](in_order) of statements.
 /// Returns `None` if it already has one shard, or if one of its faults needs another.
-pub(crate) fn on_one_shard(trace: &Trace) -> Option<Scenario> {
+pub fn on_one_shard(trace: &Trace) -> Option<Scenario> {
     if trace.setup.participants <= 1 {
         return None;
     }

@@ -2,10 +2,11 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::{continued, simulate};
 use crate::{
     fault::Fault,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Draft, Intervention, Notes, Trigger},
     trace::Trace,
 };
@@ -26,7 +27,8 @@ pub struct Repair {
 /// may be none, because some processes need two repairs and some cannot be freed at all.
 ///
 /// ```
-/// use coordinator_core::{fault::Fault, protocol::ProcessId, scenario, simulate::{repairs, simulate}};
+/// use coordinator_engine::{fault::Fault, scenario, simulate::{repairs, simulate}};
+/// use coordinator_protocols::protocol::ProcessId;
 ///
 /// let blocks = scenario::entry("2pc-coordinator-crash").expect("it is in the library");
 /// let trace = simulate(&blocks.scenario());

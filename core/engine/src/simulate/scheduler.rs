@@ -7,11 +7,14 @@
 use alloc::{collections::BinaryHeap, vec, vec::Vec};
 use core::{cmp::Reverse, mem};
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Process, ProcessId, ProcessSet, Setup, Timer, Work, WorkOutcome},
+};
+
 use super::{local_work::LocalWork, order::Order, random::Random};
 use crate::{
     event::{Event, MessageId},
-    num::bounded,
-    protocol::{Process, ProcessId, ProcessSet, Setup, Timer, Work, WorkOutcome},
     scenario::{Environment, Scenario, Slow},
     trace::{Countdown, Tick},
 };

@@ -2,10 +2,11 @@
 
 use alloc::{collections::VecDeque, vec::Vec};
 
+use coordinator_protocols::protocol::{MessageInfo, RecordInfo, Runnable};
+
 use super::*;
 use crate::{
-    protocol::{MessageInfo, RecordInfo, Runnable},
-    protocols::Visit,
+    registry::Visit,
     scenario::{Fault, LIBRARY, MessageRef, Slow, Trigger},
     snapshot::{ProcessView, Snapshot},
 };
@@ -133,7 +134,7 @@ fn what_a_slow_participant_does_takes_longer() {
 
 #[test]
 fn a_crash_takes_every_process_of_the_machine_with_it() {
-    let protocol = crate::protocols::ProtocolId::named("2pc").expect("it is in the registry");
+    let protocol = crate::registry::ProtocolId::named("2pc").expect("it is in the registry");
     let draft = crate::scenario::Draft::new(protocol, 3)
         .with_option("colocated", 1)
         .with(Trigger::Step(5), Fault::Crash(ProcessId(0)));
@@ -170,7 +171,7 @@ fn what_happened_can_be_steered_to_happen_again() {
 /// votes: p1, which is in doubt, is freed by p2, whose work is going to fail.
 #[test]
 fn nobody_is_blocked_whom_work_that_is_going_to_fail_frees() {
-    let protocol = crate::protocols::ProtocolId::named("paxos-commit").expect("it is there");
+    let protocol = crate::registry::ProtocolId::named("paxos-commit").expect("it is there");
     let draft = crate::scenario::Draft::new(protocol, 3)
         .with_option("learners", 1)
         .with_option("initiator", 0)

@@ -18,19 +18,19 @@ mod triggers;
 
 use alloc::{vec, vec::Vec};
 
-pub(crate) use processes::coordinator;
-pub(crate) use spelling::canonical;
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::anchor::{MAX_REPLAYED_STEPS, cost, played, step_of};
 use crate::{
     fault::{ActionError, Nature},
-    protocol::ProtocolFamily,
     scenario::{Draft, Fault, Intervention, MAX_TICK, MessageRef, NoPlace, Scenario, Trigger},
     trace::Trace,
 };
+pub use processes::coordinator;
+pub use spelling::canonical;
 
 /// A run to which faults are added in the order in which they happen.
-pub(crate) struct Translation {
+pub struct Translation {
     /// The translated interventions, in the order of the new scenario.
     slots: Vec<Option<Intervention>>,
     /// The latest replay. A fault changes later messages: a lost vote turns the decision into
@@ -46,7 +46,7 @@ pub(crate) struct Translation {
 
 impl Translation {
     /// Starts from a scenario without interventions, with room for `count` of them.
-    pub(crate) fn new(calm: &Scenario, count: usize) -> Self {
+    pub fn new(calm: &Scenario, count: usize) -> Self {
         Self {
             slots: vec![None; count],
             trace: played(calm),
@@ -57,7 +57,7 @@ impl Translation {
     }
 
     /// Returns the scenario with the interventions so far.
-    pub(crate) fn draft(&self) -> Draft {
+    pub fn draft(&self) -> Draft {
         let interventions = self.slots.iter().flatten().cloned().collect();
         Draft { interventions, ..self.trace.scenario.draft() }
     }
@@ -69,13 +69,13 @@ impl Translation {
     }
 
     /// Returns the index that a slot's intervention has in the scenario.
-    pub(crate) fn place_of(&self, slot: usize) -> usize {
+    pub fn place_of(&self, slot: usize) -> usize {
         self.slots[..slot].iter().flatten().count()
     }
 
     /// Fills a slot with the intervention at index `place` of a [`canonical`] run. If no candidate
     /// trigger works, the slot keeps the last one tried.
-    pub(crate) fn add(&mut self, slot: usize, origin: &Trace, place: usize) -> Result<(), NoPlace> {
+    pub fn add(&mut self, slot: usize, origin: &Trace, place: usize) -> Result<(), NoPlace> {
         let fault = processes::translated(origin, place, &self.trace)?;
         let mut moments = self.moments(origin, place, fault)?;
 
@@ -103,7 +103,7 @@ impl Translation {
 
     /// Fills a slot with an unchanged intervention, if the run is the same as `origin` up to and
     /// including it. Returns whether it is.
-    pub(crate) fn add_unchanged(&mut self, slot: usize, origin: &Trace, place: usize) -> bool {
+    pub fn add_unchanged(&mut self, slot: usize, origin: &Trace, place: usize) -> bool {
         let Some(step) = step_of(origin, place) else { return false };
         self.slots[slot] = Some(origin.scenario.interventions[place].clone());
 
@@ -129,7 +129,8 @@ impl Translation {
 
     /// Empties a slot whose intervention does not happen, and returns the reason. Such an
     /// intervention could still prolong the run.
-    pub(crate) fn remove_if_refused(&mut self, slot: usize) -> Option<ActionError> {
+    #[expect(clippy::missing_panics_doc, reason = "fewer faults are still valid")]
+    pub fn remove_if_refused(&mut self, slot: usize) -> Option<ActionError> {
         let place = self.place_of(slot);
         let why = refusal(&self.trace, place)?;
 
@@ -254,7 +255,7 @@ impl Translation {
 
 /// Returns the indexes of a run's interventions in the order in which they happen, followed by
 /// those that do not.
-pub(crate) fn in_order_of_time(trace: &Trace) -> Vec<usize> {
+pub fn in_order_of_time(trace: &Trace) -> Vec<usize> {
     let mut places: Vec<usize> = (0..trace.scenario.interventions.len()).collect();
     places.sort_by_key(|place| step_of(trace, *place).unwrap_or(u32::MAX));
     places

@@ -1,10 +1,13 @@
 //! Records what the processes of a built-in protocol wait for.
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, ProcessSet, WorkOutcome},
+};
+
 use super::Simulation;
 use crate::{
     event::{Event, MessageId},
-    num::bounded,
-    protocol::{ProcessId, ProcessSet, WorkOutcome},
     trace::{Tally, TallyKind, Waiting},
 };
 

@@ -6,6 +6,7 @@
 
 use alloc::{collections::VecDeque, vec, vec::Vec};
 
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 use coordinator_workflow::{
     Event as Happening, Execution, Failure, FailureKind, Interruption, Move, Run, TaskId, Workflow,
 };
@@ -13,10 +14,8 @@ use coordinator_workflow::{
 use super::Simulation;
 use crate::{
     event::MessageId,
-    num::bounded,
     program::{Decisions, Plan, Program},
-    protocol::ProcessId,
-    protocols::workflow::Reply,
+    registry::workflow::Reply,
     scenario::{
         Draft, Fault, Intervention, Invalid, MAX_INTERVENTIONS, MAX_STEPS, MessageRef, Scenario,
         Trigger,

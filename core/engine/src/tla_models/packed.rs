@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::checker::Invariant;
+use coordinator_checker::Invariant;
 
 use super::Invalid;
 
@@ -48,7 +48,7 @@ impl RmState {
 }
 
 /// A model of resource managers whose state is packed into a `u64`.
-pub(super) trait ResourceManagers: crate::checker::Model<State = u64> {
+pub(super) trait ResourceManagers: coordinator_checker::Model<State = u64> {
     /// Returns the state of each resource manager.
     fn rm_states(&self, state: u64) -> impl Iterator<Item = RmState> + Clone;
 

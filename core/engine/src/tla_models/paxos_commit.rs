@@ -14,13 +14,13 @@ mod sent;
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-pub use sent::{OfInstance, Sent};
+use coordinator_checker::{Invariant, Model};
 
 use super::{
     Instance, Invalid,
     packed::{ResourceManagers, RmState, ones, resource_managers, sorted},
 };
-use crate::checker::{Invariant, Model};
+pub use sent::{OfInstance, Sent};
 
 /// The `PaxosCommit` model. A state is a `u64` with one row per resource manager, followed by one
 /// bit each for `Commit` and `Abort` in `msgs`. The layout of a row, lowest bits first, is:
@@ -392,11 +392,10 @@ impl Model for PaxosCommit {
 mod tests {
     use alloc::collections::BTreeSet;
 
+    use coordinator_checker::{Limits, Search, SearchOutcome};
+
     use super::*;
-    use crate::{
-        checker::{Limits, Search, SearchOutcome},
-        tla_models::Specification,
-    };
+    use crate::tla_models::Specification;
 
     fn model(resource_managers: u32, acceptors: u32, max_ballot: u32) -> PaxosCommit {
         let of = Instance::of(Specification::PaxosCommit);

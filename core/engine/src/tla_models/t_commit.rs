@@ -10,11 +10,12 @@
 use alloc::{string::String, vec::Vec};
 use core::fmt;
 
+use coordinator_checker::{Invariant, Model};
+
 use super::{
     Instance, Invalid,
     packed::{ResourceManagers, RmState, resource_managers, sorted},
 };
-use crate::checker::{Invariant, Model};
 
 /// The `TCommit` model. A state is `rmState`, with two bits per resource manager.
 #[derive(Clone, Copy, Debug)]

@@ -10,11 +10,12 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
+use coordinator_checker::{Invariant, Model};
+
 use super::{
     Instance, Invalid,
     packed::{ResourceManagers, RmState, ones, resource_managers, sorted},
 };
-use crate::checker::{Invariant, Model};
 
 /// The `TwoPhase` model. A state is a `u64` with this layout:
 ///
@@ -254,11 +255,10 @@ impl Model for TwoPhase {
 mod tests {
     use alloc::{string::ToString, vec};
 
+    use coordinator_checker::{Limits, Search, SearchOutcome};
+
     use super::*;
-    use crate::{
-        checker::{Limits, Search, SearchOutcome},
-        tla_models::Specification,
-    };
+    use crate::tla_models::Specification;
 
     /// The TM commits as soon as one resource manager is prepared.
     struct Hasty(TwoPhase);

@@ -2,8 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::ProcessSet;
+
 use super::Trace;
-use crate::{event::Event, protocol::ProcessSet};
+use crate::event::Event;
 
 /// An interval in which messages from some processes cannot reach others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

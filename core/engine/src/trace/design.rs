@@ -82,7 +82,7 @@ impl DesignRun {
     }
 
     /// Returns whether a step only begins the run, or ends a handler that has no caller.
-    pub(crate) fn is_bookkeeping(&self, step: u32) -> bool {
+    pub fn is_bookkeeping(&self, step: u32) -> bool {
         self.after(step).is_some_and(|it| it.is_bookkeeping)
     }
 
@@ -121,7 +121,7 @@ impl DesignRun {
 
     /// Returns the broken rule to explain: one that is asked for, the one that the run was made
     /// for, or the first.
-    pub(crate) fn explained(&self, is_asked: impl Fn(usize) -> bool) -> Option<usize> {
+    pub fn explained(&self, is_asked: impl Fn(usize) -> bool) -> Option<usize> {
         self.broken().min_by_key(|&it| (!is_asked(it), self.rule != Some(it), self.broken_at(it)))
     }
 
@@ -131,7 +131,7 @@ impl DesignRun {
 
     /// Returns the first of the final steps that lead back to the same state, if the run ends for
     /// that reason.
-    pub(crate) fn repeats_from(&self) -> Option<u32> {
+    pub fn repeats_from(&self) -> Option<u32> {
         self.repeats_from
     }
 
@@ -142,7 +142,7 @@ impl DesignRun {
     }
 
     /// Returns the error or limit in the design's code that ended the run.
-    pub(crate) fn halt(&self) -> Option<&Halt> {
+    pub fn halt(&self) -> Option<&Halt> {
         self.halt.as_ref()
     }
 }

@@ -1,13 +1,16 @@
 //! A checksum of a run's events. The input is encoded explicitly, so the result is the same on
 //! every platform and compiler.
 
-use crate::{
-    event::{Event, Loss, WorldFault},
-    fault::Fault,
+use coordinator_protocols::{
     num::low_half,
     protocol::{
         Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Status, Timer, Work, WorkOutcome,
     },
+};
+
+use crate::{
+    event::{Event, Loss, WorldFault},
+    fault::Fault,
 };
 
 /// 64-bit FNV-1a (Fowler, Noll, Vo), folded to 32 bits. It detects accidental differences between

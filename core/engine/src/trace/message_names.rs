@@ -1,10 +1,9 @@
 //! Converts between the messages of a trace and the names that a scenario gives them.
 
+use coordinator_protocols::num::bounded;
+
 use super::{MessageId, MessageView, Trace};
-use crate::{
-    num::bounded,
-    scenario::{Label, MessageRef},
-};
+use crate::scenario::{Label, MessageRef};
 
 impl Trace {
     /// Returns whether a label is the name of a message, such as `DO(0)`, or its type, such as

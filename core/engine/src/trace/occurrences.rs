@@ -2,10 +2,11 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::num::bounded;
+
 use super::Trace;
 use crate::{
     event::Event,
-    num::bounded,
     scenario::{MessageRef, Note, Trigger},
 };
 
@@ -64,7 +65,7 @@ impl Trace {
 }
 
 /// Returns whether an event is the one that a trigger names, or of the kind that it counts.
-pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
+pub fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
     match (trigger, event) {
         (Trigger::Sent(named), Event::Sent { from, to, name, .. }) => {
             let has_label = named.label.is_none_or(|label| trace.has_label(name, label));
@@ -93,7 +94,7 @@ pub(crate) fn counts(trigger: &Trigger, trace: &Trace, event: &Event) -> bool {
 }
 
 /// Returns the trigger that fires on the event at index `place`, if any.
-pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
+pub fn after(trace: &Trace, place: usize) -> Option<Trigger> {
     let event = &trace.events[place];
     let trigger = |nth| {
         Some(match event {
@@ -124,9 +125,10 @@ pub(crate) fn after(trace: &Trace, place: usize) -> Option<Trigger> {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
+
     use super::*;
     use crate::{
-        protocol::{ProcessId, WorkOutcome},
         scenario::{Draft, Fault, LIBRARY, Notes, entry},
         simulate::{edited, simulate},
     };

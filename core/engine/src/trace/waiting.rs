@@ -2,11 +2,10 @@
 //!
 //! They are kept beside the events, because a new event or fact would change the digests in links.
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, tally::Tally};
+
 use super::{Tick, Trace};
-use crate::{
-    event::MessageId,
-    protocol::{ProcessId, ProcessSet, tally::Tally},
-};
+use crate::event::MessageId;
 
 /// The things that a process waits for at one cursor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -41,7 +40,7 @@ impl Trace {
 
     /// Returns when a message of a built-in protocol arrives, unless a fault interferes. A busy
     /// process receives it later.
-    pub(crate) fn due(&self, message: MessageId) -> Option<Tick> {
+    pub fn due(&self, message: MessageId) -> Option<Tick> {
         self.dues.get(message.index()).copied()
     }
 

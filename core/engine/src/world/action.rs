@@ -2,16 +2,15 @@
 
 use alloc::vec::Vec;
 
-use crate::{
-    event::{Event, MessageId, WorldFault},
-    protocol::{Citation, ProcessId, Work, WorkOutcome},
-};
+use coordinator_protocols::protocol::{Citation, ProcessId, Work, WorkOutcome};
+
+use crate::event::{Event, MessageId, WorldFault};
 
 /// A transition of a world.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// The transaction begins: every process that is up gets
-    /// [`Input::Start`](crate::protocol::Input::Start).
+    /// [`Input::Start`](coordinator_protocols::protocol::Input::Start).
     Begin,
     /// A process carries out its next effect.
     Advance(ProcessId),

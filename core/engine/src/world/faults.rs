@@ -1,5 +1,10 @@
 //! Applies faults and repairs to a world.
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Context, Effect, Hooks, Input, ProcessId, Setup, Status},
+};
+
 use super::{
     Observer, Running, World,
     observed::{unobserved, wrote},
@@ -7,9 +12,7 @@ use super::{
 use crate::{
     event::{Event, Loss, MessageId, WorldFault},
     fault::{ActionError, Fault},
-    num::bounded,
     program::SetupExt,
-    protocol::{Context, Effect, Hooks, Input, ProcessId, Setup, Status},
     snapshot::Rival,
 };
 

@@ -2,10 +2,9 @@
 
 use alloc::{collections::VecDeque, vec::Vec};
 
-use crate::{
-    event::MessageId,
-    protocol::{ProcessId, ProcessSet},
-};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use crate::event::MessageId;
 
 /// The simulated network. Messages are reordered, lost, duplicated or delayed only by explicit
 /// actions.

@@ -2,15 +2,13 @@
 
 use alloc::{collections::VecDeque, vec::Vec};
 
-use super::{Observer, stable_log::StableLog};
-use crate::{
-    program::AttemptHorizons,
-    protocol::{
-        Context, Effect, Hooks, Outbox, ProcessId, ProcessSet, Setup, Status, Timer, Work, recover,
-        tally::Tally,
-    },
-    snapshot::Rival,
+use coordinator_protocols::protocol::{
+    Context, Effect, Hooks, Outbox, ProcessId, ProcessSet, Setup, Status, Timer, Work, recover,
+    tally::Tally,
 };
+
+use super::{Observer, stable_log::StableLog};
+use crate::{program::AttemptHorizons, snapshot::Rival};
 
 /// A process in a world.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

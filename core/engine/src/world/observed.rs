@@ -2,11 +2,12 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::Observer;
-use crate::{
-    event::{Event, Planned},
-    protocol::{Effect, Hooks, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status},
+use coordinator_protocols::protocol::{
+    Effect, Hooks, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status,
 };
+
+use super::Observer;
+use crate::event::{Event, Planned};
 
 /// Returns the status of a process whose state has not been observed yet.
 pub(crate) fn unobserved(state: &'static str) -> Status {

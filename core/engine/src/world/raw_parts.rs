@@ -1,11 +1,10 @@
 //! Direct access to a world, for computing single-process transitions. The search needs this
 //! because it stores processes and messages separately.
 
+use coordinator_protocols::protocol::{Effect, FactValue, Hooks, Names, ProcessId, Runnable};
+
 use super::{Flight, Network, Node, World};
-use crate::{
-    event::MessageId,
-    protocol::{Effect, FactValue, Hooks, Names, ProcessId, Runnable},
-};
+use crate::event::MessageId;
 
 impl<P: Hooks> World<P> {
     /// Creates a world that has begun, with these processes and nothing in flight.

@@ -1,6 +1,6 @@
 //! The log of a process, and its behaviour in a crash.
 
-use crate::protocol::{RecordInfo, compacted};
+use coordinator_protocols::protocol::{RecordInfo, compacted};
 
 /// The number of the oldest copies of a record that [`StableLog::cap_repeats`] keeps.
 pub(crate) const OLDEST_COPIES: usize = 2;

@@ -1,13 +1,11 @@
 //! Gives each run exactly one ending.
 
+use coordinator_engine::analysis::verdict::{Reason, SagaReason, Termination};
+use coordinator_protocols::protocol::{Decision, Ended, ProcessSet, ProtocolFamily};
 use serde::{Deserialize, Serialize};
 
 use super::Waits;
-use crate::{
-    analysis::verdict::{Reason, SagaReason, Termination},
-    compare::Run,
-    protocol::{Decision, Ended, ProcessSet, ProtocolFamily},
-};
+use crate::compare::Run;
 
 /// How a run ended: it went wrong, or else it left a process waiting, or else it has the outcome of
 /// the processes that are still running. The order is that of display, with the worst last.

@@ -2,15 +2,14 @@
 
 use alloc::{collections::BTreeMap, format, string::String, vec::Vec};
 
+use coordinator_engine::analysis::costs::{
+    SplitCosts, closing_hops, closing_messages, closing_writes,
+};
+use coordinator_protocols::{protocol::Convention, words::list};
 use serde::{Deserialize, Serialize};
 
 use super::{Distribution, Fate, Group, Quantity, RandomRun, Tally, Waits, tally::merge};
-use crate::{
-    analysis::costs::{SplitCosts, closing_hops, closing_messages, closing_writes},
-    compare::{Run, SUMMED_LOCKS, measures_of},
-    protocol::Convention,
-    words::list,
-};
+use crate::compare::{Run, SUMMED_LOCKS, measures_of};
 
 /// The results of many runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -142,11 +141,12 @@ fn label(name: &str, position: usize, names: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
+    use coordinator_engine::{
         scenario::{Scenario, entry},
         simulate::simulate,
     };
+
+    use super::*;
 
     fn of(name: &str) -> Statistics {
         of_scenario(&entry(name).expect("it is in the library").scenario())

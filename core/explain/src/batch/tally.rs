@@ -3,14 +3,11 @@
 use alloc::{borrow::Cow, collections::BTreeMap};
 use core::cmp::Reverse;
 
+use coordinator_engine::{analysis::verdict::Verdict, program::SetupExt};
+use coordinator_protocols::protocol::Ended;
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    analysis::verdict::Verdict,
-    compare::{Measure, Run, Value},
-    program::SetupExt,
-    protocol::Ended,
-};
+use crate::compare::{Measure, Run, Value};
 
 /// The aggregated results of many runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,9 +1,10 @@
 //! Divides the blocked runs of a batch by their cause.
 
+use coordinator_engine::trace::Trace;
 use serde::{Deserialize, Serialize};
 
 use super::Group;
-use crate::{compare::ModelLimit, trace::Trace};
+use crate::compare::ModelLimit;
 
 /// The runs of [`Tally::blocked`](super::Tally::blocked), in two disjoint groups.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

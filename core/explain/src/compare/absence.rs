@@ -2,13 +2,13 @@
 
 use alloc::{format, string::String};
 
-use crate::{
+use coordinator_engine::{
     fault::{ActionError, Fault, Label},
-    protocol::{ProcessId, Role, Setup},
     scenario::{NoPlace, Scenario},
     simulate::coordinator,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, Role, Setup};
 
 /// Explains why a fault from a run with the processes of `origin` has no meaning in `run`.
 pub(super) fn no_place(origin: &Setup, run: &Scenario, why: &NoPlace) -> String {

@@ -2,8 +2,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_engine::{event::Event, trace::Trace};
+use coordinator_protocols::{num::bounded, protocol::Phase};
+
 use super::{MOST_RUNS, Side};
-use crate::{event::Event, num::bounded, protocol::Phase, trace::Trace};
 
 /// One cursor per run, in order. Unused entries are 0.
 pub type Cursors = [u32; MOST_RUNS];
@@ -93,12 +95,10 @@ fn fault_of(side: Side<'_>, step: u32) -> u32 {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_engine::{scenario::entry, simulate::simulate};
+
     use super::*;
-    use crate::{
-        compare::{Under, as_variant},
-        scenario::entry,
-        simulate::simulate,
-    };
+    use crate::compare::{Under, as_variant};
 
     /// The coordinator crashes and comes back, in three protocols.
     fn rows(lock: Lock) -> (Vec<Trace>, Vec<Cursors>) {

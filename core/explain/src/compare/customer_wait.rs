@@ -1,11 +1,10 @@
 //! Measures how long a customer waits for the outcome of an order.
 
-use crate::{
-    analysis::costs::MeasuredCosts,
-    event::Event,
-    protocol::{Convention, OptionKind, OutcomeStatus, ProcessId, ProtocolFamily},
-    scenario::Scenario,
-    trace::Trace,
+use coordinator_engine::{
+    analysis::costs::MeasuredCosts, event::Event, scenario::Scenario, trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Convention, OptionKind, OutcomeStatus, ProcessId, ProtocolFamily,
 };
 
 /// The time until the process that answers the customer knows an outcome that no crash can change.

@@ -3,13 +3,15 @@
 use alloc::{format, string::String, vec::Vec};
 use core::cmp::Reverse;
 
-use crate::{
+use coordinator_engine::{
     event::Event,
     fault::Nature,
-    num::bounded,
     program::SetupExt,
-    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet},
     trace::{Tick, Trace},
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProcessSet},
 };
 
 /// The point at which a run diverges from the others.
@@ -289,12 +291,10 @@ fn sentence(trace: &Trace, who: ProcessSet, [one, many]: Verb, rest: &str) -> St
 
 #[cfg(test)]
 mod tests {
+    use coordinator_engine::{scenario::entry, simulate::simulate};
+
     use super::*;
-    use crate::{
-        compare::{Under, as_variant},
-        scenario::entry,
-        simulate::simulate,
-    };
+    use crate::compare::{Under, as_variant};
 
     fn parted(run: &str, variants: &[&str]) -> Option<Vec<String>> {
         let run = entry(run).expect("it is in the library").scenario();

@@ -3,15 +3,18 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_engine::{
+    analysis::narrate,
+    event::Event,
+    trace::{Tick, Trace},
+};
+use coordinator_protocols::protocol::{
+    Decision, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome,
+};
+
 use super::{
     Parting,
     divergence::{cursor_at, first_difference},
-};
-use crate::{
-    analysis::narrate,
-    event::Event,
-    protocol::{Decision, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome},
-    trace::{Tick, Trace},
 };
 
 /// An effect, abstracted from the names that a program gives its messages and records.
@@ -197,12 +200,13 @@ fn heard(trace: &Trace, by: ProcessId, cursor: u32) -> ProcessSet {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
-        compare::Under,
+    use coordinator_engine::{
         scenario::{Draft, Latency, entry},
         simulate::simulate,
     };
+
+    use super::*;
+    use crate::compare::Under;
 
     /// A run of the library, and the same without its mistake.
     fn parted(run: &str) -> Option<Vec<String>> {

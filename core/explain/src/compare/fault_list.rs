@@ -2,14 +2,15 @@
 
 use alloc::{format, string::String, sync::Arc, vec, vec::Vec};
 
-use super::{ListedFault, Under, absence};
-use crate::{
+use coordinator_engine::{
     analysis::narrate,
-    num::bounded,
     scenario::{Draft, Intervention, Invalid, MAX_INTERVENTIONS, Notes, Scenario},
     simulate::{Translation, canonical, in_order_of_time, played, simulate_patiently, step_of},
     trace::{Tick, Trace},
 };
+use coordinator_protocols::num::bounded;
+
+use super::{ListedFault, Under, absence};
 
 /// A list of faults, each with its *origin*: the run in which it was made.
 ///

@@ -5,12 +5,14 @@ mod tests;
 
 use alloc::{vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::Event,
-    protocol::{Decision, Note, OutcomeStatus, ProcessId, ProtocolFamily, Purpose, WorkOutcome},
     scenario::Fault,
     snapshot::{ProcessView, Snapshot},
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Decision, Note, OutcomeStatus, ProcessId, ProtocolFamily, Purpose, WorkOutcome,
 };
 
 /// The total time for which a condition has held, up to a cursor.

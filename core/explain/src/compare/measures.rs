@@ -7,17 +7,18 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{LockTimes, ModelLimit};
-use crate::{
+use coordinator_engine::{
     analysis::{
         costs::{ClosingWords, Counts, MeasuredCosts, Split, SplitCosts, closing_writes},
         verdict::{Occurrence, Promise, Ruling, Verdict, has_part},
     },
     program::SetupExt,
-    protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily},
     snapshot::{ProcessView, Snapshot},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily};
+
+use super::{LockTimes, ModelLimit};
 
 /// The id of the lock time that is summed over processes. Reports keep it for programs, and tables
 /// leave it out, because it omits semantic locks and can rank runs against [`LONGEST_LOCK`].

@@ -2,17 +2,17 @@
 
 use alloc::{format, string::String};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         shortage::{Shortage, is_e3pc, peers},
         stored_votes::StoredVotes,
         verdict::Bound,
     },
-    protocol::{OptionInfo, OptionKind, ProcessId, ProcessSet},
     simulate::simulate_patiently,
     snapshot::Snapshot,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{OptionInfo, OptionKind, ProcessId, ProcessSet};
 
 /// The maximum number of higher limits to try. The highest alone is not enough, because the last
 /// election may belong to a process that is down.

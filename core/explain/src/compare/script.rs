@@ -6,17 +6,17 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{FaultList, absence};
-use crate::{
+use coordinator_engine::{
     analysis::narrate,
     fault::{Fault, Nature},
-    num::bounded,
-    protocol::WorkOutcome,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Invalid, Scenario},
     simulate::{Edited, edited},
     trace::{Tick, Trace},
 };
+use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
+
+use super::{FaultList, absence};
 
 /// An entry of the fault list, translated to one of the compared runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -306,11 +306,12 @@ fn is_part_of_test(fault: &Fault) -> bool {
 mod tests {
     use alloc::vec;
 
-    use super::*;
-    use crate::{
+    use coordinator_engine::{
         scenario::{LIBRARY, entry},
         simulate::simulate,
     };
+
+    use super::*;
 
     /// Absent if the variant does not go with the run's participants.
     fn under(run: &str, variant: &str) -> Option<Under> {

@@ -1,7 +1,8 @@
 //! Decides the verdict of a design.
 
+use coordinator_checker::CheckVerdict;
+
 use super::{DesignReport, DesignResult};
-use crate::checker::CheckVerdict;
 
 impl DesignReport {
     /// Returns the verdict of the check. A design has no warnings, so a strict check has the same one.

@@ -3,7 +3,8 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt::Write;
 
-use crate::{analysis::narrate, event::Event, protocol::ProcessSet, trace::Trace};
+use coordinator_engine::{analysis::narrate, event::Event, trace::Trace};
+use coordinator_protocols::protocol::ProcessSet;
 
 /// Writes one row per step: its number, tick, processes, the number of the intervention that caused
 /// it (if any), and a description.

@@ -3,9 +3,10 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::ActKind;
+use coordinator_engine::{event::Event, program::SetupExt, trace::Trace};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::diagram::MarkKind;
-use crate::{event::Event, program::SetupExt, protocol::ProcessId, trace::Trace};
 
 /// Describes a step that neither sends nor saves anything, if it has a fault or changes `memory`
 /// values.

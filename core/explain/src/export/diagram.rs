@@ -20,19 +20,17 @@ pub(super) mod text;
 use alloc::{string::String, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::trace::{Fate, MessageView, Trace};
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily};
+
+use crate::story::BeatKind;
+pub(super) use content::MarkKind;
 use content::{Content, Mark};
 use labels::Label;
 use lanes::Lanes;
 use results::Tone;
 use spacing::{Detail, Spacing};
 use spans::{Span, SpanKind, Wall};
-
-use crate::{
-    protocol::{ProcessId, ProtocolFamily},
-    story::BeatKind,
-    trace::{Fate, MessageView, Trace},
-};
-pub(super) use content::MarkKind;
 
 /// The limit for a requested width or height, in pixels.
 const MAX_SIZE: i32 = 16_384;
@@ -49,7 +47,8 @@ const SHORT: i32 = 15;
 /// message (`m0`), and `data-cursor` is the cursor after an event.
 ///
 /// ```
-/// use coordinator_core::{export::Diagram, scenario, simulate::simulate};
+/// use coordinator_explain::export::Diagram;
+/// use coordinator_engine::{scenario, simulate::simulate};
 ///
 /// let diagram = Diagram::new(&simulate(&scenario::first_run()), 1_000, 300, 100);
 /// assert_eq!(diagram.names_width() + diagram.width(), 1_000);

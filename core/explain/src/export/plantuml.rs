@@ -3,8 +3,9 @@
 use alloc::{format, string::String};
 use core::fmt::Write;
 
+use coordinator_engine::trace::Trace;
+
 use super::sequence::{Arrow, Line, escaped, lane, lines};
-use crate::trace::Trace;
 
 /// Writes the diagram, with messages in sending order. A lost message ends in a cross and shows the
 /// cause.

@@ -3,9 +3,9 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt::Write;
 
-use crate::{
-    analysis::verdict::Verdict, protocol::Decision, scenario::Link, story::Ending, trace::Trace,
-};
+use crate::story::Ending;
+use coordinator_engine::{analysis::verdict::Verdict, scenario::Link, trace::Trace};
+use coordinator_protocols::protocol::Decision;
 
 /// Writes a test that asserts the [`crate::goal`] conditions that hold at the end of the run.
 pub(super) fn rust_test(trace: &Trace) -> String {
@@ -111,7 +111,7 @@ fn conditions(trace: &Trace) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
+    use coordinator_engine::{
         goal::{Expression, TraceCursor},
         scenario::LIBRARY,
         simulate::simulate,

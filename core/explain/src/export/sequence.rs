@@ -3,15 +3,15 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::Design;
-
-use super::design;
-use crate::{
+use coordinator_engine::{
     analysis::{consequences, narrate},
     event::{Event, Loss},
-    protocol::ProcessId,
-    story::Explanation,
     trace::{Fate, MessageView, Trace},
 };
+use coordinator_protocols::protocol::ProcessId;
+
+use super::design;
+use crate::story::Explanation;
 
 /// A line of a sequence diagram.
 pub(super) enum Line<'a> {

@@ -5,12 +5,12 @@
 use alloc::{format, string::String, vec, vec::Vec};
 use core::fmt::Write;
 
-use crate::{
+use coordinator_engine::{
     analysis::narrate,
     event::{Event, MessageId},
-    protocol::{ProcessId, ProcessSet},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 /// A vector clock with one entry per host, the network last.
 type Clock = Vec<u32>;
@@ -112,11 +112,12 @@ fn merge(clock: &mut Clock, other: &Clock) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
+    use coordinator_engine::{
         scenario::{LIBRARY, entry},
         simulate::simulate,
     };
+
+    use super::*;
 
     /// A clock is less than another exactly if the trace has a way from the one step to the other.
     #[test]

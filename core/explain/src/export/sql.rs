@@ -9,13 +9,13 @@ mod tests;
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use thiserror::Error;
-
-use crate::{
+use coordinator_engine::{
     analysis::history::{History, Row},
-    protocol::{Level, ProcessId, Setup},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Level, ProcessId, Setup};
+use thiserror::Error;
+
 use steps::{Session, Steps};
 
 /// The table that the set-up creates. Nothing else is written, and nothing is dropped.
@@ -65,7 +65,8 @@ pub enum NoSql {
 /// open one, and PostgreSQL disables `PREPARE TRANSACTION` by default.
 ///
 /// ```
-/// use coordinator_core::{export, scenario, simulate::simulate};
+/// use coordinator_explain::export;
+/// use coordinator_engine::{scenario, simulate::simulate};
 ///
 /// let entry = scenario::entry("kv-lost-update").expect("it is in the library");
 /// let text = export::sql(&simulate(&entry.scenario()))?;

@@ -4,18 +4,19 @@ mod animation;
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{
+    analysis::{consequences, narrate},
+    program::{RunKind, SetupExt},
+    scenario::{Link, entry_of},
+    trace::Trace,
+};
+use coordinator_protocols::num::bounded;
+
 use super::diagram::{
     Diagram,
     text::{Escaped, put, width, wrapped},
 };
-use crate::{
-    analysis::{consequences, narrate},
-    num::bounded,
-    program::{RunKind, SetupExt},
-    scenario::{Link, entry_of},
-    story::Explanation,
-    trace::Trace,
-};
+use crate::story::Explanation;
 
 /// The width of a figure on a page, in pixels.
 pub const PAGE_WIDTH: u16 = 900;
@@ -62,7 +63,8 @@ const STYLE: &str = ".st-title { font-size: 18px; font-weight: 650; }
 /// The image follows the viewer's colour scheme, unless its URL ends with `#light` or `#dark`.
 ///
 /// ```
-/// use coordinator_core::{export, scenario, simulate::simulate};
+/// use coordinator_explain::export;
+/// use coordinator_engine::{scenario, simulate::simulate};
 ///
 /// let entry = scenario::entry("2pc-commit").expect("it is in the library");
 /// let picture = export::svg(&simulate(&entry.scenario()), None, export::PAGE_WIDTH);

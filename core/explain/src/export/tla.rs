@@ -1,7 +1,7 @@
 //! Exports a protocol as a TLA+ module so that users can check larger configurations and other
 //! properties with TLC, or write proofs.
 //!
-//! The modules mirror [`crate::tla_models`] and use its names, and also specify which participants
+//! The modules mirror [`coordinator_engine::tla_models`] and use its names, and also specify which participants
 //! vote NO or are read-only. Interventions are omitted, because TLC explores every behaviour. A Lab
 //! program is translated to its own module.
 
@@ -14,13 +14,9 @@ use alloc::{
 };
 use core::fmt;
 
+use coordinator_engine::{program::Program, scenario::Scenario};
+use coordinator_protocols::protocol::{Assumption, ProcessId, RefusalsLeft, WorkOutcome};
 use thiserror::Error;
-
-use crate::{
-    program::Program,
-    protocol::{Assumption, ProcessId, RefusalsLeft, WorkOutcome},
-    scenario::Scenario,
-};
 
 /// A module and its configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -231,8 +227,9 @@ fn is_name(name: &str) -> bool {
 mod tests {
     use alloc::collections::BTreeSet;
 
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+
     use super::*;
-    use crate::{protocols::ProtocolId, scenario::Draft};
 
     const MODULES: [&str; 2] =
         [include_str!("tla/two_phase.tla"), include_str!("tla/paxos_commit.tla")];

@@ -8,15 +8,12 @@ use alloc::{
     vec::Vec,
 };
 
-use super::event::{Object, Verb};
-use crate::{
+use coordinator_engine::{
     event::{Event, MessageId},
-    protocol::{Phase, ProcessId, Purpose, WorkOutcome},
-    story::{
-        statement::crash::record_clauses,
-        words::{message, push_new},
-    },
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Phase, ProcessId, Purpose, WorkOutcome},
     vocabulary::{
         commit::Keyword,
         names::key,
@@ -24,6 +21,9 @@ use crate::{
     },
     words::list,
 };
+
+use super::event::{Object, Verb};
+use crate::story::{message, push_new, record_clauses};
 
 /// The maximum number of acts that an error lists.
 const MAX_LISTED: usize = 16;

@@ -2,6 +2,8 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::{
     activity::{Act, Activity},
     event::{Description, Quantity, Side, Subject, Verb},
@@ -9,7 +11,6 @@ use super::{
     placement::{find, matching},
     template::{joined, spaced},
 };
-use crate::protocol::{ProcessId, ProcessSet};
 
 /// Returns the event that fixes a moment, and the side of it on which the moment lies.
 const fn event_of(when: &When) -> Option<(&Description, Side)> {

@@ -2,6 +2,12 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{event::Event, scenario::Fault, trace::Trace};
+use coordinator_protocols::{
+    protocol::{ProcessId, ProcessSet, Setup, Work},
+    vocabulary::saga::Call,
+};
+
 use super::{
     activity::{Act, Activity},
     duration,
@@ -9,14 +15,7 @@ use super::{
     processes, saga, step_of,
     template::{Words, capture, cardinal, joined},
 };
-use crate::{
-    event::Event,
-    protocol::{ProcessId, ProcessSet, Setup, Work},
-    scenario::Fault,
-    story::facts::{events::crashed, faults::stopped},
-    trace::Trace,
-    vocabulary::saga::Call,
-};
+use crate::story::{crashed, stopped};
 
 /// The advice that follows a false consequence.
 const LEAVE_OUT: &str = "end the sentence after the fault and its moment";

@@ -2,15 +2,16 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{
+    event::Event,
+    scenario::{Fault, MAX_TICK},
+    trace::Trace,
+};
+
 use super::{
     claims::Claim,
     grammar::{Request, When, begins_moment},
     template::{Words, fits, has_any, trimmed},
-};
-use crate::{
-    event::Event,
-    scenario::{Fault, MAX_TICK},
-    trace::Trace,
 };
 
 /// Returns a clause without its duration, and the number of ticks. A delay reads its own length.

@@ -2,15 +2,14 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::scenario::phrases::read_ordinal;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
 use super::{
     peers::{self, Extent, Peers},
     processes,
     saga::{self, Milestone},
     template::{Words, capture, cardinal, fits, is_any, joined, stripped, trimmed},
-};
-use crate::{
-    protocol::{ProcessId, ProcessSet, Setup},
-    scenario::phrases::read_ordinal,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

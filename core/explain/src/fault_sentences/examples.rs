@@ -6,18 +6,21 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_engine::{
+    scenario::{Scenario, phrases::Names},
+    simulate::simulate_to_end,
+};
+use coordinator_protocols::{
+    protocol::{OptionKind, ProcessId, ProcessSet, Role, WorkOutcome},
+    vocabulary::names::key,
+};
+
 use super::{
     activity::Activity,
     duration,
     event::Verb,
     grammar, pending, processes, resolved, saga,
     template::{Words, capture, cardinal, has_any, is_any, joined, spaced},
-};
-use crate::{
-    protocol::{OptionKind, ProcessId, ProcessSet, Role, WorkOutcome},
-    scenario::{Scenario, phrases::Names},
-    simulate::simulate_to_end,
-    vocabulary::names::key,
 };
 
 /// The words that suggest a kind of fault, and a sentence of that kind. `{p}` and `{q}` are processes,

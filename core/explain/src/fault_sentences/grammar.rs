@@ -2,6 +2,12 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_engine::scenario::{
+    Fault, MAX_TICK, MessageRef, Trigger,
+    phrases::{self, Names},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
 use super::{
     claims::{self, Claim, Consequence},
     duration,
@@ -11,13 +17,6 @@ use super::{
     processes, saga,
     states::{self, InState},
     template::{Words, capture, fits, has_any, is_any, joined, spaced, stripped, trimmed},
-};
-use crate::{
-    protocol::{ProcessId, ProcessSet, Setup},
-    scenario::{
-        Fault, MAX_TICK, MessageRef, Trigger,
-        phrases::{self, Names},
-    },
 };
 
 /// The maximum number of words in a sentence. It bounds the ways to match a template.

@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String};
 
+use coordinator_engine::{event::Event, scenario::Fault, trace::Trace};
+
 use super::{
     activity::Activity, claims::Claim, duration::has_event, event::Verb, grammar::Request,
 };
-use crate::{event::Event, scenario::Fault, trace::Trace};
 
 /// Returns the step that a fault follows, or `None` if the fault implies no moment.
 pub(super) fn step(

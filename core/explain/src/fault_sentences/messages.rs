@@ -2,13 +2,14 @@
 
 use alloc::{string::String, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessSet, Setup};
+
 use super::{
     event::{self, Object, Quantity},
     grammar::{Message, ONE_MESSAGE},
     processes,
     template::{Words, cardinal, fits, is_any, stripped},
 };
-use crate::protocol::{ProcessSet, Setup};
 
 /// Reads `[copy of] NAME [no. N] [from P] [to GROUP]` or `P's NAME`, as one message per receiver.
 pub(super) fn read(words: Words<'_>, setup: &Setup) -> Result<Vec<Message>, String> {

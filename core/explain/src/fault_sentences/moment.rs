@@ -2,6 +2,12 @@
 
 use alloc::{format, string::String};
 
+use coordinator_engine::scenario::{
+    Trigger,
+    phrases::{self, Names},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
 use super::{
     event::{self, Description, Object, Quantity},
     grammar::When,
@@ -10,13 +16,6 @@ use super::{
     saga::Milestone,
     states,
     template::{Words, capture, fits, is_any, joined, stripped},
-};
-use crate::{
-    protocol::{ProcessId, ProcessSet, Setup},
-    scenario::{
-        Trigger,
-        phrases::{self, Names},
-    },
 };
 
 /// Reads a moment. `it` is the process that the fault acts on.

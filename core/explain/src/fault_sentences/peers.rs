@@ -1,11 +1,12 @@
 //! Reads the receivers or senders of a message, such as `two of the participants`.
 
+use coordinator_protocols::protocol::{ProcessSet, Setup};
+
 use super::{
     event::Quantity,
     processes,
     template::{Words, capture, cardinal, fits, is_any, stripped},
 };
-use crate::protocol::{ProcessSet, Setup};
 
 /// The nouns that stand for a process of any role.
 const ANY_ROLE: &str = "them|one|ones|other|others|process|processes|node|nodes|site|sites|peer|peers|\

@@ -3,6 +3,16 @@
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::cmp::max_by_key;
 
+use coordinator_engine::{
+    event::Event,
+    scenario::{Fault, Intervention, MessageRef, Trigger},
+    trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{ProcessId, ProcessSet},
+    vocabulary::names::key,
+};
+
 use super::{
     activity::{Act, Activity},
     ambiguity,
@@ -10,13 +20,6 @@ use super::{
     grammar::{Message, ONE_MESSAGE, Request, When},
     implied::{self, unrepaired},
     saga, states, totals,
-};
-use crate::{
-    event::Event,
-    protocol::{ProcessId, ProcessSet},
-    scenario::{Fault, Intervention, MessageRef, Trigger},
-    trace::Trace,
-    vocabulary::names::key,
 };
 
 /// The number of timeouts that `later` stands for, so that the other processes notice a crash.

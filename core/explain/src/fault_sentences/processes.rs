@@ -2,11 +2,10 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_engine::scenario::phrases;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
 use super::template::{Words, capture, cardinal, fits, has_any, is_any, joined, stripped};
-use crate::{
-    protocol::{ProcessId, ProcessSet, Setup},
-    scenario::phrases,
-};
 
 pub(super) const EVERYONE: &str = "everyone|everybody";
 

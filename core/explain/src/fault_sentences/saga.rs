@@ -2,17 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{event::Event, scenario::phrases::read_ordinal};
+use coordinator_protocols::{
+    protocol::{ProcessId, ProcessSet, Role, Setup, Work},
+    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
+};
+
 use super::{
     activity::{Act, Activity},
     event::{Side, Verb},
     processes,
     template::{Words, capture, cardinal, fits, is_any, joined, stripped},
-};
-use crate::{
-    event::Event,
-    protocol::{ProcessId, ProcessSet, Role, Setup, Work},
-    scenario::phrases::read_ordinal,
-    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,21 +2,24 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{
+    event::{Event, Planned},
+    registry,
+    trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{OutcomeStatus, ProcessId, Setup, Status},
+    vocabulary::{
+        names::states_named,
+        sheet::{Line, WorkPart},
+    },
+};
+
 use super::{
     activity::{Act, Activity, listed},
     event::Verb,
     processes,
     template::{Words, capture, fits, has_any, joined, stripped},
-};
-use crate::{
-    event::{Event, Planned},
-    protocol::{OutcomeStatus, ProcessId, Setup, Status},
-    protocols,
-    trace::Trace,
-    vocabulary::{
-        names::states_named,
-        sheet::{Line, WorkPart},
-    },
 };
 
 /// The moment that describes a log. Its `*` is the record.
@@ -119,7 +122,7 @@ fn changes(trace: &Trace, id: ProcessId) -> impl Iterator<Item = (u32, &Status)>
 /// not say which one applies, so there only the code's name does.
 fn entries_of_sheet(trace: &Trace, id: ProcessId) -> Vec<Entry<'static>> {
     let run = &trace.scenario;
-    let Some(sheet) = protocols::wording(run.protocol, &run.options, &run.votes) else {
+    let Some(sheet) = registry::wording(run.protocol, &run.options, &run.votes) else {
         return Vec::new();
     };
     let citations = trace.citations.iter().filter(|(_, process, _)| *process == id);

@@ -2,13 +2,14 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::{protocol::ProcessSet, vocabulary::names::key};
+
 use super::{
     activity::{Act, Activity},
     event::{Description, Object, Quantity, Verb},
     peers::Size,
     placement::expected_senders,
 };
-use crate::{protocol::ProcessSet, vocabulary::names::key};
 
 /// Returns an error if an event misstates its group. `acts` fit the event, which selects `chosen`.
 /// The peers of the acts before `cursor` are not among `the other` ones.

@@ -2,14 +2,13 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::scenario::{Scenario, phrases::Names};
+use coordinator_protocols::protocol::{ProcessSet, Role, Setup, WorkOutcome};
+
 use super::{
     grammar::{self, MAX_WORDS, Request},
     processes, saga,
     template::{Words, capture, is_any, joined, spaced, stripped},
-};
-use crate::{
-    protocol::{ProcessSet, Role, Setup, WorkOutcome},
-    scenario::{Scenario, phrases::Names},
 };
 
 /// The wordings whose subject is a step.

@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::simulate::simulate;
+
 use super::Job;
 use crate::{
     report::{NoteKind, SearchResult},
-    simulate::simulate,
     story::Explanation,
 };
 
@@ -14,7 +15,8 @@ impl Job {
     /// violated property.
     ///
     /// ```
-    /// use coordinator_core::{job::Job, protocols::ProtocolId, scenario::Draft};
+    /// # use coordinator_explain::job::Job;
+    /// # use coordinator_engine::{registry::ProtocolId, scenario::Draft};
     ///
     /// let protocol = ProtocolId::named("2pc").expect("it is in the registry");
     /// let scenario = Draft::new(protocol, 2).build()?;

@@ -3,8 +3,7 @@
 use alloc::{string::ToString, vec::Vec};
 use core::fmt::Display;
 
-use super::Job;
-use crate::{
+use coordinator_engine::{
     analysis::script_warning::ScriptWarning,
     explore::{
         Budget, Check, Goal, Method, Query, QueryError, Scope, SearchSettings, SettingsError,
@@ -13,9 +12,11 @@ use crate::{
         with_refusals,
     },
     program::Program,
-    protocol::Assumption,
     scenario::Scenario,
 };
+use coordinator_protocols::protocol::Assumption;
+
+use super::Job;
 
 /// The settings of a [`Job`] that has not started.
 ///

@@ -2,17 +2,16 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::{
+    analysis::verdict::BlindSpots,
+    explore::{NeverCommitting, QueryResult, full_check::judged_mistakes},
+};
+use coordinator_protocols::protocol::Role;
 use serde::{Deserialize, Serialize};
 
 use super::Job;
-use crate::{
-    analysis::verdict::BlindSpots,
-    checker::CheckVerdict,
-    explore::{NeverCommitting, QueryResult, full_check::judged_mistakes},
-    protocol::Role,
-    report::NoteReport,
-    story::agree,
-};
+use crate::{report::NoteReport, story::agree};
 
 /// A way in which a protocol or a store's script may go wrong although its search has found nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,13 +2,11 @@
 
 use alloc::format;
 
+use coordinator_engine::{analysis::verdict::Anomaly, program::SetupExt};
+use coordinator_protocols::protocol::Level;
+
 use super::Job;
-use crate::{
-    analysis::verdict::Anomaly,
-    program::SetupExt,
-    protocol::Level,
-    report::{NoteKind, NoteReport},
-};
+use crate::report::{NoteKind, NoteReport};
 
 impl Job {
     /// Returns the note for a script that tests a value which it has read without a lock, if the

@@ -2,16 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         history::{History, Wait},
         script_warning::ScriptWarning,
     },
     explore::{Deadlock, DeadlockSearch, Remedy},
-    protocol::{ProcessId, Setup},
-    report::{NoteKind, NoteReport},
     scenario::Scenario,
 };
+use coordinator_protocols::protocol::{ProcessId, Setup};
+
+use crate::report::{NoteKind, NoteReport};
 
 /// Searches a scenario's script for a deadlock, and returns the note about it, if any.
 pub(super) fn note(scenario: &Scenario) -> Option<NoteReport> {

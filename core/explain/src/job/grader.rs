@@ -2,18 +2,19 @@
 
 use alloc::{boxed::Box, collections::VecDeque, vec, vec::Vec};
 
-use super::{Grade, Job, JobBuilder, Mark, caveats::second_hand_record};
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Monitor,
     explore::{
         Directed, Query, QueryError, QueryResult, RandomRuns,
         writes::{Unjudged, WriteSearch},
     },
     program::Reached,
-    protocol::{ProtocolFamily, Role},
     scenario::Scenario,
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{ProtocolFamily, Role};
+
+use super::{Grade, Job, JobBuilder, Mark, caveats::second_hand_record};
 
 /// A condition that a protocol must meet in one or more cases, usually one for each number of
 /// participants.

@@ -6,7 +6,7 @@ use alloc::{
 };
 use core::fmt::Display;
 
-use crate::{
+use coordinator_engine::{
     analysis::{costs::MeasuredCosts, verdict::Verdict},
     event::Event,
     explore::{
@@ -15,10 +15,12 @@ use crate::{
     },
     fault::Fault,
     goal::Expression,
-    protocol::{Convention, Decision},
     scenario::{Link, Scenario},
     simulate::{recorded, simulate},
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Convention, Decision},
     words::counted,
 };
 

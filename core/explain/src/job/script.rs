@@ -2,16 +2,17 @@
 
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 
-use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
-use crate::{
+use coordinator_checker::Progress;
+use coordinator_engine::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning, verdict::Anomaly},
-    checker::Progress,
     explore::{Check, OneShardSearch, QueryResult, Skipped, SkippedWrites, Witness},
     program::{SetupExt, Workload, workload::ConditionalWrite},
-    report::{NoteKind, NoteReport},
     scenario::Link,
     simulate::simulate,
 };
+
+use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
+use crate::report::{NoteKind, NoteReport};
 
 impl JobReport {
     /// Returns the caveats and warnings about a script or a program as notes, for a view with one
@@ -246,11 +247,11 @@ fn add_one_shard(report: &mut JobReport, search: &OneShardSearch) {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+
     use crate::{
         job::Job,
-        protocols::ProtocolId,
         report::{NoteKind, SearchResult},
-        scenario::Draft,
     };
 
     #[test]

@@ -1,7 +1,10 @@
 //! Decides the verdict of a check.
 
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::explore::Query;
+
 use super::{Caveat, JobReport};
-use crate::{checker::CheckVerdict, explore::Query, report::SearchResult};
+use crate::report::SearchResult;
 
 impl JobReport {
     /// Returns the verdict of the check of `query`, or `None` if it has finished without showing

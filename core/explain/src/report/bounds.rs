@@ -7,19 +7,21 @@ use alloc::{
     vec::Vec,
 };
 
-use serde::{Deserialize, Serialize};
-
-use super::check::untested;
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Promise,
     explore::{
         Check, Claim, Exploration, Finding, Grain, MAX_SPLIT_MACHINES, Query, QueryResult, Timing,
     },
     program::{SetupExt, Workload},
-    protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
     scenario::Scenario,
+};
+use coordinator_protocols::{
+    protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
     words::counted,
 };
+use serde::{Deserialize, Serialize};
+
+use super::check::untested;
 
 /// An assumption on which the results of a check depend.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,6 +2,12 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{
+    analysis::verdict::{PropertyKind, no_forgetting},
+    explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
+    program::SetupExt,
+};
+use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -9,12 +15,6 @@ use super::{
     bounds::{bounds, size_and_retries},
     interventions,
     search::property_labels,
-};
-use crate::{
-    analysis::verdict::{PropertyKind, no_forgetting},
-    explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
-    program::SetupExt,
-    protocol::{ProtocolFamily, WorkOutcome},
 };
 
 /// The result of a [`Check`].

@@ -2,15 +2,11 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_engine::{scenario::Link, simulate::without_idle_interventions, trace::Trace};
+use coordinator_protocols::protocol::Convention;
 use serde::Serialize;
 
-use crate::{
-    compare::{self, FaultFate, Side, Under, divergence, measures},
-    protocol::Convention,
-    scenario::Link,
-    simulate::without_idle_interventions,
-    trace::Trace,
-};
+use crate::compare::{self, FaultFate, Side, Under, divergence, measures};
 
 /// A comparison of runs. Each per-run list follows the order of `runs`.
 #[derive(Clone, Debug, Serialize)]

@@ -5,20 +5,19 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::CellReport;
-use crate::{
-    checker::Limits,
-    explore::{
-        Goal, Query,
-        fault_matrix::{FaultClass, Row},
-    },
+use coordinator_checker::Limits;
+use coordinator_engine::explore::{
+    Goal, Query,
+    fault_matrix::{FaultClass, Row},
 };
+
+use super::CellReport;
 
 const STORED: &str = include_str!("fault_matrix.tsv");
 
 impl CellReport {
     /// Returns the stored result of a cell, or `None` if it is not a cell of
-    /// [`ROWS`](crate::explore::fault_matrix::ROWS).
+    /// [`ROWS`](coordinator_engine::explore::fault_matrix::ROWS).
     pub fn stored(row: &Row, class: FaultClass) -> Option<Self> {
         let start = format!("{}\t{}\t", row.variant, class.id());
         let mut fields = STORED.lines().find_map(|line| line.strip_prefix(&start))?.split('\t');

@@ -7,188 +7,185 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{
-    BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
-    bounds::{protocol, size, size_and_retries},
-    grouped,
-    search::property_labels,
-};
-use crate::{
+use coordinator_engine::{
     analysis::{narrate::capitalized, verdict::Promise},
     explore::{
         Budget, Goal, Query, QueryResult, Timing,
         full_check::{Failure, FinishedSearch, FullCheck, Source, is_run},
     },
     fault::BUDGET_KINDS,
-    protocol::{Assumption, RefusalsLeft},
     scenario::{Scenario, entry_of},
+};
+use coordinator_protocols::{
+    protocol::{Assumption, RefusalsLeft},
     words::{alternatives, list},
+};
+
+use super::{
+    BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
+    bounds::{protocol, size, size_and_retries},
+    grouped,
+    search::property_labels,
 };
 
 /// The rows of the bounds that describe the protocol, rather than a search.
 const ABOUT_PROTOCOL: [&str; 7] =
     ["Protocol", "Mistake", "Isolation", "Transactions", "Size", "Services", "Task errors"];
 
-impl FullCheck {
-    /// Reports what the check has established so far.
-    pub(crate) fn report(&self) -> CheckReport {
-        // Whether a property was tested at all depends on the faults of all searches together.
-        let faults = largest(self.passed().filter(|query| query.goal == Goal::Violated));
-        let budget = Budget { all_votes: self.query.budget.all_votes, ..faults };
-        let scenario = self.query.scenario.clone().with_read_back();
-        let together =
-            Query { scenario, ..self.query.clone() }.with_budget(budget).with_symmetry(false);
+/// Reports what the check has established so far.
+pub(crate) fn report(check: &FullCheck) -> CheckReport {
+    // Whether a property was tested at all depends on the faults of all searches together.
+    let faults = largest(passed(check).filter(|query| query.goal == Goal::Violated));
+    let budget = Budget { all_votes: check.query.budget.all_votes, ..faults };
+    let scenario = check.query.scenario.clone().with_read_back();
+    let together =
+        Query { scenario, ..check.query.clone() }.with_budget(budget).with_symmetry(false);
 
-        let mut report = CheckReport::stopped(&self.as_check(&together));
-        match &self.failure {
-            Some(failure) => describe_failure(failure, &mut report),
-            None if report.search.result == SearchResult::Found => {}
-            None => self.describe_searches(&mut report),
-        }
-
-        let assumed = Some(self.assumed()).filter(|words| !words.is_empty());
-        report.bounds.extend(assumed.map(|words| bound("Assumed", words)));
-        report
+    let mut report = CheckReport::stopped(&check.as_check(&together));
+    match &check.failure {
+        Some(failure) => describe_failure(failure, &mut report),
+        None if report.search.result == SearchResult::Found => {}
+        None => describe_searches(check, &mut report),
     }
 
-    /// Describes the required search that has reached a limit, in whole sentences.
-    pub(crate) fn why_inconclusive(&self) -> Option<String> {
-        let FinishedSearch { planned, result: QueryResult::Limit(limit), .. } =
-            self.unfinished()?
-        else {
-            return None;
-        };
+    let assumed = Some(assumed(check)).filter(|words| !words.is_empty());
+    report.bounds.extend(assumed.map(|words| bound("Assumed", words)));
+    report
+}
 
-        let query = &planned.query;
-        let reason = limit.specific_reason(query).unwrap_or_else(|| limit.reason());
-        let mut sentences = Vec::from([format!(
-            "The search with {} and {} did not finish: {reason}.",
-            size(&query.scenario),
-            faults(query)
-        )]);
-        sentences.extend(self.survived());
+/// Describes the required search that has reached a limit, in whole sentences.
+pub(crate) fn why_inconclusive(check: &FullCheck) -> Option<String> {
+    let FinishedSearch { planned, result: QueryResult::Limit(limit), .. } = check.unfinished()?
+    else {
+        return None;
+    };
 
-        let mut smaller = query.scenario.draft();
-        smaller.votes.pop();
-        let smaller = smaller.build().ok().filter(|_| !self.needs_given_size());
-        sentences.extend(smaller.map(|it| format!("Try the check with {}.", size(&it))));
-        Some(sentences.join(" "))
+    let query = &planned.query;
+    let reason = limit.specific_reason(query).unwrap_or_else(|| limit.reason());
+    let mut sentences = Vec::from([format!(
+        "The search with {} and {} did not finish: {reason}.",
+        size(&query.scenario),
+        faults(query)
+    )]);
+    sentences.extend(survived(check));
+
+    let mut smaller = query.scenario.draft();
+    smaller.votes.pop();
+    let smaller = smaller.build().ok().filter(|_| !check.needs_given_size());
+    sentences.extend(smaller.map(|it| format!("Try the check with {}.", size(&it))));
+    Some(sentences.join(" "))
+}
+
+/// Returns the notes on a failure that a replay or a search has found.
+pub(crate) fn notes(check: &FullCheck) -> Vec<NoteReport> {
+    let Some(failure) = &check.failure else { return Vec::new() };
+    let scenario = &check.query.scenario;
+
+    let is_healthy = failure.source != Source::GivenRun && is_run(scenario);
+    let healthy = is_healthy.then(|| {
+        let run = entry_of(scenario)
+            .map_or_else(|| "The given run".into(), |entry| format!("The run `{}`", entry.id));
+        let sentence =
+            format!("{run} itself violates no property, but its protocol has a run that does.");
+        NoteReport::plain(NoteKind::HealthyRun, sentence)
+    });
+    let assumption = check.suggestion().map(|it| suggestion(it, scenario));
+    let advice = assumption.into_iter().chain(retriable(&check.endlessly_refused, scenario));
+    let advice = advice.chain(check.larger_case.as_ref().map(larger_size));
+    let advice = advice.map(|it| NoteReport::plain(NoteKind::Assumption, it));
+    healthy.into_iter().chain(advice).collect()
+}
+
+fn describe_searches(check: &FullCheck, report: &mut CheckReport) {
+    let search = &mut report.search;
+    search.sentence = match (search.result, why_inconclusive(check)) {
+        (SearchResult::None, _) => survived(check).unwrap_or_default(),
+        (_, Some(why)) => format!("Inconclusive. {why}"),
+        (_, None) => {
+            let stopped = "Inconclusive: the check was stopped early.".to_string();
+            [stopped].into_iter().chain(survived(check)).collect::<Vec<_>>().join(" ")
+        }
+    };
+    search.covered = format!(
+        "{}, full check: {} states explored.",
+        protocol(&check.query.scenario),
+        grouped(search.states)
+    );
+
+    let searches = check.finished.iter().zip(1..).map(|(search, number)| {
+        let query = &search.planned.query;
+        let ending = if search.result == QueryResult::None { "" } else { " (not finished)" };
+        let script = Some(&query.scenario).filter(|it| it.script != check.query.scenario.script);
+        let script = script.and_then(|it| it.script_text()).map(|it| format!("; script “{it}”"));
+        let (size, script) = (size_and_retries(&query.scenario), script.unwrap_or_default());
+        let words = format!("{size}{script}; {}{ending}", faults(query));
+        bound(&format!("Search {number}"), words)
+    });
+    // Each search has its own timing.
+    report.bounds.retain(|bound| bound.name != "Timing");
+    if let Some(place) = report.bounds.iter().position(|it| it.name == "Faults") {
+        report.bounds.splice(place..=place, searches);
+    }
+}
+
+/// Returns the queries of the searches that have finished without a violation.
+fn passed(check: &FullCheck) -> impl Iterator<Item = &Query> {
+    let searches = check.finished.iter().filter(|search| search.result == QueryResult::None);
+    searches.map(|search| &search.planned.query)
+}
+
+/// Says in one sentence what the protocol has survived so far, if anything.
+fn survived(check: &FullCheck) -> Option<String> {
+    let mut sizes: Vec<_> = passed(check).map(|it| size_and_retries(&it.scenario)).collect();
+    sizes.sort();
+    sizes.dedup();
+
+    let clauses = sizes.iter().rev().filter_map(|size| {
+        let is_claimed =
+            |it: &&Query| it.goal == Goal::Violated && size_and_retries(&it.scenario) == *size;
+        let queries: Vec<_> = passed(check).filter(is_claimed).collect();
+        let first = queries.first()?;
+        Some(format!("by {} with {}", survived_kinds(&queries), self::size(&first.scenario)))
+    });
+    let clauses: Vec<_> = clauses.collect();
+    if clauses.is_empty() {
+        return None;
     }
 
-    /// Returns the notes on a failure that a replay or a search has found.
-    pub(crate) fn notes(&self) -> Vec<NoteReport> {
-        let Some(failure) = &self.failure else { return Vec::new() };
-        let scenario = &self.query.scenario;
+    let promise = check.query.promise();
+    let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
+    let promised = promised.unwrap_or_default();
+    let mut parts =
+        Vec::from([format!("No property{promised} is violated {}", clauses.join(", or "))]);
 
-        let is_healthy = failure.source != Source::GivenRun && is_run(scenario);
-        let healthy = is_healthy.then(|| {
-            let run = entry_of(scenario)
-                .map_or_else(|| "The given run".into(), |entry| format!("The run `{}`", entry.id));
-            let sentence =
-                format!("{run} itself violates no property, but its protocol has a run that does.");
-            NoteReport::plain(NoteKind::HealthyRun, sentence)
-        });
-        let assumption = self.suggestion().map(|it| suggestion(it, scenario));
-        let advice = assumption.into_iter().chain(retriable(&self.endlessly_refused, scenario));
-        let advice = advice.chain(self.larger_case.as_ref().map(larger_size));
-        let advice = advice.map(|it| NoteReport::plain(NoteKind::Assumption, it));
-        healthy.into_iter().chain(advice).collect()
+    let proofs = passed(check).filter(|query| query.budget.unbounded);
+    if let Some(proof) = proofs.max_by_key(|query| query.scenario.votes.len()) {
+        parts.push(format!(
+            ", and safety is proved for any number of faults with {}",
+            size(&proof.scenario)
+        ));
     }
-
-    fn describe_searches(&self, report: &mut CheckReport) {
-        let search = &mut report.search;
-        search.sentence = match (search.result, self.why_inconclusive()) {
-            (SearchResult::None, _) => self.survived().unwrap_or_default(),
-            (_, Some(why)) => format!("Inconclusive. {why}"),
-            (_, None) => {
-                let stopped = "Inconclusive: the check was stopped early.".to_string();
-                [stopped].into_iter().chain(self.survived()).collect::<Vec<_>>().join(" ")
-            }
-        };
-        search.covered = format!(
-            "{}, full check: {} states explored.",
-            protocol(&self.query.scenario),
-            grouped(search.states)
-        );
-
-        let searches = self.finished.iter().zip(1..).map(|(search, number)| {
-            let query = &search.planned.query;
-            let ending = if search.result == QueryResult::None { "" } else { " (not finished)" };
-            let script = Some(&query.scenario).filter(|it| it.script != self.query.scenario.script);
-            let script =
-                script.and_then(|it| it.script_text()).map(|it| format!("; script “{it}”"));
-            let (size, script) = (size_and_retries(&query.scenario), script.unwrap_or_default());
-            let words = format!("{size}{script}; {}{ending}", faults(query));
-            bound(&format!("Search {number}"), words)
-        });
-        // Each search has its own timing.
-        report.bounds.retain(|bound| bound.name != "Timing");
-        if let Some(place) = report.bounds.iter().position(|it| it.name == "Faults") {
-            report.bounds.splice(place..=place, searches);
-        }
+    if !assumed(check).is_empty() {
+        parts.push(format!(", assuming {}", assumed(check)));
     }
-
-    /// Returns the queries of the searches that have finished without a violation.
-    fn passed(&self) -> impl Iterator<Item = &Query> {
-        let passed = self.finished.iter().filter(|search| search.result == QueryResult::None);
-        passed.map(|search| &search.planned.query)
+    if let Some(promise) = promise {
+        parts.push(format!(", but the level allows {}", promise.allowed_in_words()));
     }
-
-    /// Says in one sentence what the protocol has survived so far, if anything.
-    fn survived(&self) -> Option<String> {
-        let mut sizes: Vec<_> = self.passed().map(|it| size_and_retries(&it.scenario)).collect();
-        sizes.sort();
-        sizes.dedup();
-
-        let clauses = sizes.iter().rev().filter_map(|size| {
-            let is_claimed =
-                |it: &&Query| it.goal == Goal::Violated && size_and_retries(&it.scenario) == *size;
-            let queries: Vec<_> = self.passed().filter(is_claimed).collect();
-            let first = queries.first()?;
-            Some(format!("by {} with {}", survived_kinds(&queries), self::size(&first.scenario)))
-        });
-        let clauses: Vec<_> = clauses.collect();
-        if clauses.is_empty() {
-            return None;
-        }
-
-        let promise = self.query.promise();
-        let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
-        let promised = promised.unwrap_or_default();
-        let mut parts =
-            Vec::from([format!("No property{promised} is violated {}", clauses.join(", or "))]);
-
-        let proofs = self.passed().filter(|query| query.budget.unbounded);
-        if let Some(proof) = proofs.max_by_key(|query| query.scenario.votes.len()) {
-            parts.push(format!(
-                ", and safety is proved for any number of faults with {}",
-                size(&proof.scenario)
-            ));
-        }
-        if !self.assumed().is_empty() {
-            parts.push(format!(", assuming {}", self.assumed()));
-        }
-        if let Some(promise) = promise {
-            parts.push(format!(", but the level allows {}", promise.allowed_in_words()));
-        }
-        if promise.is_none()
-            && let Some(weak) = Promise::of(&self.query.scenario.setup())
-        {
-            let (level, allowed) = (weak.name().to_lowercase(), weak.allowed_in_words());
-            parts.push(format!(
-                ". That holds only for these transactions: {level} allows {allowed}"
-            ));
-        }
-        Some(parts.concat() + ".")
+    if promise.is_none()
+        && let Some(weak) = Promise::of(&check.query.scenario.setup())
+    {
+        let (level, allowed) = (weak.name().to_lowercase(), weak.allowed_in_words());
+        parts.push(format!(". That holds only for these transactions: {level} allows {allowed}"));
     }
+    Some(parts.concat() + ".")
+}
 
-    fn assumed(&self) -> String {
-        let mut phrases: Vec<_> = self.assumptions.iter().map(|it| it.phrase()).collect();
-        if self.query.scenario.program.as_ref().is_some_and(|it| it.retriable_steps() != 0) {
-            phrases.push("that each retriable step eventually succeeds");
-        }
-        list(&phrases)
+fn assumed(check: &FullCheck) -> String {
+    let mut phrases: Vec<_> = check.assumptions.iter().map(|it| it.phrase()).collect();
+    if check.query.scenario.program.as_ref().is_some_and(|it| it.retriable_steps() != 0) {
+        phrases.push("that each retriable step eventually succeeds");
     }
+    list(&phrases)
 }
 
 fn describe_failure(Failure { query, run, source }: &Failure, report: &mut CheckReport) {

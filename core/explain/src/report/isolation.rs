@@ -2,10 +2,10 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_engine::analysis::verdict::{Promise, Ruling};
 use serde::Serialize;
 
 use super::Played;
-use crate::analysis::verdict::{Promise, Ruling};
 
 /// The promise of a level that is weaker than serialisable, and the properties that it does not include.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,10 +3,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use serde::{Deserialize, Serialize};
-
-use super::bounds::size;
-use crate::{
+use coordinator_engine::{
     analysis::{script_warning::ScriptWarning, verdict::Anomaly},
     explore::{
         Query, Timing, Witness,
@@ -16,6 +13,9 @@ use crate::{
     simulate::simulate,
     trace::Trace,
 };
+use serde::{Deserialize, Serialize};
+
+use super::bounds::size;
 
 /// A remark on the result of a check. It changes neither the result nor the exit status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,24 +6,24 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_checker::{Progress, SearchOutcome};
+use coordinator_engine::{
+    analysis::{
+        narrate::capitalized,
+        verdict::{Anomaly, Promise},
+    },
+    explore::{
+        Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
+        fault_matrix::{Cell, FaultClass, Row},
+    },
+    scenario::Scenario,
+};
+use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
     bounds::{misses_simultaneous_timeouts, mistake, protocol, votes},
     interventions, ordering,
-};
-use crate::{
-    analysis::{
-        narrate::capitalized,
-        verdict::{Anomaly, Promise},
-    },
-    checker::{Progress, SearchOutcome},
-    explore::{
-        Condition, Goal, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
-        fault_matrix::{Cell, FaultClass, Row},
-    },
-    protocol::{ProtocolFamily, WorkOutcome},
-    scenario::Scenario,
 };
 
 /// The report of an exhaustive search.

@@ -6,10 +6,7 @@ use alloc::{
     vec::Vec,
 };
 
-use serde::{Deserialize, Serialize};
-
-use super::{interventions, ordering};
-use crate::{
+use coordinator_engine::{
     analysis::{
         narrate::Counted,
         verdict::{ON_REQUEST, Verdict},
@@ -19,6 +16,9 @@ use crate::{
     scenario::{Link, Scenario},
     simulate::simulate,
 };
+use serde::{Deserialize, Serialize};
+
+use super::{interventions, ordering};
 
 /// A run with the fewest interventions that lead to the same outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +42,7 @@ pub struct ShrinkReport {
 }
 
 impl ShrinkReport {
-    /// Reports the result of [`shrink`](crate::explore::shrink).
+    /// Reports the result of [`shrink`](coordinator_engine::explore::shrink).
     pub fn new(before: &Scenario, least: &Scenario) -> Self {
         let trace = simulate(least);
         let verdict = Verdict::asking(&trace, trace.len(), &ON_REQUEST);

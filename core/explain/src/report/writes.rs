@@ -2,18 +2,18 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use coordinator_lab::Write;
-use serde::Serialize;
-
-use super::grouped;
-use crate::{
+use coordinator_engine::{
     explore::{
         Query, Witness,
         writes::{Need, WriteSearch},
     },
     fault::{BUDGET_KINDS, Budget},
-    words::list,
 };
+use coordinator_lab::Write;
+use coordinator_protocols::words::list;
+use serde::Serialize;
+
+use super::grouped;
 
 /// A report on which log writes in a Lab program are necessary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -2,14 +2,15 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::wording_of;
-use crate::{
+use coordinator_engine::{
     event::{Event, Loss},
     scenario::Fault,
-    story::is_cut_off,
     trace::{Fate, Trace},
-    words::list,
 };
+use coordinator_protocols::words::list;
+
+use super::wording_of;
+use crate::story::is_cut_off;
 
 /// Returns a sentence about the assumptions that a run's own faults break, if there are any.
 pub(super) fn broken(trace: &Trace) -> Option<String> {

@@ -2,17 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{RuleSheet, assumptions};
-use crate::{
+use coordinator_engine::{
     analysis::costs::MeasuredCosts,
     event::Event,
-    protocol::Convention,
     scenario::{Draft, LeftOut, NoPlace, Notes, Scenario},
     simulate::{Edited, edited},
-    story::{Conclusion, Variation, after_comma, as_written},
     trace::Trace,
-    words::counted,
 };
+use coordinator_protocols::{protocol::Convention, words::counted};
+
+use super::{RuleSheet, assumptions};
+use crate::story::{Conclusion, Variation, after_comma, as_written};
 
 /// The difference between two runs that have the same faults and other rules.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,12 +2,13 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{RuleChoice, RuleId, menu, wording_of};
-use crate::{
+use coordinator_engine::scenario::Scenario;
+use coordinator_protocols::{
     protocol::{OptionInfo, Options},
-    scenario::Scenario,
     vocabulary::sheet::Line,
 };
+
+use super::{RuleChoice, RuleId, menu, wording_of};
 
 /// A mistake that a run makes, or a choice from a menu that is not part of the run's variant.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,15 +8,14 @@ mod drawing;
 use alloc::{format, string::String, vec, vec::Vec};
 use core::{fmt::Write, ops::Range};
 
-use super::{RuleFirings, wording_of};
-use crate::{
-    event::Event,
+use coordinator_engine::{event::Event, scenario::Scenario, trace::Trace};
+use coordinator_protocols::{
     protocol::{Decision, ProcessId, ProcessSet, Purpose, Role},
-    scenario::Scenario,
-    story::{agree, subject},
-    trace::Trace,
     vocabulary::sheet::{Phases, State},
 };
+
+use super::{RuleFirings, wording_of};
+use crate::story::{agree, subject};
 use drawing::{Drawing, Token};
 
 /// The state diagram of the databases in one run.

@@ -2,18 +2,22 @@
 
 use alloc::{collections::BTreeMap, vec, vec::Vec};
 
-use super::{RuleId, wording_of};
-use crate::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::ProcessId,
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::ProcessId,
     vocabulary::sheet::{Line, Wording, WorkPart},
 };
+
+use super::{RuleId, wording_of};
 
 /// Every application of a rule in one run.
 ///
 /// ```
-/// use coordinator_core::{rule_sheet::RuleFirings, scenario::entry, simulate::simulate};
+/// # use coordinator_explain::rule_sheet::RuleFirings;
+/// # use coordinator_engine::{scenario::entry, simulate::simulate};
 ///
 /// let trace = simulate(&entry("2pc-coordinator-crash").expect("it is in the library").scenario());
 /// let firings = RuleFirings::of(&trace).expect("two-phase commit has a sheet");

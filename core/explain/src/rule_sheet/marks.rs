@@ -9,15 +9,18 @@ use alloc::{
 };
 use core::ops::Range;
 
-use super::{RuleFiring, RuleFirings, RuleId};
-use crate::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{Phase, ProcessId, ProcessSet},
     snapshot::Snapshot,
-    story::{agree, group, message, subject},
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Phase, ProcessId, ProcessSet},
     vocabulary::sheet::Line,
 };
+
+use super::{RuleFiring, RuleFirings, RuleId};
+use crate::story::{agree, group, message, subject};
 
 /// The part that one line has for some processes.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,16 +8,18 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_engine::{
+    scenario::{Draft, Scenario},
+    simulate::{Edited, edited},
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{OptionKind, Options, WorkOutcome},
+    vocabulary::sheet::{Line, Wording, Wrong},
+};
 use serde::Serialize;
 
 use super::{RuleText, RuleWarning, wording_of};
-use crate::{
-    num::bounded,
-    protocol::{OptionKind, Options, WorkOutcome},
-    scenario::{Draft, Scenario},
-    simulate::{Edited, edited},
-    vocabulary::sheet::{Line, Wording, Wrong},
-};
 
 /// Another text that a line can have, or its current one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -39,7 +41,7 @@ pub struct RuleChoice {
     /// The options that the choice changes, with their values as a scenario file spells them.
     #[serde(rename = "options")]
     pub changes: BTreeMap<&'static str, String>,
-    /// The lines that make the choice in [`with_faults`](crate::story::with_faults), including any vote that it needs.
+    /// The lines that make the choice in [`with_faults`](crate::fault_sentences::with_faults), including any vote that it needs.
     pub with: Vec<String>,
     /// A sentence about another setting that the mistake needs, and that the choice therefore changes.
     #[serde(skip_serializing_if = "Option::is_none")]

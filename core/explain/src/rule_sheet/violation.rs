@@ -7,16 +7,17 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{RuleSheet, ends_within, wording_of};
-use crate::{
-    protocol::{OptionKind, WorkOutcome},
+use coordinator_engine::{
     scenario::{
         Draft, Entry, Environment, Fault, Intervention, MessageRef, Notes, Scenario, Trigger, entry,
     },
     simulate::{Edited, edited, simulate_patiently},
-    story::{Conclusion, after_comma, circumstances, is_safe_when_corrected, repaired_runs},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{OptionKind, WorkOutcome};
+
+use super::{RuleSheet, ends_within, wording_of};
+use crate::story::{Conclusion, after_comma, circumstances, is_safe_when_corrected, repaired_runs};
 
 /// The largest run whose own size is tried. The harm is easier to see in a small one.
 const MAX_PARTICIPANTS: usize = 5;

@@ -12,13 +12,13 @@ pub(super) mod twins;
 use alloc::{string::String, vec::Vec};
 use core::fmt;
 
+use coordinator_engine::trace::Trace;
+use serde::Serialize;
+
 use alternative::Alternatives;
 use fix::Fix;
 use safeguard::Safeguard;
-use serde::Serialize;
 use twins::Twins;
-
-use crate::trace::Trace;
 
 /// The fix of a run that goes wrong, or the safeguards of one that survives its faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

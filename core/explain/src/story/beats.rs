@@ -16,9 +16,14 @@ mod store;
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 use core::ops::Range;
 
-use breach::Breach;
-pub(super) use caption::is_ignored_repeat;
-use caption::{Caption, Title};
+use coordinator_engine::{
+    analysis::verdict::Verdict,
+    event::Event,
+    fault::FaultKind,
+    simulate::early_stop,
+    trace::{TallyKind, Trace},
+};
+use coordinator_protocols::protocol::{Phase, ProcessId, ProcessSet, Role};
 use serde::Serialize;
 
 use super::{
@@ -26,14 +31,9 @@ use super::{
     outcome::{self, design::DesignNarrator, store::Store},
     words::{MAX_WORDS, word_count},
 };
-use crate::{
-    analysis::verdict::Verdict,
-    event::Event,
-    fault::FaultKind,
-    protocol::{Phase, ProcessId, ProcessSet, Role},
-    simulate::early_stop,
-    trace::{TallyKind, Trace},
-};
+use breach::Breach;
+pub(super) use caption::is_ignored_repeat;
+use caption::{Caption, Title};
 
 /// A range of steps that one caption describes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -33,13 +33,8 @@ mod waits;
 
 use alloc::{string::String, vec::Vec};
 
-use counterfactual::{Replays, outages, timer_order};
-use deviation::Deviation;
-use faults::Blame;
-use selection::{Selected, Selection};
+use coordinator_engine::{analysis::verdict::Verdict, simulate::SourceLines, trace::Trace};
 use serde::Serialize;
-use suspects::Run;
-use told_faults::ToldFaults;
 
 use super::{
     beats::Beat,
@@ -52,7 +47,12 @@ use super::{
     replay::{Replayer, variation::Variation, violates_again},
     statement::{Statement, blocked::Standstill, comparison::Comparison},
 };
-use crate::{analysis::verdict::Verdict, simulate::SourceLines, trace::Trace};
+use counterfactual::{Replays, outages, timer_order};
+use deviation::Deviation;
+use faults::Blame;
+use selection::{Selected, Selection};
+use suspects::Run;
+use told_faults::ToldFaults;
 
 /// The number of statements at which optional ones are left out. All faults together count as one.
 const MAX_STATEMENTS: usize = 5;

@@ -6,22 +6,21 @@ mod moved;
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-pub use mapper::CrashMapper;
-pub use moved::MovedCrash;
-use serde::{Deserialize, Serialize};
-use thiserror::Error;
-
-use super::outcome::{self, Ending, store::Flaw};
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::Event,
     fault::{Fault, MAX_TICK, Nature},
-    num::bounded,
-    protocol::ProcessId,
     scenario::{Draft, Intervention, Invalid, Scenario, Trigger},
     simulate::{anchored, recorded, simulate_patiently, simulate_to_end},
     trace::Trace,
 };
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+use super::outcome::{self, Ending, store::Flaw};
+pub use mapper::CrashMapper;
+pub use moved::MovedCrash;
 
 /// The limit on the work of all replays, including their analysis. If they need more, fewer moments are tried.
 const MAX_WORK: u64 = 20_000_000;

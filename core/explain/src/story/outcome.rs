@@ -8,11 +8,18 @@ mod waiters;
 
 use alloc::{format, string::String, vec::Vec};
 
-pub(super) use clause::{Mood, clause};
-use design::DesignNarrator;
+use coordinator_engine::{
+    analysis::verdict::{
+        Blocking, Bound, Monitor, Promise, Property, Ruling, Termination, Verdict, has_part,
+    },
+    event::Event,
+    trace::{End, MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Level, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
+    vocabulary::paxos::PaxosMessage,
+};
 use serde::{Deserialize, Serialize};
-use store::{Flaw, Store, Summary};
-use waiters::Waiters;
 
 use super::{
     facts::{
@@ -22,18 +29,13 @@ use super::{
     },
     words::{agree, group, subject},
 };
-use crate::{
-    analysis::verdict::{
-        Blocking, Bound, Monitor, Promise, Property, Ruling, Termination, Verdict, has_part,
-    },
-    compare::ModelLimit,
-    event::Event,
-    protocol::{Decision, Level, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
-    trace::{End, MessageView, Trace},
-    vocabulary::paxos::PaxosMessage,
-};
+use crate::compare::ModelLimit;
+pub(super) use clause::{Mood, clause};
+use design::DesignNarrator;
+use store::{Flaw, Store, Summary};
+use waiters::Waiters;
 
-/// The sentence about a run that [stopped early](crate::simulate::early_stop).
+/// The sentence about a run that [stopped early](coordinator_engine::simulate::early_stop).
 pub(super) const STOPPED_EARLY: &str =
     "The simulation stopped early, before a retry that makes progress.";
 

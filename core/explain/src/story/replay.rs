@@ -8,21 +8,22 @@ pub(super) mod variation;
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_engine::{
+    analysis::verdict::{Ruling, Verdict},
+    event::{Event, Planned},
+    fault::Nature,
+    scenario::{Draft, Fault, Intervention, Link, Notes, Scenario, Trigger},
+    simulate::{anchored, simulate_patiently, simulate_to_end, step_of},
+    trace::{Trace, after, counts},
+};
+use coordinator_protocols::protocol::{ProcessId, Work};
+
 use super::{
     facts::{
         events::message_at,
         faults::{Taken, by_name, left_down},
     },
     outcome,
-};
-use crate::{
-    analysis::verdict::{Ruling, Verdict},
-    event::{Event, Planned},
-    fault::Nature,
-    protocol::{ProcessId, Work},
-    scenario::{Draft, Fault, Intervention, Link, Notes, Scenario, Trigger},
-    simulate::{anchored, simulate_patiently, simulate_to_end, step_of},
-    trace::{Trace, after, counts},
 };
 
 /// The maximum number of simulations for one replay.

@@ -16,6 +16,14 @@ mod wording;
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{analysis::narrate, trace::Trace};
+use coordinator_protocols::{
+    protocol::{Decision, ProcessId, ProcessSet},
+    vocabulary::commit::Keyword,
+    words::counted,
+};
+
+use super::words::{agree, by_machine, group, list, message, subject};
 use blocked::Standstill;
 use comparison::Comparison;
 use crash::Crashed;
@@ -23,15 +31,6 @@ use disturbance::{Disturbance, OtherFaults};
 use predicate::{Action, Input, Predicate, Response};
 use recovery::Recovery;
 use shortfall::Shortfall;
-
-use super::words::{agree, by_machine, group, list, message, subject};
-use crate::{
-    analysis::narrate,
-    protocol::{Decision, ProcessId, ProcessSet},
-    trace::Trace,
-    vocabulary::commit::Keyword,
-    words::counted,
-};
 
 /// One fact about a run.
 #[derive(Clone, PartialEq, Eq)]

@@ -8,17 +8,16 @@ use alloc::{
     vec::Vec,
 };
 
-pub(crate) use crate::words::list;
-
-use crate::{
-    fault::Fault,
+use coordinator_engine::{fault::Fault, trace::Trace};
+use coordinator_protocols::{
     protocol::{ProcessId, ProcessSet, Role, Setup},
-    trace::Trace,
     vocabulary::{
         paxos::{PaxosMessage, Votes},
         saga::SagaMessage,
     },
 };
+
+pub(crate) use coordinator_protocols::words::list;
 
 /// The maximum length of a caption.
 pub(super) const MAX_WORDS: usize = 25;
@@ -120,7 +119,7 @@ pub(super) fn number(count: usize) -> String {
 }
 
 /// Appends an item unless the list already has it.
-pub(super) fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
+pub fn push_new<T: PartialEq>(items: &mut Vec<T>, item: T) {
     if !items.contains(&item) {
         items.push(item);
     }
@@ -216,7 +215,9 @@ pub(super) fn paxos_noun(trace: &Trace, name: &str) -> Option<&'static str> {
 mod tests {
     use alloc::{format, string::ToString as _};
 
-    use crate::{scenario::Scenario, simulate::simulate, story::Explanation};
+    use coordinator_engine::{scenario::Scenario, simulate::simulate};
+
+    use crate::story::Explanation;
 
     #[test]
     fn the_second_side_of_a_large_partition_is_told_from_the_first() {

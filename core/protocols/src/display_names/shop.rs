@@ -152,11 +152,7 @@ impl Setup {
 
     /// Returns the verb and the object of a saga's step or its compensation, such as
     /// `("charge", "$30")`.
-    pub(crate) fn shop_action(
-        &self,
-        step: u8,
-        undoes: bool,
-    ) -> Option<(&'static str, &'static str)> {
+    pub fn shop_action(&self, step: u8, undoes: bool) -> Option<(&'static str, &'static str)> {
         let is_store = !self.script.transactions.is_empty();
         if !self.is_shop() || is_store {
             return None;
@@ -169,11 +165,12 @@ impl Setup {
     }
 
     /// Returns whether display names come from the shop.
-    pub(crate) const fn is_shop(&self) -> bool {
+    pub const fn is_shop(&self) -> bool {
         self.config.is_shop
     }
 
-    pub(crate) const fn set_shop(&mut self, is_shop: bool) {
+    /// Sets whether display names come from the shop.
+    pub const fn set_shop(&mut self, is_shop: bool) {
         self.config.is_shop = is_shop;
     }
 }

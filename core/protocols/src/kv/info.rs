@@ -69,7 +69,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
 };
 
 /// Returns the states that a role can have under any options.
-pub(crate) const fn role_states(role: Role) -> Option<&'static [&'static str]> {
+pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {
     Some(match role {
         Role::Client => &["RUNNING", "WAIT", "COMMIT", "COMMITTED", "ABORTED"],
         Role::Participant => &["ACTIVE", "READY"],

@@ -42,11 +42,11 @@ use crate::protocol::{
 
 /// The multiversion key-value store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Multiversion;
+pub struct Multiversion;
 
 /// The volatile state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Node {
+pub enum Node {
     /// The state of a client or a shard.
     Store(super::Node),
     /// The state of the timestamp service.

@@ -84,7 +84,8 @@ clauses! {
     RestartAcceptor,
 }
 
-pub(crate) fn wording(config: Config) -> Wording {
+/// Returns the rule sheet under these options.
+pub fn wording(config: Config) -> Wording {
     let assumption = format!(
         "These rules assume that one order arrives once, that logs survive crashes, and that a \
          row’s change reaches the disk together with the outcome’s record. A database starts in \

@@ -4,7 +4,7 @@
 use super::{Effect, Machine, MessageInfo, OptionInfo, OptionKind, Outbox, Setup};
 
 /// The option of a program that rotates the receivers of each broadcast.
-pub(crate) const BROADCAST_SHIFT: OptionInfo = OptionInfo {
+pub const BROADCAST_SHIFT: OptionInfo = OptionInfo {
     id: "broadcast-shift",
     name: "Receivers that a broadcast serves last",
     about: "How many of a broadcast's first receivers get their message last. With 1, a broadcast to p1, p2 and p3 \
@@ -15,7 +15,7 @@ pub(crate) const BROADCAST_SHIFT: OptionInfo = OptionInfo {
 
 impl Setup {
     /// Returns the value of [`BROADCAST_SHIFT`], which is 0 for a protocol without that option.
-    pub(crate) fn broadcast_shift(&self) -> u8 {
+    pub fn broadcast_shift(&self) -> u8 {
         let place = self.program.as_ref().and_then(|it| it.info().option(BROADCAST_SHIFT.id));
         place.map_or(0, |place| self.options.get(place))
     }
@@ -23,7 +23,7 @@ impl Setup {
 
 impl<M: Machine> Outbox<M> {
     /// Rotates each broadcast: the copies of a message that one line of a program sends in a row.
-    pub(crate) fn shift_broadcasts(&mut self, setup: &Setup) {
+    pub fn shift_broadcasts(&mut self, setup: &Setup) {
         let shift = usize::from(setup.broadcast_shift());
         let broadcasts = self.effects.chunk_by_mut(|one, next| match (one, next) {
             (Effect::Send { message: one, .. }, Effect::Send { message: next, .. }) => {

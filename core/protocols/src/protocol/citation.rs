@@ -19,9 +19,9 @@ const MAX_CITATIONS: usize = 16;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Citation {
     /// The value of a variant of the protocol's `Clause`.
-    pub(crate) clause: u8,
+    pub clause: u8,
     /// The number of earlier sends, writes and starts of work for the same input.
-    pub(crate) first_effect: u16,
+    pub first_effect: u16,
 }
 
 pub(crate) type Citations = ArrayVec<Citation, MAX_CITATIONS>;
@@ -47,7 +47,7 @@ impl<M: Machine> Outbox<M> {
     }
 
     /// Returns the citations so far, in order.
-    pub(crate) fn citations(&self) -> &[Citation] {
+    pub fn citations(&self) -> &[Citation] {
         &self.citations
     }
 }
@@ -57,7 +57,7 @@ macro_rules! clauses {
     ($($(#[$doc:meta])* $clause:ident),* $(,)?) => {
         /// A case of the protocol's rules. The sheet in this module words each one.
         #[derive(Clone, Copy)]
-        pub(crate) enum Clause { $($(#[$doc])* $clause),* }
+        pub enum Clause { $($(#[$doc])* $clause),* }
 
         impl From<Clause> for u8 {
             fn from(clause: Clause) -> Self {

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::{Context, Machine, Outbox, RecordInfo};
 
 /// Returns the records that no later record supersedes.
-pub(crate) fn compacted<R: RecordInfo + Clone>(log: &[R]) -> Vec<R> {
+pub fn compacted<R: RecordInfo + Clone>(log: &[R]) -> Vec<R> {
     let mut live: Vec<R> = Vec::new();
     for record in log {
         live.retain(|earlier| !record.supersedes(earlier));
@@ -21,11 +21,7 @@ pub(crate) fn compacted<R: RecordInfo + Clone>(log: &[R]) -> Vec<R> {
 }
 
 /// Starts a process from its compacted log.
-pub(crate) fn recover<M: Machine>(
-    cx: Context<'_, M>,
-    log: &[M::Record],
-    out: &mut Outbox<M>,
-) -> M::Node {
+pub fn recover<M: Machine>(cx: Context<'_, M>, log: &[M::Record], out: &mut Outbox<M>) -> M::Node {
     M::boot(cx, &compacted(log), out)
 }
 

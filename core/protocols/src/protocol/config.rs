@@ -190,21 +190,6 @@ macro_rules! options {
     };
 }
 
-/// Implements [`Configuration`] for the unit struct of a protocol that has no options.
-macro_rules! no_options {
-    ($name:ident) => {
-        impl $crate::protocol::Configuration for $name {
-            fn of(_options: &$crate::protocol::Options) -> Self {
-                Self
-            }
-
-            fn options(&self) -> $crate::protocol::Options {
-                $crate::protocol::Options::default()
-            }
-        }
-    };
-}
-
 choices! {
     /// The process that initiates the commit. Different cost conventions assume different
     /// initiators.
@@ -219,7 +204,7 @@ choices! {
 
 impl OptionInfo {
     /// Returns the name of a value, unless the option is a number or has no such value.
-    pub(crate) fn choice_name(&self, value: u8) -> Option<&'static str> {
+    pub fn choice_name(&self, value: u8) -> Option<&'static str> {
         let OptionKind::Choice(choices) = self.kind else { return None };
         Some(choices.get(usize::from(value))?.name)
     }
@@ -247,4 +232,4 @@ impl OptionInfo {
     };
 }
 
-pub(crate) use {choices, mistakes, no_options, options};
+pub(crate) use {choices, mistakes, options};

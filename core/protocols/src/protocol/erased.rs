@@ -12,8 +12,9 @@ use core::{
 };
 
 use super::{
-    Context, Effect, Fact, Hooks, Input, Machine, MessageInfo, Outbox, Phase, Positions,
-    ProcessSet, Purpose, RecordInfo, Setup, Status, Timer, WorkOutcome, tally::Tally,
+    Context, Effect, Fact, Hooks, Input, Machine, MessageInfo, Outbox, Phase, Positions, Process,
+    ProcessSet, Protocol, ProtocolInfo, Purpose, RecordInfo, Setup, Status, Timer, WorkOutcome,
+    tally::Tally,
 };
 
 /// A state machine that delegates to the one in [`super::Setup::code`].
@@ -70,6 +71,16 @@ impl Hooks for Erased {
     }
 }
 
+/// The type with which a search runs a custom protocol.
+impl Protocol for Erased {
+    const INFO: ProtocolInfo = ProtocolInfo::CUSTOM;
+
+    /// Returns no processes, because they depend on the protocol behind it.
+    fn processes((): &(), _participants: u8) -> Vec<Process> {
+        Vec::new()
+    }
+}
+
 /// A handle to the state machine that the processes of a run execute.
 #[derive(Clone, Copy)]
 pub struct Code(&'static dyn Operations);
@@ -81,7 +92,7 @@ impl Code {
     }
 
     /// Calls [`Hooks::line`].
-    pub(crate) fn line(self, node: &AnyNode) -> Option<u32> {
+    pub fn line(self, node: &AnyNode) -> Option<u32> {
         self.0.line(node)
     }
 }
@@ -276,7 +287,10 @@ impl<T: State + RecordInfo> ErasedRecord for T {}
 
 impl AnyNode {
     /// Calls a function with the state and an outbox of machine `M`.
-    pub(crate) fn with<M: Machine, T>(
+    ///
+    /// # Panics
+    /// If the state belongs to another machine.
+    pub fn with<M: Machine, T>(
         &mut self,
         out: &mut AnyOutbox,
         change: impl FnOnce(&mut M::Node, &mut Outbox<M>) -> T,
@@ -290,7 +304,8 @@ impl AnyNode {
 }
 
 impl AnyMessage {
-    pub(crate) fn new(message: impl Any + Send + Sync + Clone + Eq + Hash + MessageInfo) -> Self {
+    /// Erases the type of a message.
+    pub fn new(message: impl Any + Send + Sync + Clone + Eq + Hash + MessageInfo) -> Self {
         Self(Arc::new(message))
     }
 }

@@ -78,7 +78,7 @@ impl ProtocolFamily {
     }
 
     /// Returns the local work of a participant as a verb phrase, to follow "an attempt to".
-    pub(crate) const fn work_verb(self) -> &'static str {
+    pub const fn work_verb(self) -> &'static str {
         if self.info().has_steps { "execute or compensate a step" } else { "prepare" }
     }
 
@@ -117,7 +117,7 @@ const fn property(id: &'static str, name: &'static str) -> PropertyInfo {
 }
 
 /// The property of a store that is judged only in a run with a read-back.
-pub(crate) const DURABLE: PropertyInfo = property("DURABLE", "committed writes can be read back");
+pub const DURABLE: PropertyInfo = property("DURABLE", "committed writes can be read back");
 
 /// Bernstein, Hadzilacos, Goodman (1987), section 7.3; agreement in its uniform reading. When a
 /// coordinator may forget: Mohan, Lindsay, Obermarck (1986).
@@ -160,7 +160,7 @@ const TRANSACTIONS: FamilyInfo = FamilyInfo {
 
 /// The absence of each anomaly, which a store is judged by if its level promises it or a goal names
 /// it. Berenson et al. (1995); Adya (1999).
-pub(crate) const ANOMALIES: [PropertyInfo; 4] = [
+pub const ANOMALIES: [PropertyInfo; 4] = [
     property("DIRTY-READ", "no uncommitted read"),
     property("LOST-UPDATE", "no lost update"),
     property("READ-SKEW", "no read skew"),
@@ -168,7 +168,7 @@ pub(crate) const ANOMALIES: [PropertyInfo; 4] = [
 ];
 
 /// The `always` and the `eventually` rules of a service design.
-pub(crate) const DESIGN_RULES: [PropertyInfo; 2] = [
+pub const DESIGN_RULES: [PropertyInfo; 2] = [
     property("ALWAYS", "rules that must always hold"),
     property("EVENTUALLY", "rules that must eventually hold"),
 ];

@@ -8,14 +8,14 @@ use super::{
 };
 
 /// The id of every custom protocol.
-pub(crate) const CUSTOM: &str = "custom";
+pub const CUSTOM: &str = "custom";
 
 /// The protocol id of all workflows.
-pub(crate) const WORKFLOW: &str = "workflow";
+pub const WORKFLOW: &str = "workflow";
 
 /// The duration of a workflow's deadline and cancellation timers, in timeouts. It runs out only if
 /// nothing else can happen, but a run may fire them earlier.
-pub(crate) const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
+pub const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
 /// The metadata of a protocol.
 #[derive(Clone, Debug)]
@@ -66,7 +66,7 @@ pub struct ProtocolInfo {
 }
 
 impl ProtocolInfo {
-    /// The defaults for a [custom](crate::protocols::ProtocolId::custom) protocol: atomic
+    /// The defaults for a custom protocol: atomic
     /// commitment with the votes YES and NO, 1 to 64 participants, and no options, timers or named
     /// states.
     pub const CUSTOM: Self = Self {
@@ -99,7 +99,7 @@ impl ProtocolInfo {
 
     /// Looks up a state by name. If there is no exact match, ignores case and treats underscores as
     /// spaces.
-    pub(crate) fn state_meant_by(&self, name: &str) -> Option<&Cow<'static, str>> {
+    pub fn state_meant_by(&self, name: &str) -> Option<&Cow<'static, str>> {
         let similar =
             |state: &str| state.replace(' ', "_").eq_ignore_ascii_case(&name.replace(' ', "_"));
         let exact = self.states.iter().find(|state| **state == *name);
@@ -174,13 +174,14 @@ impl ProtocolInfo {
 }
 
 /// Makes the list of [`ProtocolInfo::states`].
+#[macro_export]
 macro_rules! states {
     ($($state:expr),* $(,)?) => {
         alloc::borrow::Cow::Borrowed(&[$(alloc::borrow::Cow::Borrowed($state)),*])
     };
 }
 
-pub(crate) use states;
+pub use states;
 
 /// A possible result of local work, and its name.
 #[derive(Clone, Copy, Debug)]

@@ -101,13 +101,15 @@ pub struct MistakeInfo {
 
 /// A value of an option that makes a mistake.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct MistakeSetting {
-    pub(crate) info: &'static MistakeInfo,
+pub struct MistakeSetting {
+    /// The mistake that the setting makes.
+    pub info: &'static MistakeInfo,
     /// The wrong rule in a few words, which every view quotes.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// The index of the option.
-    pub(crate) option: usize,
-    pub(crate) wrong: u8,
+    pub option: usize,
+    /// The value that makes the mistake.
+    pub wrong: u8,
     /// The value that removes the mistake, and changes nothing else.
-    pub(crate) right: u8,
+    pub right: u8,
 }

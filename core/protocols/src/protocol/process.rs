@@ -160,7 +160,7 @@ impl ProcessSet {
     }
 
     /// Inserts or removes a process.
-    pub(crate) fn set(&mut self, id: ProcessId, is_member: bool) {
+    pub fn set(&mut self, id: ProcessId, is_member: bool) {
         if is_member {
             self.insert(id);
         } else {

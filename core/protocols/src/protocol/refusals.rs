@@ -5,10 +5,10 @@
 use super::{OptionInfo, OptionKind, Setup, UserProgram, Work, WorkOutcome};
 
 /// The largest value of [`REFUSALS`].
-pub(crate) const MAX_REFUSALS: u8 = 8;
+pub const MAX_REFUSALS: u8 = 8;
 
 /// The option of a program that limits how often its local work is refused.
-pub(crate) const REFUSALS: OptionInfo = OptionInfo {
+pub const REFUSALS: OptionInfo = OptionInfo {
     id: "refusals",
     name: "Refusals before success",
     about: "How many times a process that votes NO has its local work refused before the work succeeds. With 0, the \
@@ -23,7 +23,7 @@ const RETRIABLE_REFUSALS: u8 = 2;
 /// The number of times that the local work of one process can still be refused. The cause of a
 /// refusal is outside the process, so a crash does not reset the number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct RefusalsLeft {
+pub struct RefusalsLeft {
     count: u8,
     limited: LimitedWork,
 }
@@ -38,7 +38,7 @@ enum LimitedWork {
 
 impl RefusalsLeft {
     /// Returns the number at the beginning of a run.
-    pub(crate) fn new(setup: &Setup) -> Self {
+    pub fn new(setup: &Setup) -> Self {
         let program = setup.program.as_deref();
         let place = program.and_then(|program| program.info().option(REFUSALS.id));
         match place.map_or(0, |place| setup.options.get(place)) {
@@ -50,17 +50,18 @@ impl RefusalsLeft {
         }
     }
 
-    pub(crate) const fn count(self) -> u8 {
+    /// Returns the number of refusals that are left.
+    pub const fn count(self) -> u8 {
         self.count
     }
 
     /// Returns the limit that applies to all work, if there is one.
-    pub(crate) const fn get(self) -> Option<u8> {
+    pub const fn get(self) -> Option<u8> {
         if matches!(self.limited, LimitedWork::All) { Some(self.count) } else { None }
     }
 
     /// Returns whether the refusals of some work end.
-    pub(crate) fn limits(self, work: Work) -> bool {
+    pub fn limits(self, work: Work) -> bool {
         match (self.limited, work) {
             (LimitedWork::All, _) => true,
             (LimitedWork::Steps(steps), Work::Step(step)) => {
@@ -71,13 +72,13 @@ impl RefusalsLeft {
     }
 
     /// Returns whether the refusals of any work end.
-    pub(crate) fn limits_any(self) -> bool {
+    pub fn limits_any(self) -> bool {
         self.limited != LimitedWork::Steps(0)
     }
 
     /// Returns the result of work that ends now, given the result that the votes and faults
     /// prescribe.
-    pub(crate) fn outcome(self, work: Work, prescribed: WorkOutcome) -> WorkOutcome {
+    pub fn outcome(self, work: Work, prescribed: WorkOutcome) -> WorkOutcome {
         match (self.count, prescribed) {
             (0, WorkOutcome::Refused) if self.limits(work) => WorkOutcome::Done,
             _ => prescribed,
@@ -85,7 +86,7 @@ impl RefusalsLeft {
     }
 
     /// Counts work that has ended.
-    pub(crate) fn observe(&mut self, work: Work, outcome: WorkOutcome) {
+    pub fn observe(&mut self, work: Work, outcome: WorkOutcome) {
         if outcome == WorkOutcome::Refused && self.limits(work) {
             self.count = self.count.saturating_sub(1);
         }

@@ -263,10 +263,11 @@ impl ScriptInfo {
 }
 
 /// Returns the number in a name such as `T2`.
-pub(crate) fn transaction_number(name: &str) -> Option<usize> {
+pub fn transaction_number(name: &str) -> Option<usize> {
     name.strip_prefix(['T', 't'])?.parse().ok()
 }
 
-pub(crate) fn quoted(text: &str) -> String {
+/// Returns as much of a text as an error quotes.
+pub fn quoted(text: &str) -> String {
     text.chars().take(QUOTED).collect()
 }

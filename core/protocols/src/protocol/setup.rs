@@ -93,7 +93,7 @@ impl Setup {
     }
 
     /// Returns the processes of each machine.
-    pub(crate) fn machines(&self) -> Vec<ProcessSet> {
+    pub fn machines(&self) -> Vec<ProcessSet> {
         let machines = self.ids().map(|id| (id, self.on_host_of(id)));
         machines
             .filter(|(id, all)| all.into_iter().next() == Some(*id))
@@ -108,17 +108,17 @@ impl Setup {
 
     /// Returns whether the protocol is one of the registry. Searches trust only those to declare
     /// their timers and states truthfully, and to keep their logs and retries bounded.
-    pub(crate) const fn is_built_in(&self) -> bool {
+    pub const fn is_built_in(&self) -> bool {
         self.program.is_none() && !self.is_custom()
     }
 
     /// Returns whether the protocol is implemented in another crate.
-    pub(crate) const fn is_custom(&self) -> bool {
+    pub const fn is_custom(&self) -> bool {
         self.config.custom.is_some()
     }
 
     /// Returns the metadata of a program or a custom protocol.
-    pub(crate) fn user_info(&self) -> Option<&ProtocolInfo> {
+    pub fn user_info(&self) -> Option<&ProtocolInfo> {
         self.program.as_deref().map(UserProgram::info).or(self.config.custom)
     }
 
@@ -161,7 +161,7 @@ impl Configured {
     }
 
     /// Stores the options together with the protocol's display names and labels.
-    pub(crate) fn of<P: Protocol>(config: P::Config) -> Self {
+    pub fn of<P: Protocol>(config: P::Config) -> Self {
         Self {
             story: P::story(&config),
             level: P::level(&config),
@@ -171,7 +171,7 @@ impl Configured {
     }
 
     /// Like [`Self::of`], and marks the run as one of a custom protocol.
-    pub(crate) fn of_custom<P: Protocol>(config: P::Config, info: &'static ProtocolInfo) -> Self {
+    pub fn of_custom<P: Protocol>(config: P::Config, info: &'static ProtocolInfo) -> Self {
         Self { custom: Some(info), level: None, ..Self::of::<P>(config) }
     }
 

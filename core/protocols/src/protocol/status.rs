@@ -19,7 +19,7 @@ pub struct Status {
 
 impl Status {
     /// The state shown for a restarting process until its recovered state becomes observable.
-    pub(crate) const RECOVERING: &str = "RECOVERING";
+    pub const RECOVERING: &str = "RECOVERING";
 }
 
 /// A process's knowledge of the outcome, and whether it may still decide unilaterally.
@@ -73,7 +73,7 @@ pub struct Fact {
 
 impl Fact {
     /// The name of the fact that holds the error message of a program in another language.
-    pub(crate) const ERROR: &str = "runtime error";
+    pub const ERROR: &str = "runtime error";
 
     /// Creates a fact with a static name.
     pub const fn new(name: &'static str, value: FactValue) -> Self {

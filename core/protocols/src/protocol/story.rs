@@ -10,7 +10,8 @@ use alloc::{format, string::String};
 pub struct StoryRole {
     pub(crate) process: &'static str,
     pub(crate) name: &'static str,
-    pub(crate) verbs: (&'static str, &'static str),
+    /// The past participles of the step and of its compensation.
+    pub verbs: (&'static str, &'static str),
 }
 
 impl StoryRole {

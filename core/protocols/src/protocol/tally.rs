@@ -47,7 +47,8 @@ impl Tally {
 
     /// Adds the replies that follow from the previous tally, because most leaders keep only the
     /// missing ones. Within a round, that set only shrinks.
-    pub(crate) fn after(mut self, previous: Option<Self>) -> Self {
+    #[must_use]
+    pub fn after(mut self, previous: Option<Self>) -> Self {
         if let Some(previous) = previous
             && previous.kind == self.kind
             && self.answered.is_empty()

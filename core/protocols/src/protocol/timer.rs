@@ -81,7 +81,7 @@ pub struct TimerInfo {
 
 impl TimerInfo {
     /// Creates a timer for a built-in protocol.
-    pub(crate) const fn new(awaits: &'static str, timeouts: u8) -> Self {
+    pub const fn new(awaits: &'static str, timeouts: u8) -> Self {
         Self { awaits: Cow::Borrowed(awaits), timeouts }
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn costs(case: &Case) -> Costs {
 
 /// Returns the costs of a commit without its closing part. R* counts the final acknowledgements, and
 /// otherwise agrees with BHG.
-pub(crate) fn leading_costs(case: &Case) -> Costs {
+pub fn leading_costs(case: &Case) -> Costs {
     if case.convention != Convention::RStar {
         return costs(case);
     }

@@ -52,7 +52,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
 };
 
 /// Returns the states that a role can have under any options.
-pub(crate) const fn role_states(role: Role) -> Option<&'static [&'static str]> {
+pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {
     Some(match role {
         Role::Coordinator => &["WAIT", "PC", "PA", "COMMITTED", "ABORTED"],
         Role::Participant => &["INITIAL", "PREPARING", "W", "PC", "PA", "COMMITTED", "ABORTED"],

@@ -68,7 +68,8 @@ clauses! {
 /// The messages that a site answers with the outcome, unless it is in doubt.
 const REQUEST: &str = "STATE-REQ, PRE-COMMIT, PRE-ABORT or INQUIRY";
 
-pub(crate) fn wording(config: Config, participants: usize) -> Wording {
+/// Returns the rule sheet under these options.
+pub fn wording(config: Config, participants: usize) -> Wording {
     let sites = participants + 1;
     let majority = sites / 2 + 1;
     let last_election = sites + usize::from(config.elections) - 1;

@@ -54,7 +54,8 @@ clauses! {
 /// The limit on the attempts to reach the next service that the menu offers.
 const ATTEMPTS: u8 = 3;
 
-pub(crate) fn wording(config: Config) -> Wording {
+/// Returns the rule sheet under these options.
+pub fn wording(config: Config) -> Wording {
     let bus = match config.delivery {
         Delivery::PointToPoint => "The order log",
         Delivery::Bus => "The event bus",

@@ -78,7 +78,8 @@ clauses! {
     Recover,
 }
 
-pub(crate) fn wording(config: Config) -> Wording {
+/// Returns the rule sheet under these options.
+pub fn wording(config: Config) -> Wording {
     let checkout = if config.sagas == 1 { "Checkout" } else { "Each checkout" };
     Wording::assuming(ASSUMPTION)
         .role(format!("{checkout}, the orchestrator"), orchestrator::lines(config))

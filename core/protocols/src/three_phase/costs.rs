@@ -48,7 +48,7 @@ pub(super) fn costs(case: &Case) -> Costs {
 
 /// Returns the costs of a commit without its closing part. Only R*'s formulas include one, without which
 /// its messages and delays are those of BHG.
-pub(crate) fn leading_costs(case: &Case) -> Costs {
+pub fn leading_costs(case: &Case) -> Costs {
     let whole = costs(case);
     if case.convention != Convention::RStar || whole.messages.is_none() {
         return whole;

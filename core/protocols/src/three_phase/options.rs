@@ -142,7 +142,7 @@ pub(super) const ABORTS_ON_RESTART: MistakeInfo = MistakeInfo {
 };
 
 /// Returns the settings that make a mistake without naming it in the option `mistake`.
-pub(crate) fn unnamed_mistakes() -> impl Iterator<Item = MistakeSetting> {
+pub fn unnamed_mistakes() -> impl Iterator<Item = MistakeSetting> {
     use Mistake::{FreshVoter, HeedsOldCoordinator, TimeoutsAreTruth};
     let named = |mistake: Mistake| {
         (mistake.info(), Mistake::OPTION.choice_name(mistake.choice()).unwrap_or_default())

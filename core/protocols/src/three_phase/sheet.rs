@@ -110,7 +110,8 @@ clauses! {
     RecoverEmpty,
 }
 
-pub(crate) fn wording(config: Config) -> Wording {
+/// Returns the rule sheet under these options.
+pub fn wording(config: Config) -> Wording {
     let is_timely = !config.on_timeout().is_the_courses();
     let network = if is_timely {
         "The network must never partition or lose a message to a running process. Timeouts must be \

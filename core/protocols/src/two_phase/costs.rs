@@ -33,7 +33,7 @@ pub(super) fn costs(case: &Case) -> Costs {
 
 /// Returns the costs of a commit without its closing part. Only R*'s formulas include one, and under
 /// presumed commit a participant neither forces nor acknowledges the outcome.
-pub(crate) fn leading_costs(case: &Case) -> Costs {
+pub fn leading_costs(case: &Case) -> Costs {
     let whole = costs(case);
     let presumes_commit = Config::of(&case.options).presumption == Commit;
     if case.convention != Convention::RStar || presumes_commit || whole.messages.is_none() {

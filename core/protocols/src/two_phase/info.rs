@@ -85,7 +85,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
 };
 
 /// Returns the states that a role can have under any options.
-pub(crate) const fn role_states(role: Role) -> Option<&'static [&'static str]> {
+pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {
     Some(match role {
         Role::Coordinator => &["INITIAL", "WAIT", "COMMIT", "ABORT", "END", "UNKNOWN"],
         Role::Participant => {

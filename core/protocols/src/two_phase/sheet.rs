@@ -104,7 +104,8 @@ const ASSUMPTION: &str = "These rules assume that logs survive crashes, and that
     any message about it, and a database starts in Working. Messages may be lost, late, reordered \
     or repeated, and timers may fire early.";
 
-pub(crate) fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
+/// Returns the rule sheet under these options and votes.
+pub fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
     let sheet = Sheet { config, has_reader: votes.contains(&WorkOutcome::ReadOnly) };
     Wording { phases: Some(Phases::Two), ..Wording::assuming(ASSUMPTION) }
         .role("Checkout, the coordinator", sheet.coordinator())

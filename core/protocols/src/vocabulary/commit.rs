@@ -32,19 +32,19 @@ fn processes_in(status: &Status, name: &str) -> ProcessSet {
 }
 
 /// The ids of the three-phase protocols, and the message and states of their middle phase.
-pub(crate) mod three_phase {
-    pub(crate) const ID: &str = "3pc";
-    pub(crate) const QUORUM_ID: &str = "3pc-quorum";
-    pub(crate) const PRE_COMMIT: &str = "PRE-COMMIT";
+pub mod three_phase {
+    pub const ID: &str = "3pc";
+    pub const QUORUM_ID: &str = "3pc-quorum";
+    pub const PRE_COMMIT: &str = "PRE-COMMIT";
     pub(crate) const COORDINATOR_PRE_COMMITTED: &str = "PRECOMMIT";
     pub(crate) const PRE_COMMITTED: &str = "PRECOMMITTED";
-    pub(crate) const QUORUM_PRE_COMMITTED: &str = "PC";
-    pub(crate) const QUORUM_PRE_ABORTED: &str = "PA";
+    pub const QUORUM_PRE_COMMITTED: &str = "PC";
+    pub const QUORUM_PRE_ABORTED: &str = "PA";
 }
 
 /// A name that means the same in every protocol that uses it, including users' programs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Keyword {
+pub enum Keyword {
     /// A vote that is named after its value, such as `YES`.
     Vote,
     PreCommit,
@@ -68,7 +68,7 @@ pub(crate) enum Keyword {
 
 impl Keyword {
     /// Decodes the name of a message or a record.
-    pub(crate) fn of(name: &str) -> Option<Self> {
+    pub fn of(name: &str) -> Option<Self> {
         Some(match name.split_once(' ').map_or((name, false), |(word, _)| (word, true)) {
             ("YES" | "NO" | "READ", false) => Self::Vote,
             (three_phase::PRE_COMMIT | "pre-commit", _) => Self::PreCommit,

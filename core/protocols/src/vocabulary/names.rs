@@ -3,13 +3,13 @@
 use alloc::{string::String, vec::Vec};
 
 /// Returns the letters and digits of a name in lower case, so that `precommit` is `PRE-COMMIT`.
-pub(crate) fn key(name: &str) -> String {
+pub fn key(name: &str) -> String {
     name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
 /// Returns the values of the states with a name, or else with another form of it. The protocols call
 /// the same state `COMMIT` in one role and `COMMITTED` in another.
-pub(crate) fn states_named<T: Copy>(states: &[(&str, T)], name: &str) -> Vec<T> {
+pub fn states_named<T: Copy>(states: &[(&str, T)], name: &str) -> Vec<T> {
     let wanted = key(name);
     let is_participle =
         |word: &str, verb: &str| matches!(word.strip_prefix(verb), Some("ed" | "ted"));

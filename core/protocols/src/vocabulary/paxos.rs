@@ -5,38 +5,38 @@ use alloc::{format, string::String};
 use crate::protocol::Setup;
 
 /// The names of the facts that acceptors and leaders report.
-pub(crate) mod facts {
-    pub(crate) const PROMISED: &str = "mbal";
-    pub(crate) const ACCEPTED_BALLOT: &str = "bal";
-    pub(crate) const ACCEPTED_YES: &str = "accepted prepared";
-    pub(crate) const ACCEPTED_NO: &str = "accepted aborted";
-    pub(crate) const RECEIVED: &str = "2a received";
-    pub(crate) const BALLOT: &str = "ballot";
-    pub(crate) const PROPOSES_YES: &str = "proposes prepared";
-    pub(crate) const PROPOSES_NO: &str = "proposes aborted";
+pub mod facts {
+    pub const PROMISED: &str = "mbal";
+    pub const ACCEPTED_BALLOT: &str = "bal";
+    pub const ACCEPTED_YES: &str = "accepted prepared";
+    pub const ACCEPTED_NO: &str = "accepted aborted";
+    pub const RECEIVED: &str = "2a received";
+    pub const BALLOT: &str = "ballot";
+    pub const PROPOSES_YES: &str = "proposes prepared";
+    pub const PROPOSES_NO: &str = "proposes aborted";
 }
 
 /// The states of a leader that has not decided.
-pub(crate) mod leading {
-    pub(crate) const INITIAL: &str = "INITIAL";
-    pub(crate) const VOTING: &str = "VOTING";
-    pub(crate) const PHASE_1: &str = "PHASE 1";
-    pub(crate) const PHASE_2: &str = "PHASE 2";
-    pub(crate) const SUPERSEDED: &str = "SUPERSEDED";
+pub mod leading {
+    pub const INITIAL: &str = "INITIAL";
+    pub const VOTING: &str = "VOTING";
+    pub const PHASE_1: &str = "PHASE 1";
+    pub const PHASE_2: &str = "PHASE 2";
+    pub const SUPERSEDED: &str = "SUPERSEDED";
 }
 
 /// The values of one ballot, for one participant or for several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Votes {
+pub struct Votes {
     /// The ballot. In ballot 0, participants propose their own votes.
-    pub(crate) ballot: u8,
+    pub ballot: u8,
     /// Whether every value is `prepared`.
-    pub(crate) are_yes: bool,
+    pub are_yes: bool,
 }
 
 /// A message to or from an acceptor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PaxosMessage {
+pub enum PaxosMessage {
     /// Phase 1a: asks for a promise for this ballot, and for the stored votes.
     Query(u8),
     /// Phase 1b: gives that promise, and reports the stored votes.
@@ -53,7 +53,7 @@ pub(crate) enum PaxosMessage {
 
 impl Setup {
     /// Decodes a message of the built-in Paxos Commit that belongs to its consensus.
-    pub(crate) fn paxos_message(&self, name: &str) -> Option<PaxosMessage> {
+    pub fn paxos_message(&self, name: &str) -> Option<PaxosMessage> {
         let (kind, arguments) = split(self, name)?;
         Some(match kind {
             "1a" => PaxosMessage::Query(arguments.parse().ok()?),

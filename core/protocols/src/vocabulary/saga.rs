@@ -20,23 +20,23 @@ pub(crate) const CHECKOUT_NAMES: [(&str, &str); 3] = [
 ];
 
 /// The ids of the options and mistakes that change the meaning of a run.
-pub(crate) mod ids {
-    pub(crate) const BUSINESS: &str = "business";
-    pub(crate) const PIVOT: &str = "pivot";
-    pub(crate) const RETRIABLE_FROM: &str = "retriable-from";
-    pub(crate) const STOCK: &str = "stock";
-    pub(crate) const DELIVERY: &str = "delivery";
-    pub(crate) const FAILURE: &str = "failure";
-    pub(crate) const NO_KEYS: &str = "M14";
-    pub(crate) const NO_OUTBOX: &str = "M21";
+pub mod ids {
+    pub const BUSINESS: &str = "business";
+    pub const PIVOT: &str = "pivot";
+    pub const RETRIABLE_FROM: &str = "retriable-from";
+    pub const STOCK: &str = "stock";
+    pub const DELIVERY: &str = "delivery";
+    pub const FAILURE: &str = "failure";
+    pub const NO_KEYS: &str = "M14";
+    pub const NO_OUTBOX: &str = "M21";
 }
 
 /// The fact in which Inventory reports its stock.
-pub(crate) const STOCK_FACT: &str = "stock";
+pub const STOCK_FACT: &str = "stock";
 /// The state of an orchestrator that waits for the reply to a step.
-pub(crate) const EXECUTING: &str = "EXECUTING";
+pub const EXECUTING: &str = "EXECUTING";
 /// The state of an orchestrator that waits for the reply to a compensation.
-pub(crate) const COMPENSATING: &str = "COMPENSATING";
+pub const COMPENSATING: &str = "COMPENSATING";
 
 /// The shop's words for one step.
 struct Words {
@@ -72,7 +72,7 @@ const SHOP: [Words; 5] = [
 
 /// The work that a message or a record concerns. Steps count from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Call {
+pub enum Call {
     Step(u8),
     Compensation(u8),
     /// Releases the semantic lock of a checkout.
@@ -81,7 +81,7 @@ pub(crate) enum Call {
 
 /// The result of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub enum Answer {
     Done,
     Refused,
     Failed,
@@ -92,7 +92,7 @@ pub(crate) enum Answer {
 
 /// A message of a built-in saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SagaMessage {
+pub enum SagaMessage {
     Command(Call),
     Reply(Call, Answer),
     Event(Call, Answer),
@@ -102,7 +102,7 @@ pub(crate) enum SagaMessage {
 
 /// A record that a service writes about a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SagaRecord {
+pub enum SagaRecord {
     /// The effect with its idempotency key, unless a mistake leaves keys out.
     EffectAndKey,
     /// The effect with its outgoing event, unless a mistake leaves the outbox out.
@@ -135,19 +135,19 @@ const RECORDS: [(&str, &str, SagaRecord); 6] = [
 impl Answer {
     /// Decodes the last word of a reply to an orchestrator. Workflows and most programs use these
     /// three.
-    pub(crate) fn of_reply(name: &str) -> Option<Self> {
+    pub fn of_reply(name: &str) -> Option<Self> {
         let (_, word) = name.rsplit_once(' ')?;
         ANSWERS[..3].iter().find(|it| it.0 == word).map(|it| it.1)
     }
 }
 
 impl Setup {
-    pub(crate) fn is_built_in_saga(&self) -> bool {
+    pub fn is_built_in_saga(&self) -> bool {
         self.is_built_in() && !self.with_role(Role::Service).is_empty()
     }
 
     /// Decodes a message of a built-in saga.
-    pub(crate) fn saga_message(&self, name: &str) -> Option<SagaMessage> {
+    pub fn saga_message(&self, name: &str) -> Option<SagaMessage> {
         let name = self.is_built_in_saga().then_some(name)?;
         let receipt = name.strip_prefix("receipt of ");
         let Some((call, answer)) = receipt.unwrap_or(name).split_once(' ') else {
@@ -163,7 +163,7 @@ impl Setup {
     }
 
     /// Decodes a record that a service of a built-in saga writes about a call.
-    pub(crate) fn saga_record(&self, name: &str) -> Option<(SagaRecord, Call)> {
+    pub fn saga_record(&self, name: &str) -> Option<(SagaRecord, Call)> {
         let name = self.is_built_in_saga().then_some(name)?;
         RECORDS.iter().find_map(|(before, after, record)| {
             Some((*record, Call::parse(name.strip_prefix(before)?.strip_suffix(after)?)?))
@@ -198,7 +198,7 @@ impl Call {
     }
 
     /// Returns the shop's command, such as `Charge`, or else a phrase such as `Step 6`.
-    pub(crate) fn label(self, setup: &Setup) -> String {
+    pub fn label(self, setup: &Setup) -> String {
         let (step, side, plain) = match self {
             Self::Step(step) => (step, 0, "Step"),
             Self::Compensation(step) => (step, 1, "Undo"),
@@ -227,7 +227,7 @@ impl Call {
 
 impl SagaMessage {
     /// Returns the message in the shop's words.
-    pub(crate) fn label(self, setup: &Setup) -> String {
+    pub fn label(self, setup: &Setup) -> String {
         match self {
             Self::Command(call) => call.label(setup),
             Self::Reply(call, answer) => call.reply(setup, answer),

@@ -9,7 +9,9 @@ use alloc::{format, string::String, vec::Vec};
 
 use serde::Serialize;
 
-pub(crate) use state::{Heading, State, quiet_restarts, under, under_any};
+pub use state::Heading;
+pub use state::State;
+pub(crate) use state::{quiet_restarts, under, under_any};
 
 use crate::{
     protocol::{Configuration, Initiator, Options, TimerKind},
@@ -21,20 +23,20 @@ pub(crate) const INITIATORS: [Initiator; 2] = [Initiator::Coordinator, Initiator
 
 /// The rules of a protocol under one set of options.
 #[derive(Clone, Debug)]
-pub(crate) struct Wording {
+pub struct Wording {
     /// The heading of each role, and its lines.
-    pub(crate) roles: Vec<(String, Vec<Line>)>,
+    pub roles: Vec<(String, Vec<Line>)>,
     /// The assumptions of the rules.
-    pub(crate) assumption: String,
+    pub assumption: String,
     /// Whether safety depends on a network that loses nothing, and on timers that never fire early.
-    pub(crate) needs_timely_network: bool,
+    pub needs_timely_network: bool,
     /// The textbook's state diagram of the protocol, if it has one.
-    pub(crate) phases: Option<Phases>,
+    pub phases: Option<Phases>,
 }
 
 /// A commit protocol whose state diagram is in the textbooks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Phases {
+pub enum Phases {
     Two,
     Three,
 }
@@ -62,50 +64,50 @@ impl Wording {
         self
     }
 
-    pub(crate) fn lines(&self) -> impl Iterator<Item = &Line> {
+    pub fn lines(&self) -> impl Iterator<Item = &Line> {
         self.roles.iter().flat_map(|(_, lines)| lines)
     }
 
     /// Returns the line that words a clause.
-    pub(crate) fn line(&self, clause: u8) -> Option<&Line> {
+    pub fn line(&self, clause: u8) -> Option<&Line> {
         self.lines().find(|line| line.clause == clause || line.decisive() == Some(clause))
     }
 }
 
 /// One rule: a condition, and the action that follows.
 #[derive(Clone, Debug)]
-pub(crate) struct Line {
+pub struct Line {
     /// The clause that identifies the line under all options.
-    pub(crate) clause: u8,
+    pub clause: u8,
     /// The states in which the line applies, if its role is described by states.
-    pub(crate) heading: Option<Heading>,
-    pub(crate) when: String,
-    pub(crate) then: String,
+    pub heading: Option<Heading>,
+    pub when: String,
+    pub then: String,
     /// The states that the line can lead to. If there are none, the process stays in its state.
-    pub(crate) next: Vec<State>,
+    pub next: Vec<State>,
     /// The words that tell the correct line from the other choices in its menu, if `then` has more.
-    pub(crate) brief: Option<String>,
-    pub(crate) is_rare: bool,
+    pub brief: Option<String>,
+    pub is_rare: bool,
     /// The clause in which a process decides, presumes or takes over, and what it knows then.
-    pub(crate) reason: Option<(u8, String)>,
+    pub reason: Option<(u8, String)>,
     /// The timer that is armed while a process waits at this line.
-    pub(crate) timer: Option<u8>,
+    pub timer: Option<u8>,
     /// Whether a blocked process waits at this line if it has no timer.
-    pub(crate) holds_doubt: bool,
+    pub holds_doubt: bool,
     /// The line's part in the local work that follows it.
-    pub(crate) work: WorkPart,
+    pub work: WorkPart,
     /// The correct options that the line's menu offers.
-    pub(crate) offers: Vec<Options>,
+    pub offers: Vec<Options>,
     /// The mistakes that the line's menu offers.
-    pub(crate) mistakes: Vec<Wrong>,
+    pub mistakes: Vec<Wrong>,
     /// The property that the line gives up under these options, although it is no mistake.
-    pub(crate) warning: Option<RuleWarning>,
+    pub warning: Option<RuleWarning>,
     applies: bool,
 }
 
 /// The part of local work, such as preparing or a saga's step, that a line describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum WorkPart {
+pub enum WorkPart {
     /// The condition includes the result of any work, so it is not met until that work ends.
     Result,
     /// The line only begins the work, whose result selects another line.
@@ -239,7 +241,7 @@ impl Line {
     }
 
     /// Returns the line's mistake, if the run makes one.
-    pub(crate) fn made_mistake(&self) -> Option<&Wrong> {
+    pub fn made_mistake(&self) -> Option<&Wrong> {
         self.mistakes.iter().find(|mistake| mistake.is_made)
     }
 
@@ -249,16 +251,16 @@ impl Line {
     }
 
     /// Returns the states in which the line applies, or none if its role has no states.
-    pub(crate) fn states(&self) -> &[State] {
+    pub fn states(&self) -> &[State] {
         self.heading.as_ref().map_or(&[], |heading| &heading.states)
     }
 
     /// Returns the states in which a process can be once it has followed the line.
-    pub(crate) fn states_after(&self) -> &[State] {
+    pub fn states_after(&self) -> &[State] {
         if self.next.is_empty() { self.states() } else { &self.next }
     }
 
-    pub(crate) fn reads_like(&self, other: &Self) -> bool {
+    pub fn reads_like(&self, other: &Self) -> bool {
         (self.states(), &self.when, &self.then, &self.next)
             == (other.states(), &other.when, &other.then, &other.next)
     }
@@ -266,17 +268,17 @@ impl Line {
 
 /// A mistake in a menu.
 #[derive(Clone, Debug)]
-pub(crate) struct Wrong {
+pub struct Wrong {
     /// Whether the run makes the mistake.
-    pub(crate) is_made: bool,
+    pub is_made: bool,
     /// The run's options with this mistake, and without any other.
-    pub(crate) options: Options,
+    pub options: Options,
     /// The id of the library run in which the mistake violates a property.
-    pub(crate) example: &'static str,
+    pub example: &'static str,
     /// A sentence about the other setting that the choice changes, if it has to.
-    pub(crate) side_effect: Option<&'static str>,
+    pub side_effect: Option<&'static str>,
     /// Whether the mistake does nothing unless a participant votes READ.
-    pub(crate) needs_reader: bool,
+    pub needs_reader: bool,
 }
 
 impl Wrong {

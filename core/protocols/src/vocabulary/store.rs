@@ -44,7 +44,7 @@ impl Point {
 
 /// A message of a built-in store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StoreMessage {
+pub enum StoreMessage {
     /// Asks a shard to execute a statement.
     Request(Operation),
     /// Answers a read with the version that `by` wrote, or with the initial one.
@@ -73,7 +73,7 @@ pub(crate) enum StoreMessage {
 
 /// A log record of a built-in store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StoreRecord {
+pub enum StoreRecord {
     /// A shard prepared this client's transaction.
     Prepared(ProcessId),
     /// A shard ended this client's transaction.
@@ -90,7 +90,7 @@ pub(crate) enum StoreRecord {
 
 /// A fact in the status of a built-in store's shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StoreFact {
+pub enum StoreFact {
     /// The transactions that hold a lock on a key.
     LockedBy(u8, ProcessSet),
     /// The transactions that wait for the holders of a key, to take its lock or to read it.
@@ -164,24 +164,24 @@ impl StoreFact {
 
 /// The keys of scripts without values. Links encode their order, and users' stores have the first
 /// three.
-pub(crate) const KEYS: [&str; 8] = ["x", "y", "z", STOCK, BALANCE, SHIPMENT, "a", "b"];
+pub const KEYS: [&str; 8] = ["x", "y", "z", STOCK, BALANCE, SHIPMENT, "a", "b"];
 
 /// The key of a checkout that counts the items in stock.
-pub(crate) const STOCK: &str = "stock";
+pub const STOCK: &str = "stock";
 /// The key of a checkout that holds the customer's money.
-pub(crate) const BALANCE: &str = "balance";
+pub const BALANCE: &str = "balance";
 /// The key of a checkout that counts the parcels.
-pub(crate) const SHIPMENT: &str = "shipment";
+pub const SHIPMENT: &str = "shipment";
 
 impl Operation {
     /// The verb of a read.
-    pub(crate) const READ: u8 = 0;
+    pub const READ: u8 = 0;
     /// The verb of a write.
-    pub(crate) const WRITE: u8 = 1;
+    pub const WRITE: u8 = 1;
     /// The verb of a read `FOR UPDATE`, which only a script with values may use.
-    pub(crate) const READ_FOR_UPDATE: u8 = 2;
+    pub const READ_FOR_UPDATE: u8 = 2;
     /// The verb of an atomic update, which only a script with values may use.
-    pub(crate) const UPDATE: u8 = 3;
+    pub const UPDATE: u8 = 3;
 
     /// Returns whether the operation is a write or an atomic update.
     pub(crate) const fn writes(self) -> bool {
@@ -199,7 +199,7 @@ impl Operation {
     }
 
     /// Returns whether the operation takes the write lock.
-    pub(crate) const fn is_exclusive(self) -> bool {
+    pub const fn is_exclusive(self) -> bool {
         self.writes() || self.is_for_update()
     }
 }
@@ -214,7 +214,7 @@ impl Setup {
     }
 
     /// Decodes the name of a message. Returns `None` unless the run is one of a built-in store.
-    pub(crate) fn store_message(&self, name: &str) -> Option<StoreMessage> {
+    pub fn store_message(&self, name: &str) -> Option<StoreMessage> {
         Level::of(self)?;
         let Some((word, rest)) = name.split_once(' ') else {
             return StoreMessage::WORDS.iter().find(|it| it.1 == name).map(|it| it.0);
@@ -244,7 +244,7 @@ impl Setup {
     }
 
     /// Decodes the name of a record. Returns `None` unless the run is one of a built-in store.
-    pub(crate) fn store_record(&self, name: &str) -> Option<StoreRecord> {
+    pub fn store_record(&self, name: &str) -> Option<StoreRecord> {
         Level::of(self)?;
         let client = || self.named(name.rsplit(' ').next()?);
         Some(match name.rsplit_once(' ').map_or((name, false), |(words, _)| (words, true)) {
@@ -261,7 +261,7 @@ impl Setup {
     }
 
     /// Decodes a fact of a shard. Returns `None` unless the run is one of a built-in store.
-    pub(crate) fn store_fact(&self, fact: &Fact) -> Option<StoreFact> {
+    pub fn store_fact(&self, fact: &Fact) -> Option<StoreFact> {
         Level::of(self)?;
         let key = |suffix| self.used_key(fact.name.strip_suffix(suffix)?);
         let client = |prefix| self.named(fact.name.strip_prefix(prefix)?);

@@ -2,7 +2,7 @@
 //!
 //! The rest of a link looks like a name, so a line is joined only if the link's checksums confirm it.
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 
 use super::{Target, ends_link, link_start, target};
 use crate::{run, task_link::TaskLink};

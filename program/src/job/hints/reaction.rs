@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{Phase, ProcessId, ProtocolFamily, Role, WorkOutcome},
     snapshot::Snapshot,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Phase, ProcessId, ProtocolFamily, Role, WorkOutcome};
 
 /// One input of a process, and the effects of its handler. Messages and records are named without
 /// their fields.

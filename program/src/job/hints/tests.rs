@@ -1,4 +1,4 @@
-use coordinator_core::scenario::{Link, entry};
+use coordinator_engine::scenario::{Link, entry};
 
 use super::{Grade, Hint, Mark, Pattern, fitting, split};
 use crate::{Language, Task};

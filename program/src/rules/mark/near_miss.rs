@@ -1,6 +1,6 @@
 //! Finds a misspelt name that is only compared, and so raises no error.
 
-use coordinator_core::lab::nearest;
+use coordinator_lab::nearest;
 use serde_json::Value;
 
 use super::{

@@ -8,7 +8,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use serde_json::Value;
 
 use super::{

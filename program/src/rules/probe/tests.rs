@@ -1,10 +1,7 @@
 //! Compares the inputs that the probe offers with those of seeded random runs. It needs Python.
 
-use coordinator_core::{
-    explore::SearchSettings,
-    job::{Grader, Requirement},
-    scenario::Draft,
-};
+use coordinator_engine::{explore::SearchSettings, scenario::Draft};
+use coordinator_explain::job::{Grader, Requirement};
 use serde_json::json;
 
 use super::*;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::protocol::Decision::{self, Abort, Commit};
+use coordinator_protocols::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
 
 use super::{Difference, Input, NOTHING_ELSE, Name, Reaction, message};

@@ -1,7 +1,7 @@
 //! The rules of a participant of two-phase and three-phase commit, apart from the
 //! [election](super::election).
 
-use coordinator_core::protocol::Decision::{self, Abort, Commit};
+use coordinator_protocols::protocol::Decision::{self, Abort, Commit};
 use serde_json::Value;
 
 use super::{

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::protocol::{Decision, Setup};
+use coordinator_protocols::protocol::{Decision, Setup};
 use serde_json::json;
 
 use super::{Input, NOTHING_ELSE, Name, Process, Reaction, Role, decision, message};

@@ -10,13 +10,13 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::SearchSettings,
-    job::{Grader, Mark, Requirement},
     program::wire::{Exchange, Replies, canonical},
     scenario::{Draft, Link},
 };
+use coordinator_explain::job::{Grader, Mark, Requirement};
 use serde_json::{Value, json};
 
 use super::JudgedRun;

@@ -1,11 +1,8 @@
 //! Sources of service designs.
 
-use coordinator_core::{
-    design::{DesignReport, DesignResult},
-    scenario::Scenario,
-    simulate::simulate,
-};
 use coordinator_design::{Design, PATTERNS, Ruling, SearchLimits, classes};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_explain::design::{DesignReport, DesignResult};
 
 use super::lab::{check_diagnostics, check_span};
 use crate::{Target, checks, samples};
@@ -50,7 +47,7 @@ fn run(input: &[u8]) -> bool {
 
 /// Returns a run of the first bug of each pattern.
 pub(crate) fn scenarios() -> impl Iterator<Item = Scenario> {
-    let run = |source| coordinator_core::design::check(source).ok()?.run.scenario();
+    let run = |source| coordinator_explain::design::check(source).ok()?.run.scenario();
     PATTERNS.iter().map(move |it| run(it.bugs[0].source).expect("a pattern is valid"))
 }
 

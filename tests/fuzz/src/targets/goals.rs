@@ -2,7 +2,7 @@
 
 use std::{hint::black_box, sync::LazyLock};
 
-use coordinator_core::{
+use coordinator_engine::{
     goal::{Expression, MAX_LENGTH, Number, TraceCursor},
     scenario::LIBRARY,
     simulate::simulate,
@@ -11,8 +11,12 @@ use coordinator_core::{
 
 use crate::{Target, checks, samples};
 
-pub(crate) const TARGET: Target =
-    Target { name: "goals", run, seeds, sources: &["core/src/goal.rs", "core/src/goal"] };
+pub(crate) const TARGET: Target = Target {
+    name: "goals",
+    run,
+    seeds,
+    sources: &["core/engine/src/goal.rs", "core/engine/src/goal"],
+};
 
 static TRACES: LazyLock<Vec<Trace>> =
     LazyLock::new(|| LIBRARY.iter().map(|entry| simulate(&entry.scenario())).collect());

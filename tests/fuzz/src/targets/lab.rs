@@ -2,11 +2,11 @@
 
 use std::hint::black_box;
 
-use coordinator_core::{
-    lab::{self, Diagnostic, Span, TEMPLATES},
+use coordinator_engine::{
     program::Program,
     scenario::{Draft, Scenario},
 };
+use coordinator_lab::{self as lab, Diagnostic, Span, TEMPLATES};
 
 use crate::{Target, checks, samples};
 

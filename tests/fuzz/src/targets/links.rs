@@ -6,7 +6,7 @@
 use std::hint::black_box;
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use coordinator_core::{
+use coordinator_engine::{
     program::{Program, StoredWorkload},
     scenario::{FIRST, Link},
 };
@@ -21,9 +21,9 @@ pub(crate) const TARGET: Target = Target {
     run,
     seeds,
     sources: &[
-        "core/src/scenario/link.rs",
-        "core/src/program/wire",
-        "core/src/protocols.rs",
+        "core/engine/src/scenario/link.rs",
+        "core/engine/src/program/wire",
+        "core/engine/src/registry.rs",
         "input/src/link.rs",
         "input/src/link",
     ],

@@ -1,6 +1,6 @@
 //! Recordings of saga code. A separator and the recording of a second process may follow the first.
 
-use coordinator_core::simulate::workflow_scenario;
+use coordinator_engine::simulate::workflow_scenario;
 use coordinator_saga::{Checker, SarifLog, Settings, workflow::Bounds};
 use serde_json::Value;
 

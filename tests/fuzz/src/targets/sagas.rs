@@ -1,6 +1,6 @@
 //! Saga files, Step Functions and Seata definitions. A separator and an assumptions file may follow the definition.
 
-use coordinator_core::simulate::workflow_scenario;
+use coordinator_engine::simulate::workflow_scenario;
 use coordinator_saga::{
     Assumptions, Checker, Document, Error, SarifLog, Settings, TEMPLATES, fix_all, read, review,
     workflow::Bounds,

@@ -1,6 +1,6 @@
 //! Scenarios in the text format, or in JSON if the input starts with `{`.
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 
 use crate::{Target, checks, samples};
 
@@ -9,10 +9,10 @@ pub(crate) const TARGET: Target = Target {
     run,
     seeds,
     sources: &[
-        "core/src/scenario",
-        "core/src/fault",
-        "core/src/protocols.rs",
-        "core/src/program/workload",
+        "core/engine/src/scenario",
+        "core/engine/src/fault",
+        "core/engine/src/registry.rs",
+        "core/engine/src/program/workload",
     ],
 };
 

@@ -8,7 +8,7 @@ use std::sync::{
     atomic::{AtomicU32, Ordering},
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     program::{
         Program,
         wire::{Exchange, Replies, canonical},
@@ -21,7 +21,7 @@ use serde_json::Value;
 use crate::{Target, checks, samples};
 
 pub(crate) const TARGET: Target =
-    Target { name: "wire", run, seeds, sources: &["core/src/program/wire"] };
+    Target { name: "wire", run, seeds, sources: &["core/engine/src/program/wire"] };
 
 /// A program that replies from a table.
 struct Table {

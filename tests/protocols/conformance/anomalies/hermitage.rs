@@ -4,13 +4,13 @@
 //! Each test is restated as a script on one shard, in the same order of statements. A query of the whole table is one
 //! read of each row. PostgreSQL's REPEATABLE READ corresponds to both snapshot levels.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Anomaly, Occurrence, Verdict},
     event::Event,
-    protocol::{Decision, Level, Note, WorkOutcome},
     scenario::Scenario,
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Decision, Level, Note, WorkOutcome};
 use coordinator_tests::draft;
 
 const READ_COMMITTED: &[Level] = &[Level::ReadCommitted];

@@ -1,6 +1,7 @@
 //! An atomic update is one statement that counts as a read `FOR UPDATE` and a write.
 
-use coordinator_core::{analysis::history::History, story::Explanation};
+use coordinator_engine::analysis::history::History;
+use coordinator_explain::story::Explanation;
 
 use super::*;
 

@@ -1,13 +1,13 @@
 //! Measured costs equal the published formulas, for every number of participants (N), NO votes (k) and read-only votes
 //! (r).
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{costs::MeasuredCosts, formulas::expected},
-    protocol::{Convention, Described, WorkOutcome},
     scenario::{Draft, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Convention, Described, WorkOutcome};
 use coordinator_tests::draft;
 
 /// A failure-free run that a convention counts.

@@ -1,13 +1,15 @@
 //! How long the customer waits for the outcome in each protocol, and which process answers.
 
-use coordinator_core::{
-    compare::CustomerWait,
+use coordinator_engine::{
     event::Event,
-    protocol::{Convention, Decision, Described, OutcomeStatus, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Environment, Fault, Latency, Trigger, entry},
     simulate::simulate,
     trace::Trace,
+};
+use coordinator_explain::compare::CustomerWait;
+use coordinator_protocols::protocol::{
+    Convention, Decision, Described, OutcomeStatus, WorkOutcome,
 };
 
 const HOP: u16 = 20;

@@ -1,12 +1,12 @@
 //! The split of a cost into the part that reaches the outcome and the part that closes the transaction afterwards.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{MeasuredCosts, SplitCosts},
-    protocol::{Convention, Described, ProtocolFamily, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Entry, LIBRARY, Scenario, entry},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{Convention, Described, ProtocolFamily, WorkOutcome};
 
 fn draft(variant: &str, participants: u8) -> Draft {
     let (protocol, variant) = ProtocolId::variant(variant).expect("it is built in");

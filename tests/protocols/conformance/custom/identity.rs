@@ -2,22 +2,27 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
+    explore::{Method, shrink},
+    registry::ProtocolId,
+    scenario::{Draft, LIBRARY, Link, LinkError, Scenario, entry_of},
+    simulate::simulate,
+};
+use coordinator_explain::{
     batch::{Batch, FaultRates},
     compare::Under,
-    explore::{Method, shrink},
     export::{Format, tla},
+    report::{Comparison, Played, Run, SearchResult, ShrinkReport},
+    story::{CrashMap, Ending, Explanation},
+};
+use coordinator_protocols::{
+    paxos_commit::PaxosCommit,
     protocol::{
         Convention, Decision, Input, OptionInfo, OptionKind, ProcessId, ProtocolInfo, Variant,
     },
-    protocols::{
-        ProtocolId, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase,
-    },
-    report::{Comparison, Played, Run, SearchResult, ShrinkReport},
-    scenario::{Draft, LIBRARY, Link, LinkError, Scenario, entry_of},
-    simulate::simulate,
-    story::{CrashMap, Ending, Explanation},
+    three_phase::ThreePhase,
+    two_phase::TwoPhase,
 };
 
 use super::{

@@ -2,18 +2,24 @@
 
 use std::borrow::Cow;
 
-use coordinator_core::{
+use coordinator_engine::{
+    registry::{ProtocolId, scripted::Scripted},
+    scenario::Draft,
+    simulate::simulate,
+};
+use coordinator_explain::{
     batch::{Batch, FaultRates},
     export::Format,
+    story::{CrashMap, Ending, Explanation},
+};
+use coordinator_protocols::{
+    kv::KeyValue,
     protocol::{
         Choice, Context, Convention, Erased, Fact, FactValue, Input, Machine, Note, OptionInfo,
         OptionKind, Outbox, Process, ProcessId, ProcessSet, Protocol, ProtocolFamily, ProtocolInfo,
         Role, Status, TimerInfo, Work,
     },
-    protocols::{ProtocolId, kv::KeyValue, scripted::Scripted, two_phase::Wait},
-    scenario::Draft,
-    simulate::simulate,
-    story::{CrashMap, Ending, Explanation},
+    two_phase::Wait,
 };
 
 use super::{

@@ -2,12 +2,14 @@
 //! false.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Method, QueryError},
-    protocol::{Decision, Input, OutcomeStatus, ProcessId, Status, WorkOutcome},
-    report::{PropertyResult, SearchResult},
     scenario::Scenario,
     simulate::simulate,
+};
+use coordinator_explain::report::{PropertyResult, SearchResult};
+use coordinator_protocols::protocol::{
+    Decision, Input, OutcomeStatus, ProcessId, Status, WorkOutcome,
 };
 
 use super::{

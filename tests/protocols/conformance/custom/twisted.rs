@@ -2,7 +2,7 @@
 
 use std::{borrow::Cow, fmt::Debug, hash::Hash, marker::PhantomData};
 
-use coordinator_core::protocol::{
+use coordinator_protocols::protocol::{
     Context, Effect, Input, Machine, Outbox, Process, ProcessId, ProcessSet, Protocol,
     ProtocolInfo, Setup, Status, TimerInfo,
 };

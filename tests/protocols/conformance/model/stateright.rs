@@ -1,9 +1,7 @@
 //! Stateright and the project's checker get the same results on the published specifications.
 
-use coordinator_core::{
-    checker::{Limits, Model, Progress, Search, SearchOutcome},
-    tla_models::{Instance, PaxosCommit, Specification, TCommit, TwoPhase},
-};
+use coordinator_checker::{Limits, Model, Progress, Search, SearchOutcome};
+use coordinator_engine::tla_models::{Instance, PaxosCommit, Specification, TCommit, TwoPhase};
 use coordinator_tests::reference::acp::{Acp, Broadcast};
 use stateright::Checker;
 

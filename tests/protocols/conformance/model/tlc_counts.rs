@@ -1,9 +1,7 @@
 //! The checker finds the same state counts and depths in the published models as TLC did.
 
-use coordinator_core::{
-    checker::{Limit, Limits, Model, Progress, Search, SearchOutcome},
-    tla_models::{Instance, Specification, check},
-};
+use coordinator_checker::{Limit, Limits, Model, Progress, Search, SearchOutcome};
+use coordinator_engine::tla_models::{Instance, Specification, check};
 use coordinator_tests::reference::acp::{Acp, Broadcast};
 
 fn end(instance: &Instance, limits: Limits) -> Progress {

@@ -1,17 +1,19 @@
 //! The key-value store: its scripts, its locks, the costs of a commit, and recovery from a crash at any step.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         formulas::expected,
         verdict::{Conflict, Reason, Ruling, TransactionReason, Verdict},
     },
     explore::{Budget, Goal, Query, QueryResult, Timing, explore},
-    protocol::{Convention, Decision, FactValue, Phase, ProcessId, ProcessSet},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Fault, Intervention, LIBRARY, Trigger},
     simulate::simulate,
     trace::{End, Trace},
+};
+use coordinator_protocols::protocol::{
+    Convention, Decision, FactValue, Phase, ProcessId, ProcessSet,
 };
 use coordinator_tests::{draft, library, two_phase};
 

@@ -1,12 +1,12 @@
 //! Restarts of the multiversion store: what a shard loses, what it restores, and that every transaction ends.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    protocol::Decision,
     scenario::{Fault, Intervention, Scenario, Trigger},
     simulate::simulate,
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::Decision;
 use coordinator_tests::draft;
 
 const LEVELS: [&str; 3] = ["kv-read-committed", "kv-shard-snapshot", "kv-snapshot"];

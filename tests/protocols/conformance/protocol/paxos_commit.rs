@@ -1,12 +1,12 @@
 //! The outcomes and the blocking in the library's runs of Paxos Commit.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    protocol::{Decision, ProcessId, ProcessSet},
     scenario::{Fault, Trigger},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
 use coordinator_tests::{draft, library};
 
 fn run(id: &str) -> Trace {

@@ -2,12 +2,12 @@
 //! was logged last.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    protocol::{ProcessId, WorkOutcome},
     scenario::{Draft, Fault, Intervention, Scenario, Trigger},
     simulate::simulate,
 };
+use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 use coordinator_tests::{draft, two_phase};
 
 fn crash_at_every_step(base: &Draft, process: ProcessId) {

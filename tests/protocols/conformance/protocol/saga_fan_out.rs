@@ -3,14 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Reason, Ruling, SagaReason, Verdict},
     explore::{Budget, QueryResult},
-    protocol::{Phase, ProcessId},
     scenario::{Fault, Trigger},
     trace::Trace,
 };
-
+use coordinator_protocols::protocol::{Phase, ProcessId};
 use coordinator_tests::draft;
 
 use crate::protocol::sagas::{counted, every_schedule_within, is_kept, play, played, refused_at};

@@ -1,17 +1,17 @@
 //! Sagas: their costs, recovery from a crash at any step, and the search for each mistake.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::MeasuredCosts,
         formulas::expected,
         verdict::{Property, Ruling, Verdict},
     },
     explore::{Budget, Goal, Query, QueryResult, Timing, explore},
-    protocol::{Convention, Decision, FactValue, ProcessId, WorkOutcome},
     scenario::{Draft, Fault, Intervention, Scenario, Trigger},
     simulate::simulate,
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::{Convention, Decision, FactValue, ProcessId, WorkOutcome};
 use coordinator_tests::{draft, library};
 
 pub(crate) fn refused_at(mut draft: Draft, step: u8) -> Draft {

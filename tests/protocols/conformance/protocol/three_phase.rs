@@ -1,12 +1,12 @@
 //! The schedules that distinguish the variants of three-phase commit, each with its expected outcome.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    protocol::Decision,
     scenario::{Draft, LIBRARY},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_protocols::protocol::Decision;
 use coordinator_tests::library;
 
 fn run(id: &str) -> Trace {

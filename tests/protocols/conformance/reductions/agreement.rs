@@ -1,9 +1,9 @@
 //! The reduced search and the monotonic proof against the exact search, on every built-in variant and every mistake.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Goal, Method, QueryResult},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
 use coordinator_tests::{disagreements, explore_with, library};

@@ -1,11 +1,11 @@
 //! The automatic choice of a search method, and how a check reports that choice.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{Check, Exploration, Method, Query, QueryResult},
-    report::{CheckReport, PropertyResult, SearchResult},
     scenario::Scenario,
 };
+use coordinator_explain::report::{CheckReport, PropertyResult, SearchResult};
 use coordinator_tests::{draft, explore_with};
 
 use super::{RESTART, query, two_phase};

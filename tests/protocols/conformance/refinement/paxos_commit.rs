@@ -27,16 +27,18 @@ mod replicated;
 mod short_cut;
 mod sweep;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Budget, ScheduleStep,
         reference_model::{State, Step},
     },
-    protocol::{Decision, OutcomeStatus, Role, Setup, WorkOutcome},
-    protocols::paxos_commit::{Accepted, Message, PaxosCommit, Record, Values},
     scenario::Draft,
     tla_models::{OfInstance, RmState, Sent, Value},
     world::Node,
+};
+use coordinator_protocols::{
+    paxos_commit::{Accepted, Message, PaxosCommit, Record, Values},
+    protocol::{Decision, OutcomeStatus, Role, Setup, WorkOutcome},
 };
 
 use super::{Covered, Mapping, NO, NOTHING, YES, draft, refined, said};

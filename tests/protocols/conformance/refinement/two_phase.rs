@@ -16,15 +16,17 @@
 //!   inquiry by presumption, which may be wrong, but every participant that could be misled has already acknowledged.
 //!   If a participant acted on the answer, the specification would not allow that step.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Budget, ScheduleStep,
         reference_model::{State, Step},
     },
-    protocol::{Decision, OutcomeStatus, ProcessId, WorkOutcome},
-    protocols::two_phase::{Message, TwoPhase},
     scenario::Draft,
     tla_models::{Instance, RmState, Seen, Specification, TmState, TwoPhase as Spec},
+};
+use coordinator_protocols::{
+    protocol::{Decision, OutcomeStatus, ProcessId, WorkOutcome},
+    two_phase::{Message, TwoPhase},
 };
 
 use super::{Covered, Mapping, NO, YES, draft, refined, said};

@@ -1,11 +1,11 @@
 //! The search finds every mistake of the catalogue when only that mistake is enabled, and finds no violation without
 //! the mistake.
 
-use coordinator_core::{
+use coordinator_checker::Limits;
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    checker::Limits,
     explore::{Budget, Goal, Query, QueryResult, Timing, Witness, explore},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
     simulate::simulate,
 };

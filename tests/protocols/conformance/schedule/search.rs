@@ -1,18 +1,18 @@
 //! The goals, witnesses, limits and symmetry reduction of the exhaustive search.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_checker::{Limits, Progress};
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    checker::{Limits, Progress},
     explore::{
         Budget, Condition, Goal, Grain, Method, Query, QueryError, QueryLimit, QueryResult, Timing,
         Witness, explore,
     },
-    protocol::Decision,
-    report::interventions,
     scenario::Link,
     simulate::simulate,
 };
+use coordinator_explain::report::interventions;
+use coordinator_protocols::protocol::Decision;
 use coordinator_tests::{draft, explore_with};
 
 const CALM: Budget = Budget::NONE;

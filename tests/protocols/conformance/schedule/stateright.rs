@@ -1,17 +1,17 @@
 //! Stateright reaches the same goals in the reference model as the search does in its own. The reference model
 //! shares no reduction with the search, so their numbers of states differ.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::{
         Budget, Goal, Grain, Method, Query, QueryResult,
         fault_matrix::{FaultClass, ROWS},
     },
     fault::BUDGET_KINDS,
-    protocol::Runnable,
-    protocols::Visit,
+    registry::Visit,
     scenario::Scenario,
 };
+use coordinator_protocols::protocol::Runnable;
 use coordinator_tests::{disagreements, draft, explore_with};
 use stateright::{Checker, Model};
 

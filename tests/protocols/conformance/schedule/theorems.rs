@@ -1,6 +1,6 @@
 //! Compares the search with the published results in `theorems.txt`.
 
-use coordinator_core::explore::{Goal, Query, QueryResult, SearchSettings, Timing, explore};
+use coordinator_engine::explore::{Goal, Query, QueryResult, SearchSettings, Timing, explore};
 use coordinator_tests::draft;
 
 const TABLE: &str = include_str!("theorems.txt");

@@ -1,17 +1,20 @@
 //! Tests that the order of timeouts in a synchronous search hides no run of the simulator.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     explore::{
         Budget, Envelope, Query, ScheduleStep,
         reference_model::{ReferenceModel, Step},
     },
     fault::Fault,
-    protocol::{ProcessId, Protocol, Runnable, WorkOutcome},
-    protocols::{quorum_commit::QuorumCommit, three_phase::ThreePhase},
     scenario::{Latency, Link, Scenario, Trigger},
     simulate::simulate,
     world::{Action, World},
+};
+use coordinator_protocols::{
+    protocol::{ProcessId, Protocol, Runnable, WorkOutcome},
+    quorum_commit::QuorumCommit,
+    three_phase::ThreePhase,
 };
 use coordinator_tests::draft;
 use proptest::{

@@ -1,20 +1,21 @@
 //! Tests every cell of the fault matrix against the literature and against the stored results.
 #![cfg(not(playground))]
 
-use coordinator_core::{
+use coordinator_checker::Limits;
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    checker::Limits,
     explore::{
         Budget, Goal, Query, QueryResult, Timing, explore,
         fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row},
     },
-    protocols::ProtocolId,
-    report::CellReport,
+    registry::ProtocolId,
     scenario::Link,
     simulate::simulate,
 };
+use coordinator_explain::report::CellReport;
 
-const STORED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../core/src/report/fault_matrix.tsv");
+const STORED: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../core/explain/src/report/fault_matrix.tsv");
 
 /// Searches every cell of a row.
 fn searched(row: &Row, limits: Limits) -> Vec<Cell> {

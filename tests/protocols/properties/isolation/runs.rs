@@ -1,12 +1,12 @@
 //! Seeded random runs of a store, and the history that their clients observe.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{Decision, FactValue, OutcomeStatus, Phase, ProcessId},
     scenario::{Draft, Fault, Intervention, MessageRef, Trigger},
     simulate::simulate,
     trace::{MessageView, Trace},
 };
+use coordinator_protocols::protocol::{Decision, FactValue, OutcomeStatus, Phase, ProcessId};
 use proptest::{
     collection::vec,
     prelude::*,

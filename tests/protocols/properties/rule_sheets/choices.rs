@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Query, QueryResult, explore},
-    protocols::ProtocolId,
-    rule_sheet::RuleSheet,
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
+use coordinator_explain::rule_sheet::RuleSheet;
 use coordinator_tests::protocol;
 
 use super::with_sheets;

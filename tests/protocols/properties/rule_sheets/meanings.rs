@@ -10,11 +10,11 @@
 //!   message to one or more processes. `?` marks an optional effect, `/` separates alternatives for
 //!   one effect, and `-` is the empty plan.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    rule_sheet::{RuleFiring, RuleText},
     trace::Trace,
 };
+use coordinator_explain::rule_sheet::{RuleFiring, RuleText};
 
 /// The id of each protocol, and its meanings.
 const FILES: [(&str, &str); 6] = [

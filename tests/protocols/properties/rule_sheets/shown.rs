@@ -2,12 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
-    rule_sheet::{RuleFirings, RuleSheet, StateDiagram},
-    scenario::Scenario,
-    simulate::simulate,
-    trace::Trace,
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate, trace::Trace};
+use coordinator_explain::rule_sheet::{RuleFirings, RuleSheet, StateDiagram};
 use coordinator_tests::library;
 use proptest::prelude::*;
 

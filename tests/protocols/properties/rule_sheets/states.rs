@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{ProcessId, Role},
-    rule_sheet::{RuleFiring, RuleFirings, RuleLine, RuleSheet},
     trace::Trace,
 };
+use coordinator_explain::rule_sheet::{RuleFiring, RuleFirings, RuleLine, RuleSheet};
+use coordinator_protocols::protocol::{ProcessId, Role};
 
 use super::meanings::record_kind;
 

@@ -1,13 +1,15 @@
 //! The summary of a rule change is true of the runs before and after the change, and agrees with their explanations.
 
-use coordinator_core::{
-    protocol::WorkOutcome,
-    rule_sheet::{Demonstration, RuleChange, RuleSheet},
+use coordinator_engine::{
     scenario::{Draft, Entry, LIBRARY, Link, Scenario},
     simulate::{continued, simulate},
-    story::{Ending, Explanation, Fix, Safeguard},
     trace::Trace,
 };
+use coordinator_explain::{
+    rule_sheet::{Demonstration, RuleChange, RuleSheet},
+    story::{Ending, Explanation, Fix, Safeguard},
+};
+use coordinator_protocols::protocol::WorkOutcome;
 use coordinator_tests::library;
 use proptest::{prelude::*, sample::Index};
 

@@ -1,7 +1,7 @@
 //! A line of a rule sheet mentions every write that its handler forces. The check reads the sheet's own text, so a wrong
 //! entry in `meanings/` cannot hide an omission.
 
-use coordinator_core::event::Planned;
+use coordinator_engine::event::Planned;
 
 use super::meanings::record_kind;
 

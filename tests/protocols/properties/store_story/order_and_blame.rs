@@ -1,11 +1,7 @@
 //! A store's story keeps the order of events, and names what stopped an awaited message.
 
-use coordinator_core::{
-    scenario::Scenario,
-    simulate::simulate,
-    story::{Alternatives, Explanation},
-    trace::Trace,
-};
+use coordinator_engine::{scenario::Scenario, simulate::simulate, trace::Trace};
+use coordinator_explain::story::{Alternatives, Explanation};
 
 use super::scripted;
 

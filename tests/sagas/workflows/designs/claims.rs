@@ -1,16 +1,14 @@
 //! A run of a design claims only what it establishes, and takes bounded work.
 
-use coordinator_core::{
-    analysis::verdict::Verdict,
+use coordinator_design::pattern_source;
+use coordinator_engine::{analysis::verdict::Verdict, scenario::Scenario, simulate::simulate};
+use coordinator_explain::{
     batch::{self, Batch, FaultRates},
     compare::measures,
     design::check,
-    protocol::Convention,
-    scenario::Scenario,
-    simulate::simulate,
     story::{CrashMap, Ending, Explanation, MovedCrash},
 };
-use coordinator_design::pattern_source;
+use coordinator_protocols::protocol::Convention;
 
 use super::{
     assert_round_trips,

@@ -1,19 +1,21 @@
 //! Single runs of designs, and the general entry points that can receive one.
 
-use coordinator_core::{
+use coordinator_design::{Assumption, Design, SearchLimits, pattern_source};
+use coordinator_engine::{
     analysis::verdict::{Monitor, Ruling, Verdict},
-    batch::{Batch, FaultRates},
-    compare::{Under, as_variant, measures},
     explore::{Query, explore, shrink},
     goal::{Expression, TraceCursor},
-    job::Job,
-    protocol::Convention,
-    report::{Played, Run},
     scenario::{Draft, Link, Scenario},
     simulate::{design_scenario, simulate, steer, witness_scenario},
     trace::{End, RuleStatus, Trace},
 };
-use coordinator_design::{Assumption, Design, SearchLimits, pattern_source};
+use coordinator_explain::{
+    batch::{Batch, FaultRates},
+    compare::{Under, as_variant, measures},
+    job::Job,
+    report::{Played, Run},
+};
+use coordinator_protocols::protocol::Convention;
 
 use super::assert_round_trips;
 

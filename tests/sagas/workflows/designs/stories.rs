@@ -1,15 +1,17 @@
 //! Explanations, narration, crash maps and exports of designs' runs.
 
-use coordinator_core::{
+use coordinator_design::{Design, MarkKind, PATTERNS, Ruling, SearchLimits, pattern_source};
+use coordinator_engine::{
     analysis::narrate,
-    export::{self, Format},
-    protocol::ProcessSet,
     scenario::{Fault, Intervention, Scenario, Trigger},
     simulate::{design_scenario, simulate, witness_scenario},
-    story::{Advice, CrashMap, Ending, Explanation, MovedCrash, design_story},
     trace::Trace,
 };
-use coordinator_design::{Design, MarkKind, PATTERNS, Ruling, SearchLimits, pattern_source};
+use coordinator_explain::{
+    export::{self, Format},
+    story::{Advice, CrashMap, Ending, Explanation, MovedCrash, design_story},
+};
+use coordinator_protocols::protocol::ProcessSet;
 
 /// Words of the other protocol families and of the shop.
 const FOREIGN: [&str; 14] = [

@@ -3,7 +3,7 @@
 //! The story is the run behind *Watch it*. *Fix it* asks how to repair that run. *Read why* shows
 //! the run, its wrong and right code, and the run under the exercise's correct choice.
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use coordinator_learn::{blocks::Block, run};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 

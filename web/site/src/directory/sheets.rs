@@ -1,6 +1,6 @@
 //! The lessons' rule sheets in the search index.
 
-use coordinator_core::text_index::Part;
+use coordinator_engine::text_index::Part;
 use coordinator_learn::directory::Entry;
 
 use crate::{body::slug, manual::search::Found, page::Page, rules::Rules};

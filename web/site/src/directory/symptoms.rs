@@ -1,6 +1,6 @@
 //! The catalogue's entries in the search index: one for each symptom.
 
-use coordinator_core::text_index::Part;
+use coordinator_engine::text_index::Part;
 use coordinator_learn::directory::Entry;
 use pulldown_cmark::{Event, Options, Parser, TagEnd};
 

@@ -2,7 +2,8 @@
 
 use std::fmt::Write;
 
-use coordinator_core::{rule_sheet::RuleSheet, simulate::simulate};
+use coordinator_engine::simulate::simulate;
+use coordinator_explain::rule_sheet::RuleSheet;
 use coordinator_learn::{
     blocks::{
         Block, Break, Figure, Fix, Hunt, PREDICTIONS, Predict, Prove, Write as WriteBlock, listed,

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fmt::Write};
 
-use coordinator_core::scenario::LIBRARY;
+use coordinator_engine::scenario::LIBRARY;
 
 use super::{Frame, blocks, heading};
 use crate::{

@@ -1,6 +1,6 @@
 //! The manual's entries in the search index: one for each page, and one for each section.
 
-use coordinator_core::text_index::Part;
+use coordinator_engine::text_index::Part;
 use coordinator_learn::directory::Entry;
 
 use super::{DOCS, Manual, address, document::Section, file_name};

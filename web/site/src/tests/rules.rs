@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::rule_sheet::RuleSheet;
+use coordinator_explain::rule_sheet::RuleSheet;
 
 use super::*;
 use crate::{body::escaped, rules::sheet};

@@ -1,6 +1,6 @@
 //! Tests that proofs and stages cover the votes, sizes and faults that they claim to.
 
-use coordinator_core::{explore::SearchSettings, scenario::Link};
+use coordinator_engine::{explore::SearchSettings, scenario::Link};
 use coordinator_learn::{
     blocks::{Check, Write},
     stage::Failure,

@@ -2,12 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    event::Event,
-    protocol::{Decision, Note, Purpose},
-    story::Ending,
-    trace::Trace,
-};
+use coordinator_engine::{event::Event, trace::Trace};
+use coordinator_explain::story::Ending;
+use coordinator_protocols::protocol::{Decision, Note, Purpose};
 
 use super::{Block, Kind, Piece, Runs, SITE};
 

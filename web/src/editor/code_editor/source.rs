@@ -2,10 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    lab::{Class, Diagnostic, Severity, classes, completions},
-    num::bounded,
-};
+use coordinator_lab::{Class, Diagnostic, Severity, classes, completions};
+use coordinator_protocols::num::bounded;
 use serde::Serialize;
 use yew::AttrValue;
 
@@ -161,7 +159,7 @@ impl Offsets {
 #[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
-    use coordinator_core::lab::TEMPLATES;
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Decides whether a text belongs in the open editor, and cleans it if it does.
 
-use coordinator_core::program::Program;
+use coordinator_engine::program::Program;
 use coordinator_input::{IgnoredLines, Kind, Language, clean, inside_fence};
 use coordinator_worker::input::Destination;
 

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::Bounds;
 use coordinator_input::{self as input, Kind};
 use coordinator_learn::solution::Language;
 use coordinator_saga::{Assumptions, Settings, Template};
+use coordinator_workflow::Bounds;
 use serde::{Deserialize, Serialize};
 
 use super::{EXERCISES, examples, roles};

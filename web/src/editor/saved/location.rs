@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::lab;
 use coordinator_design::{PATTERNS, find_pattern, pattern_source};
+use coordinator_lab as lab;
 use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
 use coordinator_saga::Settings;
 

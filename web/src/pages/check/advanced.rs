@@ -1,6 +1,6 @@
 //! The folded part of the form.
 
-use coordinator_core::explore::SearchSettings;
+use coordinator_engine::explore::SearchSettings;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! States what a weak isolation level promises, and offers a search for each anomaly that it
 //! allows.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Anomaly, Promise},
     explore::SearchSettings,
     scenario::Link,

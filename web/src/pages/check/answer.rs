@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{checker::CheckVerdict, scenario::Scenario};
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::scenario::Scenario;
 use yew::prelude::*;
 
 use super::{

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, Grain, Scope, SearchSettings, Timing},
     fault::{BUDGET_KINDS, Budget, BudgetInfo},
-    num::bounded,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::Draft,
 };
+use coordinator_protocols::num::bounded;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

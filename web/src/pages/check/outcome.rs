@@ -1,10 +1,10 @@
 //! Displays the progress or result of a search, with its bounds.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Blocking, Promise, Verdict},
     explore::{Goal, Scope},
-    report::{NoteKind, NoteReport, SearchResult},
 };
+use coordinator_explain::report::{NoteKind, NoteReport, SearchResult};
 use coordinator_worker::messages::{self, Checked, SmallerCase};
 use yew::prelude::*;
 

@@ -1,6 +1,7 @@
 //! The buttons of the two preset questions.
 
-use coordinator_core::{protocol::ProtocolFamily, scenario::Link};
+use coordinator_engine::scenario::Link;
+use coordinator_protocols::protocol::ProtocolFamily;
 use yew::prelude::*;
 
 use crate::{

@@ -3,9 +3,9 @@
 mod cell;
 mod detail;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::fault_matrix::{FaultClass, ROWS, Row},
-    protocols::ProtocolId,
+    registry::ProtocolId,
 };
 use yew::prelude::*;
 

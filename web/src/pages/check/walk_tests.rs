@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
     scenario::{LIBRARY, Link, query::decoded},
 };

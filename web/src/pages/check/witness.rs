@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Scope,
     fault::Nature,
-    num::bounded,
-    report::SearchReport,
     scenario::{Link, Scenario},
 };
+use coordinator_explain::report::SearchReport;
+use coordinator_protocols::num::bounded;
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The actions of the Compare page.
 
-use coordinator_core::compare::Lock;
+use coordinator_explain::compare::Lock;
 
 use crate::{routes::compare::settings::Settings, run::store::Action as RunAction};
 

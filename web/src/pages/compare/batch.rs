@@ -10,7 +10,7 @@ pub(crate) mod state;
 
 use std::rc::Rc;
 
-use coordinator_core::compare::Under;
+use coordinator_explain::compare::Under;
 use yew::prelude::*;
 
 use super::state::{Action, State};

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{rule_sheet::ChangedRule, scenario::Fault};
+use coordinator_engine::scenario::Fault;
+use coordinator_explain::rule_sheet::ChangedRule;
 use yew::prelude::*;
 
 use super::state::{Action, State};

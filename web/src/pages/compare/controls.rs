@@ -1,6 +1,6 @@
 //! The header and playback bar of the side-by-side view.
 
-use coordinator_core::compare::Lock;
+use coordinator_explain::compare::Lock;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -1,9 +1,7 @@
 //! The folded section *All measures*: the final results, and each run's first difference and faults.
 
-use coordinator_core::{
-    compare::{FaultFate, Parting},
-    fault::Nature,
-};
+use coordinator_engine::fault::Nature;
+use coordinator_explain::compare::{FaultFate, Parting};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -100,7 +100,8 @@ pub(crate) fn Frame(props: &FrameProps) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocol::ProcessId, scenario::Fault};
+    use coordinator_engine::scenario::Fault;
+    use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
     use crate::run::store::Selection;

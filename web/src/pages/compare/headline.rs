@@ -1,6 +1,7 @@
 //! The headline of the side-by-side view, which names its scenario.
 
-use coordinator_core::{compare::FaultFate, fault::Nature};
+use coordinator_engine::fault::Nature;
+use coordinator_explain::compare::FaultFate;
 use yew::prelude::*;
 
 use super::{examples, state::State, views::View};

@@ -4,7 +4,8 @@
 mod answer;
 mod results;
 
-use coordinator_core::{analysis::verdict::Anomaly, explore::LevelCell, protocol::Level};
+use coordinator_engine::{analysis::verdict::Anomaly, explore::LevelCell};
+use coordinator_protocols::protocol::Level;
 use yew::prelude::*;
 
 use super::{

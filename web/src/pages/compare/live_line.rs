@@ -1,6 +1,6 @@
 //! Announces each step of a comparison to screen readers.
 
-use coordinator_core::analysis::narrate;
+use coordinator_engine::analysis::narrate;
 use yew::prelude::*;
 
 use super::{caveat, name_of, state::State};

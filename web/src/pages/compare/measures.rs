@@ -1,10 +1,10 @@
 //! The rows of the table of final results, with each cost in its two parts.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{ClosingWords, Split},
-    compare::{self, Measure, Value},
     trace::Trace,
 };
+use coordinator_explain::compare::{self, Measure, Value};
 use coordinator_worker::messages::CONVENTION;
 
 use crate::widgets::counters::{definition::HOPS, tally};
@@ -33,7 +33,7 @@ pub(super) fn is_numeric(row: &Measure, value: &Value) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::{
         scenario::{Scenario, entry},
         simulate::simulate,
     };

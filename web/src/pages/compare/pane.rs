@@ -1,6 +1,8 @@
 //! One pane of a comparison: a run's outcome, its picture and its main measures.
 
-use coordinator_core::{compare::LockTimes, protocol::Variant, protocols::ProtocolId};
+use coordinator_engine::registry::ProtocolId;
+use coordinator_explain::compare::LockTimes;
+use coordinator_protocols::protocol::Variant;
 use yew::prelude::*;
 
 use super::{

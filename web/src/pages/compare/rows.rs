@@ -3,13 +3,12 @@
 //! The lock time is that of the row that was locked longest. Recorded programs show only messages
 //! and forced writes, as do stores other than a locking one with a single transaction.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{ClosingWords, Split, SplitCosts},
-    compare::{LockTimes, Period},
-    num::bounded,
-    protocol::ProcessId,
     trace::Trace,
 };
+use coordinator_explain::compare::{LockTimes, Period};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 

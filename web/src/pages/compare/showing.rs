@@ -1,6 +1,6 @@
 //! The Share dialog of a comparison, which also sets its title.
 
-use coordinator_core::scenario::MAX_TITLE;
+use coordinator_engine::scenario::MAX_TITLE;
 use gloo_timers::callback::Timeout;
 use web_sys::Element;
 use yew::prelude::*;

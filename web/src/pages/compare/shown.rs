@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{compare::Parting, num::bounded, protocol::Level};
+use coordinator_explain::compare::Parting;
+use coordinator_protocols::{num::bounded, protocol::Level};
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
 

@@ -4,14 +4,14 @@ mod edits;
 
 use std::{collections::BTreeSet, rc::Rc};
 
-use coordinator_core::{
-    compare::{
-        Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, unequal_tests,
-    },
-    num::bounded,
+use coordinator_engine::{
     scenario::{Link, query::decoded},
     trace::{Tick, Trace},
 };
+use coordinator_explain::compare::{
+    Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, unequal_tests,
+};
+use coordinator_protocols::num::bounded;
 use yew::Reducible;
 
 pub(crate) use super::action::Action;

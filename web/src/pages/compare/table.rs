@@ -1,6 +1,6 @@
 //! The table of final outcomes and costs. Values shared by all runs are collapsed.
 
-use coordinator_core::compare::{Measure, Value};
+use coordinator_explain::compare::{Measure, Value};
 use yew::prelude::*;
 
 use super::{

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{num::bounded, protocol::ProcessId};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 use yew::Reducible;
 
 use super::state::State;

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{design::DesignReport, lab::Diagnostic};
 use coordinator_design::Design;
+use coordinator_explain::design::DesignReport;
+use coordinator_lab::Diagnostic;
 use coordinator_worker::{
     design,
     messages::{Reply, Unread},

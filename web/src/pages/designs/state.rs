@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    design::{Counterexample, DesignReport, DesignResult},
-    scenario::{Link, Scenario},
-};
 use coordinator_design::{Bug, Pattern, find_pattern};
+use coordinator_engine::scenario::{Link, Scenario};
+use coordinator_explain::design::{Counterexample, DesignReport, DesignResult};
 use coordinator_input::unix_line_ends;
 use yew::Reducible;
 

@@ -1,7 +1,7 @@
 //! The title of a design, its menus, and the task that a pattern sets.
 
-use coordinator_core::design::DesignResult;
 use coordinator_design::{Bug, PATTERNS, Pattern};
+use coordinator_explain::design::DesignResult;
 use yew::prelude::*;
 
 use super::{

@@ -1,6 +1,6 @@
 //! The verdict on a design, which covers all its runs.
 
-use coordinator_core::design::{Caveat, DesignReport, DesignResult, Remark, RuleReport};
+use coordinator_explain::design::{Caveat, DesignReport, DesignResult, Remark, RuleReport};
 use yew::prelude::*;
 
 use super::{

@@ -71,7 +71,8 @@ impl Reducible for ReadOnly {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocol::ProcessId, scenario::Fault};
+    use coordinator_engine::scenario::Fault;
+    use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
     use crate::run::store::{MenuRequest, Selection};

@@ -1,6 +1,7 @@
 //! Shows the user's run above the model answer's run and marks their first difference.
 
-use coordinator_core::{compare::Parting, fault::Nature};
+use coordinator_engine::fault::Nature;
+use coordinator_explain::compare::Parting;
 use yew::prelude::*;
 
 use super::{

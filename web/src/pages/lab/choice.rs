@@ -1,7 +1,7 @@
 //! The Lab's opening view: the user's saved work, and a choice of what to write.
 
-use coordinator_core::lab::TEMPLATES;
 use coordinator_design::PATTERNS;
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::{
     course::Lesson,
     solution::{Language, Slot},

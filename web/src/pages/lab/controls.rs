@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::lab::{TEMPLATES, format};
+use coordinator_lab::{TEMPLATES, format};
 use coordinator_learn::course::Lesson;
 use yew::prelude::*;
 

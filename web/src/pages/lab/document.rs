@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{lab::Diagnostic, program::Program};
+use coordinator_engine::program::Program;
 use coordinator_input::unix_line_ends;
+use coordinator_lab::Diagnostic;
 
 use crate::editor::{saved::SavedDocument, versions::Versions};
 
@@ -108,7 +109,7 @@ fn unix(text: &str) -> Rc<str> {
 #[cfg(not(playground))]
 #[cfg(test)]
 mod tests {
-    use coordinator_core::lab::TEMPLATES;
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
 

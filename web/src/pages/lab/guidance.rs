@@ -3,11 +3,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    explore::SearchSettings,
-    lab::{Diagnostic, Severity},
-    program::Program,
-};
+use coordinator_engine::{explore::SearchSettings, program::Program};
+use coordinator_lab::{Diagnostic, Severity};
 use coordinator_learn::stage::Stage;
 
 /// Returns the one-based line at which to open `source`: its first `TODO`, or else the first line

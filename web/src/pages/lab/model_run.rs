@@ -2,12 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    compare::{
-        Cursors, FaultFate, Lock, Parting, Side, Under, aligned, divergence, first_other_effect,
-    },
-    fault::Nature,
-    program::Program,
+use coordinator_engine::{fault::Nature, program::Program};
+use coordinator_explain::compare::{
+    Cursors, FaultFate, Lock, Parting, Side, Under, aligned, divergence, first_other_effect,
 };
 
 use super::state::with_votes_of;

@@ -1,13 +1,13 @@
 //! Builds the worker requests for the current program and collects source annotations from the
 //! replies.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Budget, SearchSettings},
     program::Program,
-    protocol::ProtocolFamily,
     scenario::{Draft, Link},
 };
 use coordinator_learn::stage::PARTICIPANTS;
+use coordinator_protocols::protocol::ProtocolFamily;
 use coordinator_worker::messages::{Remark, Reply, Request};
 
 use super::state::State;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::analysis::verdict::Verdict;
+use coordinator_engine::analysis::verdict::Verdict;
 use coordinator_learn::{
     blocks::Hint,
     course::{Lesson, stage_exercise},

@@ -2,18 +2,19 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     explore::SearchSettings,
-    lab::TEMPLATES,
     program::Program,
     scenario::{Draft, Invalid, Link, Scenario},
     simulate::{Edited, edited},
 };
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::stage::Stage;
 use yew::Reducible;
 
 use super::{document::Document, model_run::ModelRun};
+pub(crate) use crate::editor::{part::Part, saved::BackupChange};
 use crate::{
     editor::{
         defaults::first_search,
@@ -28,8 +29,6 @@ use crate::{
         store::{Action as RunAction, Acts, State as RunState},
     },
 };
-
-pub(crate) use crate::editor::{part::Part, saved::BackupChange};
 
 const WITH_RUN: &str = "The link opens this program and its run. It contains the source, and the size and \
                         settings of the check.";

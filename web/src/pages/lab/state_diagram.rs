@@ -1,12 +1,9 @@
 //! Draws a state diagram for each role. States are columns and transitions are rows, so labels
 //! never overlap.
 
-use coordinator_core::{
-    lab,
-    program::SetupExt,
-    protocol::{ProcessId, Role},
-    snapshot::Snapshot,
-};
+use coordinator_engine::{program::SetupExt, snapshot::Snapshot};
+use coordinator_lab as lab;
+use coordinator_protocols::protocol::{ProcessId, Role};
 use yew::prelude::*;
 
 use crate::run::model::at_cursor::AtCursor;
@@ -179,7 +176,8 @@ fn one(diagram: &StateDiagram, on_line: Option<&Callback<u32>>) -> Html {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{lab::TEMPLATES, program::Program, scenario::Draft};
+    use coordinator_engine::{program::Program, scenario::Draft};
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
     use crate::run::model::run::Run;

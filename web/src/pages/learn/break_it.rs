@@ -1,8 +1,7 @@
 //! An exercise in which the learner injects faults to reach a goal.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::formulas,
-    protocol::{Convention, Formula},
     scenario::{Link, Scenario},
     simulate::simulate,
 };
@@ -12,14 +11,8 @@ use coordinator_learn::{
     progress::{Answer, Grade},
     run,
 };
+use coordinator_protocols::protocol::{Convention, Formula};
 use yew::prelude::*;
-
-use crate::{
-    platform::{page, progress},
-    routes,
-    run::exercise,
-    widgets::{controls::share::CopyButton, rich_text::rich},
-};
 
 use super::{
     attempts,
@@ -29,6 +22,12 @@ use super::{
     player::{END, Extra, Place, Player},
     set_homework::SetHomework,
     task_page::ScrollToSolution,
+};
+use crate::{
+    platform::{page, progress},
+    routes,
+    run::exercise,
+    widgets::{controls::share::CopyButton, rich_text::rich},
 };
 
 /// The number of changes to the run, and hints read, after which the solution is offered.

@@ -2,8 +2,8 @@
 
 mod recent;
 
-use coordinator_core::num::bounded;
 use coordinator_learn::{drill::Deck, progress::Record};
+use coordinator_protocols::num::bounded;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{DomParser, Element, HtmlSelectElement, SupportedType};
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The buttons of an exercise that inject faults and repair them.
 
-use coordinator_core::fault::FaultKind;
+use coordinator_engine::fault::FaultKind;
 use yew::prelude::*;
 
 use crate::{

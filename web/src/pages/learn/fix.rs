@@ -1,6 +1,6 @@
 //! An exercise in which the learner picks the design that survives a run's faults.
 
-use coordinator_core::{scenario::Scenario, simulate::simulate};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
 use coordinator_learn::{
     blocks::{CHECK, Fix, listed},
     judge::{self, JudgeError, Judged},

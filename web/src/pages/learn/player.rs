@@ -2,10 +2,8 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_core::{
-    protocol::{Convention, ProcessSet},
-    scenario::{Draft, Link, Notes, Scenario},
-};
+use coordinator_engine::scenario::{Draft, Link, Notes, Scenario};
+use coordinator_protocols::protocol::{Convention, ProcessSet};
 use yew::prelude::*;
 
 use super::fault_row::fault_row;

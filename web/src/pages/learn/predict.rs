@@ -1,6 +1,6 @@
 //! An exercise that asks for a prediction, then plays the run.
 
-use coordinator_core::{simulate::simulate, trace::Trace};
+use coordinator_engine::{simulate::simulate, trace::Trace};
 use coordinator_learn::{
     blocks::{CHECK, Predict, listed},
     progress::{Answer, Grade},

@@ -1,12 +1,12 @@
 //! The player in which the learner tests a prediction before the search.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Query, Timing},
     fault::{FAULTS, FaultKind},
-    protocol::ProcessSet,
     scenario::Notes,
 };
 use coordinator_learn::judge::VOTE;
+use coordinator_protocols::protocol::ProcessSet;
 use yew::prelude::*;
 
 use super::{

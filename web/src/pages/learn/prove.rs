@@ -5,11 +5,11 @@
 //! page has already revealed the claim, it is stated instead of asked, and the learner only runs
 //! the search.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Query, SearchSettings},
-    report::SearchResult,
     scenario::Link,
 };
+use coordinator_explain::report::SearchResult;
 use coordinator_learn::{
     blocks::{CHECK, PREDICTIONS, Prove},
     progress::{Answer, Grade},
@@ -18,6 +18,7 @@ use coordinator_learn::{
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
+use super::{block_view::broken, choices::choices, player::Player, proof_trial::trial};
 use crate::{
     hooks::{use_focus_rescued::use_focus_rescued, use_search::use_search},
     platform::{focus, page, progress},
@@ -28,8 +29,6 @@ use crate::{
         verdict_table::{Counterexamples, explanation, verdict_table},
     },
 };
-
-use super::{block_view::broken, choices::choices, player::Player, proof_trial::trial};
 
 /// The properties of [`ProveIt`].
 #[derive(Clone, PartialEq, Properties)]

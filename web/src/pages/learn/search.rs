@@ -1,6 +1,6 @@
 //! The search box for pages and runs.
 
-use coordinator_core::text_index::MAX_QUERY;
+use coordinator_engine::text_index::MAX_QUERY;
 use coordinator_learn::directory::Entry;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{HtmlElement, HtmlInputElement};

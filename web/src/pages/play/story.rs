@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::story::Beat;
+use coordinator_explain::story::Beat;
 use yew::prelude::*;
 
 use crate::{

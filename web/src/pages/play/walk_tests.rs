@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    protocol::Convention,
-    rule_sheet::RuleSheet,
-    scenario::{LIBRARY, Link, query::decoded},
-};
+use coordinator_engine::scenario::{LIBRARY, Link, query::decoded};
+use coordinator_explain::rule_sheet::RuleSheet;
+use coordinator_protocols::protocol::Convention;
 use yew::Reducible as _;
 
 use crate::{

@@ -1,11 +1,11 @@
 //! Prepares the link that shows a solution and its baseline under the same faults.
 
-use coordinator_core::{
-    compare::{Under, as_variant},
+use coordinator_engine::{
     fault::Nature,
     scenario::{Draft, Link, Scenario},
     simulate::is_recorded,
 };
+use coordinator_explain::compare::{Under, as_variant};
 
 use super::{grading::TaskReport, requests::Program};
 use crate::routes;

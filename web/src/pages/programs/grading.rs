@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{explore::SearchSettings, simulate::simulate};
+use coordinator_engine::{explore::SearchSettings, simulate::simulate};
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},

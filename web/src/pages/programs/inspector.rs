@@ -1,11 +1,7 @@
 //! The panels below the editor: the error, the printed output and the variables of a process.
 
-use coordinator_core::{
-    event::Event,
-    protocol::{FactValue, ProcessId, Setup},
-    simulate::Variables,
-    trace::Trace,
-};
+use coordinator_engine::{event::Event, simulate::Variables, trace::Trace};
+use coordinator_protocols::protocol::{FactValue, ProcessId, Setup};
 use yew::prelude::*;
 
 use super::state::{MAX_OUTPUT, State};

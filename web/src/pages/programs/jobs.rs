@@ -2,7 +2,7 @@
 
 use std::{cell::RefCell, future::Future, rc::Rc};
 
-use coordinator_core::{explore::SearchSettings, scenario::Scenario, simulate::anchored};
+use coordinator_engine::{explore::SearchSettings, scenario::Scenario, simulate::anchored};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

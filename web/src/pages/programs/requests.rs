@@ -5,15 +5,14 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
-    job::JobReport,
-    num::bounded,
     scenario::{Link, Scenario},
-    story::CrashMap,
 };
+use coordinator_explain::{job::JobReport, story::CrashMap};
 use coordinator_learn::solution::{Language, MAX_SOURCE};
 use coordinator_program::{CrashMapReply, CrashMapRequest, Outcome, Request, TaskReport};
+use coordinator_protocols::num::bounded;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::json;
 

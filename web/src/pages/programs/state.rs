@@ -2,19 +2,19 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, SearchSettings},
     program::ProgramSource,
-    protocol::ProtocolFamily,
-    report::CaseReport,
     scenario::{FIRST, Scenario},
 };
+use coordinator_explain::report::CaseReport;
 use coordinator_input::unix_line_ends;
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},
 };
 use coordinator_program::Checklist;
+use coordinator_protocols::protocol::ProtocolFamily;
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 

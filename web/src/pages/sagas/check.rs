@@ -2,7 +2,6 @@
 
 use std::{mem, rc::Rc};
 
-use coordinator_core::workflow::{FindingKind, Workflow};
 use coordinator_saga::{
     Assumption, Assumptions, Error, FindingReport, Fix, MachineReview, Review, Verdict,
     table::{FindingIndex, ManualCheck, Row},
@@ -11,6 +10,7 @@ use coordinator_worker::{
     messages::{Reply, Unread},
     saga::{Answer, MachineResult},
 };
+use coordinator_workflow::{FindingKind, Workflow};
 
 use super::{code::Obstacle, repair::Repaired};
 use crate::platform::worker;

@@ -1,6 +1,6 @@
 //! The requirements on the services, and the assumptions and bounds of the check.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 use coordinator_saga::{ServiceRequirements, Settings, Verdict};
 use yew::prelude::*;
 

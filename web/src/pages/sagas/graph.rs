@@ -15,10 +15,8 @@ mod tests;
 
 use std::{fmt::Write, rc::Rc};
 
-use coordinator_core::{
-    num::bounded,
-    workflow::{Outcome, Run, StateId, Workflow},
-};
+use coordinator_protocols::num::bounded;
+use coordinator_workflow::{Outcome, Run, StateId, Workflow};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Link, MAX_TITLE, Scenario},
     simulate::workflow_scenario,
-    workflow::{FailureKind, Kind, Outcome, Role, Run, TaskId, Workflow},
 };
 use coordinator_saga::{FindingReport, Settings};
+use coordinator_workflow::{FailureKind, Kind, Outcome, Role, Run, TaskId, Workflow};
 use serde::Deserialize;
 use yew::Reducible as _;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Ending, Event, Injection, Move, Run, Script, StateId, TaskId, Workflow,
 };
 

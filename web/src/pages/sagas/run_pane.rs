@@ -1,6 +1,7 @@
 //! The step graph and the run.
 
-use coordinator_core::{analysis::workflow_progress::visited, workflow::StateId};
+use coordinator_engine::analysis::workflow_progress::visited;
+use coordinator_workflow::StateId;
 use yew::prelude::*;
 
 use super::{

@@ -10,13 +10,11 @@ mod tests;
 
 use std::{mem, rc::Rc};
 
-use coordinator_core::{
-    scenario::Link,
-    workflow::{StateId, Workflow},
-};
+use coordinator_engine::scenario::Link;
 use coordinator_learn::solution::Language;
 use coordinator_saga::Settings;
 use coordinator_worker::saga::Input;
+use coordinator_workflow::{StateId, Workflow};
 use yew::Reducible;
 
 use super::{

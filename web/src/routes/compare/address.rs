@@ -1,13 +1,13 @@
 //! The URL of runs side by side.
 
-use coordinator_core::{
-    compare::{FaultList, Lock, MOST_RUNS, as_variant},
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{
         Draft, Link, Scenario,
         query::{decoded, escaped, unescaped},
     },
 };
+use coordinator_explain::compare::{FaultList, Lock, MOST_RUNS, as_variant};
 
 use super::{
     lineup::{self, Lineup},

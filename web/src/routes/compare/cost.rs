@@ -14,7 +14,7 @@
 
 use std::fmt::{self, Display, Formatter};
 
-use coordinator_core::protocol::Convention;
+use coordinator_protocols::protocol::Convention;
 
 use super::{
     OVERVIEW, names_overview, pairs,

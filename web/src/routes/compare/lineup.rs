@@ -2,20 +2,19 @@
 
 use std::ops::RangeInclusive;
 
-use coordinator_core::{
-    compare::{FaultList, MOST_RUNS, Under, as_variant},
-    num::bounded,
-    protocol::WorkOutcome,
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{self, Draft, Invalid, InvalidNotes, Scenario},
     simulate::{edited, is_recorded},
     trace::Trace,
 };
+use coordinator_explain::compare::{FaultList, MOST_RUNS, Under, as_variant};
+use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
 
 use super::origins::{self, MAX_ORIGINS};
-use crate::{
-    routes::lab::is_recording,
-    routes::variants::{offered, offered_for, with_mistake_of},
+use crate::routes::{
+    lab::is_recording,
+    variants::{offered, offered_for, with_mistake_of},
 };
 
 /// Up to four runs that share a list of faults. There are at least two, unless [`Self::new`]

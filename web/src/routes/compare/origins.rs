@@ -3,10 +3,8 @@
 //! `3,2pc-coordinator-recovers.1.2,CODE.3` is three faults: the first two interventions of a library
 //! run, and the third of an encoded run. The count reveals a link that was cut short.
 
-use coordinator_core::{
-    compare::FaultList,
-    scenario::{Draft, Scenario},
-};
+use coordinator_engine::scenario::{Draft, Scenario};
+use coordinator_explain::compare::FaultList;
 
 use super::address::{code, read};
 

@@ -6,10 +6,10 @@
 
 use core::fmt::{self, Display, Formatter};
 
-use coordinator_core::{
-    batch::{FaultRates, MachineFaults},
-    scenario::{Draft, Environment, Invalid, Latency, MAX_TICK, Scenario, Slow},
+use coordinator_engine::scenario::{
+    Draft, Environment, Invalid, Latency, MAX_TICK, Scenario, Slow,
 };
+use coordinator_explain::batch::{FaultRates, MachineFaults};
 
 /// The available batch sizes and their labels.
 pub(crate) const RUNS: [(u32, &str); 3] =
@@ -149,7 +149,7 @@ impl Display for Settings {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
 

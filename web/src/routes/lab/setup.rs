@@ -1,11 +1,11 @@
 //! The size and the search settings of a check in the Lab, as links and browser storage hold them.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, SearchSettings},
     fault::Budget,
-    num::bounded,
     scenario::Scenario,
 };
+use coordinator_protocols::num::bounded;
 
 /// The start of the setting that holds the size.
 const SIZE: &str = "n=";

@@ -1,10 +1,10 @@
 //! Separates the user's own changes from those that came with an example, a link or a search.
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::Nature,
-    protocol::WorkOutcome,
     scenario::{Intervention, Scenario},
 };
+use coordinator_protocols::protocol::WorkOutcome;
 
 /// Returns `run` without the changes to its faults, votes and order that the user has made since
 /// `start`. Returns `None` if that is not a valid scenario.

@@ -1,12 +1,11 @@
 //! The fault-free runs of the challenges. They are not text scenarios, whose parser would add the
 //! code for designs to Play.
 
-use coordinator_core::{
-    num::bounded,
-    protocol::OptionKind,
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Scenario},
 };
+use coordinator_protocols::{num::bounded, protocol::OptionKind};
 
 /// The option of Paxos Commit that limits the ballots of each leader.
 pub(super) const BALLOTS: &str = "rounds";

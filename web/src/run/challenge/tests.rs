@@ -1,12 +1,14 @@
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Anomaly,
-    job::{Job, JobBuilder},
-    protocol::{Level, ProcessId},
-    rule_sheet::RuleSheet,
     scenario::{Fault, LIBRARY, Link, MessageRef, entry},
     simulate::Turns,
+};
+use coordinator_explain::{
+    job::{Job, JobBuilder},
+    rule_sheet::RuleSheet,
     story::{Fix, Safeguard},
 };
+use coordinator_protocols::protocol::{Level, ProcessId};
 use coordinator_worker::messages::{Figures, Verdict};
 use yew::Reducible;
 
@@ -445,7 +447,7 @@ fn only_an_own_fault_that_fails_is_a_miss() {
 
 #[test]
 fn every_challenge_can_start_from_every_example_of_its_family() {
-    for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
+    for scenario in LIBRARY.iter().map(coordinator_engine::scenario::Entry::scenario) {
         let Some(family) = Family::of(&scenario) else { continue };
         for challenge in Track::of(family).listed(&scenario) {
             assert_eq!(challenge.breach(&challenge.start(&scenario)), None, "{}", challenge.id);

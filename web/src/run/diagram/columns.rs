@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::export::Diagram;
+use coordinator_explain::export::Diagram;
 
 /// The zoom levels, in percent.
 pub(crate) const ZOOMS: [u16; 7] = [50, 70, 100, 140, 200, 280, 400];

@@ -1,11 +1,11 @@
 //! The links between processes, and the paths that messages follow.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Loss,
-    protocol::ProcessId,
     snapshot::Snapshot,
     trace::{Fate, Trace},
 };
+use coordinator_protocols::protocol::ProcessId;
 
 use super::{Point, Rect, Size, round};
 
@@ -163,7 +163,7 @@ pub(crate) const fn reach(fate: Fate) -> i32 {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocols::ProtocolId, scenario::Draft, simulate::simulate};
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft, simulate::simulate};
 
     use super::*;
 

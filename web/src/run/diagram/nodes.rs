@@ -7,7 +7,7 @@
 mod by_role;
 mod plan;
 
-use coordinator_core::protocol::{ProcessId, Setup};
+use coordinator_protocols::protocol::{ProcessId, Setup};
 
 use super::{Rect, Size};
 use plan::Plan;
@@ -163,7 +163,8 @@ impl StageLayout {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocol::Role, protocols::ProtocolId, scenario::Draft};
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+    use coordinator_protocols::protocol::Role;
 
     use super::*;
 
@@ -239,7 +240,7 @@ mod tests {
 
     #[test]
     fn acceptors_and_two_leaders_stand_apart_from_participants() {
-        let process = |name: &str, role, host| coordinator_core::protocol::Process {
+        let process = |name: &str, role, host| coordinator_protocols::protocol::Process {
             name: name.to_owned().into(),
             role,
             host,

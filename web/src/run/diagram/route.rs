@@ -1,6 +1,6 @@
 //! The line that a link or a message follows between two cards.
 
-use coordinator_core::{num::bounded, protocol::ProcessId};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{
     Point, Rect,
@@ -271,10 +271,8 @@ impl Route {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        protocol::Setup,
-        scenario::{Draft, LIBRARY},
-    };
+    use coordinator_engine::scenario::{Draft, LIBRARY};
+    use coordinator_protocols::protocol::Setup;
 
     use super::*;
     use crate::run::diagram::Size;
@@ -283,7 +281,7 @@ mod tests {
     /// participants.
     fn setups() -> Vec<Setup> {
         let mut setups: Vec<Setup> = Vec::new();
-        for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
+        for scenario in LIBRARY.iter().map(coordinator_engine::scenario::Entry::scenario) {
             let resized = [1, 2, 5, 8].map(|count| Draft::new(scenario.protocol, count).build());
             for setup in resized.iter().flatten().chain([&scenario]).map(|it| it.setup()) {
                 if setups.iter().all(|it| it.processes != setup.processes) {

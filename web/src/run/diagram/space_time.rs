@@ -4,7 +4,8 @@
 use core::ops::Range;
 use std::rc::Rc;
 
-use coordinator_core::{export::Diagram, trace::Trace};
+use coordinator_engine::trace::Trace;
+use coordinator_explain::export::Diagram;
 
 use super::{Size, columns::Columns};
 
@@ -49,7 +50,7 @@ pub(crate) const fn window_of(chunks: &Range<i32>) -> Range<i32> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     use super::*;
 

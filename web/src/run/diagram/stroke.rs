@@ -1,6 +1,6 @@
 //! Turns a stroke across the wires into the two sides of a partition.
 
-use coordinator_core::protocol::{ProcessId, ProcessSet, Role, Setup};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Role, Setup};
 
 use super::{
     Point,
@@ -75,7 +75,7 @@ fn is_left(Way { from, to }: Way, point: Point) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     use super::*;
     use crate::run::diagram::{Size, links::links};

@@ -1,6 +1,7 @@
 //! Thumbnails of sequence diagrams.
 
-use coordinator_core::{export::Diagram, trace::Trace};
+use coordinator_engine::trace::Trace;
+use coordinator_explain::export::Diagram;
 
 use super::{Size, round};
 
@@ -37,7 +38,7 @@ pub(crate) fn thumbnail(trace: &Trace, size: Size) -> Vec<(&'static str, String)
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     use super::*;
 

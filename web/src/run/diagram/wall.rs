@@ -1,9 +1,7 @@
 //! Finds the sides of a network partition, and the wall between them.
 
-use coordinator_core::{
-    protocol::{ProcessId, ProcessSet, Setup},
-    snapshot::Snapshot,
-};
+use coordinator_engine::snapshot::Snapshot;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
 
 use super::{Point, Rect, Size, links::Way, nodes::StageLayout};
 
@@ -106,7 +104,7 @@ fn cell(layout: &StageLayout, card: Rect) -> [i32; 4] {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::LIBRARY, simulate::simulate};
+    use coordinator_engine::{scenario::LIBRARY, simulate::simulate};
 
     use super::*;
 

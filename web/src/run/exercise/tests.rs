@@ -2,7 +2,7 @@
 
 use std::{fs, rc::Rc};
 
-use coordinator_core::{fault::FaultKind, scenario::Link};
+use coordinator_engine::{fault::FaultKind, scenario::Link};
 use yew::Reducible;
 
 use super::*;

@@ -6,7 +6,7 @@ use std::{
     rc::Rc,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         consequences::Consequence,
         costs::MeasuredCosts,
@@ -15,12 +15,12 @@ use coordinator_core::{
         verdict::Verdict,
     },
     event::{Event, MessageId},
-    protocol::{Convention, Level, Phase, ProcessId, ProcessSet},
     simulate::{Repair, repairs},
     snapshot::Snapshot,
-    story::Beat,
     trace::{Fate, MessageView, TallyKind},
 };
+use coordinator_explain::story::Beat;
+use coordinator_protocols::protocol::{Convention, Level, Phase, ProcessId, ProcessSet};
 
 use super::{markers::MarkerKind, run::Run};
 

@@ -1,11 +1,11 @@
 //! Gives each branch a distinct label.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     fault::Nature,
-    protocol::WorkOutcome,
     scenario::{Scenario, entry_of},
 };
+use coordinator_protocols::protocol::WorkOutcome;
 
 use super::labels;
 
@@ -48,10 +48,8 @@ impl BranchName {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        protocol::ProcessId,
-        scenario::{Fault, Trigger, entry},
-    };
+    use coordinator_engine::scenario::{Fault, Trigger, entry};
+    use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
 

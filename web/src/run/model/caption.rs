@@ -2,12 +2,14 @@
 
 use std::ops::Range;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     fault::FaultKind,
-    protocol::{Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role},
-    story::{Beat, BeatKind},
     trace::{End, Trace},
+};
+use coordinator_explain::story::{Beat, BeatKind};
+use coordinator_protocols::protocol::{
+    Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, Role,
 };
 
 use super::{at_cursor::AtCursor, stake};
@@ -289,7 +291,7 @@ fn newly_in_doubt(at: &AtCursor, steps: Range<u32>) -> ProcessSet {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::{Scenario, entry};
+    use coordinator_engine::scenario::{Scenario, entry};
 
     use super::*;
     use crate::run::model::{run::Run, samples};

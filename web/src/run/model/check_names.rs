@@ -1,7 +1,8 @@
 //! Rewrites the result of a built-in protocol's check with the names of its picture, such as
 //! Inventory for `p1`.
 
-use coordinator_core::{explore::Goal, protocol::Setup, scenario::Scenario, simulate::simulate};
+use coordinator_engine::{explore::Goal, scenario::Scenario, simulate::simulate};
+use coordinator_protocols::protocol::Setup;
 use coordinator_worker::messages::Checked;
 
 /// Returns the result of a search from `scenario`, with display names in its sentences.

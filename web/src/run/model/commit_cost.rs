@@ -11,24 +11,26 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::{ClosingWords, Split, SplitCosts},
         formulas,
     },
-    compare::{CustomerWait, LockTimes},
-    num::bounded,
-    protocol::{Described, Role, Variant, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Environment, Latency, Link, View},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_explain::compare::{CustomerWait, LockTimes};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Described, Role, Variant, WorkOutcome},
+};
 
 use super::labels;
-use crate::{
-    routes::compare::cost::{CostSettings, Count, Latencies, OPTIONAL, Time},
-    routes::variants::offered_for,
+use crate::routes::{
+    compare::cost::{CostSettings, Count, Latencies, OPTIONAL, Time},
+    variants::offered_for,
 };
 pub(crate) use growth::Growth;
 pub(crate) use headline::headline;

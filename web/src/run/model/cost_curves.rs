@@ -1,13 +1,12 @@
 //! Formulas and simulated costs as a function of the number of participants. Like Compare,
 //! they lead with the cost of reaching the outcome, so they leave out the closing parts.
 
-use coordinator_core::{
-    analysis::costs::SplitCosts,
-    protocol::{Convention, Described, Formula, Options, ProtocolFamily, Variant},
-    protocols::ProtocolId,
-    scenario::Draft,
-    simulate::simulate,
+use coordinator_engine::{
+    analysis::costs::SplitCosts, registry::ProtocolId, scenario::Draft, simulate::simulate,
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Convention, Described, Formula, Options, ProtocolFamily, Variant,
 };
 
 use crate::routes::variants::offered;

@@ -1,11 +1,11 @@
 //! Names a fault and its target in a few words, for chips and notices.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    protocol::{ProcessId, ProcessSet, Setup},
     scenario::{Fault, Label, MessageRef},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
 
 use super::labels;
 

@@ -3,10 +3,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    explore::fault_matrix::{FaultClass, ROWS, Row},
-    report::CellReport,
-};
+use coordinator_engine::explore::fault_matrix::{FaultClass, ROWS, Row};
+use coordinator_explain::report::CellReport;
 use coordinator_worker::messages::{Reply, Unread};
 use yew::Reducible;
 

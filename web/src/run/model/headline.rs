@@ -1,11 +1,8 @@
 //! The title and the subtitle of a run.
 
-use coordinator_core::{
-    analysis::narrate,
-    protocol::{Level, ProtocolFamily},
-    scenario::FIRST,
-    story::Beat,
-};
+use coordinator_engine::{analysis::narrate, scenario::FIRST};
+use coordinator_explain::story::Beat;
+use coordinator_protocols::protocol::{Level, ProtocolFamily};
 
 use super::{initiator, labels, run::Run, subject::Subject, system::Family};
 
@@ -120,7 +117,7 @@ pub(super) fn in_display_words(run: &Run, text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::{
         scenario::{Link, Scenario, entry},
         simulate::at_level,
     };

@@ -2,7 +2,7 @@
 
 mod kept;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use kept::Visit;

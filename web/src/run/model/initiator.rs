@@ -24,7 +24,7 @@ pub(crate) fn note(run: &Run) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::report::CaseReport;
+use coordinator_explain::report::CaseReport;
 use coordinator_worker::messages::{Figures, Reply, Request};
 use yew::Reducible;
 

@@ -1,19 +1,19 @@
 //! Labels shared by several views.
 
-pub(crate) use coordinator_core::report::grouped;
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     event::Planned,
     fault::{Budget, BudgetInfo},
     program::{Program, SetupExt},
-    protocol::{
-        Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo,
-        Setup, Timer, Work,
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo, Setup,
+    Timer, Work,
 };
 
 use super::fault_label::fault_label;
+pub(crate) use coordinator_explain::report::grouped;
 
 /// Returns the names of the processes in `set`, or `none`.
 pub(crate) fn names(setup: &Setup, set: ProcessSet) -> String {
@@ -222,7 +222,7 @@ pub(crate) fn capitalized(words: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{protocols::ProtocolId, scenario::Draft};
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
 
     use super::*;
 

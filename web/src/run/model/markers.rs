@@ -1,11 +1,7 @@
 //! Finds the key events of a run.
 
-use coordinator_core::{
-    analysis::verdict::Verdict,
-    event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet},
-    trace::Trace,
-};
+use coordinator_engine::{analysis::verdict::Verdict, event::Event, trace::Trace};
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet};
 
 /// A step with a key event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

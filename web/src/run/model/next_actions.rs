@@ -1,16 +1,18 @@
 //! The things to try after a run has ended.
 
-use coordinator_core::{
-    compare::{FaultFate, ModelLimit, Side, Under, as_variant},
+use coordinator_design::Assumption;
+use coordinator_engine::{
     fault::Nature,
     program::SetupExt,
-    protocol::{ProcessId, ProtocolFamily, Role, Setup},
-    rule_sheet::{RuleId, RuleMarkKind, RuleSheet},
     scenario::{Draft, Fault, Notes, Scenario},
     simulate::{repairs, simulate},
+};
+use coordinator_explain::{
+    compare::{FaultFate, ModelLimit, Side, Under, as_variant},
+    rule_sheet::{RuleId, RuleMarkKind, RuleSheet},
     story::{Ending, Fix},
 };
-use coordinator_design::Assumption;
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily, Role, Setup};
 
 use super::{fault_label::namesake, markers::MarkerKind, run::Run};
 use crate::routes::{self, variants::PAXOS_COMMIT};
@@ -196,7 +198,7 @@ pub(crate) fn lesson(run: &Run) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{LIBRARY, entry};
+    use coordinator_engine::scenario::{LIBRARY, entry};
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Edits the notes of a run.
 
-use coordinator_core::scenario::{Note, Notes};
+use coordinator_engine::scenario::{Note, Notes};
 
 use super::run::Run;
 
@@ -36,7 +36,7 @@ pub(crate) fn in_order(run: &Run) -> Vec<(usize, Option<u32>)> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{Draft, Trigger, entry};
+    use coordinator_engine::scenario::{Draft, Trigger, entry};
 
     use super::*;
 

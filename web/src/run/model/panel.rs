@@ -1,6 +1,6 @@
 //! The side panels, their tabs and their numbers in URLs.
 
-use coordinator_core::protocol::ProtocolFamily;
+use coordinator_protocols::protocol::ProtocolFamily;
 
 /// A panel. The numbers are part of every link: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -116,7 +116,7 @@ impl Panel {
 }
 
 /// The details that are open beside the story, as stored in
-/// [`View::panel`](coordinator_core::scenario::View::panel).
+/// [`View::panel`](coordinator_engine::scenario::View::panel).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Details {
     pub(crate) panel: Option<Panel>,

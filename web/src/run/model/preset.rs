@@ -10,16 +10,16 @@ mod stall;
 pub(super) mod tests;
 mod words;
 
-use coordinator_core::{
+use coordinator_checker::{CheckStatus, CheckVerdict};
+use coordinator_engine::{
     analysis::verdict::{Blocking, Monitor, Ruling, Verdict},
-    checker::{CheckStatus, CheckVerdict},
     explore::{Budget, Change, Goal, SearchSettings},
-    protocol::ProtocolFamily,
-    report::{NoteKind, NoteReport, SearchResult},
     scenario::{Link, Scenario},
     simulate::simulate,
     trace::Trace,
 };
+use coordinator_explain::report::{NoteKind, NoteReport, SearchResult};
+use coordinator_protocols::protocol::ProtocolFamily;
 use coordinator_worker::messages::Checked;
 
 use super::search_state::{Preset, Question, merge_change};

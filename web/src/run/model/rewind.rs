@@ -1,11 +1,11 @@
 //! Finds a moment at which a fault matters in a run that has already ended, and describes it.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::MessageId,
-    protocol::{ProcessId, ProtocolFamily},
     scenario::Fault,
     trace::{End, Fate, MessageView},
 };
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily};
 
 use super::{markers::MarkerKind, run::Run};
 

@@ -2,7 +2,7 @@
 
 use std::{cell::OnceCell, ops::Range};
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         consequences::{self, Consequence},
         narrate,
@@ -10,14 +10,15 @@ use coordinator_core::{
     },
     event::Event,
     fault::Nature,
-    num::bounded,
-    protocol::ProcessId,
-    rule_sheet::RuleFirings,
     scenario::{Capabilities, Entry, FIRST, Fault, Scenario, entry_of},
     simulate::{continued, simulate, simulate_first_run},
-    story::{Beat, Explanation},
     trace::{Step, Trace},
 };
+use coordinator_explain::{
+    rule_sheet::RuleFirings,
+    story::{Beat, Explanation},
+};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{
     labels,
@@ -318,7 +319,7 @@ impl Run {
     }
 
     /// Returns the number of log writes by `process` up to `cursor`, as counted by
-    /// [`coordinator_core::scenario::Trigger::AfterWrite`].
+    /// [`coordinator_engine::scenario::Trigger::AfterWrite`].
     pub(crate) fn writes(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(
             cursor,
@@ -327,7 +328,7 @@ impl Run {
     }
 
     /// Returns the number of messages sent by `process` up to `cursor`, as counted by
-    /// [`coordinator_core::scenario::Trigger::AfterSend`].
+    /// [`coordinator_engine::scenario::Trigger::AfterSend`].
     pub(crate) fn sends(&self, process: ProcessId, cursor: u32) -> u16 {
         self.count(cursor, |event| matches!(event, Event::Sent { from, .. } if *from == process))
     }
@@ -354,7 +355,7 @@ impl Run {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::first_run;
+    use coordinator_engine::scenario::first_run;
 
     use super::*;
 

@@ -9,7 +9,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_core::report::NoteReport;
+use coordinator_explain::report::NoteReport;
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 

@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    batch::{Batch, FaultRates, MachineFaults},
-    protocol::Convention,
-    scenario::{LIBRARY, entry},
-};
+use coordinator_engine::scenario::{LIBRARY, entry};
+use coordinator_explain::batch::{Batch, FaultRates, MachineFaults};
+use coordinator_protocols::protocol::Convention;
 
 use super::run::Run;
 

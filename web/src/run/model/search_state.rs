@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Change, Goal, Grain, QueryLimit, Scope, SearchSettings},
-    report::{CaseReport, SearchResult},
     scenario::Scenario,
 };
+use coordinator_explain::report::{CaseReport, SearchResult};
 use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
 use yew::Reducible;
 
@@ -239,8 +239,9 @@ pub(super) fn merge_change(changes: &mut Vec<Change>, change: Change) {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_explain::report::SearchReport;
+
     use super::*;
-    use coordinator_core::report::SearchReport;
 
     fn checked(result: SearchResult) -> News {
         let report = SearchReport {

@@ -1,10 +1,12 @@
 //! The data that a process has at stake, derived from its state in the run.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::saga_progress::{Backward, Forward, Row},
     event::Event,
-    protocol::{Decision, FactValue, OutcomeStatus, ProcessId, ProtocolFamily, WorkOutcome},
-    story::has_usual_steps,
+};
+use coordinator_explain::story::has_usual_steps;
+use coordinator_protocols::protocol::{
+    Decision, FactValue, OutcomeStatus, ProcessId, ProtocolFamily, WorkOutcome,
 };
 
 use super::{at_cursor::AtCursor, labels, run::Run};
@@ -233,7 +235,7 @@ impl Stake {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
 

@@ -9,17 +9,19 @@ mod titles;
 
 use std::mem::discriminant;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
     fault::Nature,
     program::{
         Workload,
         workload::{Key, Statement},
     },
-    protocol::{OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome},
     scenario::{Entry, Fault, Scenario, entry, origin_of},
     simulate::simulate,
-    story::{Beat, Fix, Retry},
+};
+use coordinator_explain::story::{Beat, Fix, Retry};
+use coordinator_protocols::protocol::{
+    OutcomeStatus, Phase, ProcessId, ProtocolFamily, WorkOutcome,
 };
 
 use super::{

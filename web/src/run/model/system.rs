@@ -1,14 +1,13 @@
 //! The system that a run executes: its family of protocols, its variant and its number of
 //! participants.
 
-use coordinator_core::{
-    protocol::{Level, Variant, WorkOutcome},
-    protocols::ProtocolId,
-    rule_sheet::RuleSheet,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Fault, Scenario, entry},
     simulate::{Edited, at_level, edited},
-    story::Retry,
 };
+use coordinator_explain::{rule_sheet::RuleSheet, story::Retry};
+use coordinator_protocols::protocol::{Level, Variant, WorkOutcome};
 
 use super::{labels, run::Run};
 use crate::routes::variants::{offered, with_mistake_of};
@@ -246,11 +245,11 @@ fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::{
         analysis::verdict::{Ruling, Verdict},
         scenario::LIBRARY,
-        story::Ending,
     };
+    use coordinator_explain::story::Ending;
 
     use super::*;
 
@@ -385,7 +384,7 @@ mod tests {
 
     #[test]
     fn every_library_run_without_a_program_has_a_family() {
-        for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
+        for scenario in LIBRARY.iter().map(coordinator_engine::scenario::Entry::scenario) {
             assert_eq!(Family::of(&scenario).is_some(), scenario.program.is_none());
         }
     }

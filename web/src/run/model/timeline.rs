@@ -9,13 +9,15 @@
 
 use std::ops::Range;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Loss},
-    num::bounded,
     program::SetupExt,
-    protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
-    story::{Beat, BeatKind},
     trace::{Fate, MessageView, Trace},
+};
+use coordinator_explain::story::{Beat, BeatKind};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{OutcomeStatus, Phase, ProcessSet, ProtocolFamily},
 };
 
 /// The time before the first frame.
@@ -269,7 +271,7 @@ fn is_decision(event: &Event) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{LIBRARY, entry};
+    use coordinator_engine::scenario::{LIBRARY, entry};
 
     use super::*;
     use crate::run::{

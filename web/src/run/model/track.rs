@@ -5,10 +5,8 @@
 
 use std::ops::Range;
 
-use coordinator_core::{
-    num::bounded,
-    story::{Beat, BeatKind},
-};
+use coordinator_explain::story::{Beat, BeatKind};
+use coordinator_protocols::num::bounded;
 
 /// The position of the end of a track.
 pub(crate) const LENGTH: u32 = 10_000;
@@ -196,7 +194,7 @@ fn interpolated(mut points: impl Iterator<Item = (u32, u32)>, x: u32) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::LIBRARY;
+    use coordinator_engine::scenario::LIBRARY;
 
     use super::*;
     use crate::run::model::run::Run;

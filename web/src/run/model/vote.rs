@@ -1,10 +1,8 @@
 //! The votes that the user can change: a participant's YES or NO, and whether a saga's service
 //! refuses its step.
 
-use coordinator_core::{
-    event::Event,
-    protocol::{ProcessId, WorkOutcome},
-};
+use coordinator_engine::event::Event;
+use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 
 use super::run::Run;
 use crate::routes;
@@ -115,7 +113,7 @@ pub(crate) fn step_of_vote(run: &Run, id: ProcessId) -> Option<u32> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::Scenario;
+    use coordinator_engine::scenario::Scenario;
 
     use super::*;
 

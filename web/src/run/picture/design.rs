@@ -1,11 +1,10 @@
 //! The picture of a service design: a card with the values of each role, and the messages that were
 //! never sent.
 
-use coordinator_core::{
-    event::Event, num::bounded, program::SetupExt, protocol::ProcessId, story::design_story,
-    trace::DesignRun,
-};
 use coordinator_design::{Design, Trigger, Unsent, Variable};
+use coordinator_engine::{event::Event, program::SetupExt, trace::DesignRun};
+use coordinator_explain::story::design_story;
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{Card, Drawing, Part, Picture, Room, Tone, rect, tenths};
 use crate::run::{

@@ -11,11 +11,11 @@ mod text_box;
 mod votes;
 mod wires;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::stored_votes::StoredVotes,
-    protocol::{ProcessId, ProcessSet, Role, Setup},
     trace::{Fate, Trace},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Role, Setup};
 
 use super::{Card, Controls, Drawing, Part, Picture, Room, Tone};
 use crate::run::{

@@ -1,7 +1,8 @@
 //! The picture of a protocol whose databases talk to each other: the plain cards, above a lane for
 //! those messages.
 
-use coordinator_core::{analysis::pre_commits, protocol::ProcessId, trace::Trace};
+use coordinator_engine::{analysis::pre_commits, trace::Trace};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::{Drawing, Picture, Room};
 use crate::run::{

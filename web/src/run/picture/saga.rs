@@ -10,10 +10,8 @@ mod service;
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{
-    protocol::{ProcessId, Role},
-    trace::{End, Trace},
-};
+use coordinator_engine::trace::{End, Trace};
+use coordinator_protocols::protocol::{ProcessId, Role};
 
 use super::{Arranger, Drawing, Part, tenths};
 use crate::run::{diagram::nodes::Density, model::at_cursor::AtCursor};

@@ -10,13 +10,15 @@ mod sheet;
 mod tests;
 mod waits;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    num::bounded,
-    protocol::{ProcessId, ProcessSet, Role, Setup},
     scenario::{Draft, Scenario},
     simulate::simulate,
     trace::Trace,
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, ProcessSet, Role, Setup},
 };
 
 use super::{Card, Drawing, Picture, Room, Tone, rect};

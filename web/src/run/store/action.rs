@@ -2,14 +2,13 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::SearchSettings,
-    protocol::{Convention, ProcessId, WorkOutcome},
-    rule_sheet::RuleChoice,
     scenario::{Fault, LeftOut, Link, Scenario, Trigger},
     simulate::Turn,
-    story::Twins,
 };
+use coordinator_explain::{rule_sheet::RuleChoice, story::Twins};
+use coordinator_protocols::protocol::{Convention, ProcessId, WorkOutcome};
 
 use super::{
     Acts, FaultButton,

@@ -4,7 +4,7 @@
 
 use std::fmt::{self, Debug, Formatter};
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Draft, Link, Scenario},
     simulate::{Edited, is_recorded, simulate},
     trace::Trace,

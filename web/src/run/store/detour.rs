@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    protocol::ProcessSet,
-    scenario::{Intervention, Link},
-    story::{Twin, Twins},
-};
+use coordinator_engine::scenario::{Intervention, Link};
+use coordinator_explain::story::{Twin, Twins};
+use coordinator_protocols::protocol::ProcessSet;
 
 use super::{Action, State};
 use crate::{

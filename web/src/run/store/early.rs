@@ -2,10 +2,8 @@
 
 use std::{mem::take, rc::Rc};
 
-use coordinator_core::{
-    protocol::{ProcessId, WorkOutcome},
-    scenario::{Fault, MAX_INTERVENTIONS},
-};
+use coordinator_engine::scenario::{Fault, MAX_INTERVENTIONS};
+use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 
 use super::{Action, Acts, Notice, Selection, State};
 

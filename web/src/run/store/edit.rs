@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{LeftOut, Link, Scenario, View},
     simulate::{Turn, continued, is_recorded},
 };

@@ -1,6 +1,6 @@
 //! The faults that have a button of their own on the Play screen.
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::FaultKind,
     scenario::{Fault, MessageRef},
 };
@@ -118,7 +118,7 @@ impl MessageFault {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::protocol::ProcessId;
+    use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
 

@@ -2,12 +2,14 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
-    num::bounded,
-    protocol::{ProcessId, WorkOutcome},
     scenario::{Draft, Fault, Intervention, MAX_INTERVENTIONS, Scenario, Trigger},
     simulate::anchored_at,
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, WorkOutcome},
 };
 
 use super::{Notice, Playback, Rewind, State, later_faults::LaterFaults};

@@ -2,11 +2,11 @@
 
 use std::convert::Infallible;
 
-use coordinator_core::{
-    num::bounded,
+use coordinator_engine::{
     scenario::{Draft, Fault, Intervention, MessageRef, Scenario, Trigger},
     simulate::{anchored_at, continued, is_recorded, simulate},
 };
+use coordinator_protocols::num::bounded;
 
 use crate::run::model::{fault_label::fault_label, labels, run::Run};
 

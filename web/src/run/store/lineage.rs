@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{fault::Nature, scenario::Link};
+use coordinator_engine::{fault::Nature, scenario::Link};
 
 use super::kind::Origin;
 use crate::{routes, run::model::run::Run};

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{event::Event, protocol::ProcessId};
+use coordinator_engine::event::Event;
+use coordinator_protocols::protocol::ProcessId;
 use yew::Reducible;
 
 use super::{Action, FaultButton, Kind, MenuRequest, Notice, Selection, State, kind::Origin};

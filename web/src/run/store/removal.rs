@@ -1,6 +1,6 @@
 //! Removes a fault from a run.
 
-use coordinator_core::scenario::Fault;
+use coordinator_engine::scenario::Fault;
 
 use super::{Notice, State, later_faults::LaterFaults};
 use crate::run::model::{fault_label::fault_label, run::Run};

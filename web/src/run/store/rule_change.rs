@@ -2,10 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleChoice, RuleSheet},
+use coordinator_engine::{
     scenario::{Draft, LeftOut, Scenario},
     simulate::Edited,
+};
+use coordinator_explain::{
+    rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleChoice, RuleSheet},
     story::Ending,
 };
 

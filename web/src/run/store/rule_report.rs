@@ -1,8 +1,8 @@
 //! The report above the rule sheet, as plain data.
 
-use coordinator_core::{
+use coordinator_engine::scenario::Scenario;
+use coordinator_explain::{
     rule_sheet::{ChangedRule, Demonstration, RuleChange, RuleSheet},
-    scenario::Scenario,
     story::Ending,
 };
 

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{fault::FaultKind, protocol::ProcessSet};
+use coordinator_engine::fault::FaultKind;
 use coordinator_learn::judge::VOTE;
+use coordinator_protocols::protocol::ProcessSet;
 
 /// The changes that a player offers. By default it offers all.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,10 +3,8 @@
 //! A view is rendered some time after the state changes, so a click can still hit the previous run.
 //! An action whose target no longer exists is ignored.
 
-use coordinator_core::{
-    protocol::{ProcessId, Setup},
-    scenario::Fault,
-};
+use coordinator_engine::scenario::Fault;
+use coordinator_protocols::protocol::{ProcessId, Setup};
 
 use super::{Action, Selection, State};
 

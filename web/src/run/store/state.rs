@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::MessageId,
     explore::SearchSettings,
-    protocol::ProcessId,
     scenario::{Intervention, Link, View},
 };
+use coordinator_protocols::protocol::ProcessId;
 use coordinator_worker::input::Destination;
 
 use super::{

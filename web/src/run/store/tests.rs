@@ -1,14 +1,14 @@
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     event::MessageId,
     explore::{Goal, SearchSettings},
-    protocol::{Convention, ProcessId, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Fault, Intervention, LIBRARY, Link, MessageRef, Scenario, Trigger, entry},
     simulate::edited,
 };
+use coordinator_protocols::protocol::{Convention, ProcessId, WorkOutcome};
 use yew::Reducible;
 
 use super::*;

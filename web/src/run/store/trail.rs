@@ -6,11 +6,11 @@
 //! A mistake may change other options or votes as well. A run that was opened from a link has no
 //! history, so those changes remain when its mistake is removed.
 
-use coordinator_core::{
-    rule_sheet::{RuleChange, RuleChoice, RuleSheet},
+use coordinator_engine::{
     scenario::{Draft, Scenario, Trigger},
     simulate::{Edited, simulate},
 };
+use coordinator_explain::rule_sheet::{RuleChange, RuleChoice, RuleSheet};
 
 use super::later_faults::tick_after;
 use crate::run::model::{history::History, run::Run};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 
 use super::{Lineage, State};
 use crate::run::model::history::Visit;

@@ -1,6 +1,6 @@
 //! Moves the cursor through a run.
 
-use coordinator_core::event::Event;
+use coordinator_engine::event::Event;
 
 use super::{Move, Playback, Selection, State, Transport};
 

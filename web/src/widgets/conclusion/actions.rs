@@ -2,11 +2,11 @@
 
 use std::task::Poll;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Fault, Link, Scenario},
     simulate::continued,
-    story::{Alternatives, Ending, Fix, Retry},
 };
+use coordinator_explain::story::{Alternatives, Ending, Fix, Retry};
 use coordinator_worker::safeguard::Safeguard;
 use yew::prelude::*;
 

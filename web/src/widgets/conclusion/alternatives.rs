@@ -1,9 +1,7 @@
 //! The results of a store's run at the other isolation levels.
 
-use coordinator_core::{
-    protocol::Level,
-    story::{Alternative, Alternatives, Ending},
-};
+use coordinator_explain::story::{Alternative, Alternatives, Ending};
+use coordinator_protocols::protocol::Level;
 use yew::prelude::*;
 
 use super::{ConclusionProps, Look, Offer, actions};

@@ -3,12 +3,9 @@
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{
-    analysis::history::History,
-    protocol::Level,
-    scenario::Link,
-    story::{Ending, Retry},
-};
+use coordinator_engine::{analysis::history::History, scenario::Link};
+use coordinator_explain::story::{Ending, Retry};
+use coordinator_protocols::protocol::Level;
 
 use crate::run::{model::run::Run, store::Action};
 

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use coordinator_core::protocol::{
+use coordinator_protocols::protocol::{
     Level,
     ProtocolFamily::{self, AtomicCommit, Saga, Transactions},
 };

@@ -1,6 +1,6 @@
 //! Shows the session's branches as a tree with thumbnails.
 
-use coordinator_core::{scenario::Scenario, simulate::simulate};
+use coordinator_engine::{scenario::Scenario, simulate::simulate};
 use yew::prelude::*;
 
 use super::branches::{BranchesProps, POPOVER};

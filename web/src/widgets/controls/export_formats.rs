@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    export::{self, Format, FormatInfo},
-    protocol::Level,
-    scenario::Link,
-};
+use coordinator_engine::scenario::Link;
+use coordinator_explain::export::{self, Format, FormatInfo};
+use coordinator_protocols::protocol::Level;
 use coordinator_worker::messages::{Reply, Request, Unread};
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! Form fields with labels, tooltips and error messages.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The content of the header's menu on Play and Check.
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

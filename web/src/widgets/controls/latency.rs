@@ -1,9 +1,7 @@
 //! Fields for the latency distribution and the slow participant.
 
-use coordinator_core::{
-    num::bounded,
-    scenario::{Latency, MOST_TIMES_SLOWER, Slow},
-};
+use coordinator_engine::scenario::{Latency, MOST_TIMES_SLOWER, Slow};
+use coordinator_protocols::num::bounded;
 use yew::prelude::*;
 
 use super::field::{SelectField, field, number_field};

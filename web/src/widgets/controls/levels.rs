@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::protocol::Level;
+use coordinator_protocols::protocol::Level;
 use yew::prelude::*;
 
 use crate::run::{

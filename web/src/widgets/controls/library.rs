@@ -3,7 +3,7 @@
 mod featured;
 mod recent;
 
-use coordinator_core::scenario::{Entry, LIBRARY, Link, View, entry};
+use coordinator_engine::scenario::{Entry, LIBRARY, Link, View, entry};
 use coordinator_learn::directory::{self, Answer};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
@@ -264,7 +264,7 @@ fn move_focus(key: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::text_index::Part;
+    use coordinator_engine::text_index::Part;
     use coordinator_learn::directory::Directory;
 
     use super::*;

@@ -1,9 +1,7 @@
 //! Overlays on the network view: import errors and notices.
 
-use coordinator_core::{
-    report::legible,
-    scenario::{Link, entry},
-};
+use coordinator_engine::scenario::{Link, entry};
+use coordinator_explain::report::legible;
 use yew::prelude::*;
 
 use super::icon::{Icon, IconButton, icon};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::View;
+use coordinator_engine::scenario::View;
 use yew::prelude::*;
 
 use super::{

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{protocol::Role, simulate::Turns};
+use coordinator_engine::simulate::Turns;
+use coordinator_protocols::protocol::Role;
 use yew::prelude::*;
 
 use crate::{

@@ -2,11 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    analysis::narrate,
-    protocol::Convention,
-    story::{Beat, BeatKind},
-};
+use coordinator_engine::analysis::narrate;
+use coordinator_explain::story::{Beat, BeatKind};
+use coordinator_protocols::protocol::Convention;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@ pub mod homework;
 pub(crate) mod qr;
 pub(crate) mod run;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use yew::prelude::*;
 
 use super::icon::{Icon, icon};
@@ -223,12 +223,11 @@ pub(crate) fn CopyButton(CopyButtonProps { label, text, about }: &CopyButtonProp
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
+    use coordinator_engine::{
         program::Program,
         scenario::{Draft, entry},
     };
-
-    use coordinator_core::lab::TEMPLATES;
+    use coordinator_lab::TEMPLATES;
 
     use super::*;
 

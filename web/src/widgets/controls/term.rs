@@ -1,6 +1,6 @@
 //! Links terms to the glossary.
 
-use coordinator_core::protocol::Level;
+use coordinator_protocols::protocol::Level;
 use yew::prelude::*;
 
 use crate::{platform::page, routes};
@@ -134,12 +134,10 @@ pub(crate) mod tests {
         path::{Path, PathBuf},
     };
 
-    use coordinator_core::{
-        analysis::verdict::ON_REQUEST,
-        fault::BUDGET_KINDS,
-        protocol::{Level, ProtocolFamily},
-        protocols::ProtocolId,
+    use coordinator_engine::{
+        analysis::verdict::ON_REQUEST, fault::BUDGET_KINDS, registry::ProtocolId,
     };
+    use coordinator_protocols::protocol::{Level, ProtocolFamily};
 
     use super::{FIELDS, of_field, of_level, of_property, of_variant};
 

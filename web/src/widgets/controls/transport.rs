@@ -1,6 +1,6 @@
 //! The playback controls.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 use yew::prelude::*;
 
 use super::{

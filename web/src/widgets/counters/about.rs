@@ -1,12 +1,10 @@
 //! The explanation of the counters.
 
-use coordinator_core::{
-    analysis::{
-        costs::{ClosingWords, Split},
-        formulas,
-    },
-    protocol::{Convention, Phase, ProtocolFamily},
+use coordinator_engine::analysis::{
+    costs::{ClosingWords, Split},
+    formulas,
 };
+use coordinator_protocols::protocol::{Convention, Phase, ProtocolFamily};
 use yew::prelude::*;
 
 use super::{

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         costs::{ClosingWords, MeasuredCosts, Split, SplitCosts},
         formulas,
     },
     event::Event,
+    trace::{MessageView, Trace},
+};
+use coordinator_explain::story::Beat;
+use coordinator_protocols::{
     num::bounded,
     protocol::{Convention, Formula, Phase, ProtocolFamily},
-    story::Beat,
-    trace::{MessageView, Trace},
 };
 
 use crate::run::model::at_cursor::AtCursor;
@@ -173,11 +175,11 @@ fn longest_chain(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{
-        export::{Diagram, Format},
-        protocols::ProtocolId,
+    use coordinator_engine::{
+        registry::ProtocolId,
         scenario::{Draft, entry},
     };
+    use coordinator_explain::export::{Diagram, Format};
 
     use super::*;
     use crate::run::model::{run::Run, samples};

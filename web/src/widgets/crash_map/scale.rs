@@ -1,6 +1,6 @@
 //! Places the moments of a crash map along its bar.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 
 use crate::run::model::track::{LENGTH, Track, percent};
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use yew::prelude::*;
 
 use super::{CrashMapBar, STYLE};

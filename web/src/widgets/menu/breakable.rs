@@ -1,6 +1,6 @@
 //! The messages that Drop, Duplicate and Delay offer at a cursor.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Loss, MessageId},
     trace::{Fate, MessageView},
 };
@@ -103,7 +103,7 @@ impl<'a> Breakable<'a> {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
     use crate::run::model::run::Run;

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use coordinator_core::{
+use coordinator_engine::{
     fault::FaultKind,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Fault, Trigger},
     snapshot::{ProcessView, Snapshot},
 };
 use coordinator_learn::judge::VOTE;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::{of_link, of_message, of_process};
 use crate::run::{

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::event::MessageId;
+use coordinator_engine::event::MessageId;
 use gloo_events::EventListener;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Event};

@@ -1,14 +1,12 @@
 //! Menu entries for the buttons Crash, Partition and Vote NO.
 
-use coordinator_core::{protocol::ProcessId, scenario::Fault};
+use coordinator_engine::scenario::Fault;
+use coordinator_protocols::protocol::ProcessId;
 
 use super::entries::{Around, Entry, Group, Page};
-use crate::{
-    run::model::fault_label::namesake,
-    run::{
-        model::{panel::Panel, rewind, run::Run, vote::Vote},
-        store::{Action, FaultButton},
-    },
+use crate::run::{
+    model::{fault_label::namesake, panel::Panel, rewind, run::Run, vote::Vote},
+    store::{Action, FaultButton},
 };
 
 /// Returns a button's menu, which is never empty.
@@ -115,7 +113,7 @@ impl Builder<'_> {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::scenario::{Link, entry};
+    use coordinator_engine::scenario::{Link, entry};
     use yew::Reducible as _;
 
     use super::*;

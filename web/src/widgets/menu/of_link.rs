@@ -1,11 +1,11 @@
 //! Menu entries for a link, and the partition editor.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::stored_votes::StoredVotes,
     event::Event,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Fault, MessageRef, Trigger},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::entries::{Act, Around, Entry, Group, Page};
 use crate::run::store::{Action, MenuRequest, Selection};
@@ -142,7 +142,7 @@ fn short(around: &Around<'_>, set: ProcessSet) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::entry;
+    use coordinator_engine::scenario::entry;
 
     use super::*;
     use crate::run::model::run::Run;

@@ -1,6 +1,6 @@
 //! Menu entries for a message.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::MessageId,
     scenario::{Fault, Trigger},
     trace::{Fate, MessageView, Trace},

@@ -2,15 +2,15 @@
 
 use std::iter;
 
-use coordinator_core::{
+use coordinator_design::{Assumption, Design};
+use coordinator_engine::{
     analysis::narrate,
     event::{Event, Planned},
     fault::{FAULTS, FaultInfo, Target},
-    protocol::{ProcessId, WorkOutcome, WorkOutcomeInfo},
     scenario::{Fault, Trigger},
     snapshot::{ProcessView, Rival},
 };
-use coordinator_design::{Assumption, Design};
+use coordinator_protocols::protocol::{ProcessId, WorkOutcome, WorkOutcomeInfo};
 
 use super::entries::{Around, Entry, Group, Page};
 use crate::run::{
@@ -194,7 +194,7 @@ fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> 
     }
 
     let setup = &around.run.trace.setup;
-    let fire = |timer: &coordinator_core::protocol::Timer| {
+    let fire = |timer: &coordinator_protocols::protocol::Timer| {
         let awaits =
             info.timers.get(usize::from(timer.kind)).map_or("something", |kind| &kind.awaits);
         let is_interrupt = info.is_interrupt(timer.kind);

@@ -1,12 +1,12 @@
 //! Tests that menus offer the right entries and that each entry works.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::MessageId,
     fault::{FAULTS, Nature},
-    protocol::{ProcessId, ProcessSet},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, Link, entry},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::{Act, Entry, Page, groups, on_page, only};
 use crate::run::store::{Action, MenuRequest, Selection, State};

@@ -5,7 +5,7 @@ mod plot;
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{Convention, ProtocolFamily},
 };

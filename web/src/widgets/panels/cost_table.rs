@@ -2,13 +2,11 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    analysis::{
-        costs::{Counts, MeasuredCosts, Split, SplitCosts},
-        formulas,
-    },
-    protocol::{Convention, Formula, ProtocolFamily},
+use coordinator_engine::analysis::{
+    costs::{Counts, MeasuredCosts, Split, SplitCosts},
+    formulas,
 };
+use coordinator_protocols::protocol::{Convention, Formula, ProtocolFamily};
 use yew::prelude::*;
 
 use crate::{

@@ -3,7 +3,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, event::Event, num::bounded};
+use coordinator_engine::{analysis::narrate, event::Event};
+use coordinator_protocols::num::bounded;
 use web_sys::{Element, Event as DomEvent, EventTarget};
 use yew::prelude::*;
 

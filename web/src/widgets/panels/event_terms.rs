@@ -1,12 +1,12 @@
 //! Glossary links for the current event, and a link to a related run. They appear below the event
 //! list because its rows cannot contain links.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    protocol::{OutcomeStatus, ProtocolFamily, Work},
     scenario::{Entry, entry},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{OutcomeStatus, ProtocolFamily, Work};
 use yew::prelude::*;
 
 use crate::{
@@ -123,7 +123,7 @@ fn of_message(name: &str) -> Option<&'static str> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use coordinator_core::{scenario::LIBRARY, simulate::simulate};
+    use coordinator_engine::{scenario::LIBRARY, simulate::simulate};
 
     use super::*;
     use crate::widgets::controls::term::tests::exists;

@@ -2,11 +2,11 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{OutcomeStatus, ProcessId},
     snapshot::{ProcessView, RecordView, Rival},
 };
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId};
 use yew::prelude::*;
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     scenario::{Draft, MAX_NOTE, MAX_TITLE, Notes},
     simulate::Edited,
 };

@@ -6,7 +6,7 @@ mod report;
 
 use std::{collections::BTreeSet, rc::Rc};
 
-use coordinator_core::rule_sheet::{ChangedRule, RuleId, RuleSheet, StateDiagram};
+use coordinator_explain::rule_sheet::{ChangedRule, RuleId, RuleSheet, StateDiagram};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@ mod question;
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use yew::prelude::*;
 
 use super::verdict::verdict_panel;

@@ -1,9 +1,9 @@
 //! Shows a saga as a table of steps, compensations and service states.
 
-use coordinator_core::{
-    analysis::saga_progress::{Backward, Forward, Kind, Row, SagaProgress, SagaState},
-    protocol::{Decision, ProcessId},
+use coordinator_engine::analysis::saga_progress::{
+    Backward, Forward, Kind, Row, SagaProgress, SagaState,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId};
 use yew::prelude::*;
 
 use crate::{

@@ -1,6 +1,6 @@
 //! Describes the selection and offers a button that opens its menu.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Loss, MessageId},
     snapshot::Snapshot,
     trace::Fate,

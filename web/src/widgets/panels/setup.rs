@@ -7,18 +7,19 @@ mod times;
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
+    registry::ProtocolId,
+    scenario::{Draft, Link},
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{OptionInfo, OptionKind, ProtocolInfo, WorkOutcome},
-    protocols::ProtocolId,
-    scenario::{Draft, Link},
 };
 use yew::prelude::*;
 
 use crate::{
     platform::worker::WorkerHandle,
-    routes,
-    routes::variants::offered,
+    routes::{self, variants::offered},
     run::{
         model::{run::Run, system::Family},
         store::Dispatch,

@@ -1,16 +1,16 @@
 //! Shows whether each property holds at the current step, and why.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         doubt,
         verdict::{Anomaly, Promise, Property, Ruling, has_part},
     },
     explore::SearchSettings,
     fault::Fault,
-    protocol::{Decision, ProcessId},
     simulate::Repair,
     trace::RuleStatus,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId};
 use yew::prelude::*;
 
 use crate::{

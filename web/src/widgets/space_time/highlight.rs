@@ -1,6 +1,6 @@
 //! The selection and the edge of the future, drawn above the diagram.
 
-use coordinator_core::protocol::ProcessId;
+use coordinator_protocols::protocol::ProcessId;
 use yew::prelude::*;
 
 use super::drawing;

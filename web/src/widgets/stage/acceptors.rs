@@ -4,7 +4,7 @@
 //! A program names its own variables and chooses its own quorum, so neither is known for its
 //! acceptors.
 
-use coordinator_core::protocol::{FactValue, ProcessId, ProcessSet};
+use coordinator_protocols::protocol::{FactValue, ProcessId, ProcessSet};
 use yew::prelude::*;
 
 use crate::run::model::at_cursor::AtCursor;
@@ -88,7 +88,7 @@ fn reach(at: &AtCursor) -> Option<(bool, String)> {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{
+    use coordinator_engine::{
         program::Program,
         scenario::{Draft, Link, Scenario, entry},
     };

@@ -3,7 +3,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event::TimedOut,
     trace::{Fate, Trace},
 };

@@ -10,7 +10,8 @@
 #[cfg(test)]
 mod tests;
 
-use coordinator_core::{event::MessageId, protocol::ProcessId, trace::Fate};
+use coordinator_engine::{event::MessageId, trace::Fate};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::{
     Input,

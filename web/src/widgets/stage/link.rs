@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{protocol::ProcessSet, scenario::Fault};
+use coordinator_engine::scenario::Fault;
+use coordinator_protocols::protocol::ProcessSet;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -275,7 +276,7 @@ pub(super) fn segment(Way { from, to }: &Way) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::Scenario;
+    use coordinator_engine::scenario::Scenario;
 
     use super::*;
     use crate::run::{

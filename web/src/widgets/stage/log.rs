@@ -1,6 +1,6 @@
 //! The part of a process's log that its card shows.
 
-use coordinator_core::protocol::{ProcessId, ProtocolFamily, Purpose, Role};
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily, Purpose, Role};
 use yew::prelude::*;
 
 use super::Input;

@@ -1,6 +1,6 @@
 //! A process as a card.
 
-use coordinator_core::protocol::Role;
+use coordinator_protocols::protocol::Role;
 use yew::prelude::*;
 
 use super::{

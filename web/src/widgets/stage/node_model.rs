@@ -1,12 +1,9 @@
 //! The content of a process's card as plain data, so that an unchanged card is not rendered again.
 
-use coordinator_core::{
-    analysis::verdict::Ruling,
-    event::Planned,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily, Role},
-    snapshot::Rival,
-    trace::TallyKind,
+use coordinator_engine::{
+    analysis::verdict::Ruling, event::Planned, snapshot::Rival, trace::TallyKind,
 };
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily, Role};
 
 use super::{
     Input, acceptors,

@@ -6,7 +6,8 @@ use std::{
     rc::Rc,
 };
 
-use coordinator_core::{protocol::ProcessSet, scenario::Fault};
+use coordinator_engine::scenario::Fault;
+use coordinator_protocols::protocol::ProcessSet;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

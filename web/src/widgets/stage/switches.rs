@@ -2,10 +2,8 @@
 //!
 //! They are siblings of the card, because a button cannot contain another.
 
-use coordinator_core::{
-    protocol::{ProcessId, ProtocolFamily},
-    scenario::Fault,
-};
+use coordinator_engine::scenario::Fault;
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily};
 use yew::prelude::*;
 
 use super::{Input, part::position};

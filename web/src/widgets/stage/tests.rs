@@ -2,13 +2,15 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::Event,
-    protocol::{Purpose, WorkOutcome},
-    rule_sheet::{ChangedRule, RuleSheet},
     scenario::{Draft, LIBRARY, entry},
+};
+use coordinator_explain::{
+    rule_sheet::{ChangedRule, RuleSheet},
     story::{Beat, Fix, Safeguard},
 };
+use coordinator_protocols::protocol::{Purpose, WorkOutcome};
 
 use super::{Arrangement, Content, node_model::NodeModel};
 use crate::run::{
@@ -169,7 +171,7 @@ fn a_caption_names_uncertain_as_the_picture_does() {
 
 #[test]
 fn a_shortened_reply_does_not_read_as_its_request() {
-    use coordinator_core::{scenario::entry, simulate::simulate};
+    use coordinator_engine::{scenario::entry, simulate::simulate};
 
     let trace = simulate(&entry("saga-completed").unwrap().scenario()).with_shop_names();
     let mut messages = trace.messages.iter();

@@ -1,11 +1,11 @@
 //! The timer and the tally on the card of a waiting process.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     event::Event,
-    protocol::{OutcomeStatus, ProcessId, Role, Setup},
     trace::{Tally, TallyKind},
 };
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, Role, Setup};
 
 use super::Input;
 use crate::run::{diagram::text_width, model::at_cursor::AtCursor, picture::Part};

@@ -2,11 +2,13 @@
 
 use std::ops::Range;
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Loss, MessageId},
+    trace::{Fate, MessageView},
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Phase, ProcessSet},
-    trace::{Fate, MessageView},
 };
 
 use super::Input;

@@ -1,6 +1,6 @@
 //! The texts that the label of some messages can have.
 
-use coordinator_core::{
+use coordinator_engine::{
     event::{Event, Loss, MessageId},
     trace::{Fate, MessageView, Trace},
 };

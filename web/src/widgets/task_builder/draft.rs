@@ -2,7 +2,7 @@
 
 use std::ops::Not;
 
-use coordinator_core::scenario::{Notes, Scenario, entry_of};
+use coordinator_engine::scenario::{Notes, Scenario, entry_of};
 use coordinator_learn::{
     homework::reference,
     run,
@@ -162,7 +162,7 @@ fn title_of(run: &Scenario) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{Note, Trigger};
+    use coordinator_engine::scenario::{Note, Trigger};
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use coordinator_learn::{judge::expression, task_link::TaskLink};
 use yew::prelude::*;
 

@@ -1,11 +1,10 @@
 //! Runs a model check, and reports each smaller case as soon as it is answered.
 
-use coordinator_core::{
-    checker::Progress,
-    explore::SearchSettings,
+use coordinator_checker::Progress;
+use coordinator_engine::{explore::SearchSettings, scenario::Link};
+use coordinator_explain::{
     job::{Job, JobBuilder},
     report::{NoteKind, NoteReport, SearchResult},
-    scenario::Link,
 };
 
 use super::{

@@ -1,16 +1,16 @@
 //! Removes unnecessary interventions from the runs in a report.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
     event::Event,
     explore::{Goal, Query, Symptom, Timing},
     fault::{FaultKind, Nature},
-    report::{CaseReport, CheckReport, ShrinkReport},
     scenario::{Link, Scenario},
     simulate::{anchored, simulate},
     snapshot::ProcessView,
     trace::Trace,
 };
+use coordinator_explain::report::{CaseReport, CheckReport, ShrinkReport};
 
 /// Minimises every run in a report. A run that shows a transient state, or a process that never
 /// decides, is left unchanged: only the end of a run is compared.
@@ -164,10 +164,8 @@ fn last_fault(trace: &Trace) -> Option<(FaultKind, Option<ProcessView>)> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        protocol::ProcessId,
-        scenario::{FIRST, Fault, Trigger},
-    };
+    use coordinator_engine::scenario::{FIRST, Fault, Trigger};
+    use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
 

@@ -1,20 +1,19 @@
 //! Checks Lab programs against a stage, and finds unreachable code and unnecessary log writes.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{
         Query, SearchSettings,
         writes::{Need, WriteSearch},
     },
-    lab::Span,
-    num::bounded,
     program::{Program, Reached, SetupExt},
-    protocol::Setup,
-    report::WritesReport,
 };
+use coordinator_explain::report::WritesReport;
+use coordinator_lab::Span;
 use coordinator_learn::{
     blocks::Check,
     stage::{KnownMistake, StageSearch},
 };
+use coordinator_protocols::{num::bounded, protocol::Setup};
 
 use super::{SLICE, Work, parse_scenario};
 use crate::messages::{Figures, Judged, Remark, Reply, Weighed};

@@ -1,21 +1,23 @@
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         narrate,
         verdict::{Ruling, Verdict},
     },
     explore::{Change, Goal, Grain, QueryError, QueryLimit, Symptom},
-    export::Format,
     fault::Budget,
-    lab::TEMPLATES,
     program::Program,
     scenario::{Draft, entry},
     simulate::simulate,
 };
+use coordinator_explain::{
+    export::Format,
+    report::{SearchResult, grouped},
+};
+use coordinator_lab::TEMPLATES;
 use coordinator_learn::{blocks::Check, stage::KnownMistake};
 
 use super::*;
 use crate::messages::{Checked, Remark};
-use coordinator_core::report::{SearchResult, grouped};
 
 mod notes;
 mod reductions;
@@ -215,10 +217,8 @@ fn cells_are_as_published_and_hold_their_runs() {
 
 #[test]
 fn a_run_is_shrunk_to_the_faults_that_matter() {
-    use coordinator_core::{
-        protocol::ProcessId,
-        scenario::{Fault, Trigger},
-    };
+    use coordinator_engine::scenario::{Fault, Trigger};
+    use coordinator_protocols::protocol::ProcessId;
     let scenario = entry("2pc-coordinator-crash").expect("it is in the library").scenario();
     let mut draft = scenario.draft();
     let crash = Fault::Crash(ProcessId(3));

@@ -21,7 +21,7 @@ const BATCH: usize = 200;
 /// A compiled test target.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Target {
-    /// Its package's folder and the flag that selects it in Cargo, such as `core --lib` or `tests --test=links`.
+    /// Its package's folder and the flag that selects it in Cargo, such as `lab --lib` or `tests --test=links`.
     pub(super) name: String,
     program: PathBuf,
     folder: PathBuf,

@@ -6,10 +6,9 @@
 
 use alloc::vec::Vec;
 
-use crate::{
-    protocol::{Note, ProcessId},
-    trace::Tick,
-};
+use coordinator_protocols::protocol::{Note, ProcessId};
+
+use crate::trace::Tick;
 
 /// The effects that are still provisional, and the durations of earlier ones.
 #[derive(Default)]
@@ -78,10 +77,11 @@ impl Provisional {
 mod tests {
     use alloc::{vec, vec::Vec};
 
+    use coordinator_protocols::protocol::{Convention, ProcessId, WorkOutcome};
+
     use crate::{
         analysis::costs::MeasuredCosts,
-        protocol::{Convention, ProcessId, WorkOutcome},
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::{Draft, Fault, Trigger},
         simulate::simulate,
     };

@@ -12,12 +12,10 @@ use alloc::{
     string::{String, ToString},
 };
 
+use coordinator_protocols::protocol::{Convention, Phase, ProcessSet, ProtocolFamily, Purpose};
+
 use super::MeasuredCosts;
-use crate::{
-    event::Event,
-    protocol::{Convention, Phase, ProcessSet, ProtocolFamily, Purpose},
-    trace::Trace,
-};
+use crate::{event::Event, trace::Trace};
 
 /// A count in two parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

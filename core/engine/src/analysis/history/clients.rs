@@ -1,11 +1,12 @@
 //! Follows the clients: which statement each has sent, which reply it accepted, and why it aborted.
 
-use super::{Failure, Replay, State, Verb, Wait};
-use crate::{
-    event::{Event, MessageId, Planned},
+use coordinator_protocols::{
     protocol::{Decision, ProcessId},
     vocabulary::store::StoreMessage,
 };
+
+use super::{Failure, Replay, State, Verb, Wait};
+use crate::event::{Event, MessageId, Planned};
 
 impl Replay<'_> {
     pub(super) fn at_client(&mut self, client: ProcessId, event: &Event) {

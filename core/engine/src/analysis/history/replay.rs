@@ -2,17 +2,19 @@
 
 use alloc::{collections::BTreeMap, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{Level, ProcessId, ProcessSet, Role};
+
 use super::{Failure, History, Row, State, Statement, Transaction, Verb, Version, VersionState};
 use crate::{
     event::{Event, MessageId},
     program::{Workload, workload},
-    protocol::{Level, ProcessId, ProcessSet, Role},
     trace::Trace,
 };
 
 /// A history, and the facts needed to extend it.
-pub(crate) struct Replay<'a> {
-    pub(crate) history: History,
+pub struct Replay<'a> {
+    /// The history so far.
+    pub history: History,
     pub(super) trace: &'a Trace,
     /// `None` for a user's store, of which only the notes have a known meaning.
     pub(super) level: Option<Level>,
@@ -53,7 +55,7 @@ pub(super) struct Reading {
 
 impl<'a> Replay<'a> {
     /// Starts before the first step, or returns `None` if the run is not a store's.
-    pub(crate) fn new(trace: &'a Trace) -> Option<Self> {
+    pub fn new(trace: &'a Trace) -> Option<Self> {
         let workload = Workload::of(&trace.setup)?;
         let scripts = (0..).map(ProcessId).zip(workload.transactions());
         let transactions: Vec<_> = scripts.map(|(id, script)| transaction(id, script)).collect();
@@ -85,7 +87,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Applies the next step.
-    pub(crate) fn apply(&mut self, step: u32) {
+    pub fn apply(&mut self, step: u32) {
         self.step = step;
         for event in self.trace.events_of(step) {
             match (event, event.process()) {

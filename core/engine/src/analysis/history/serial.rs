@@ -2,11 +2,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::History;
-use crate::{
-    program::Workload,
-    protocol::{ProcessId, ProcessSet},
-};
+use crate::program::Workload;
 
 /// The committed transactions, run one at a time in some order.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,12 +2,13 @@
 
 use alloc::vec::Vec;
 
-use super::{Replay, Row, Snapshot, State, Statement, Verb, Version, VersionState};
-use crate::{
-    event::{Event, MessageId},
+use coordinator_protocols::{
     protocol::{Decision, Level, Note, ProcessId, ProcessSet, Status},
     vocabulary::store::{Point, StoreFact, StoreMessage, StoreRecord},
 };
+
+use super::{Replay, Row, Snapshot, State, Statement, Verb, Version, VersionState};
+use crate::event::{Event, MessageId};
 
 impl Replay<'_> {
     /// Applies a note. A user's store can report anything, so a note that fits no statement is

@@ -2,8 +2,9 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::{History, Row, Verb, Wait};
-use crate::protocol::{ProcessId, ProcessSet};
 
 impl History {
     /// Returns the edges of the waits-for graph.
@@ -24,7 +25,7 @@ impl History {
     }
 
     /// Returns a cycle of waits that starts and ends at a transaction.
-    pub(crate) fn cycle_through(&self, start: ProcessId) -> Option<Vec<Wait>> {
+    pub fn cycle_through(&self, start: ProcessId) -> Option<Vec<Wait>> {
         let mut path = vec![];
         extend_path(&self.waits(), &mut path, start, start).then_some(path)
     }

@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::words::list;
+
 use crate::{
     fault::Nature,
     scenario::{Fault, Intervention},
-    words::list,
 };
 
 /// The number of interventions of each kind.

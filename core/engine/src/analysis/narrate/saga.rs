@@ -2,7 +2,9 @@
 
 use alloc::{format, string::String};
 
-use crate::{program::SetupExt, protocol::Note, trace::Trace};
+use coordinator_protocols::protocol::Note;
+
+use crate::{program::SetupExt, trace::Trace};
 
 /// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {

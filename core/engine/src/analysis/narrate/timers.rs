@@ -10,7 +10,7 @@ use crate::{
 
 /// Describes a timeout as a predicate, such as `times out waiting for votes`. It quotes the timer of
 /// a program in another language, whose name need not be a noun.
-pub(crate) fn timeout_in(trace: &Trace, timer: u8) -> String {
+pub fn timeout_in(trace: &Trace, timer: u8) -> String {
     let info = trace.scenario.info();
     if trace.setup.program().is_some_and(Program::is_external) && !info.is_interrupt(timer) {
         format!("times out on its timer “{}”", awaited(info, timer))

@@ -2,11 +2,9 @@
 
 use alloc::{format, string::String};
 
-use crate::{
-    analysis::verdict,
-    protocol::{Decision, Note, ProcessId},
-    trace::Trace,
-};
+use coordinator_protocols::protocol::{Decision, Note, ProcessId};
+
+use crate::{analysis::verdict, trace::Trace};
 
 /// Describes a note, or returns `None` if it is not worth reporting.
 pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<String> {

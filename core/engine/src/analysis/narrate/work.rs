@@ -2,10 +2,9 @@
 
 use alloc::{format, string::String};
 
-use crate::{
-    program::SetupExt,
-    protocol::{Setup, Work, WorkOutcome},
-};
+use coordinator_protocols::protocol::{Setup, Work, WorkOutcome};
+
+use crate::program::SetupExt;
 
 pub(super) fn began(setup: &Setup, name: &str, work: Work) -> String {
     let (does, step) = match work {

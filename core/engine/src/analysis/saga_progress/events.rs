@@ -2,13 +2,16 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{ProcessId, ProcessSet, Role, Setup},
+    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord, ids},
+};
+
 use super::{makes, option};
 use crate::{
     event::{Event, Planned},
-    protocol::{ProcessId, ProcessSet, Role, Setup},
     snapshot::Snapshot,
     trace::{Fate, Trace},
-    vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord, ids},
 };
 
 /// The events of a choreography at one point in a run.

@@ -3,14 +3,17 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{Note, ProcessId},
+    vocabulary::saga::{Call, SagaRecord, ids},
+};
+
 use super::makes;
 use crate::{
     event::{Event, Planned},
     fault::Fault,
-    protocol::{Note, ProcessId},
     snapshot::Snapshot,
     trace::Trace,
-    vocabulary::saga::{Call, SagaRecord, ids},
 };
 
 /// The key of a request at a service.

@@ -2,14 +2,17 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::Phase,
+    vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},
+};
+
 use super::{Backward, Forward, Row, SagaProgress};
 use crate::{
     analysis::workflow_progress::called,
     event::{Event, MessageId},
     program::SetupExt,
-    protocol::Phase,
     trace::Trace,
-    vocabulary::saga::{Answer, COMPENSATING, Call, EXECUTING, SagaMessage},
 };
 
 /// The requests for a step and for its compensation.

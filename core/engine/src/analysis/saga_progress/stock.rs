@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use super::{SagaProgress, SagaState, option};
-use crate::{
-    event::Event,
+use coordinator_protocols::{
     protocol::{Decision, FactValue, Note, ProcessId, Status, WorkOutcome},
-    trace::Trace,
     vocabulary::saga::{STOCK_FACT, ids},
 };
+
+use super::{SagaProgress, SagaState, option};
+use crate::{event::Event, trace::Trace};
 
 /// The stock of a checkout at one point in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,17 +6,17 @@ mod observations;
 mod reason;
 mod votes;
 
-pub(super) use observations::Observations;
-pub(crate) use reason::no_forgetting;
-pub use reason::{AtomicCommitReason, NonTriviality};
-pub(super) use votes::has_read_vote;
+use coordinator_protocols::protocol::{Decision, ProtocolFamily, Role, Setup};
 
 use super::{
     PropertyKind::{Both, Liveness, Safety},
     Reason, Termination, Unfinished,
     rule::{Future, Rule},
 };
-use crate::protocol::{Decision, ProtocolFamily, Role, Setup};
+pub(super) use observations::Observations;
+pub use reason::no_forgetting;
+pub use reason::{AtomicCommitReason, NonTriviality};
+pub(super) use votes::has_read_vote;
 
 const COUNT: usize = ProtocolFamily::AtomicCommit.info().properties.len();
 

@@ -1,17 +1,17 @@
 //! The behaviours of a user's protocol that can hide a violation from the rules.
 
-use crate::protocol::Role;
+use coordinator_protocols::protocol::Role;
 
 /// The blind spots that one or more runs have had. Each gives a pass a caveat or a warning.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct BlindSpots {
+pub struct BlindSpots {
     /// The role of a process that has left the transaction without ever entering a decided state,
     /// although its decision matters. It may have acted on an outcome that no rule has seen, because
     /// a kit reports only the last state of a handler.
-    pub(crate) undeclared_decider: Option<Role>,
+    pub undeclared_decider: Option<Role>,
     /// The role of a saga's leader that has recorded the effect of a step. It records only the
     /// effects that it has heard of, so no rule sees a step whose reply is lost.
-    pub(crate) second_hand_recorder: Option<Role>,
+    pub second_hand_recorder: Option<Role>,
 }
 
 impl BlindSpots {

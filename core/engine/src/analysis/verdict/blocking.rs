@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{FactValue, OptionInfo, ProcessId, ProcessSet};
+
 use super::{Unrepaired, faults::Faults, subject};
 use crate::{
     analysis::{help::Help, shortage::Shortage},
-    protocol::{FactValue, OptionInfo, ProcessId, ProcessSet},
     trace::Trace,
 };
 
@@ -40,7 +41,7 @@ pub struct Bound {
 
 impl Bound {
     /// Returns the first bound that a running process has reached.
-    pub(crate) fn reached(trace: &Trace, cursor: u32) -> Option<Self> {
+    pub fn reached(trace: &Trace, cursor: u32) -> Option<Self> {
         let snapshot = trace.snapshot(cursor);
         let up = trace.setup.ids().zip(&snapshot.processes).filter(|(_, view)| view.up);
         up.flat_map(|(id, view)| view.status.facts.iter().map(move |fact| (id, &fact.value)))

@@ -1,6 +1,6 @@
 //! Records when each process or transaction first committed and first aborted.
 
-use crate::protocol::Decision;
+use coordinator_protocols::protocol::Decision;
 
 /// The first commit and first abort of a process or transaction. Both are set only if a decision
 /// was reversed, and both count towards uniform agreement.

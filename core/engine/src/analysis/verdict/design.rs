@@ -4,12 +4,10 @@
 use alloc::{format, string::String, vec, vec::Vec};
 
 use coordinator_design::{Design, Halt, RuleKind};
+use coordinator_protocols::protocol::{DESIGN_RULES, ProcessSet, PropertyInfo};
 
 use super::{Blocking, Property, PropertySet, RUNS, Reason, Ruling, Verdict};
-use crate::{
-    protocol::{DESIGN_RULES, ProcessSet, PropertyInfo},
-    trace::{DesignRun, End, RuleStatus, Trace},
-};
+use crate::trace::{DesignRun, End, RuleStatus, Trace};
 
 /// Judges the first `cursor` steps of a design's run. Returns `None` if the trace has no record of
 /// its rules.
@@ -56,7 +54,7 @@ pub(super) fn verdict(trace: &Trace, design: &Design, cursor: u32) -> Option<Ver
 }
 
 /// Returns a clause that says why a whole run leaves a rule pending.
-pub(crate) fn undecided_because(trace: &Trace) -> String {
+pub fn undecided_because(trace: &Trace) -> String {
     let last = trace.snapshot(trace.len());
     let down = trace.setup.ids().find(|id| !last.processes[id.index()].up);
     let why = match (down, trace.end) {
@@ -73,7 +71,7 @@ pub(crate) fn undecided_because(trace: &Trace) -> String {
 
 /// Returns a sentence with a leading space if a fault before the cursor contradicts an assumption.
 /// Otherwise returns an empty string.
-pub(crate) fn caveat(trace: &Trace, cursor: u32) -> String {
+pub fn caveat(trace: &Trace, cursor: u32) -> String {
     let found = trace.design_run().and_then(DesignRun::contradiction).filter(|it| it.0 < cursor);
     let role = found.map(|it| &trace.setup.processes[it.1].name);
     role.map(|it| format!(" The run has a fault that the assumptions of {it} rule out."))

@@ -6,11 +6,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{Names, ProcessId, ProcessSet, ProtocolInfo};
+
 use super::NonTriviality;
-use crate::{
-    event::Event,
-    protocol::{Names, ProcessId, ProcessSet, ProtocolInfo},
-};
+use crate::event::Event;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Disturbance {

@@ -2,8 +2,10 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::ProcessSet;
+
 use super::subject;
-use crate::{event::Event, protocol::ProcessSet, trace::Trace};
+use crate::{event::Event, trace::Trace};
 
 /// The crashes and cuts currently in effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

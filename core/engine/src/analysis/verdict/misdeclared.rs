@@ -5,13 +5,16 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{
+    Note, OutcomeStatus, ProcessId, ProcessSet, Role, Work, WorkOutcome,
+};
+
 use super::{
     AtomicCommitReason as Commit, HalfDone, Reason, SagaReason as Saga, Termination, Unfinished,
 };
 use crate::{
     event::Event,
     program::{Program, RunKind, SetupExt},
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Role, Work, WorkOutcome},
     trace::Trace,
 };
 

@@ -2,6 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{
+    DESIGN_RULES, Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo,
+    ProtocolFamily, ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
+};
 use coordinator_workflow::TaskSet;
 
 use super::{
@@ -15,10 +19,6 @@ use super::{
 use crate::{
     event::{Event, Loss, MessageId},
     program::{RunKind, SetupExt},
-    protocol::{
-        DESIGN_RULES, Decision, Names, OutcomeStatus, ProcessId, ProcessSet, PropertyInfo,
-        ProtocolFamily, ProtocolInfo, Purpose, Role, Setup, WorkOutcome,
-    },
 };
 
 /// A summary of the events so far, with enough information to evaluate every property.
@@ -217,7 +217,7 @@ impl Monitor {
 
     /// Returns the properties that are judged. RUNS comes first, because other violations may
     /// follow from it.
-    pub(crate) fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
+    pub fn properties(&self) -> Vec<(PropertyInfo, PropertyKind)> {
         let runs = self.program.map(|_| (RUNS, PropertyKind::Safety)).into_iter();
         if self.design.is_some() {
             return runs
@@ -268,7 +268,7 @@ impl Monitor {
     }
 
     /// Returns the properties that are violated whatever happens later.
-    pub(crate) fn violated(&self, setup: &Setup) -> PropertySet {
+    pub fn violated(&self, setup: &Setup) -> PropertySet {
         self.design.unwrap_or_else(|| self.with_ruling(setup, Future::Open, Ruling::Violated))
     }
 
@@ -333,7 +333,7 @@ impl Monitor {
     }
 
     /// Returns the behaviours so far that can hide a violation.
-    pub(crate) fn blind_spots(&self) -> BlindSpots {
+    pub fn blind_spots(&self) -> BlindSpots {
         let none = BlindSpots::default();
         match &self.memory {
             Memory::AtomicCommit(observed) => {

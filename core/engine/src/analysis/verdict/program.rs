@@ -2,12 +2,10 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{Fact, FactValue, Note, ProcessId, PropertyInfo};
+
 use super::Ruling;
-use crate::{
-    event::Event,
-    protocol::{Fact, FactValue, Note, ProcessId, PropertyInfo},
-    trace::Trace,
-};
+use crate::{event::Event, trace::Trace};
 
 pub(crate) const RUNS: PropertyInfo =
     PropertyInfo { id: "RUNS", name: "the program runs without failing" };
@@ -66,7 +64,7 @@ impl ProgramReason {
 
 /// Describes a runtime error, continuing a sentence such as "C fails". A program in another
 /// language has no column, may have no line, and reports its message as a fact of the process.
-pub(crate) fn failure(
+pub fn failure(
     trace: &Trace,
     process: ProcessId,
     (line, column): (u32, u32),

@@ -1,7 +1,8 @@
 //! Types for defining properties.
 
+use coordinator_protocols::protocol::{ProcessSet, Setup};
+
 use super::{Bound, Reason};
-use crate::protocol::{ProcessSet, Setup};
 
 /// The definition of a property: a function from observations `O` to the reason for its ruling.
 ///
@@ -12,7 +13,7 @@ pub(super) type Rule<O> = (PropertyKind, fn(&O, &Setup, Future) -> Reason);
 
 /// The classification of a property as safety, liveness or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PropertyKind {
+pub enum PropertyKind {
     /// The property is violated when a forbidden event occurs.
     Safety,
     /// The property is violated when a required event never occurs.

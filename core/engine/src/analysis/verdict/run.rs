@@ -2,12 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ProcessSet, PropertyInfo, ProtocolFamily};
+
 use super::{Blocking, Bound, Monitor, Property, Reason, Verdict, rule::Future};
-use crate::{
-    event::Event,
-    protocol::{ProcessSet, PropertyInfo, ProtocolFamily},
-    trace::Trace,
-};
+use crate::{event::Event, trace::Trace};
 
 /// Judges the first `cursor` steps of a run by its default properties and by those in `ids`.
 pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
@@ -87,7 +85,7 @@ impl Monitor {
     }
 
     /// Returns the monitor after `cursor` steps that also judges the properties with these ids.
-    pub(crate) fn asked_at(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
+    pub fn asked_at(trace: &Trace, cursor: u32, ids: &[&str]) -> Self {
         let mut monitor = Self::new(trace.scenario.info(), &trace.setup).asking(ids);
         monitor.design = super::design::violated(trace, 0);
         for step in 0..cursor.min(trace.len()) {
@@ -97,7 +95,7 @@ impl Monitor {
     }
 
     /// Observes the next step of a run.
-    pub(crate) fn see_step(&mut self, trace: &Trace, step: u32) {
+    pub fn see_step(&mut self, trace: &Trace, step: u32) {
         self.design = super::design::violated(trace, step + 1);
         if trace.steps[step as usize].is_idle_timeout {
             self.wait();

@@ -10,9 +10,7 @@ mod observations;
 mod reason;
 mod steps;
 
-pub(super) use observations::Observations;
-pub use reason::SagaReason;
-pub use steps::{HalfDone, Place, StepCounts};
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::{
     NonTriviality,
@@ -20,7 +18,9 @@ use super::{
     Reason, Termination, Unfinished,
     rule::{Future, Rule},
 };
-use crate::protocol::ProtocolFamily;
+pub(super) use observations::Observations;
+pub use reason::SagaReason;
+pub use steps::{HalfDone, Place, StepCounts};
 
 const COUNT: usize = ProtocolFamily::Saga.info().properties.len();
 

@@ -8,8 +8,9 @@
 //! moment report it. They may also report it when the two sides were true at different times, so a
 //! report is only a suspicion, to be confirmed by the simulator.
 
+use coordinator_protocols::protocol::{ProtocolFamily, Role};
+
 use super::{BlindSpots, Monitor, PropertySet};
-use crate::protocol::{ProtocolFamily, Role};
 
 // Without this, a new rule that compares processes would be proved without ever being checked.
 const _: () = assert!(

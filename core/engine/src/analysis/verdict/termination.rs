@@ -3,13 +3,10 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{ProcessSet, WorkOutcome};
+
 use super::{Bound, Ruling, Unrepaired, faults::Faults, rule::Future, subject};
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::{ProcessSet, WorkOutcome},
-    trace::Trace,
-};
+use crate::{event::Event, program::SetupExt, trace::Trace};
 
 /// The reason for a ruling on termination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

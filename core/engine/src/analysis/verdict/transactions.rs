@@ -11,23 +11,20 @@ mod read_back;
 mod reason;
 mod versions;
 
-pub use anomaly::{Anomaly, Occurrence};
-pub use conflicts::Conflict;
-use judged::Judged;
-pub(super) use observations::Observations;
-pub use promise::Promise;
-pub use reason::TransactionReason;
+use coordinator_protocols::protocol::{ANOMALIES, Decision, ProtocolFamily, Setup};
 
 use super::{
     PropertyKind::{Liveness, Safety},
     Reason, Ruling, Termination,
     rule::Rule,
 };
-use crate::{
-    program::SetupExt,
-    protocol::{ANOMALIES, Decision, ProtocolFamily, Setup},
-    trace::Trace,
-};
+use crate::{program::SetupExt, trace::Trace};
+pub use anomaly::{Anomaly, Occurrence};
+pub use conflicts::Conflict;
+use judged::Judged;
+pub(super) use observations::Observations;
+pub use promise::Promise;
+pub use reason::TransactionReason;
 
 const COUNT: usize = ProtocolFamily::Transactions.info().properties.len() + ANOMALIES.len() + 1;
 
@@ -113,7 +110,7 @@ fn read_your_writes(observed: &Observations, setup: &Setup) -> TransactionReason
 }
 
 /// Returns the name of a key in the run's script.
-pub(crate) fn key(trace: &Trace, key: u8) -> &str {
+pub fn key(trace: &Trace, key: u8) -> &str {
     if trace.setup.workload().is_some() {
         return trace.setup.key_name(key);
     }

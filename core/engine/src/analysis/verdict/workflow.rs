@@ -6,17 +6,14 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{Decision, Note, PropertyInfo, ProtocolFamily, Setup};
 use coordinator_workflow::{Completion, TaskId, TaskSet};
 
 use super::{
     HalfDone, Place, PropertyKind, SagaReason, StepCounts, Termination, Unfinished, faults::Faults,
     rule::Future,
 };
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::{Decision, Note, PropertyInfo, ProtocolFamily, Setup},
-};
+use crate::{event::Event, program::SetupExt};
 
 const SAGA: &[PropertyInfo] = ProtocolFamily::Saga.info().properties;
 

@@ -8,11 +8,10 @@
 use alloc::vec::Vec;
 use core::iter;
 
+use coordinator_protocols::protocol::{Level, Operation};
+
 use super::Remedy;
-use crate::{
-    program::Workload,
-    protocol::{Level, Operation},
-};
+use crate::program::Workload;
 
 /// The lock requests of each transaction of a script, in order.
 #[derive(Clone)]

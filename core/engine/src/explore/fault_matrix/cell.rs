@@ -2,11 +2,10 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
+use coordinator_checker::{Limits, Progress};
+
 use super::{FaultClass, Row};
-use crate::{
-    checker::{Limits, Progress},
-    explore::{Exploration, Goal, Query, QueryError, QueryResult, Witness, explore},
-};
+use crate::explore::{Exploration, Goal, Query, QueryError, QueryResult, Witness, explore};
 
 /// The results found so far for one cell of the fault matrix.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,12 +2,13 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, WorkOutcome};
+
 use super::plan::Size;
 use crate::{
     analysis::verdict::Monitor,
     event::Event,
     explore::{Query, smaller_case::FEWEST},
-    protocol::{BROADCAST_SHIFT, Decision, WorkOutcome},
     scenario::{Draft, Scenario},
     simulate::simulate,
 };

@@ -2,15 +2,15 @@
 
 use alloc::{boxed::Box, collections::BTreeSet};
 
+use coordinator_protocols::protocol::{
+    Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work, WorkOutcome,
+};
+
 use crate::{
     analysis::verdict::RUNS,
     event::Event,
     explore::{Query, Target, Witness, early_timeouts::has_early_timeout, with_refusals},
     fault::FaultKind,
-    protocol::{
-        Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work,
-        WorkOutcome,
-    },
     scenario::{Draft, Scenario, entry, entry_of},
     simulate::simulate,
 };
@@ -19,19 +19,23 @@ use crate::{
 const MAX_MISSING: usize = 4;
 
 /// A run that violates a property.
-pub(crate) struct Failure {
+pub struct Failure {
     /// The search that has found the run, or else the query of the replayed scenario.
-    pub(crate) query: Query,
-    pub(crate) run: Box<Witness>,
-    pub(crate) source: Source,
+    pub query: Query,
+    /// The run that violates a property.
+    pub run: Box<Witness>,
+    /// The origin of the run.
+    pub source: Source,
 }
 
 /// The origin of a failing run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Source {
+pub enum Source {
+    /// The scenario that the check was given.
     GivenRun,
     /// The library's example of the mistake with this id, which the options make.
     Example(&'static str),
+    /// A search of the plan.
     Search,
 }
 
@@ -127,14 +131,14 @@ impl Failure {
 
 /// Returns the mistakes that keep a scenario from passing. Taking no locks is also an isolation
 /// level, at which a user asks only about their own script.
-pub(crate) fn judged_mistakes(scenario: &Scenario) -> impl Iterator<Item = &'static MistakeInfo> {
+pub fn judged_mistakes(scenario: &Scenario) -> impl Iterator<Item = &'static MistakeInfo> {
     let is_level =
         scenario.has_own_script() && Level::of(&scenario.setup()) == Some(Level::NoIsolation);
     scenario.protocol.mistakes(scenario.options).filter(move |_| !is_level)
 }
 
 /// Returns whether a scenario is a particular run, rather than just a protocol with its settings.
-pub(crate) fn is_run(scenario: &Scenario) -> bool {
+pub fn is_run(scenario: &Scenario) -> bool {
     !scenario.is_undisturbed() || !scenario.notes.title.is_empty() || entry_of(scenario).is_some()
 }
 

@@ -3,9 +3,10 @@
 //! All faults at once would make too many states, so each row combines a few, mostly in a small
 //! case. The order is that of the simplest cause: the first row that finds a violation reports it.
 
+use coordinator_protocols::protocol::{Assumption, ProtocolFamily};
+
 use crate::{
     explore::{Budget, Goal, Timing},
-    protocol::{Assumption, ProtocolFamily},
     scenario::Scenario,
 };
 

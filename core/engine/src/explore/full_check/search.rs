@@ -2,10 +2,11 @@
 
 use alloc::boxed::Box;
 
+use coordinator_checker::Progress;
+
 use super::plan::Row;
 use crate::{
     analysis::verdict::BlindSpots,
-    checker::Progress,
     explore::{
         Exploration, Query, QueryLimit, QueryResult,
         progress::NO_PROGRESS,
@@ -18,7 +19,8 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlannedSearch {
     pub(super) row: Row,
-    pub(crate) query: Query,
+    /// The scenario, the faults and the goal to search.
+    pub query: Query,
     /// The limit on all the work of the search, in states.
     pub(super) budget: u32,
     /// Whether the check is inconclusive unless this search finishes.
@@ -28,8 +30,10 @@ pub struct PlannedSearch {
 /// A [`PlannedSearch`] with its result.
 #[derive(Clone, Debug)]
 pub struct FinishedSearch {
-    pub(crate) planned: PlannedSearch,
-    pub(crate) result: QueryResult,
+    /// The search as it was planned.
+    pub planned: PlannedSearch,
+    /// The result with which it ended.
+    pub result: QueryResult,
     pub(crate) progress: Progress,
     pub(super) blind_spots: BlindSpots,
     pub(super) reached: Reached,

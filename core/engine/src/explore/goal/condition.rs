@@ -2,10 +2,11 @@
 
 use alloc::{borrow::Cow, format, string::String};
 
-use super::state_name;
-use crate::protocol::{
+use coordinator_protocols::protocol::{
     Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Setup, Status,
 };
+
+use super::state_name;
 
 /// A condition on the processes that are up after a step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -6,6 +6,11 @@
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, WorkOutcome},
+};
+
 use super::{graph::Move, minimise::renamed, model::State, search::Space};
 use crate::{
     explore::{
@@ -16,8 +21,6 @@ use crate::{
         shrink,
     },
     fault::Fault,
-    num::bounded,
-    protocol::{ProcessId, WorkOutcome},
     scenario::{Draft, WorkOutcomes},
 };
 

@@ -7,11 +7,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::num::bounded;
+
 use super::{graph::Graph, model::State};
-use crate::{
-    explore::{reduction::bits, schedules::Interner},
-    num::bounded,
-};
+use crate::explore::{reduction::bits, schedules::Interner};
 
 /// The end of a list, and the parent of the initial state.
 const NONE: u32 = u32::MAX;

@@ -11,18 +11,21 @@
 
 use alloc::{rc::Rc, vec, vec::Vec};
 
+use coordinator_checker::Headroom;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, Setup, Work, WorkOutcome},
+};
+
 use super::Claim;
 use crate::{
     analysis::verdict::{Monitor, Summary},
-    checker::Headroom,
     event::Event,
     explore::{
         Query, Target,
         reduction::{Future, Tables, Transition},
         schedules::{Activity, Interner, Memo, Stimulus},
     },
-    num::bounded,
-    protocol::{ProcessId, Setup, Work, WorkOutcome},
 };
 
 /// The limit on the moves of all processes together, and on those from one state. A handler with

@@ -16,13 +16,12 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::num::bounded;
+
 use super::graph::{Graph, Move, Vertex};
-use crate::{
-    explore::{
-        reduction::equivalence::{first_states, refine},
-        schedules::Interner,
-    },
-    num::bounded,
+use crate::explore::{
+    reduction::equivalence::{first_states, refine},
+    schedules::Interner,
 };
 
 /// The classes into which [`minimise`] has merged the original graph.

@@ -3,6 +3,8 @@
 use alloc::{boxed::Box, collections::BinaryHeap, rc::Rc, vec, vec::Vec};
 use core::cmp::Reverse;
 
+use coordinator_checker::{Headroom, Limit, Progress, SearchOutcome};
+
 use super::{
     Claim, counterexample,
     cover::Cover,
@@ -14,7 +16,6 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, Conflicts, PropertySet},
-    checker::{Headroom, Limit, Progress, SearchOutcome},
     explore::{Query, QueryLimit, QueryResult, Target, progress::NO_PROGRESS, reduction::Tables},
 };
 

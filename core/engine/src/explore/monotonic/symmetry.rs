@@ -7,23 +7,24 @@
 //!
 //! In Paxos Commit this finds that the participants are alike, except an initiator. The acceptors
 //! are not: a leader resolves conflicting reports about one ballot in the order of the acceptors. A
-//! protocol whose [`rename_message`](crate::protocol::Protocol::rename_message) is missing or wrong
+//! protocol whose [`rename_message`](coordinator_protocols::protocol::Protocol::rename_message) is missing or wrong
 //! only loses the reduction.
 //!
 //! A global monitor names processes in ways that the graph does not show, so it rules out symmetry.
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Names, ProcessId},
+};
+
 use super::{
     graph::{Builder, Graph, Move, Vertex},
     minimise::{Classes, equivalent_states, renamed},
     model::State,
 };
-use crate::{
-    explore::reduction::bits,
-    num::bounded,
-    protocol::{Names, ProcessId},
-};
+use crate::explore::reduction::bits;
 
 /// The limit on the number of permutations, which is reached with six equivalent processes.
 const MAX_PERMUTATIONS: usize = 720;
@@ -224,14 +225,15 @@ fn generated(identity: &Permutation, generators: &[Permutation]) -> Option<Vec<P
 
 #[cfg(test)]
 mod tests {
+    use coordinator_protocols::protocol::WorkOutcome;
+
     use crate::{
         explore::{
             Budget, Query, Target,
             monotonic::{Claim, graph::Builder, search::Space},
             reduction::Tabulation,
         },
-        protocol::WorkOutcome,
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::Draft,
     };
 

@@ -14,8 +14,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::num::bounded;
+
 use super::{graph::Move, model::State, search::Space};
-use crate::{explore::reduction::bits, num::bounded, simulate::Random};
+use crate::{explore::reduction::bits, simulate::Random};
 
 /// The number of walks from one combination, and the number of moves in each.
 const MAX_WALKS: u32 = 200;

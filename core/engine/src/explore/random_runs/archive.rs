@@ -7,10 +7,11 @@
 use alloc::vec::Vec;
 use core::iter::successors;
 
+use coordinator_protocols::num::bounded;
+
 use super::walker::State;
 use crate::{
     explore::schedules::{Interner, Move, Packed},
-    num::bounded,
     simulate::Random,
 };
 

@@ -6,8 +6,9 @@
 
 use alloc::{collections::BTreeSet, vec::Vec};
 
+use coordinator_checker::{Model, Path};
+
 use crate::{
-    checker::{Model, Path},
     explore::schedules::{Move, Packed, ScheduleStep},
     fault::FaultKind,
     simulate::Random,

@@ -1,7 +1,7 @@
 //! Sets of small numbers as slices of words, so that many sets of one width can share an
 //! allocation.
 
-use crate::num::bounded;
+use coordinator_protocols::num::bounded;
 
 /// Returns the number of words in a set of numbers below `bound`. It is never 0.
 pub(in crate::explore) const fn words(bound: usize) -> usize {

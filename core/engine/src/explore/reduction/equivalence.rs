@@ -11,10 +11,11 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{FactValue, ProcessId, ProcessSet, Setup};
+
 use super::{Automaton, Class, Future, Transition, dead_messages::LiveMessages};
 use crate::{
     explore::schedules::{Activity, Interner, NodeView, Processes, Stimulus},
-    protocol::{FactValue, ProcessId, ProcessSet, Setup},
     world::unobserved,
 };
 

@@ -8,13 +8,18 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_checker::Headroom;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, Setup, Work, WorkOutcome},
+};
+
 use super::{
     Future, Label, Table, Tables, Transition,
     equivalence::{Unmerged, appearance},
 };
 use crate::{
     analysis::verdict::Monitor,
-    checker::Headroom,
     event::Event,
     explore::{
         Grain, Query, QueryLimit, Timing,
@@ -24,9 +29,7 @@ use crate::{
         },
     },
     fault::{Budget, FAULTS},
-    num::bounded,
     program::Reached,
-    protocol::{ProcessId, Setup, Work, WorkOutcome},
     snapshot::Rival,
 };
 

@@ -3,13 +3,14 @@
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 use core::hash::{Hash, Hasher};
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Runnable, Setup, Status};
+
 use super::{Envelope, Target};
 use crate::{
     analysis::verdict::Monitor,
     fault::Budget,
     goal::StateView,
     program::AttemptHorizons,
-    protocol::{Decision, ProcessId, ProcessSet, Runnable, Setup, Status},
     world::{Node, unobserved},
 };
 

@@ -2,15 +2,13 @@
 
 use alloc::{vec, vec::Vec};
 
-use crate::{
-    explore::QueryError,
-    fault::Budget,
-    protocol::{ProcessId, ProcessSet, Setup},
-};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
+use crate::{explore::QueryError, fault::Budget};
 
 /// The maximum number of machines for which all partitions are tried. Beyond it, only single
 /// machines are isolated.
-pub(crate) const MAX_SPLIT_MACHINES: usize = 8;
+pub const MAX_SPLIT_MACHINES: usize = 8;
 /// The maximum number of machines in a search with partial cuts. Six machines already allow 903
 /// cuts.
 const MAX_PARTIAL_MACHINES: usize = 6;

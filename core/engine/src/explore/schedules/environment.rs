@@ -3,6 +3,8 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, Names, ProcessId, ProcessSet, Setup};
+
 use super::{
     cuts::Cut,
     interner::{Interner, Memo},
@@ -12,7 +14,6 @@ use crate::{
     analysis::verdict::{BlindSpots, Monitor, PropertySet},
     event::{Event, Loss, MessageId},
     fault::{Budget, FAULTS, FaultKind},
-    protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
 };
 
 /// The state that processes cannot observe.

@@ -3,13 +3,10 @@
 use alloc::{boxed::Box, vec::Vec};
 use core::hash::{BuildHasher, Hash};
 
+use coordinator_checker::State as _;
+use coordinator_protocols::num::{bounded, low_half};
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
-
-use crate::{
-    checker::State as _,
-    num::{bounded, low_half},
-};
 
 /// A set of values, numbered from zero.
 #[derive(Clone)]

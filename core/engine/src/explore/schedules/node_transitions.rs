@@ -3,16 +3,13 @@
 
 use alloc::{boxed::Box, vec::Vec};
 
+use coordinator_protocols::protocol::{Names, ProcessId, ProcessSet, Setup};
+
 use super::{
     interner::{Interner, Memo},
     processes::{Beginning, NodeView, Reaction, SharedProcesses, Stimulus},
 };
-use crate::{
-    analysis::verdict::Monitor,
-    event::Event,
-    program::Reached,
-    protocol::{Names, ProcessId, ProcessSet, Setup},
-};
+use crate::{analysis::verdict::Monitor, event::Event, program::Reached};
 
 /// A transition of one process and its visible effects.
 pub(super) struct Change {
@@ -83,7 +80,7 @@ impl NodeTransitions {
 
     /// Returns the ids of all messages so far.
     pub(super) fn envelopes(&self) -> core::ops::Range<u32> {
-        0..crate::num::bounded(self.ends.len())
+        0..coordinator_protocols::num::bounded(self.ends.len())
     }
 
     /// Returns the sender and receiver of a message.

@@ -1,6 +1,11 @@
 //! Computes the obligations of a state: the things that must still happen. They are the input of
 //! the liveness check.
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{FactValue, ProcessId, ProcessSet},
+};
+
 use super::{Move, NETWORK, REST, Row, ScheduleStep, Schedules, processes::Activity};
 use crate::{
     analysis::{
@@ -8,8 +13,6 @@ use crate::{
         verdict::{Monitor, PropertySet},
     },
     explore::Target,
-    num::bounded,
-    protocol::{FactValue, ProcessId, ProcessSet},
 };
 
 /// Things that have to happen eventually, as bits. In a search for blocked processes the low 32

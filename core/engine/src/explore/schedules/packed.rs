@@ -3,16 +3,16 @@
 use alloc::{format, string::String, vec::Vec};
 use core::{fmt, hash::BuildHasher};
 
+use coordinator_checker::{Invariant, Model, Path};
+use coordinator_protocols::protocol::ProcessSet;
 use rustc_hash::FxBuildHasher;
 
 use super::{
     EnvironmentStep, FIRST, INEXACT, Obligations, Row, ScheduleStep, Schedules, Stimulus, node,
 };
 use crate::{
-    checker::{Invariant, Model, Path},
     explore::replay::{Plan, Planned},
     fault::Fault,
-    protocol::ProcessSet,
 };
 
 /// A transition between two states.

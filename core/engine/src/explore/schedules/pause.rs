@@ -4,11 +4,9 @@
 //! the orchestrator may complete a saga between a service's `send DONE` and its `force did`. A
 //! handler therefore pauses after a visible event if the timing of a remaining effect matters.
 
-use crate::{
-    event::Event,
-    protocol::{Effect, Hooks, MessageInfo, Note, OutcomeStatus, Status},
-    world::Node,
-};
+use coordinator_protocols::protocol::{Effect, Hooks, MessageInfo, Note, OutcomeStatus, Status};
+
+use crate::{event::Event, world::Node};
 
 /// Returns whether others may act before the next effect of a process that has just caused these
 /// events.

@@ -4,13 +4,16 @@
 use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
 
+use coordinator_protocols::protocol::{
+    Names, ProcessId, ProcessSet, Setup, Status, Work, WorkOutcome,
+};
+
 use super::repeated_records::CappedLog;
 use crate::{
     event::Event,
     explore::{query::Query, replay::Plan},
     fault::{Budget, DiskFault},
     program::Reached,
-    protocol::{Names, ProcessId, ProcessSet, Setup, Status, Work, WorkOutcome},
     scenario::{Invalid, Scenario},
     snapshot::Rival,
 };
@@ -49,7 +52,7 @@ pub(in crate::explore) enum Stimulus {
     /// The message with this id arrives.
     Receive(u32),
     /// Local work ends with the result that a vote or a fault prescribes. A refusal becomes a
-    /// success if the process has no [refusals left](crate::protocol::RefusalsLeft).
+    /// success if the process has no [refusals left](coordinator_protocols::protocol::RefusalsLeft).
     Finish(Work, WorkOutcome),
     /// A timer fires.
     Fire(u8),

@@ -4,6 +4,11 @@
 use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
 
+use coordinator_protocols::protocol::{
+    Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId, ProcessSet, RefusalsLeft,
+    Runnable, Setup, Work, WorkOutcome,
+};
+
 use super::{
     interner::Interner,
     pause::{pauses, splits_broadcast},
@@ -22,10 +27,6 @@ use crate::{
     },
     fault::{Budget, Fault},
     program::{self, AttemptHorizons, Reached, SetupExt, wire::EXTERNAL},
-    protocol::{
-        Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId, ProcessSet, RefusalsLeft,
-        Runnable, Setup, Work, WorkOutcome,
-    },
     scenario::{Invalid, Scenario},
     world::{Action, Node, World},
 };

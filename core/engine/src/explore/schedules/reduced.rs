@@ -11,13 +11,12 @@
 
 use alloc::{rc::Rc, vec::Vec};
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::{
     FIRST, NETWORK, Row, Schedules, environment::EnvironmentStep, node, timing::TimerRule,
 };
-use crate::{
-    explore::reduction::{Future, Tables},
-    protocol::{ProcessId, ProcessSet},
-};
+use crate::explore::reduction::{Future, Tables};
 
 /// The reductions that a model applies.
 #[derive(Clone)]
@@ -119,6 +118,8 @@ const fn future(restarting: ProcessSet, id: ProcessId) -> Future {
 mod tests {
     use alloc::{collections::BTreeSet, format, string::String, vec};
 
+    use coordinator_lab::TEMPLATES;
+
     use super::*;
     use crate::{
         explore::{
@@ -126,9 +127,8 @@ mod tests {
             reduction::Tabulation,
             schedules::{Activity, Recipe},
         },
-        lab::TEMPLATES,
         program::Program,
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::Draft,
     };
 

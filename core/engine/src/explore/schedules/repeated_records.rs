@@ -12,6 +12,10 @@
 use alloc::vec::Vec;
 use core::iter::repeat_n;
 
+use coordinator_protocols::protocol::{
+    Context, Hooks, Outbox, ProcessSet, RecordInfo, Setup, recover,
+};
+
 use super::{FIRST, Row, Schedules, node};
 use crate::{
     fault::Budget,
@@ -19,7 +23,6 @@ use crate::{
         Program, SetupExt,
         wire::{LogMode, MAX_RECORD_COPIES, PROBED_COPIES, Repeat},
     },
-    protocol::{Context, Hooks, Outbox, ProcessSet, RecordInfo, Setup, recover},
     world::{OLDEST_COPIES, StableLog},
 };
 

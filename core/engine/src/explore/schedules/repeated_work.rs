@@ -8,7 +8,7 @@
 
 use alloc::vec::Vec;
 
-use crate::protocol::Work;
+use coordinator_protocols::protocol::Work;
 
 /// The number of copies of the same work that are counted. A shard of a store needs one for each
 /// transaction.

@@ -1,10 +1,9 @@
 //! The view of a search state on which goals are evaluated.
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Setup, Status};
+
 use super::{REST, Row, Schedules, processes::Activity};
-use crate::{
-    goal::StateView,
-    protocol::{Decision, ProcessId, ProcessSet, Setup, Status},
-};
+use crate::goal::StateView;
 
 /// A state and its blocked processes.
 pub(super) struct Searched<'a> {

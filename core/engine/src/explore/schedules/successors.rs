@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Work, WorkOutcome};
+
 use super::{
     INEXACT, MAX_RECORDS, NETWORK, REST, Reduction, Row, ScheduleStep, Schedules,
     cuts::Cut,
@@ -13,7 +15,6 @@ use crate::{
     event::Loss,
     explore::Grain,
     fault::{FAULTS, Fault, FaultKind},
-    protocol::{ProcessId, ProcessSet, Work, WorkOutcome},
     snapshot::Rival,
 };
 

@@ -3,12 +3,13 @@
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
-use super::{FIRST, NETWORK, REST, Row, Schedules, interner::Memo, node};
-use crate::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{Names, ProcessId, Setup},
-    scenario::WorkOutcomes,
 };
+
+use super::{FIRST, NETWORK, REST, Row, Schedules, interner::Memo, node};
+use crate::scenario::WorkOutcomes;
 
 /// All permutations of equivalent participants.
 pub(super) struct Symmetry {
@@ -130,15 +131,16 @@ impl Schedules {
 mod tests {
     use alloc::collections::BTreeSet;
 
+    use coordinator_checker::{Model, Search, SearchOutcome};
+    use coordinator_protocols::protocol::WorkOutcome;
+
     use super::*;
     use crate::{
-        checker::{Model, Search, SearchOutcome},
         explore::{
             Budget, Grain, Query, Timing,
             schedules::{Packed, Recipe, processes::Activity},
         },
-        protocol::WorkOutcome,
-        protocols::ProtocolId,
+        registry::ProtocolId,
         scenario::Draft,
     };
 

@@ -19,6 +19,7 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use coordinator_workflow::Interruption;
 
 use super::{
@@ -30,7 +31,6 @@ use super::{
 use crate::{
     explore::{Query, Timing},
     program::{Program, SetupExt},
-    protocol::{ProcessId, ProcessSet},
 };
 
 /// The condition under which an armed timer may fire.

@@ -12,8 +12,9 @@
 //! The message and the record can therefore be discarded. A one-way cut does not qualify, because
 //! the sender can still hear the receiver, and only the recorded loss lets the sender's timer fire.
 
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::environment::EnvironmentState;
-use crate::protocol::{ProcessId, ProcessSet};
 
 impl EnvironmentState {
     /// Returns whether a message can never arrive. `gone` holds the processes that are down and

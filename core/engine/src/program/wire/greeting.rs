@@ -3,6 +3,11 @@
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    Assumption, BROADCAST_SHIFT, Costs, Decision, Note, OutcomeStatus, Phase, Process,
+    ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo,
+    Variant, WorkOutcome, WorkOutcomeInfo,
+};
 use serde_json::Value;
 
 use super::{
@@ -10,16 +15,9 @@ use super::{
     json::{quoted, shortened, sorted},
     source::source,
 };
-use crate::{
-    program::{
-        ANY_PROGRAM, STEPS,
-        lab_source::{ACCEPTORS, VOTES_AND_READ},
-    },
-    protocol::{
-        Assumption, BROADCAST_SHIFT, Costs, Decision, Note, OutcomeStatus, Phase, Process,
-        ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo,
-        Variant, WorkOutcome, WorkOutcomeInfo,
-    },
+use crate::program::{
+    ANY_PROGRAM, STEPS,
+    lab_source::{ACCEPTORS, VOTES_AND_READ},
 };
 
 /// The protocol id of all programs in other languages.
@@ -291,7 +289,7 @@ impl Declarations {
             };
             for number in 1..=count.unwrap_or(1) {
                 let name = count.map_or_else(|| prefix.into(), |_| format!("{prefix}{number}"));
-                let host = crate::num::bounded(processes.len());
+                let host = coordinator_protocols::num::bounded(processes.len());
                 processes.push(Process { name: name.into(), role: *role, host });
             }
         }

@@ -5,16 +5,16 @@ mod effects;
 use alloc::{borrow::Cow, format, string::String, sync::Arc, vec, vec::Vec};
 use core::hash::{Hash, Hasher};
 
+use coordinator_protocols::protocol::{
+    Effect, Fact, FactValue, MessageInfo, Note, Phase, ProcessId, ProcessSet, Purpose, RecordInfo,
+    Setup, Status, WorkOutcome,
+};
 use serde_json::Value;
 
 use super::{
     Declarations,
     greeting::only_fields,
     json::{display, limited, quoted, set, shortened, sorted},
-};
-use crate::protocol::{
-    Effect, Fact, FactValue, MessageInfo, Note, Phase, ProcessId, ProcessSet, Purpose, RecordInfo,
-    Setup, Status, WorkOutcome,
 };
 
 const MAX_EFFECTS: usize = 1_000;

@@ -6,12 +6,13 @@ use alloc::{
     vec::Vec,
 };
 
+use coordinator_protocols::protocol::{Input, ProcessId, Setup, Timer, Work, WorkOutcome};
+
 use super::{
     Declarations,
     greeting::SCRIPT,
     reply::{Message, Record},
 };
-use crate::protocol::{Input, ProcessId, Setup, Timer, Work, WorkOutcome};
 
 /// The room that is reserved for the parts of a request other than its input and its state.
 const USUAL_OVERHEAD: usize = 192;

@@ -6,14 +6,15 @@ use super::{Condition, Statement, Workload};
 
 /// The position of a write with `if`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct ConditionalWrite {
-    pub(crate) transaction: usize,
+pub struct ConditionalWrite {
+    /// The transaction, counted from 0.
+    pub transaction: usize,
     pub(crate) place: usize,
 }
 
 impl Workload {
     /// Returns the writes with `if`, in the order of the script.
-    pub(crate) fn conditional_writes(&self) -> Vec<ConditionalWrite> {
+    pub fn conditional_writes(&self) -> Vec<ConditionalWrite> {
         let all = self.transactions.iter().enumerate().flat_map(|(transaction, statements)| {
             (0..statements.len()).map(move |place| ConditionalWrite { transaction, place })
         });
@@ -26,7 +27,7 @@ impl Workload {
 
     /// Returns a key that a condition tests after its transaction has read it without a lock. A
     /// write's own key is preferred, because that is how a version is checked.
-    pub(crate) fn key_tested_after_read(&self) -> Option<u8> {
+    pub fn key_tested_after_read(&self) -> Option<u8> {
         let mut tested = Vec::new();
         for write in self.conditional_writes() {
             let statements = &self.transactions[write.transaction];
@@ -42,7 +43,7 @@ impl Workload {
 
     /// Names a write, as in `write of child`, or `write of child (operation 3)` if its transaction
     /// has several.
-    pub(crate) fn write_name(&self, write: ConditionalWrite) -> String {
+    pub fn write_name(&self, write: ConditionalWrite) -> String {
         let statements = &self.transactions[write.transaction];
         let key = statements[write.place].key();
         let writes = statements.iter().filter(|own| own.key() == key && own.formula().is_some());

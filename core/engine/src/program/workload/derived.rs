@@ -2,9 +2,12 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{Operation, Script},
+    vocabulary::store::{BALANCE, KEYS, SHIPMENT, STOCK},
+};
+
 use super::{Formula, Key, Operand, Statement, Sum, Term, Workload};
-use crate::protocol::{Operation, Script};
-use crate::vocabulary::store::{BALANCE, KEYS, SHIPMENT, STOCK};
 
 /// The price of an order in the shop, in dollars.
 const PRICE: i64 = 30;
@@ -54,7 +57,7 @@ pub(super) fn workload(script: &Script) -> Option<Workload> {
         let mut statements = Vec::new();
         for operation in operations {
             let key = keys.iter().find(|key| key.index == operation.object)?;
-            let transaction = crate::num::bounded(transaction);
+            let transaction = coordinator_protocols::num::bounded(transaction);
             statements.push(match operation.verb {
                 Operation::READ => Statement::Read(key.index),
                 Operation::WRITE => Statement::Write(formula(key, &keys, transaction, &statements)),

@@ -3,10 +3,10 @@
 use alloc::string::String;
 use core::fmt;
 
+use coordinator_protocols::protocol::ScriptError;
 use thiserror::Error;
 
 use super::Workload;
-use crate::protocol::ScriptError;
 
 /// An error from parsing a script or changing a [`Workload`]. It is displayed as a position and a
 /// sentence without a full stop.

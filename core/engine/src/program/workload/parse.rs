@@ -3,16 +3,17 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ScriptError, quoted, transaction_number},
+    vocabulary::store::KEYS,
+};
+
 use super::{
     Condition, Formula, Key, Operand, Statement, Sum, Term, Workload, WorkloadError, advice,
     derived,
     error::{Place, Problem},
     tokens::Tokens,
-};
-use crate::vocabulary::store::KEYS;
-use crate::{
-    num::bounded,
-    protocol::{ScriptError, quoted, transaction_number},
 };
 
 const EXAMPLE: &str = "r(x)";

@@ -9,13 +9,13 @@ impl Workload {
     }
 
     /// Returns the transaction that retries `transaction`, if any.
-    pub(crate) fn retry_of(&self, transaction: usize) -> Option<usize> {
+    pub fn retry_of(&self, transaction: usize) -> Option<usize> {
         self.originals.iter().position(|original| *original == Some(transaction))
     }
 
     /// Returns a copy that ends with a retry of `original`. Returns `None` if the script is full,
     /// or if `original` is a retry or already has one.
-    pub(crate) fn with_retry(&self, original: usize) -> Option<Self> {
+    pub fn with_retry(&self, original: usize) -> Option<Self> {
         let statements = self.transactions.get(original)?;
         if self.original_of(original).or_else(|| self.retry_of(original)).is_some() {
             return None;
@@ -29,7 +29,7 @@ impl Workload {
 
     /// Returns a copy without the retries at the end of the script, or `None` if it does not end
     /// with one.
-    pub(crate) fn without_retries(&self) -> Option<Self> {
+    pub fn without_retries(&self) -> Option<Self> {
         let count = self.transactions.len();
         let kept = self.originals[..count].iter().rposition(Option::is_none)? + 1;
 

@@ -43,7 +43,7 @@ impl Sum {
 impl Workload {
     /// Formats the sum of a formula for display: `balance + $10`, or `$100 + $10` if `values` is
     /// given.
-    pub(crate) fn sum_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
+    pub fn sum_text(&self, formula: &Formula, values: Option<&dyn Fn(u8) -> i64>) -> String {
         self.shown(&formula.sum, self.is_money(formula.key), values)
     }
 

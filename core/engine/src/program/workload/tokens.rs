@@ -1,7 +1,8 @@
 //! Splits one line of a script into words, numbers and operators.
 
+use coordinator_protocols::protocol::quoted;
+
 use super::{Comparison, Workload, advice, error::Problem, text::MINUS};
-use crate::protocol::quoted;
 
 /// The spellings of comparisons. Each precedes its own prefixes.
 const COMPARISONS: [(&str, Comparison); 11] = [

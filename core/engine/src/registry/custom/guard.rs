@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 
-use crate::protocol::{
+use coordinator_protocols::protocol::{
     Context, Effect, Hooks, Input, Machine, Note, Outbox, ProcessSet, Protocol, Setup, Status,
     Timer, Work,
 };

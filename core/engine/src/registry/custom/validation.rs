@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use crate::protocol::{
+use coordinator_protocols::protocol::{
     Context, MAX_OPTIONS, Machine, OptionInfo, OptionKind, Outbox, Process, ProcessSet,
     ProtocolFamily, ProtocolInfo, REFUSALS, Role, Setup, TimerKind, WorkOutcome,
 };

@@ -3,15 +3,15 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    Decision, Fact, FactValue, Input, Note, OutcomeStatus, Status,
+};
 use coordinator_workflow::{
     Completion, Ending, Event, Execution, Failure, Interruption, StateId, TaskId, TaskSet, Workflow,
 };
 
 use super::{Call, Label, Message, Node, Out, Part, Record, service_of};
-use crate::{
-    program::Plan,
-    protocol::{Decision, Fact, FactValue, Input, Note, OutcomeStatus, Status},
-};
+use crate::program::Plan;
 
 /// The number of choices that one input may lead to. An execution that needs more is left waiting.
 const MAX_CHOICES: usize = 1_000;

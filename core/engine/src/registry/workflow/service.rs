@@ -2,10 +2,12 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    Fact, FactValue, Input, Note, OutcomeStatus, Status, Work, WorkOutcome,
+};
 use coordinator_workflow::{Change, FailureKind, Ledger, Role, TaskId, Workflow};
 
 use super::{Call, Label, Message, Node, ORCHESTRATOR, Out, Part, Record, Reply};
-use crate::protocol::{Fact, FactValue, Input, Note, OutcomeStatus, Status, Work, WorkOutcome};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Service {

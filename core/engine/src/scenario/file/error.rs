@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::ScriptError;
 use thiserror::Error;
 
 use super::{super::Invalid, VERSION};
-use crate::{program::WorkloadError, protocol::ScriptError};
+use crate::program::WorkloadError;
 
 /// An error from reading a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]

@@ -6,14 +6,14 @@
 
 use alloc::{borrow::Cow, collections::BTreeMap, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    BROADCAST_SHIFT, OptionKind, READ_BACK, REFUSALS, WorkOutcome,
+};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value as Json, json};
 
 use super::{VERSION, Vote};
-use crate::{
-    protocol::{BROADCAST_SHIFT, OptionKind, READ_BACK, REFUSALS, WorkOutcome},
-    protocols::ProtocolId,
-};
+use crate::registry::ProtocolId;
 
 pub(super) fn version(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "const": VERSION })

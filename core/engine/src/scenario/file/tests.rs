@@ -241,7 +241,7 @@ fn closing(char: char) -> Option<char> {
 #[cfg(feature = "typescript")]
 #[test]
 fn the_typescript_of_the_file_names_every_vote() {
-    for vote in super::Vote::ALL.map(crate::protocol::WorkOutcome::id) {
+    for vote in super::Vote::ALL.map(coordinator_protocols::protocol::WorkOutcome::id) {
         assert!(<super::File as tsify::Tsify>::DECL.contains(&format!("\"{vote}\"")), "{vote}");
     }
 }

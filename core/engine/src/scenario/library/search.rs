@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::{Entry, LIBRARY};
 use crate::{
-    protocols::ProtocolId,
+    registry::ProtocolId,
     text_index::{Found, Part, TextIndex},
 };
 
@@ -30,7 +30,7 @@ impl Entry {
 /// words returns all runs in library order.
 ///
 /// ```
-/// use coordinator_core::scenario::find;
+/// use coordinator_engine::scenario::find;
 ///
 /// let found = find("why does 2PC block?");
 /// assert_eq!(found[0].id, "2pc-coordinator-crash");

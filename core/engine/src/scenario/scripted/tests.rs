@@ -1,9 +1,10 @@
 use alloc::{format, string::ToString, vec::Vec};
 
+use coordinator_protocols::protocol::Operation;
+
 use super::*;
 use crate::{
-    protocol::Operation,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{LIBRARY, Link, Scenario},
     simulate::Random,
 };
@@ -21,7 +22,7 @@ fn store(script: &str) -> Draft {
 }
 
 fn pick<'a>(random: &mut Random, words: &[&'a str]) -> &'a str {
-    words[random.below(crate::num::bounded(words.len())) as usize]
+    words[random.below(coordinator_protocols::num::bounded(words.len())) as usize]
 }
 
 fn random_sum(random: &mut Random, seen: &[&str]) -> String {
@@ -61,7 +62,7 @@ fn random_script(random: &mut Random) -> String {
         let words: Vec<_> = (0..count).map(|_| random_statement(random, keys, &mut seen)).collect();
         lines.push(format!("T{number}: {}", words.join(" ")));
         for _ in 0..random.below(count + 2) {
-            let place = random.below(crate::num::bounded(turns.len() + 1));
+            let place = random.below(coordinator_protocols::num::bounded(turns.len() + 1));
             turns.insert(place as usize, format!("T{number}"));
         }
     }

@@ -1,10 +1,11 @@
 use alloc::{string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, WorkOutcome};
+
 use super::*;
 use crate::{
     analysis::narrate,
-    protocol::{Decision, OutcomeStatus, WorkOutcome},
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::{Draft, LIBRARY, Label, Link, NoPlace, entry},
     simulate::{edited, simulate},
 };

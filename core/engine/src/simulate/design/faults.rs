@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 
 use coordinator_design::{Act, ActKind, Assumption};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::{Driver, Move, Parcel};
 use crate::{
     event::{Event, MessageId},
     fault::{ActionError, Fault},
-    protocol::ProcessId,
     trace::{Refused, Tick},
 };
 

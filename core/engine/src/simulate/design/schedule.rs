@@ -7,12 +7,11 @@
 use alloc::vec::Vec;
 
 use coordinator_design::{Assumption, Frame, Halt, Message, Trigger, Value};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{Content, Driver, Move, Parcel, Source};
 use crate::{
-    num::bounded,
     program::{Scheduled, Turn},
-    protocol::ProcessId,
     trace::{End, RuleStatus, Tick},
 };
 

@@ -4,13 +4,15 @@ use alloc::{vec, vec::Vec};
 use core::mem;
 
 use coordinator_design::{Act, ActKind, Assumption, Message, Stop, Timeout, Value};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{AnyMessage, ProcessId},
+};
 
 use super::{Content, Driver, Move, Parcel, Run, Simulation, Source};
 use crate::{
     event::{Event, MessageId},
-    num::bounded,
-    protocol::{AnyMessage, ProcessId},
-    protocols::design::{Envelope, Services},
+    registry::design::{Envelope, Services},
     trace::Tick,
     world::Action,
 };

@@ -5,13 +5,12 @@ use alloc::{format, string::String, vec::Vec};
 use core::mem;
 
 use coordinator_design::{Act, ActKind, Design, Message, Timeout, Witness};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{Driver, Move, Simulation, without};
 use crate::{
     event::MessageId,
-    num::bounded,
     program::{MAX_DESIGN_STEPS, Program, RunKind, Schedule, Turn},
-    protocol::ProcessId,
     scenario::{Draft, Fault, Intervention, Invalid, MessageRef, Scenario, Trigger},
     simulate::simulate,
     trace::Trace,

@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, OutcomeStatus};
+
 use super::*;
 use crate::{
     explore::{Goal, Query, QueryResult, explore},
-    protocol::{Decision, OutcomeStatus},
     scenario::{LIBRARY, Latency, entry},
     simulate::{Random, simulate},
     trace::End,
@@ -130,12 +131,14 @@ fn random_scenario(random: &mut Random, level: Level) -> Scenario {
             let (verb, lock) =
                 [("r", ""), ("w", ""), ("r", " for update")][random.below(3) as usize];
             script.extend([verb, "(", key, lock, ") "]);
-            let place = random.below(crate::num::bounded(order.len() + 1));
-            order.insert(place as usize, crate::num::bounded(transaction));
+            let place = random.below(coordinator_protocols::num::bounded(order.len() + 1));
+            order.insert(place as usize, coordinator_protocols::num::bounded(transaction));
         }
         script.push(';');
     }
-    let mut draft = scenario(level, crate::num::bounded(1 + random.below(3)), &script, "").draft();
+    let mut draft =
+        scenario(level, coordinator_protocols::num::bounded(1 + random.below(3)), &script, "")
+            .draft();
     (draft.seed, draft.environment.latency) = (random.below(1_000), Latency::Uniform(1, 100));
     with_order(draft, &order).expect("it fits")
 }

@@ -7,6 +7,8 @@
 
 use alloc::format;
 
+use coordinator_protocols::protocol::{Phase, ProcessId, ProcessSet, Role, Setup};
+
 use super::{
     is_other_family, outages,
     progress::is_saga,
@@ -14,7 +16,6 @@ use super::{
 };
 use crate::{
     event::MessageId,
-    protocol::{Phase, ProcessId, ProcessSet, Role, Setup},
     scenario::{Fault, MessageRef, NoPlace},
     simulate::step_of,
     trace::Trace,
@@ -140,7 +141,7 @@ fn crashed(trace: &Trace, place: usize, restarted: ProcessId) -> ProcessId {
 }
 
 /// Returns the first coordinator or orchestrator. A choreography and a store have none.
-pub(crate) fn coordinator(setup: &Setup) -> Option<ProcessId> {
+pub fn coordinator(setup: &Setup) -> Option<ProcessId> {
     let leaders = setup.with_role(Role::Coordinator).union(setup.with_role(Role::Orchestrator));
     leaders.into_iter().next()
 }

@@ -14,10 +14,11 @@
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
+use coordinator_protocols::protocol::{Note, Phase, ProcessId, ProcessSet, ProtocolFamily, Work};
+
 use super::processes::{Counterparts, coordinator};
 use crate::{
     event::Event,
-    protocol::{Note, Phase, ProcessId, ProcessSet, ProtocolFamily, Work},
     scenario::{Fault, Trigger},
     simulate::step_of,
     trace::{Fate, MessageView, Trace},

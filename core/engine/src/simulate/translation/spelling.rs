@@ -1,7 +1,8 @@
 //! Gives equal runs the same interventions, so that they translate equally.
 
+use coordinator_protocols::protocol::Role;
+
 use crate::{
-    protocol::Role,
     scenario::{Draft, Fault, Scenario, Trigger},
     simulate::anchor::{MAX_REPLAYED_STEPS, anchored, cost, labelled, own_event, played, step_of},
     trace::Trace,
@@ -16,7 +17,7 @@ const REPLAYS: u64 = 4;
 ///
 /// A user's protocol keeps its event triggers, because its author may rename any message. So does a
 /// run that is too long for the replay budget.
-pub(crate) fn canonical(trace: &Trace) -> Trace {
+pub fn canonical(trace: &Trace) -> Trace {
     let count = trace.scenario.interventions.len();
     let is_affordable = cost(trace) * REPLAYS * count as u64 <= MAX_REPLAYED_STEPS;
     let by_step = if trace.setup.is_built_in() && is_affordable { by_step(trace) } else { None };

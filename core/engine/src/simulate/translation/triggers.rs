@@ -3,12 +3,15 @@
 use alloc::{format, vec::Vec};
 use core::cell::Cell;
 
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, Purpose},
+};
+
 use super::{is_commit_or_saga, progress::answer};
 use crate::{
     event::Event,
     fault::Nature,
-    num::bounded,
-    protocol::{ProcessId, Purpose},
     scenario::{Fault, Intervention, MAX_TICK, MessageRef, Named, NoPlace, Trigger},
     simulate::anchor::{cost, own_event, played, step_of},
     trace::{MessageView, Trace, after as trigger_after},

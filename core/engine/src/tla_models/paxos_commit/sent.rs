@@ -104,11 +104,10 @@ impl PaxosCommit {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_checker::Model;
+
     use super::*;
-    use crate::{
-        checker::Model,
-        tla_models::{Instance, Specification, paxos_commit::Action},
-    };
+    use crate::tla_models::{Instance, Specification, paxos_commit::Action};
 
     /// The effect of an action, according to the TLA+ module.
     fn done(model: &PaxosCommit, state: u64, action: Action) -> Option<u64> {

@@ -1,14 +1,15 @@
 use alloc::format;
 
+use coordinator_engine::{
+    analysis::verdict::Verdict,
+    registry::ProtocolId,
+    scenario::{Draft, Scenario, Trigger, entry},
+    simulate::simulate,
+};
+
 use super::{
     Period::{Never, Open, Ticks},
     *,
-};
-use crate::{
-    analysis::verdict::Verdict,
-    protocols::ProtocolId,
-    scenario::{Draft, Scenario, Trigger, entry},
-    simulate::simulate,
 };
 
 fn locked_longest(trace: &Trace) -> usize {

@@ -8,18 +8,18 @@ use alloc::{
 };
 use core::ops::Range;
 
+use coordinator_engine::{
+    event::Event,
+    trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::protocol::{Decision, Work, WorkOutcome};
+
 use super::{
     results::{self, Tone},
     spacing::Detail,
     text::{MAX_LABEL, shortened, width},
 };
-use crate::{
-    event::Event,
-    export::design,
-    protocol::{Decision, Work, WorkOutcome},
-    story::Beat,
-    trace::{Fate, MessageView, Trace},
-};
+use crate::{export::design, story::Beat};
 
 /// The space on each side of the text in a box.
 pub(super) const PADDING: i32 = 3;

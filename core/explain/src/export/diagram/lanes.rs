@@ -3,8 +3,10 @@
 use alloc::{string::String, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::num::bounded;
+
 use super::text::{shortened, width};
-use crate::{num::bounded, trace::Trace};
 
 /// The height of the axis of beats.
 pub(super) const AXIS: i32 = 24;

@@ -2,6 +2,9 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_engine::{event::Loss, trace::Fate};
+use coordinator_protocols::protocol::Decision;
+
 use super::{
     Arrow, Diagram,
     content::MarkKind,
@@ -9,7 +12,6 @@ use super::{
     spans::SpanKind,
     text::{Escaped, put, shortened, width},
 };
-use crate::{event::Loss, protocol::Decision, trace::Fate};
 
 const LINE: i32 = 20;
 

@@ -3,6 +3,9 @@
 use alloc::string::String;
 use core::ops::Range;
 
+use coordinator_engine::{event::MessageId, trace::Fate};
+use coordinator_protocols::{num::bounded, protocol::Decision};
+
 use super::{
     Arrow, Diagram,
     content::{Mark, MarkKind, PADDING},
@@ -12,7 +15,7 @@ use super::{
     spans::SpanKind,
     text::{Escaped, put, width},
 };
-use crate::{event::MessageId, num::bounded, protocol::Decision, story::BeatKind, trace::Fate};
+use crate::story::BeatKind;
 
 /// Half the height of a box or band on a lane.
 const HALF: i32 = 9;

@@ -2,17 +2,18 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         consequences,
         saga_progress::{self, Backward, Forward, Row, SagaProgress, SagaState},
         verdict::{Verdict, has_part},
     },
-    export::design,
     program::SetupExt,
-    protocol::{Decision, ProcessId, ProtocolFamily, Role},
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::{Decision, ProcessId, ProtocolFamily, Role};
+
+use crate::export::design;
 
 /// The meaning of a colour, in ascending order of importance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,13 +7,16 @@
 use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::num::bounded;
+
 use super::{
     content::{Content, Item},
     lanes::Lanes,
     scaled,
     text::width,
 };
-use crate::{num::bounded, story::BeatKind, trace::Trace};
+use crate::story::BeatKind;
 
 /// The space at each end of a row.
 const MARGIN: i32 = 8;

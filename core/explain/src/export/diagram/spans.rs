@@ -4,13 +4,10 @@
 use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::{analysis::narrate, event::Event, trace::Trace};
+use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId};
+
 use super::content::Mark;
-use crate::{
-    analysis::narrate,
-    event::Event,
-    protocol::{Decision, OutcomeStatus, ProcessId},
-    trace::Trace,
-};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SpanKind {

@@ -1,11 +1,12 @@
 use alloc::{format, vec::Vec};
 
-use super::{text::width, *};
-use crate::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Fault, LIBRARY, Trigger, entry},
     simulate::simulate,
 };
+
+use super::{text::width, *};
 
 fn run(id: &str) -> Trace {
     simulate(&entry(id).expect("it is in the library").scenario()).with_shop_names()

@@ -8,15 +8,18 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{NoSql, TABLE, literal, number, session_name};
-use crate::{
+use coordinator_engine::{
     analysis::history::{Failure, History, Replay, Statement, Verb},
     event::Event,
     program::workload::{Formula, Operand, Sum},
-    protocol::{Decision, Level, Note, ProcessId, ProcessSet, Role},
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Decision, Level, Note, ProcessId, ProcessSet, Role},
     vocabulary::store::StoreMessage,
 };
+
+use super::{NoSql, TABLE, literal, number, session_name};
 
 const CONFLICT: &str = "ERROR:  could not serialize access due to concurrent update";
 const CANCELLED: &str = "ERROR:  canceling statement due to user request";

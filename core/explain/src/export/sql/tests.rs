@@ -1,10 +1,11 @@
 //! `tests/oracles/sql` runs the exported text on PostgreSQL.
 
-use super::*;
-use crate::{
+use coordinator_engine::{
     scenario::{Scenario, entry},
     simulate::simulate,
 };
+
+use super::*;
 
 fn deposits(lines: &str) -> Result<String, NoSql> {
     let text = format!(

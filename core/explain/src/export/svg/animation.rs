@@ -3,8 +3,10 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::num::bounded;
+
 use super::{Escaped, LINE, MARGIN, Page, put};
-use crate::{num::bounded, story::Beat};
+use crate::story::Beat;
 
 /// The duration of one beat, and the limit for all beats together, in milliseconds.
 const BEAT_MS: u64 = 3_500;

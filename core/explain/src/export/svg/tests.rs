@@ -1,10 +1,11 @@
-use super::*;
-use crate::{
+use coordinator_engine::{
     event::Event,
     scenario::{LIBRARY, Note, Trigger, entry},
     simulate::simulate,
-    story::Beat,
 };
+
+use super::*;
+use crate::story::Beat;
 
 fn run(id: &str) -> Trace {
     simulate(&entry(id).expect("it is in the library").scenario())

@@ -4,8 +4,7 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use super::{Cause, Move};
-use crate::{
+use coordinator_protocols::{
     protocol::{ProcessSet, Setup},
     vocabulary::{
         commit::three_phase::PRE_COMMIT,
@@ -15,6 +14,8 @@ use crate::{
         },
     },
 };
+
+use super::{Cause, Move};
 
 const WIDTH: u32 = 380;
 /// The height of a line of text below the states.

@@ -3,37 +3,38 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use serde::Serialize;
-
-use super::retry::Retry;
-use crate::{
+use coordinator_engine::{
     analysis::{history::Failure, verdict::Verdict},
     fault::Fault,
     program::Workload,
-    protocol::{Level, ProcessSet},
     scenario::{Draft, Notes, Scenario},
     simulate::{
         at_level, in_order, simulate_patiently, with_timely_repairs, without_idle_interventions,
     },
-    story::{
-        facts::{
-            faults::{fault, fault_steps},
-            mistake,
-        },
-        outcome::{
-            Ending,
-            store::{Flaw, Harm, Measure, Store},
-        },
-        replay::link,
-        words::agree,
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{Level, ProcessSet};
+use serde::Serialize;
+
+use super::retry::Retry;
+use crate::story::{
+    facts::{
+        faults::{fault, fault_steps},
+        mistake,
+    },
+    outcome::{
+        Ending,
+        store::{Flaw, Harm, Measure, Store},
+    },
+    replay::link,
+    words::agree,
 };
 
 /// The results of one order of statements under other rules of isolation.
 ///
 /// ```
-/// use coordinator_core::{scenario::entry, simulate::simulate, story::Alternatives};
+/// use coordinator_engine::{scenario::entry, simulate::simulate};
+/// use coordinator_explain::story::Alternatives;
 ///
 /// let trace = simulate(&entry("kv-lost-update").expect("it is in the library").scenario());
 /// let first = Alternatives::of(&trace).expect("it is a store's run").rows.remove(0);

@@ -2,15 +2,18 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::Event,
     fault::Nature,
-    protocol::{Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     scenario::{Fault, MessageRef},
-    story::words::{group, list, message},
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Note, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     words::times,
 };
+
+use crate::story::words::{group, list, message};
 
 /// One thing that happens, such as “Payment votes NO”.
 #[derive(PartialEq, Eq)]

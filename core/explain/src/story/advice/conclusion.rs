@@ -2,19 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
-    analysis::verdict::Verdict,
-    event::Planned,
-    protocol::{Decision, ProtocolFamily},
-    simulate::early_stop,
-    snapshot::ProcessView,
-    story::{
-        beats::remains,
-        facts::faults::{fault, last_crash},
-        outcome::{self, Ending, Headline, Outcome, store::Store, violation::Facts},
-        words::fault_counts,
-    },
+use coordinator_engine::{
+    analysis::verdict::Verdict, event::Planned, simulate::early_stop, snapshot::ProcessView,
     trace::Trace,
+};
+use coordinator_protocols::protocol::{Decision, ProtocolFamily};
+
+use crate::story::{
+    beats::remains,
+    facts::faults::{fault, last_crash},
+    outcome::{self, Ending, Headline, Outcome, store::Store, violation::Facts},
+    words::fault_counts,
 };
 
 /// The outcome of a whole run.

@@ -5,16 +5,18 @@ mod variants;
 use alloc::{boxed::Box, collections::VecDeque, format, string::String, vec::Vec};
 use core::fmt;
 
-use serde::Serialize;
-use variants::Remedy;
-
-use super::safeguard::Safeguard;
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{Property, Reason, Ruling, SagaReason, Verdict},
-    compare::ModelLimit,
     event::Event,
     fault::Nature,
     scenario::{Draft, Scenario},
+    trace::Trace,
+};
+use serde::Serialize;
+
+use super::safeguard::Safeguard;
+use crate::{
+    compare::ModelLimit,
     story::{
         facts::{
             events::crashed,
@@ -29,14 +31,15 @@ use crate::{
         },
         words::{agree, fault_noun, group, list},
     },
-    trace::Trace,
 };
+use variants::Remedy;
 
 /// A change of rules under which a run no longer goes wrong. A replay with all faults of the run has confirmed that no
 /// property is violated. It lacks a fault only if the violation did not need that fault, and its trigger no longer occurs.
 ///
 /// ```
-/// use coordinator_core::{scenario::entry, simulate::simulate, story::{Ending, Fix}};
+/// use coordinator_engine::{scenario::entry, simulate::simulate};
+/// use coordinator_explain::story::{Ending, Fix};
 ///
 /// let trace = simulate(&entry("m16-key-after-effect").expect("it is in the library").scenario());
 /// let fix = Fix::of(&trace).expect("the run goes wrong through its mistake");

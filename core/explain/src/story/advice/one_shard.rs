@@ -2,22 +2,22 @@
 
 use alloc::string::String;
 
-use serde::Serialize;
-
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     fault::Nature,
-    protocol::{Level, ProcessSet, WorkOutcome},
     simulate::{on_one_shard, simulate},
-    story::{
-        facts::mistake,
-        outcome::{
-            Ending,
-            store::{Flaw, Store},
-        },
-        replay::link,
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{Level, ProcessSet, WorkOutcome};
+use serde::Serialize;
+
+use crate::story::{
+    facts::mistake,
+    outcome::{
+        Ending,
+        store::{Flaw, Store},
+    },
+    replay::link,
 };
 
 /// A replay on one shard, which lacks the anomaly of the original run. It covers one order of statements, not all of them.

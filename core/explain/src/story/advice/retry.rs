@@ -2,24 +2,27 @@
 
 use alloc::vec::Vec;
 
-use crate::{
+use coordinator_engine::{
     analysis::{history::Transaction, verdict::Verdict},
     event::Event,
     program::{SetupExt, Workload},
-    protocol::{Level, ProcessId, ProcessSet},
     scenario::{Notes, Scenario},
     simulate::{edited, in_order, simulate_to_end},
-    story::{
-        facts::faults::faults,
-        outcome::{Ending, store::Store},
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{Level, ProcessId, ProcessSet};
+
+use crate::story::{
+    facts::faults::faults,
+    outcome::{Ending, store::Store},
 };
 
 /// A replay in which aborted transactions run again after all others, and commit.
 ///
 /// ```
-/// use coordinator_core::{protocol::Level, scenario::entry, simulate::{at_level, simulate}, story::Retry};
+/// # use coordinator_protocols::protocol::Level;
+/// # use coordinator_engine::{scenario::entry, simulate::{at_level, simulate}};
+/// # use coordinator_explain::story::Retry;
 ///
 /// let lost = simulate(&entry("kv-lost-update").expect("it is in the library").scenario());
 /// let snapshot = at_level(&lost, Level::Snapshot).expect("it is a store's run").draft.build().expect("it is valid");

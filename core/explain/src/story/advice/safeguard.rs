@@ -3,25 +3,25 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use serde::Serialize;
-
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     scenario::{Draft, Entry, Scenario, entry},
     simulate::{early_stop, simulate_to_end},
-    story::{
-        facts::{
-            faults::{fault, open_repairs},
-            mistake::{self, Rules},
-        },
-        outcome::{Ending, is_open, store::Flaw},
-        replay::{
-            as_written, link,
-            variation::{Faults, differences, is_safe_when_corrected},
-        },
-        statement::blocked::{broken_guarantee, is_broken, repaired_runs},
-    },
     trace::Trace,
+};
+use serde::Serialize;
+
+use crate::story::{
+    facts::{
+        faults::{fault, open_repairs},
+        mistake::{self, Rules},
+    },
+    outcome::{Ending, is_open, store::Flaw},
+    replay::{
+        as_written, link,
+        variation::{Faults, differences, is_safe_when_corrected},
+    },
+    statement::blocked::{broken_guarantee, is_broken, repaired_runs},
 };
 
 /// The limit on the work of all replays together. The remaining mistakes are not tried.
@@ -30,7 +30,8 @@ const MAX_WORK: u64 = 4_000_000;
 /// A rule without which the faults of a run would violate a property.
 ///
 /// ```
-/// use coordinator_core::{scenario::entry, simulate::simulate, story::Safeguard};
+/// use coordinator_engine::{scenario::entry, simulate::simulate};
+/// use coordinator_explain::story::Safeguard;
 ///
 /// let trace = simulate(&entry("saga-events-outbox").expect("it is in the library").scenario());
 /// assert_eq!(Safeguard::all(&trace)[0].mistake, "M21");
@@ -75,7 +76,8 @@ impl Safeguard {
     /// for every other run. The warning never calls the mistake harmless, because it may have changed the outcome.
     ///
     /// ```
-    /// use coordinator_core::{scenario::Scenario, simulate::simulate, story::Safeguard};
+    /// use coordinator_engine::{scenario::Scenario, simulate::simulate};
+    /// use coordinator_explain::story::Safeguard;
     ///
     /// let run = Scenario::from_text("protocol: 2pc\nmistake: m1\nat tick 5: crash p1").expect("it is valid");
     /// assert!(Safeguard::observed(&simulate(&run)).is_some_and(|warning| warning.contains("is a mistake")));

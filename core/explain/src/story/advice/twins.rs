@@ -16,16 +16,18 @@ mod wording;
 use alloc::{string::String, vec::Vec};
 use core::fmt;
 
-use doubt::Doubt;
-use search::Search;
+use coordinator_engine::{scenario::Scenario, trace::Trace};
+use coordinator_protocols::protocol::ProcessSet;
 use serde::Serialize;
 
-use crate::{protocol::ProcessSet, scenario::Scenario, trace::Trace};
+use doubt::Doubt;
+use search::Search;
 
 /// Two runs that the waiting processes cannot tell from a given one, and that require opposite actions.
 ///
 /// ```
-/// use coordinator_core::{scenario::entry, simulate::simulate, story::Twins};
+/// use coordinator_engine::{scenario::entry, simulate::simulate};
+/// use coordinator_explain::story::Twins;
 ///
 /// let trace = simulate(&entry("2pc-coordinator-crash").expect("it is in the library").scenario());
 /// let twins = Twins::of(&trace).expect("the coordinator may have decided either way");

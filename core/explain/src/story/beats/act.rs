@@ -2,16 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::history::{Failure, History, State, Verb},
     event::{Event, Loss},
-    protocol::{Decision, Level, Note, ProcessId, ProcessSet},
-    story::{
-        facts::events::message_at,
-        outcome::store::{Place, Store, harm::Shape},
-        words::agree,
-    },
     trace::Fate,
+};
+use coordinator_protocols::protocol::{Decision, Level, Note, ProcessId, ProcessSet};
+
+use crate::story::{
+    facts::events::message_at,
+    outcome::store::{Place, Store, harm::Shape},
+    words::agree,
 };
 
 /// The number of statements up to which the playback bar has room for `Client 1` in each title,

@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         narrate::capitalized,
         verdict::{
@@ -11,14 +11,14 @@ use crate::{
         },
     },
     program::SetupExt,
-    protocol::Decision,
-    story::{
-        facts::order::{Count, GOODS, is_order},
-        outcome::{violating_step, violation},
-        words::{agree, group},
-    },
     trace::Trace,
-    words::times,
+};
+use coordinator_protocols::{protocol::Decision, words::times};
+
+use crate::story::{
+    facts::order::{Count, GOODS, is_order},
+    outcome::{violating_step, violation},
+    words::{agree, group},
 };
 
 /// The title of a violation's beat, and the sentence that follows the description of its step.

@@ -16,24 +16,26 @@ mod title;
 use alloc::{format, string::String, vec, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::{
+    analysis::narrate,
+    event::{Event, Loss},
+    fault::{Fault, FaultKind},
+    trace::{MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work},
+    vocabulary::saga::SagaMessage,
+};
+
+use crate::story::{
+    facts::faults::fault,
+    words::{agree, group, list, other_group, push_new, subject},
+};
 use action::{Action, Detail, Extent, Meaning, action};
 use clause::{Clause, clauses};
 use delivery::{Delivery, deliveries};
 use predicate::{Subject, label};
 pub(crate) use title::Title;
-
-use crate::{
-    analysis::narrate,
-    event::{Event, Loss},
-    fault::{Fault, FaultKind},
-    protocol::{Note, OutcomeStatus, ProcessId, ProcessSet, Work},
-    story::{
-        facts::faults::fault,
-        words::{agree, group, list, other_group, push_new, subject},
-    },
-    trace::{MessageView, Trace},
-    vocabulary::saga::SagaMessage,
-};
 
 /// A statement about some steps.
 #[derive(Debug)]

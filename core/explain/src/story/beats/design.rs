@@ -3,12 +3,10 @@
 use alloc::{string::String, vec::Vec};
 use core::iter;
 
+use coordinator_engine::{analysis::narrate, event::Event};
+
 use super::{Beat, BeatKind};
-use crate::{
-    analysis::narrate,
-    event::Event,
-    story::{facts::faults::fault, outcome::design::DesignNarrator},
-};
+use crate::story::{facts::faults::fault, outcome::design::DesignNarrator};
 
 impl DesignNarrator<'_> {
     pub(crate) fn beats(&self) -> Vec<Beat> {

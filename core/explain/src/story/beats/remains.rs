@@ -2,18 +2,21 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{AtomicCommitReason, Reason, SagaReason, TransactionReason, Verdict},
     event::Event,
     program::SetupExt,
-    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
-    story::{
-        facts::order::{Count, GOODS, Order, Stock, is_order},
-        outcome::store::Store,
-        words::{MAX_STEPS, MAX_WORDS, agree, group, list, number, word_count},
-    },
     trace::{End, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
     words::times,
+};
+
+use crate::story::{
+    facts::order::{Count, GOODS, Order, Stock, is_order},
+    outcome::store::Store,
+    words::{MAX_STEPS, MAX_WORDS, agree, group, list, number, word_count},
 };
 
 /// The clause that opens the last caption if processes disagree.

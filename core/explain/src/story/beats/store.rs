@@ -6,16 +6,14 @@
 use alloc::{format, string::String, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::{event::Event, trace::Trace};
+use coordinator_protocols::protocol::{Phase, ProcessId};
+
 use super::{
     Beat, BeatKind, Finale, act::Act, breach::Breach, caption::is_quiet, events, ranges,
     within_limit,
 };
-use crate::{
-    event::Event,
-    protocol::{Phase, ProcessId},
-    story::{facts::faults::fault, outcome::store::Store},
-    trace::Trace,
-};
+use crate::story::{facts::faults::fault, outcome::store::Store};
 
 /// Returns the beats of a run. `breach` is a violation that is not an anomaly.
 pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, finale: Finale<'_>) -> Vec<Beat> {

@@ -3,20 +3,23 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{Chain, Link, suspects::Run};
-use crate::{
+use coordinator_engine::{
     analysis::stored_votes::{Custody, StoredVotes, Vote},
-    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
-    story::{
-        facts::events::inbox,
-        outcome::violating_step,
-        statement::{
-            Statement,
-            consensus::{Fact, Found},
-        },
-    },
     trace::{MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     vocabulary::paxos::{PaxosMessage, Votes},
+};
+
+use super::{Chain, Link, suspects::Run};
+use crate::story::{
+    facts::events::inbox,
+    outcome::violating_step,
+    statement::{
+        Statement,
+        consensus::{Fact, Found},
+    },
 };
 
 /// Returns the account of a run of the built-in Paxos Commit in which the acceptors or a leader

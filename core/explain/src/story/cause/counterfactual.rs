@@ -6,26 +6,26 @@ mod turn;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use turn::Turn;
-
-use super::{suspects::Run, waits::behind_forced_timeouts};
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::Event,
     fault::Fault,
-    protocol::{ProcessId, ProtocolFamily},
-    story::{
-        beats::is_ignored_repeat,
-        facts::{
-            events::note_of,
-            faults::{fault, is_idle_cut, is_repair, left_down},
-            saga::Job,
-        },
-        outcome::{self, Ending, Headline},
-        replay::{Replayer, violates_again},
-    },
     trace::{Fate, Tick, Trace},
 };
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily};
+
+use super::{suspects::Run, waits::behind_forced_timeouts};
+use crate::story::{
+    beats::is_ignored_repeat,
+    facts::{
+        events::note_of,
+        faults::{fault, is_idle_cut, is_repair, left_down},
+        saga::Job,
+    },
+    outcome::{self, Ending, Headline},
+    replay::{Replayer, violates_again},
+};
+use turn::Turn;
 
 /// The results of the replays.
 #[derive(Default)]

@@ -3,16 +3,14 @@
 use alloc::vec::Vec;
 
 use coordinator_design::{Mark, MarkKind, Story};
+use coordinator_engine::analysis::narrate;
+use coordinator_protocols::num::bounded;
 
 use super::{Account, Cause, MAX_STATEMENTS};
-use crate::{
-    analysis::narrate,
-    num::bounded,
-    story::{
-        beats::{Beat, BeatKind},
-        facts::source_mark::{SourceMark, SourceMarkKind},
-        outcome::design::DesignNarrator,
-    },
+use crate::story::{
+    beats::{Beat, BeatKind},
+    facts::source_mark::{SourceMark, SourceMarkKind},
+    outcome::design::DesignNarrator,
 };
 
 /// Returns the story of the broken rule, or else the faults and the end of the run.

@@ -4,17 +4,18 @@
 //! A process may behave differently only because another process made the mistake, so this module
 //! never states what it should have done.
 
-use super::suspects::{Run, Suspects};
-use crate::{
+use coordinator_engine::{
     event::{Event, Planned},
-    protocol::{OutcomeStatus, Phase, ProcessSet, Purpose, Role},
-    story::{
-        facts::{faults::fault, reaction::Reaction, saga},
-        outcome::violating_step,
-        replay::variation::{Difference, differences},
-        statement::Omitted,
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{OutcomeStatus, Phase, ProcessSet, Purpose, Role};
+
+use super::suspects::{Run, Suspects};
+use crate::story::{
+    facts::{faults::fault, reaction::Reaction, saga},
+    outcome::violating_step,
+    replay::variation::{Difference, differences},
+    statement::Omitted,
 };
 
 /// A reaction that the right rules handle differently.

@@ -2,13 +2,12 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_engine::simulate::SourceLines;
+
 use super::{Placed, Subject, suspects::Run};
-use crate::{
-    simulate::SourceLines,
-    story::{
-        facts::events::message_at,
-        statement::{Statement, crash::Crash, disturbance::Disturbance},
-    },
+use crate::story::{
+    facts::events::message_at,
+    statement::{Statement, crash::Crash, disturbance::Disturbance},
 };
 
 /// The maximum number of faults with statements of their own. The closing line has the others.

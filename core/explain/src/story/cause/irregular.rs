@@ -6,16 +6,19 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::suspects::{Run, is_first_yes};
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{AtomicCommitReason as Commit, Reason, Verdict},
     event::Event,
     program::{Program, SetupExt},
-    protocol::{Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome},
-    story::{
-        facts::{events::is_access, reaction::Reaction, saga::notes},
-        outcome::{self, violating_step},
-    },
+};
+use coordinator_protocols::protocol::{
+    Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome,
+};
+
+use super::suspects::{Run, is_first_yes};
+use crate::story::{
+    facts::{events::is_access, reaction::Reaction, saga::notes},
+    outcome::{self, violating_step},
 };
 
 impl Run<'_> {

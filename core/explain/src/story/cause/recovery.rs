@@ -1,24 +1,27 @@
 //! Finds how a commit protocol or a store got over a fault that it tolerated.
 
-use super::{Link, suspects::Run};
-use crate::{
+use coordinator_engine::{
     event::Event,
     fault::Fault,
     program::SetupExt,
-    protocol::{Level, Phase, ProcessSet},
-    story::{
-        facts::{
-            events::message_at,
-            faults::{fault, stopped},
-            reaction::Reaction,
-        },
-        statement::{
-            Statement,
-            recovery::{Recovery, Start},
-        },
-    },
     trace::{Fate, MessageView},
+};
+use coordinator_protocols::{
+    protocol::{Level, Phase, ProcessSet},
     vocabulary::paxos::PaxosMessage,
+};
+
+use super::{Link, suspects::Run};
+use crate::story::{
+    facts::{
+        events::message_at,
+        faults::{fault, stopped},
+        reaction::Reaction,
+    },
+    statement::{
+        Statement,
+        recovery::{Recovery, Start},
+    },
 };
 
 /// Returns the reaction that made up for the fault of a step: a restart, an inquiry or a retry.

@@ -2,26 +2,29 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{Placed, Subject, suspects::Run, waits::Hindrance};
-use crate::{
+use coordinator_engine::{
     analysis::shortage::{has_site_quorums, majority},
     event::{Event, Loss},
     fault::Fault,
-    protocol::{Decision, Level, Phase, ProcessId, ProcessSet},
-    story::{
-        facts::{
-            events::{crashed, inbox},
-            faults::left_down,
-        },
-        statement::{
-            Statement,
-            disturbance::Disturbance,
-            predicate::{Action, Input, Predicate, Response},
-            three_phase,
-        },
-    },
     trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Level, Phase, ProcessId, ProcessSet},
     vocabulary::commit::Keyword,
+};
+
+use super::{Placed, Subject, suspects::Run, waits::Hindrance};
+use crate::story::{
+    facts::{
+        events::{crashed, inbox},
+        faults::left_down,
+    },
+    statement::{
+        Statement,
+        disturbance::Disturbance,
+        predicate::{Action, Input, Predicate, Response},
+        three_phase,
+    },
 };
 
 /// Follows a crash or partition with the awaited message that it stopped and with its repair, if no

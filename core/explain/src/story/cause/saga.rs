@@ -4,35 +4,37 @@ mod history;
 
 use alloc::vec::Vec;
 
-use history::{Entry, History};
+use coordinator_engine::{
+    analysis::verdict::{Place, Reason, SagaReason},
+    event::Loss,
+    simulate::SourceLines,
+    trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Phase, ProcessId},
+    vocabulary::saga::{Answer, Call, SagaMessage},
+};
 
 use super::{
     Chain, Link,
     deviation::Deviation,
     suspects::{Run, half_undone},
 };
-use crate::{
-    analysis::verdict::{Place, Reason, SagaReason},
-    event::Loss,
-    protocol::{Decision, Phase, ProcessId},
-    simulate::SourceLines,
-    story::{
-        facts::{
-            events::inbox,
-            faults::left_down,
-            order::is_undone,
-            reaction::Reaction,
-            saga::{Job, is_built_in, is_choreographed, notes, service},
-        },
-        outcome::{self, violating_step},
-        statement::{
-            Omitted, Statement,
-            saga::{Fact, Guard, Missed, stock::Stock},
-        },
+use crate::story::{
+    facts::{
+        events::inbox,
+        faults::left_down,
+        order::is_undone,
+        reaction::Reaction,
+        saga::{Job, is_built_in, is_choreographed, notes, service},
     },
-    trace::{Fate, MessageView, Trace},
-    vocabulary::saga::{Answer, Call, SagaMessage},
+    outcome::{self, violating_step},
+    statement::{
+        Omitted, Statement,
+        saga::{Fact, Guard, Missed, stock::Stock},
+    },
 };
+use history::{Entry, History};
 
 /// The number of facts that are essential at most, since a long saga repeats itself.
 const MAX_ESSENTIAL: usize = 4;

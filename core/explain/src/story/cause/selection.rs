@@ -5,6 +5,9 @@ mod recoveries;
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_engine::{fault::Fault, simulate::SourceLines};
+use coordinator_protocols::protocol::{Level, ProcessSet};
+
 use super::{
     Chain, Link, MAX_STATEMENTS, Placed, Subject,
     deviation::Deviation,
@@ -13,22 +16,17 @@ use super::{
     suspects::{Run, Suspects},
     waits::{self, Hindrance},
 };
-use crate::{
-    fault::Fault,
-    protocol::{Level, ProcessSet},
-    simulate::SourceLines,
-    story::{
-        beats::Beat,
-        facts::{
-            faults::{fault, fault_steps},
-            reaction::Reaction,
-            saga,
-            source_mark::SourceMark,
-        },
-        statement::{
-            Statement, blocked::Standstill, comparison::Comparison, consensus, crash::Crash,
-            disturbance::OtherFaults, predicate,
-        },
+use crate::story::{
+    beats::Beat,
+    facts::{
+        faults::{fault, fault_steps},
+        reaction::Reaction,
+        saga,
+        source_mark::SourceMark,
+    },
+    statement::{
+        Statement, blocked::Standstill, comparison::Comparison, consensus, crash::Crash,
+        disturbance::OtherFaults, predicate,
     },
 };
 

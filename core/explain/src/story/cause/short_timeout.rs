@@ -6,15 +6,16 @@ use alloc::{
     vec::Vec,
 };
 
-use super::{Link, suspects::Run};
-use crate::{
+use coordinator_engine::{
     event::{Event, MessageId},
-    protocol::{ProcessId, ProcessSet},
-    story::statement::{
-        Statement,
-        shortfall::{Shortfall, Slow},
-    },
     trace::{Fate, MessageView, Tick, Trace},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use super::{Link, suspects::Run};
+use crate::story::statement::{
+    Statement,
+    shortfall::{Shortfall, Slow},
 };
 
 /// The maximum number of timeouts to examine, since a long run repeats itself.

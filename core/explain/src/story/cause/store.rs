@@ -2,17 +2,16 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_engine::analysis::verdict::Conflict;
+use coordinator_protocols::protocol::Level;
+
 use super::{Chain, Link, deviation::Deviation};
-use crate::{
-    analysis::verdict::Conflict,
-    protocol::Level,
-    story::{
-        beats::act::{self, Act, Kind},
-        outcome::store::{Flaw, Harm, Place, Store, harm::Shape},
-        statement::{
-            self,
-            store::{Fact, Reason},
-        },
+use crate::story::{
+    beats::act::{self, Act, Kind},
+    outcome::store::{Flaw, Harm, Place, Store, harm::Shape},
+    statement::{
+        self,
+        store::{Fact, Reason},
     },
 };
 

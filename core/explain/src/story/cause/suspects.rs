@@ -2,26 +2,26 @@
 
 use alloc::{collections::BTreeSet, vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{
         AtomicCommitReason as Commit, Place, Reason, SagaReason, Termination::Never,
         TransactionReason as Store, Unfinished, Verdict,
     },
     event::Event,
     program::SetupExt,
-    protocol::{
-        Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role,
-        WorkOutcome,
-    },
-    story::{
-        facts::{
-            events::{is_access, is_parked},
-            reaction::Reaction,
-            saga::{is_built_in, notes, service},
-        },
-        outcome::{self, violating_step},
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Decision, Note, OutcomeStatus, Phase, ProcessId, ProcessSet, ProtocolFamily, Role, WorkOutcome,
+};
+
+use crate::story::{
+    facts::{
+        events::{is_access, is_parked},
+        reaction::Reaction,
+        saga::{is_built_in, notes, service},
+    },
+    outcome::{self, violating_step},
 };
 
 /// The indices of the reactions that may explain an outcome. Each list has the most telling one

@@ -4,22 +4,23 @@ mod runs;
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::{Placed, select};
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     event::{Event, Loss, Planned},
     fault::Fault,
-    protocol::{ProcessId, ProcessSet, WorkOutcome},
     scenario::Link,
     simulate::simulate,
-    story::{
-        beats::Beat,
-        facts::faults::{fault, is_repair},
-        outcome::{self, Ending, store::Store},
-        statement::{Statement, consensus, disturbance::Disturbance, saga},
-        words::{any_of, message},
-    },
     trace::{Fate, Trace},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, WorkOutcome};
+
+use super::{Placed, select};
+use crate::story::{
+    beats::Beat,
+    facts::faults::{fault, is_repair},
+    outcome::{self, Ending, store::Store},
+    statement::{Statement, consensus, disturbance::Disturbance, saga},
+    words::{any_of, message},
 };
 
 /// A run and the statements of its cause.

@@ -3,19 +3,22 @@
 
 use alloc::vec::Vec;
 
-use super::{Chain, Link, deviation::Deviation, suspects::Run};
-use crate::{
+use coordinator_engine::{
     event::Event,
-    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
-    story::{
-        facts::{events::inbox, reaction::Reaction},
-        statement::{Statement, three_phase::Fact},
-    },
     trace::{MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Phase, ProcessId, ProcessSet, WorkOutcome},
     vocabulary::commit::{
         Keyword,
         three_phase::{QUORUM_PRE_ABORTED, QUORUM_PRE_COMMITTED},
     },
+};
+
+use super::{Chain, Link, deviation::Deviation, suspects::Run};
+use crate::story::{
+    facts::{events::inbox, reaction::Reaction},
+    statement::{Statement, three_phase::Fact},
 };
 
 /// Returns the account of a built-in protocol's run in which every participant voted YES, and a

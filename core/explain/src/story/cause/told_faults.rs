@@ -2,21 +2,19 @@
 
 use alloc::vec::Vec;
 
+use coordinator_engine::{fault::Fault, trace::Trace};
+
 use super::{Chain, Link, suspects::Run};
-use crate::{
-    fault::Fault,
-    story::{
-        facts::{
-            faults::{
-                blocking_crash, fault, fault_steps, is_idle_cut, is_repair, last_crash, unblocked,
-            },
-            reaction::Reaction,
-            saga::is_built_in,
+use crate::story::{
+    facts::{
+        faults::{
+            blocking_crash, fault, fault_steps, is_idle_cut, is_repair, last_crash, unblocked,
         },
-        outcome::store::Store,
-        statement::{Statement, blocked::Standstill},
+        reaction::Reaction,
+        saga::is_built_in,
     },
-    trace::Trace,
+    outcome::store::Store,
+    statement::{Statement, blocked::Standstill},
 };
 
 /// The steps of a run's faults, by the part that they play in its cause.

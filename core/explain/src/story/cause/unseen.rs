@@ -2,18 +2,16 @@
 
 use alloc::{string::String, vec::Vec};
 
+use coordinator_engine::{
+    analysis::verdict::Verdict, event::Event, simulate::simulate_prefix, trace::Trace,
+};
+use coordinator_protocols::protocol::ProcessSet;
+
 use super::{Placed, select};
-use crate::{
-    analysis::verdict::Verdict,
-    event::Event,
-    protocol::ProcessSet,
-    simulate::simulate_prefix,
-    story::{
-        beats::Beat,
-        facts::faults::stopped,
-        statement::{Statement, consensus::Fact},
-    },
-    trace::Trace,
+use crate::story::{
+    beats::Beat,
+    facts::faults::stopped,
+    statement::{Statement, consensus::Fact},
 };
 
 /// Returns the sentences of a run's cause that describe its first `cursor` steps, except those

@@ -2,24 +2,25 @@
 
 use alloc::vec::Vec;
 
-use super::{Placed, Subject, faults::MAX_TOLD, suspects::Run};
-use crate::{
+use coordinator_engine::{
     analysis::history::Failure,
     event::{Event, Loss},
     fault::Fault,
-    protocol::{Level, Phase, ProcessId},
     simulate::{ForcedTimeout, forced_timeouts},
-    story::{
-        beats::act::{Act, Kind},
-        facts::{
-            events::{crashed, inbox, message_at},
-            faults::{fault, is_cut_off, last_crash, unblocked},
-            reaction::Reaction,
-        },
-        outcome::store::Store,
-        statement::{Statement, saga::Fact, store::Reason},
-    },
     trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::protocol::{Level, Phase, ProcessId};
+
+use super::{Placed, Subject, faults::MAX_TOLD, suspects::Run};
+use crate::story::{
+    beats::act::{Act, Kind},
+    facts::{
+        events::{crashed, inbox, message_at},
+        faults::{fault, is_cut_off, last_crash, unblocked},
+        reaction::Reaction,
+    },
+    outcome::store::Store,
+    statement::{Statement, saga::Fact, store::Reason},
 };
 
 /// A fault that kept a process waiting.

@@ -2,8 +2,9 @@
 
 use alloc::{borrow::Cow, vec::Vec};
 
+use coordinator_engine::{fault::Fault, trace::Trace};
+
 use super::{Crash, CrashMap, CrashMapError, MAX_WORK, Moment, anchored_run, moment, process_of};
-use crate::{fault::Fault, trace::Trace};
 
 /// The limit on the number of moments times the length of the run. Runs of up to 500 steps get
 /// every moment.

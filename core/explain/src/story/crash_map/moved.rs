@@ -2,16 +2,13 @@
 
 use alloc::{borrow::Cow, vec::Vec};
 
-use super::{Crash, CrashMap, CrashMapError, CrashMapper, anchored_run};
-use crate::{
-    fault::Fault,
-    program::Program,
-    protocol::ProcessId,
-    scenario::Scenario,
-    simulate::simulate_to_end,
-    story::{facts::faults::Taken, replay::redrafted},
-    trace::Trace,
+use coordinator_engine::{
+    fault::Fault, program::Program, scenario::Scenario, simulate::simulate_to_end, trace::Trace,
 };
+use coordinator_protocols::protocol::ProcessId;
+
+use super::{Crash, CrashMap, CrashMapError, CrashMapper, anchored_run};
+use crate::story::{facts::faults::Taken, replay::redrafted};
 
 /// The only crash of a run, taken out so that it can be tried at every moment. Its restart moves
 /// with it, and so does any damage to the log in between. In a design, the crash of a single

@@ -1,10 +1,10 @@
 //! Finds the notes, crashes and messages among the events of a run.
 
-use crate::{
+use coordinator_engine::{
     event::Event,
-    protocol::{Note, ProcessId, ProcessSet},
     trace::{Fate, MessageView, Trace},
 };
+use coordinator_protocols::protocol::{Note, ProcessId, ProcessSet};
 
 pub(crate) const fn note_of(event: &Event) -> Option<Note> {
     if let Event::Noted { note, .. } = event { Some(*note) } else { None }

@@ -2,16 +2,19 @@
 
 use alloc::vec::Vec;
 
-use super::events::crashed;
-use crate::{
+use coordinator_engine::{
     event::{Event, Loss},
     fault::Nature,
-    num::bounded,
-    protocol::{ProcessId, ProcessSet},
     scenario::{Fault, Intervention, MessageRef, Trigger},
-    story::words::by_machine,
     trace::{Fate, MessageView, Trace},
 };
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, ProcessSet},
+};
+
+use super::events::crashed;
+use crate::story::words::by_machine;
 
 /// An intervention that took effect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,12 +2,10 @@
 
 mod rules;
 
-use crate::{
+use coordinator_engine::{registry::ProtocolId, scenario::Draft, trace::Trace};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Level, MistakeSetting, OptionKind, ProtocolInfo},
-    protocols::ProtocolId,
-    scenario::Draft,
-    trace::Trace,
 };
 
 /// The words for one mistake. They hold for every run.
@@ -98,8 +96,9 @@ fn rules_of(info: &ProtocolInfo, id: &str) -> Option<&'static Rules> {
 mod tests {
     use alloc::vec::Vec;
 
+    use coordinator_engine::scenario::{Entry, LIBRARY, entry};
+
     use super::*;
-    use crate::scenario::{Entry, LIBRARY, entry};
 
     #[test]
     fn every_mistake_has_rules_and_is_found_in_its_run() {

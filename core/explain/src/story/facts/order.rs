@@ -2,15 +2,15 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::events::note_of;
-use crate::{
-    event::Event,
+use coordinator_engine::{event::Event, trace::Trace};
+use coordinator_protocols::{
     protocol::{Decision, FactValue, Note, Status, Work},
-    story::words::list,
-    trace::Trace,
     vocabulary::saga::STOCK_FACT,
     words::times,
 };
+
+use super::events::note_of;
+use crate::story::words::list;
 
 const ITEM: usize = 0;
 const CARD: usize = 1;

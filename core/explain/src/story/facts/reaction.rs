@@ -3,13 +3,15 @@
 
 use alloc::{collections::BTreeMap, vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::{Event, Planned},
     program::SetupExt,
-    protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
-    protocols::{three_phase, two_phase},
     simulate::SourceLines,
     trace::{MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Note, Phase, ProcessId, ProcessSet},
+    three_phase, two_phase,
 };
 
 /// The response of a process to one input.

@@ -2,14 +2,13 @@
 
 use alloc::{format, string::String};
 
-use super::{events::note_of, order::shop_action, reaction::Reaction};
-use crate::{
-    event::Event,
-    program::SetupExt,
+use coordinator_engine::{event::Event, program::SetupExt, trace::Trace};
+use coordinator_protocols::{
     protocol::{Note, ProcessId, Role, Work, WorkOutcome},
-    trace::Trace,
     vocabulary::saga::Call,
 };
+
+use super::{events::note_of, order::shop_action, reaction::Reaction};
 
 /// Returns whether the run is of a built-in saga, whose records and replies are routine.
 pub(crate) fn is_built_in(trace: &Trace) -> bool {

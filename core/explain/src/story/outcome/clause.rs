@@ -2,13 +2,11 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{analysis::verdict::Verdict, trace::Trace};
+use coordinator_protocols::protocol::{Decision, ProcessId, ProtocolFamily};
+
 use super::{Ending, are_open_ones_lost, decisions, is_shop_saga, violation};
-use crate::{
-    analysis::verdict::Verdict,
-    protocol::{Decision, ProcessId, ProtocolFamily},
-    story::words::group,
-    trace::Trace,
-};
+use crate::story::words::group;
 
 /// The grammatical mood of a clause: indicative for the run, and conditional for a replay.
 #[derive(Clone, Copy)]

@@ -3,14 +3,14 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::{Act, Design, Halt, RuleKind, Story};
-
-use super::Ending;
-use crate::{
+use coordinator_engine::{
     analysis::verdict::design::{caveat, undecided_because},
     program::{RunKind, SetupExt},
-    protocol::DESIGN_RULES,
     trace::{DesignRun, End, RuleStatus, Trace},
 };
+use coordinator_protocols::protocol::DESIGN_RULES;
+
+use super::Ending;
 
 /// Returns the story of the rule that a design's run breaks, or else of the whole run. Each of its
 /// `act` fields is a step, counted from 1.

@@ -5,22 +5,22 @@ pub(crate) mod harm;
 
 use alloc::{format, string::String, vec::Vec};
 
-pub(crate) use flaw::Flaw;
-pub(crate) use harm::{Harm, Measure};
-
-use crate::{
+use coordinator_engine::{
     analysis::{
         history::{Failure, History, Row, Statement, Transaction, Verb, VersionState},
         verdict::Verdict,
     },
     program::workload::Formula,
-    protocol::{Decision, Level, ProcessId, ProcessSet},
-    story::{
-        facts::faults::left_down,
-        words::{agree, as_if, group, list},
-    },
     trace::Trace,
 };
+use coordinator_protocols::protocol::{Decision, Level, ProcessId, ProcessSet};
+
+use crate::story::{
+    facts::faults::left_down,
+    words::{agree, as_if, group, list},
+};
+pub(crate) use flaw::Flaw;
+pub(crate) use harm::{Harm, Measure};
 
 /// The maximum number of keys that one sentence names.
 const MAX_KEYS: usize = 3;

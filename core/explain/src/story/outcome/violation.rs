@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{
         Anomaly, AtomicCommitReason as Commit, HalfDone, NonTriviality, Occurrence, Place,
         ProgramReason, Property, Reason, SagaReason as Saga, Termination,
@@ -10,15 +10,18 @@ use crate::{
     },
     event::Event,
     program::SetupExt,
-    protocol::{Decision, Note, ProcessId, ProcessSet, Purpose, WorkOutcome},
-    story::{
-        facts::{
-            order::{Count, Harm, Order, Stock, is_undone},
-            saga::service,
-        },
-        words::{MAX_STEPS, agree, any_of, group, list, subject},
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{
+    Decision, Note, ProcessId, ProcessSet, Purpose, WorkOutcome,
+};
+
+use crate::story::{
+    facts::{
+        order::{Count, Harm, Order, Stock, is_undone},
+        saga::service,
+    },
+    words::{MAX_STEPS, agree, any_of, group, list, subject},
 };
 
 /// The facts that the sentence about a violation states. Unlike its reason, they hold no steps.

@@ -2,13 +2,14 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::history::{Failure, History, State, Statement},
-    protocol::{ProcessId, ProcessSet, Setup},
     snapshot::Rival,
-    story::words::{agree, group, list, push_new},
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+
+use crate::story::words::{agree, group, list, push_new};
 
 const UNTIL: &str = "until the outcome is known";
 

@@ -9,10 +9,7 @@ mod difference;
 use alloc::vec::Vec;
 use core::cell::Cell;
 
-pub(crate) use difference::{Difference, differences};
-
-use super::redrafted;
-use crate::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
     fault::{Fault, Nature},
     scenario::{Draft, Intervention, LeftOut, NoPlace, Notes, Scenario, Trigger},
@@ -20,15 +17,18 @@ use crate::{
         anchored, continued, edited, simulate_to_end, simulate_within, step_of,
         without_idle_interventions, work_of,
     },
-    story::{
-        facts::{
-            faults::{Taken, by_name},
-            mistake,
-        },
-        outcome::Ending,
-    },
     trace::Trace,
 };
+
+use super::redrafted;
+use crate::story::{
+    facts::{
+        faults::{Taken, by_name},
+        mistake,
+    },
+    outcome::Ending,
+};
+pub(crate) use difference::{Difference, differences};
 
 /// The budget of one variation, in the unit of [`simulate_to_end`]. Carrying an intervention to
 /// other rules replays the run, so the budget is shared among that many replays, and one more.
@@ -331,8 +331,10 @@ const fn is_bound_to_event(fault: &Fault) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use coordinator_engine::simulate::simulate;
+
     use super::*;
-    use crate::{compare::as_variant, simulate::simulate, story::Fix};
+    use crate::{compare::as_variant, story::Fix};
 
     #[test]
     #[cfg_attr(playground, ignore)]

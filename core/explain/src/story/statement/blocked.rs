@@ -4,25 +4,25 @@ mod missing;
 
 use alloc::{format, string::String, vec::Vec};
 
-use missing::Missing;
-
-use crate::{
+use coordinator_engine::{
     analysis::verdict::{Blocking, Property, Verdict},
-    protocol::{ProcessId, ProcessSet},
     scenario::Fault,
     simulate::early_stop,
-    story::{
-        beats::act::Tense,
-        facts::{
-            faults::{fault, last_crash, open_repairs},
-            mistake::{self, never_asks},
-        },
-        outcome::{self, Ending, is_open},
-        replay::Replayer,
-        words::{agree, either, group, subject},
-    },
     trace::{End, Trace},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use crate::story::{
+    beats::act::Tense,
+    facts::{
+        faults::{fault, last_crash, open_repairs},
+        mistake::{self, never_asks},
+    },
+    outcome::{self, Ending, is_open},
+    replay::Replayer,
+    words::{agree, either, group, subject},
+};
+use missing::Missing;
 
 /// The maximum number of repairs to test one by one.
 const MAX_REPAIRS: usize = 6;

@@ -2,18 +2,19 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{narrate::capitalized, verdict::Verdict},
     event::Event,
-    protocol::{ProcessId, ProcessSet, Work, WorkOutcome},
     scenario::Fault,
-    story::{
-        facts::faults::fault,
-        outcome::{self, Ending, Headline, Outcome, store::Summary},
-        replay::violates_again,
-        words::{as_if, fault_counts, group},
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, Work, WorkOutcome};
+
+use crate::story::{
+    facts::faults::fault,
+    outcome::{self, Ending, Headline, Outcome, store::Summary},
+    replay::violates_again,
+    words::{as_if, fault_counts, group},
 };
 
 /// A comparison with the run without faults.

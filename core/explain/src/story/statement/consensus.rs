@@ -3,12 +3,13 @@
 
 use alloc::{format, string::String};
 
-use crate::{
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::{
     protocol::{Decision, ProcessId, ProcessSet},
-    story::words::{agree, any_of, group, subject},
-    trace::Trace,
     vocabulary::paxos::Votes,
 };
+
+use crate::story::words::{agree, any_of, group, subject};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fact {

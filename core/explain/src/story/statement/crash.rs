@@ -2,26 +2,29 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::{Event, Planned},
     fault::Fault,
-    protocol::{ProcessId, ProcessSet},
     simulate::SourceLines,
-    story::{
-        facts::{
-            events::{crashed, inbox},
-            faults::fault,
-            reaction::Reaction,
-            saga,
-            source_mark::{SourceMark, SourceMarkKind},
-        },
-        words::{MAX_NAMES, any_of, group, message, number, push_new},
-    },
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{ProcessId, ProcessSet},
     vocabulary::{
         paxos::PaxosMessage,
         saga::{Call, SagaMessage, SagaRecord},
     },
+};
+
+use crate::story::{
+    facts::{
+        events::{crashed, inbox},
+        faults::fault,
+        reaction::Reaction,
+        saga,
+        source_mark::{SourceMark, SourceMarkKind},
+    },
+    words::{MAX_NAMES, any_of, group, message, number, push_new},
 };
 
 /// A crash of one process.

@@ -2,19 +2,20 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::narrate,
     event::Event,
-    protocol::{OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome},
     scenario::Fault,
-    story::{
-        facts::{
-            events::message_at,
-            faults::{Taken, fault, stopped},
-        },
-        words::{fault_counts, fault_noun, group, list, message, other_group},
-    },
     trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::protocol::{OutcomeStatus, Phase, ProcessId, ProcessSet, WorkOutcome};
+
+use crate::story::{
+    facts::{
+        events::message_at,
+        faults::{Taken, fault, stopped},
+    },
+    words::{fault_counts, fault_noun, group, list, message, other_group},
 };
 
 /// The maximum number of faults that the closing line names one by one.

@@ -2,22 +2,25 @@
 
 use alloc::{string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::stored_votes::StoredVotes,
     event::{Event, Loss},
     program::SetupExt,
-    protocol::{Decision, Level, Note, Phase, ProcessSet, Purpose, Work, WorkOutcome},
-    story::{
-        facts::{
-            events::{crashed, inbox},
-            faults::is_cut_off,
-            reaction::Reaction,
-            saga::{self, Deed},
-        },
-        words::push_new,
-    },
     trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Decision, Level, Note, Phase, ProcessSet, Purpose, Work, WorkOutcome},
     vocabulary::commit::Keyword,
+};
+
+use crate::story::{
+    facts::{
+        events::{crashed, inbox},
+        faults::is_cut_off,
+        reaction::Reaction,
+        saga::{self, Deed},
+    },
+    words::push_new,
 };
 
 /// The maximum number of actions in one sentence, besides its input.

@@ -2,11 +2,10 @@
 
 use alloc::{format, string::String};
 
-use crate::{
-    protocol::{Decision, ProcessId, ProcessSet},
-    story::words::{agree, group, subject},
-    trace::Trace,
-};
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
+
+use crate::story::words::{agree, group, subject};
 
 /// The way in which processes that had missed the decision learned it.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,17 +4,17 @@ pub(crate) mod stock;
 
 use alloc::{format, string::String, vec::Vec};
 
-use stock::Stock;
-
-use crate::{
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::{
     protocol::{Decision, ProcessId, ProcessSet},
-    story::{
-        facts::saga::{Deed, Job, call, done, is_choreographed},
-        words::{MAX_STEPS, agree, list, message, number, subject},
-    },
-    trace::Trace,
     vocabulary::saga::{Call, SagaMessage},
 };
+
+use crate::story::{
+    facts::saga::{Deed, Job, call, done, is_choreographed},
+    words::{MAX_STEPS, agree, list, message, number, subject},
+};
+use stock::Stock;
 
 const RETRIABLE: &str = ". The step is retriable, so a refusal counts as a temporary failure";
 

@@ -2,12 +2,10 @@
 
 use alloc::{format, string::String};
 
-use crate::{
-    protocol::ProcessId,
-    story::words::message,
-    trace::{MessageView, Trace},
-    words::counted,
-};
+use coordinator_engine::trace::{MessageView, Trace};
+use coordinator_protocols::{protocol::ProcessId, words::counted};
+
+use crate::story::words::message;
 
 /// A timer that fired before the exchange that it waited for could end.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,17 +2,16 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
-    analysis::{
-        history::{History, State, Statement, Wait},
-        verdict::Conflict,
-    },
-    protocol::{Level, ProcessId, ProcessSet},
-    story::{
-        beats::act::{self, Act, Kind, Tense},
-        outcome::store::{Place, Store, few},
-        words::list,
-    },
+use coordinator_engine::analysis::{
+    history::{History, State, Statement, Wait},
+    verdict::Conflict,
+};
+use coordinator_protocols::protocol::{Level, ProcessId, ProcessSet};
+
+use crate::story::{
+    beats::act::{self, Act, Kind, Tense},
+    outcome::store::{Place, Store, few},
+    words::list,
 };
 
 /// A statement about a store's run.

@@ -2,11 +2,10 @@
 
 use alloc::{format, string::String};
 
-use crate::{
-    protocol::{Decision, ProcessId, ProcessSet},
-    story::words::{agree, group, other_group, subject},
-    trace::Trace,
-};
+use coordinator_engine::trace::Trace;
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
+
+use crate::story::words::{agree, group, other_group, subject};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Fact {

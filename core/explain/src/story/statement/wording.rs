@@ -2,16 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use super::predicate::{Action, Input, Knew, Predicate, Response};
-use crate::{
+use coordinator_engine::{
     analysis::{narrate::awaited_in, verdict::key},
     program::SetupExt,
-    protocol::{Note, ProcessId, ProcessSet, Work},
-    story::{
-        facts::{order::shop_action, saga},
-        words::{group, list, message, paxos_noun},
-    },
     trace::Trace,
+};
+use coordinator_protocols::protocol::{Note, ProcessId, ProcessSet, Work};
+
+use super::predicate::{Action, Input, Knew, Predicate, Response};
+use crate::story::{
+    facts::{order::shop_action, saga},
+    words::{group, list, message, paxos_noun},
 };
 
 impl Predicate<'_> {

@@ -1,7 +1,5 @@
 //! The options of the multiversion store, and its known implementation mistake.
 
-#![expect(unreachable_pub, reason = "the macros declare public types")]
-
 use crate::protocol::{Level, OptionInfo, choices, mistakes, options};
 
 options! {

@@ -11,7 +11,7 @@ use crate::{
 
 /// The requests that have been answered, in order. A timestamp is the position of its request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Timestamps(Vec<(ProcessId, Point)>);
+pub struct Timestamps(Vec<(ProcessId, Point)>);
 
 impl Timestamps {
     pub(super) fn boot(log: &[Record]) -> Self {

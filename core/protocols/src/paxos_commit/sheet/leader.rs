@@ -4,11 +4,11 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::{Clause, majority, wrong};
 use crate::{
-    protocol::Initiator,
-    protocols::paxos_commit::{
+    paxos_commit::{
         Config, Wait,
         options::{Aborting, Learners, Mistake},
     },
+    protocol::Initiator,
     vocabulary::sheet::{
         Heading, INITIATORS, Line,
         State::{

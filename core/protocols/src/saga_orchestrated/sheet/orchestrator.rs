@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{Clause, first_retriable, wrong};
 use crate::{
-    protocols::saga_orchestrated::{Config, Wait, options::Mistake},
+    saga_orchestrated::{Config, Wait, options::Mistake},
     vocabulary::sheet::{
         Line,
         State::{

@@ -7,7 +7,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use super::{Clause, first_retriable, wrong};
 use crate::{
-    protocols::saga_orchestrated::{Business, Config, options::Mistake},
+    saga_orchestrated::{Business, Config, options::Mistake},
     vocabulary::sheet::{
         Line,
         State::{self, Cancelled, Crashed, Done, Idle, Refused, Undone},

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::{Clause, corrected, makes, wrong};
 use crate::{
     protocol::Initiator,
-    protocols::three_phase::{
+    three_phase::{
         Config, Wait,
         options::{ABORTS_ON_RESTART, Mistake, Rule},
     },

@@ -5,7 +5,7 @@ use alloc::{format, vec, vec::Vec};
 use super::{Clause, corrected, elects, wrong};
 use crate::{
     protocol::Initiator,
-    protocols::three_phase::{
+    three_phase::{
         Config, Wait,
         options::{Mistake, Rule},
     },

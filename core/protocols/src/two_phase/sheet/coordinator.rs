@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use super::{Clause, Sheet};
 use crate::{
     protocol::Initiator,
-    protocols::two_phase::{Config, Wait, mistakes::Mistake, options::Presumption},
+    two_phase::{Config, Wait, mistakes::Mistake, options::Presumption},
     vocabulary::sheet::{
         INITIATORS, Line,
         State::{self, Aborted, Committed, Crashed, Expecting, Finished, NoRecord, Start, Waiting},

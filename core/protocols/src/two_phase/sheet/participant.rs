@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 use super::{Clause, Sheet};
 use crate::{
     protocol::{Decision, Initiator},
-    protocols::two_phase::{
+    two_phase::{
         Config, Wait,
         mistakes::Mistake,
         options::{Presumption, Recovery, Termination},

@@ -20,7 +20,7 @@ use crate::{
 
 /// A state of a process, as a sheet and the state diagram name it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum State {
+pub enum State {
     Start,
     Expecting,
     Waiting,
@@ -56,7 +56,7 @@ impl State {
 
     /// Returns the state that a status of a built-in protocol usually stands for. A status that the
     /// sheet names alike may have none.
-    pub(crate) fn of_status(role: Role, status: &str) -> Option<Self> {
+    pub fn of_status(role: Role, status: &str) -> Option<Self> {
         Some(match (role, status) {
             (Role::Coordinator, "INITIAL") => Self::Expecting,
             (Role::Participant, "INITIAL" | "PREPARING") => Self::Working,
@@ -80,7 +80,7 @@ impl State {
         })
     }
 
-    pub(crate) const fn name(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
             Self::Start => "At the start",
             Self::Expecting => "Expecting",
@@ -115,10 +115,10 @@ impl State {
 
 /// The states in which a line applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Heading {
-    pub(crate) states: Vec<State>,
+pub struct Heading {
+    pub states: Vec<State>,
     /// The words that follow the names, with their own leading space or punctuation.
-    pub(crate) note: &'static str,
+    pub note: &'static str,
     /// Whether `states` has every state of a running process, so that the heading need not list them.
     is_any: bool,
 }
@@ -140,7 +140,7 @@ impl Heading {
     }
 
     /// Names the states, as in `Committed or aborted`.
-    pub(crate) fn name(&self) -> String {
+    pub fn name(&self) -> String {
         if self.is_any {
             return "Any state".into();
         }
@@ -150,7 +150,7 @@ impl Heading {
     }
 
     /// Returns the words for a line that is quoted alone. The note of all states is their only limit.
-    pub(crate) fn name_alone(&self) -> String {
+    pub fn name_alone(&self) -> String {
         let note = self.note.split(':').next().filter(|_| self.is_any);
         self.name() + note.unwrap_or_default()
     }

@@ -1,6 +1,6 @@
 //! The marks in the report of a job.
 
-use coordinator_core::checker::CheckVerdict;
+use coordinator_checker::CheckVerdict;
 
 use super::*;
 use crate::{CheckResult, Job, TaskReport, Transport, WholeRuns};

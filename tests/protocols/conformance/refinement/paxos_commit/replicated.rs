@@ -3,7 +3,7 @@
 //! Three leaders have too many schedules to visit, so those are sampled. Five acceptors and three
 //! ballots leave room for only one participant in a state of the specification.
 
-use coordinator_core::checker::Model;
+use coordinator_checker::Model;
 use proptest::{
     strategy::{Strategy, ValueTree},
     test_runner::TestRunner,

@@ -1,9 +1,9 @@
 //! The specification `PaxosCommit`, extended with the short cut that announces an abort before an instance has chosen
 //! it.
 
-use coordinator_core::{
-    checker::{Invariant, Limits, Model, Search, SearchOutcome},
-    tla_models::{Instance, OfInstance, PaxosCommit as Module, Sent, Specification, Value},
+use coordinator_checker::{Invariant, Limits, Model, Search, SearchOutcome};
+use coordinator_engine::tla_models::{
+    Instance, OfInstance, PaxosCommit as Module, Sent, Specification, Value,
 };
 
 /// The module, with or without the abort short cut.

@@ -2,7 +2,7 @@
 //!
 //! Only this module refers to the stored results, which keeps them out of the first load.
 
-use coordinator_core::report::CellReport;
+use coordinator_explain::report::CellReport;
 use yew::prelude::*;
 
 use crate::{

@@ -1,6 +1,6 @@
 //! The details of the selected cell of the fault matrix: its run, bounds and exception.
 
-use coordinator_core::report::CellReport;
+use coordinator_explain::report::CellReport;
 use yew::prelude::*;
 
 use super::{

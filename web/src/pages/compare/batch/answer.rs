@@ -2,11 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::{
-    analysis::verdict::Promise,
-    batch::{Fate, Group, headline},
-    protocol::{Ended, ProtocolFamily},
-};
+use coordinator_engine::analysis::verdict::Promise;
+use coordinator_explain::batch::{Fate, Group, headline};
+use coordinator_protocols::protocol::{Ended, ProtocolFamily};
 use yew::prelude::*;
 
 use super::state::{Counted, Counts};

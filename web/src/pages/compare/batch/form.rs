@@ -1,6 +1,6 @@
 //! The settings form for a batch of runs.
 
-use coordinator_core::scenario::{MAX_TICK, Scenario};
+use coordinator_engine::scenario::{MAX_TICK, Scenario};
 use yew::prelude::*;
 
 use crate::{

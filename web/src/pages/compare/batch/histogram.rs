@@ -1,9 +1,7 @@
 //! Builds histograms that share one scale.
 
-use coordinator_core::{
-    batch::{Distribution, Group, precision},
-    num::bounded,
-};
+use coordinator_explain::batch::{Distribution, Group, precision};
+use coordinator_protocols::num::bounded;
 
 /// The maximum number of bars.
 const MOST_BARS: u32 = 16;
@@ -65,11 +63,9 @@ impl Histograms {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{
-        batch::{Batch, FaultRates, Tally},
-        protocol::Convention,
-        scenario::{Latency, entry},
-    };
+    use coordinator_engine::scenario::{Latency, entry};
+    use coordinator_explain::batch::{Batch, FaultRates, Tally};
+    use coordinator_protocols::protocol::Convention;
 
     use super::*;
 

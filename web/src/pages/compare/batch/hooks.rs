@@ -2,10 +2,8 @@
 
 use std::{collections::VecDeque, rc::Rc};
 
-use coordinator_core::{
-    compare::Under,
-    scenario::{Link, Scenario},
-};
+use coordinator_engine::scenario::{Link, Scenario};
+use coordinator_explain::compare::Under;
 use coordinator_worker::messages::Request;
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::batch::{Distribution, Group, Quantity};
+use coordinator_explain::batch::{Distribution, Group, Quantity};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! Offers an exhaustive search alongside the results of random runs.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::{Goal, SearchSettings, Timing},
     fault::Budget,
     scenario::Link,

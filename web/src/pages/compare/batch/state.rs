@@ -6,11 +6,11 @@ use std::{
     rc::Rc,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    batch::{Batch, Statistics},
     scenario::{Link, Scenario},
 };
+use coordinator_explain::batch::{Batch, Statistics};
 use coordinator_worker::messages::{CONVENTION, Reply, Unread};
 use yew::{AttrValue, Reducible};
 
@@ -195,11 +195,12 @@ impl Reducible for Counts {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{batch::Fate, scenario::entry};
+    use coordinator_engine::scenario::entry;
+    use coordinator_explain::batch::Fate;
+    use coordinator_worker::{JobQueue, messages::Request};
 
     use super::*;
     use crate::routes::compare::Address;
-    use coordinator_worker::{JobQueue, messages::Request};
 
     fn asked() -> (Rc<Counts>, Settings) {
         let run = entry("2pc-commit").expect("it is in the library").scenario();
@@ -308,7 +309,7 @@ mod tests {
         let runs = &counts.protocols[0].runs;
         let blocked = runs.batch.statistics(0..500).tally.blocked.expect("crashes block some");
         let link = Link::parse(&runs.address(blocked.seed)).expect("it opens");
-        let trace = coordinator_core::simulate::simulate(&link.scenario);
+        let trace = coordinator_engine::simulate::simulate(&link.scenario);
         assert_eq!(link.check, Some(trace.digest()));
         assert!(!trace.blocked_at(trace.len()).is_empty());
     }

@@ -2,10 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    compare::Lock,
-    scenario::{LIBRARY, Latency, Link, Slow},
-};
+use coordinator_engine::scenario::{LIBRARY, Latency, Link, Slow};
+use coordinator_explain::compare::Lock;
 use coordinator_worker::messages::Request;
 use yew::Reducible as _;
 

@@ -1,6 +1,6 @@
 //! The controls for the number of participants and the network.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The chart of the time for which an order locks its item.
 
-use coordinator_core::scenario::{Link, entry};
+use coordinator_engine::scenario::{Link, entry};
 use yew::prelude::*;
 
 use super::colour;

@@ -1,9 +1,7 @@
 //! The result of a coordinator's crash in each variant, according to the fault matrix.
 
-use coordinator_core::{
-    explore::fault_matrix::{FaultClass, ROWS},
-    report::CellReport,
-};
+use coordinator_engine::explore::fault_matrix::{FaultClass, ROWS};
+use coordinator_explain::report::CellReport;
 
 use crate::routes::variants::offered_for;
 
@@ -41,7 +39,8 @@ impl Survival {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{scenario::Scenario, simulate::simulate, story::Ending};
+    use coordinator_engine::{scenario::Scenario, simulate::simulate};
+    use coordinator_explain::story::Ending;
 
     use super::*;
     use crate::run::model::commit_cost::CONTENDERS;

@@ -1,6 +1,6 @@
 //! The table of costs, with a link to each row's run.
 
-use coordinator_core::analysis::costs::{ClosingWords, Split};
+use coordinator_engine::analysis::costs::{ClosingWords, Split};
 use yew::prelude::*;
 
 use super::{colour, survival::Survival};

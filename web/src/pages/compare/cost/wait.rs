@@ -1,6 +1,6 @@
 //! The chart of the time for which a customer waits.
 
-use coordinator_core::protocol::Role;
+use coordinator_protocols::protocol::Role;
 use yew::prelude::*;
 
 use super::colour;

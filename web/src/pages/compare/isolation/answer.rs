@@ -1,6 +1,7 @@
 //! The result of one cell, in words.
 
-use coordinator_core::{explore::LevelCell, report::SearchResult, scenario::Link};
+use coordinator_engine::{explore::LevelCell, scenario::Link};
+use coordinator_explain::report::SearchResult;
 use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
@@ -92,7 +93,8 @@ pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{explore::SearchSettings, job::JobBuilder};
+    use coordinator_engine::explore::SearchSettings;
+    use coordinator_explain::job::JobBuilder;
     use coordinator_worker::messages::Figures;
 
     use super::*;

@@ -1,19 +1,17 @@
 //! A cell of the overview's table: a stored result of the fault matrix, in words.
 
-use coordinator_core::{
-    checker::Limits,
+use coordinator_checker::Limits;
+use coordinator_engine::{
     explore::fault_matrix::{FaultClass, ROWS, Row},
-    protocol::ProtocolFamily,
-    report::CellReport,
     scenario::Link,
-    story::Ending,
 };
+use coordinator_explain::{report::CellReport, story::Ending};
+use coordinator_protocols::protocol::ProtocolFamily;
 use yew::prelude::*;
 
 use super::cases::{Case, FAILURES, Failure, PROTOCOLS, Protocol};
 use crate::{
-    routes::variants::offered_for,
-    routes::{self, compare},
+    routes::{self, compare, variants::offered_for},
     run::model::{next_actions, run::Run},
 };
 

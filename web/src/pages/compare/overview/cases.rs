@@ -2,7 +2,7 @@
 //!
 //! The verdicts are not stored here. They come from the fault matrix.
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::fault_matrix::FaultClass,
     scenario::{Entry, Scenario, entry},
 };

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::scenario::{FIRST, Link};
+use coordinator_explain::{
     compare::as_variant,
-    protocol::ProcessId,
-    scenario::{FIRST, Link},
     story::{CrashMap, Ending},
 };
+use coordinator_protocols::protocol::ProcessId;
 use yew::prelude::*;
 
 use super::{super::cost, cases::PROTOCOLS};

@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{analysis::narrate, compare::FaultFate, fault::Nature, num::bounded};
+use coordinator_engine::{analysis::narrate, fault::Nature};
+use coordinator_explain::compare::FaultFate;
+use coordinator_protocols::num::bounded;
 use yew::Reducible;
 
 use super::{Pane, State};

@@ -1,9 +1,7 @@
 mod shared_faults;
 
-use coordinator_core::{
-    protocol::ProcessId,
-    scenario::{Draft, Fault, Intervention, Trigger, entry},
-};
+use coordinator_engine::scenario::{Draft, Fault, Intervention, Trigger, entry};
+use coordinator_protocols::protocol::ProcessId;
 
 use super::*;
 use crate::run::{
@@ -17,7 +15,7 @@ fn open(address: &str) -> Rc<State> {
 
 fn outcomes(state: &State) -> Vec<String> {
     let row = state.measures.iter().find(|it| it.id == "outcome").expect("it is measured");
-    row.values.iter().map(coordinator_core::compare::Value::text).collect()
+    row.values.iter().map(coordinator_explain::compare::Value::text).collect()
 }
 
 /// The code of a run of the library whose author says “Look.” at a cursor.
@@ -110,7 +108,8 @@ fn a_process_that_only_one_run_has_can_crash_there() {
 #[test]
 fn a_vote_is_the_same_in_all() {
     let state = open("#/compare/2pc-commit,3pc");
-    let no = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
+    let no =
+        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
     assert_eq!(outcomes(&state.reduce(Action::In(1, no))), ["aborted"; 2]);
 }
 

@@ -1,6 +1,6 @@
 #![cfg(not(playground))]
 
-use coordinator_core::design::check;
+use coordinator_explain::design::check;
 use coordinator_worker::{
     design,
     messages::{Figures, Reply},

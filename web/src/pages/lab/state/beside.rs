@@ -1,6 +1,6 @@
 //! Keeps the model answer's run in sync with the user's run.
 
-use coordinator_core::lab::TEMPLATES;
+use coordinator_lab::TEMPLATES;
 
 use super::{Drawing, State};
 use crate::{

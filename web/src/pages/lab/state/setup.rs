@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     explore::Goal,
-    num::bounded,
     scenario::{Link, Scenario},
 };
+use coordinator_protocols::num::bounded;
 
 use super::{RunState, State};
 use crate::{
@@ -86,7 +86,7 @@ impl State {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::lab::TEMPLATES;
+    use coordinator_lab::TEMPLATES;
     use yew::Reducible;
 
     use super::*;

@@ -1,9 +1,7 @@
-use coordinator_core::{
-    compare::Parting,
-    protocol::ProcessId,
-    scenario::{Fault, Trigger},
-};
+use coordinator_engine::scenario::{Fault, Trigger};
+use coordinator_explain::compare::Parting;
 use coordinator_learn::stage::NextStage;
+use coordinator_protocols::protocol::ProcessId;
 
 use super::*;
 use crate::{editor::versions::Versions, pages::lab::requests::Requests};
@@ -51,7 +49,8 @@ fn a_text_with_errors_leaves_the_last_run() {
 
 #[test]
 fn a_saga_is_played_after_a_commit() {
-    let vote = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
+    let vote =
+        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
     let state = page(template("2pc")).reduce(Action::Run(vote));
     let state = typed(&state, template("saga-orchestrated"));
     assert!(state.is_followed());
@@ -62,7 +61,8 @@ fn a_saga_is_played_after_a_commit() {
 #[test]
 fn what_a_check_asks_stays_when_it_shows_what_it_found() {
     let state = page(template("2pc"));
-    let vote = RunAction::SetVote(ProcessId(2), coordinator_core::protocol::WorkOutcome::Refused);
+    let vote =
+        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
     let crash = RunAction::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH);
     let found = state.clone().reduce(Action::Run(vote)).reduce(Action::Run(crash));
     let asked = Requests::new(&state, None).check;
@@ -269,7 +269,7 @@ fn the_model_answer_goes_with_its_stage() {
 fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decided() {
     let run = crate::run::model::run::Run::of(&Link::parse("3pc-split-brain").unwrap().scenario);
     let decisions =
-        |cursor| coordinator_core::analysis::verdict::Verdict::at(&run.trace, cursor).decisions;
+        |cursor| coordinator_engine::analysis::verdict::Verdict::at(&run.trace, cursor).decisions;
     assert_ne!(decisions(run.conclusion()), decisions(run.end()));
     assert_eq!(decisions(shown_at(&run)), decisions(run.end()));
 }

@@ -1,6 +1,6 @@
 //! A seeded random walk over the controls of an exercise's player, whose run is judged after each.
 
-use coordinator_core::scenario::LIBRARY;
+use coordinator_engine::scenario::LIBRARY;
 use coordinator_learn::{judge, run};
 
 use super::*;

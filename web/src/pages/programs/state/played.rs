@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     event::Event,
-    protocol::{Note, ProtocolFamily},
     scenario::{Link, Scenario},
     simulate::is_recorded,
 };
 use coordinator_input::unix_line_ends;
+use coordinator_protocols::protocol::{Note, ProtocolFamily};
 use yew::Reducible;
 
 use super::State;

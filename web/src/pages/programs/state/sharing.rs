@@ -52,8 +52,9 @@ impl State {
 mod tests {
     use std::rc::Rc;
 
-    use coordinator_core::{protocol::ProtocolFamily, scenario::Link};
+    use coordinator_engine::scenario::Link;
     use coordinator_learn::solution::{Language, Slot};
+    use coordinator_protocols::protocol::ProtocolFamily;
     use yew::Reducible;
 
     use super::*;

@@ -1,6 +1,6 @@
 #![cfg(not(playground))]
 
-use coordinator_core::scenario::{Draft, Link};
+use coordinator_engine::scenario::{Draft, Link};
 use coordinator_learn::solution::MAX_SOURCE;
 
 use super::{played::not_repeated, *};

@@ -1,7 +1,7 @@
 //! Workflows for the tests, in the shapes that the importers produce.
 #![cfg(test)]
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Branch, Catcher, Definition, Errors, Failure, FailureKind, Interrupt, Kind, Lane, Role, Scope,
     State, StateId, Task, TaskId, Workflow,
 };

@@ -6,7 +6,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use coordinator_core::workflow::{Kind, Role, Workflow};
+use coordinator_workflow::{Kind, Role, Workflow};
 
 use super::outline::{Edge, EdgeKind, Node, Outline};
 

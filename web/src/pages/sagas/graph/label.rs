@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use coordinator_core::workflow::{Interrupt, Kind, Role, Scope, State, StateId, TaskId, Workflow};
+use coordinator_workflow::{Interrupt, Kind, Role, Scope, State, StateId, TaskId, Workflow};
 
 use super::{
     outline::{EdgeKind, Node, Outline},

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::workflow::{Outcome, Run, Workflow};
+use coordinator_workflow::{Outcome, Run, Workflow};
 
 use super::{
     grid::Grid,

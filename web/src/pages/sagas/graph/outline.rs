@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::workflow::{Errors, Interruption, Kind, Lane, Role, StateId, Workflow};
+use coordinator_workflow::{Errors, Interruption, Kind, Lane, Role, StateId, Workflow};
 
 /// A box in the graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

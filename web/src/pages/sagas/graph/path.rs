@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_core::workflow::{
+use coordinator_workflow::{
     Ending, Event, Execution, Failure, Interruption, Kind, Move, Outcome, Run, TaskId, Workflow,
 };
 

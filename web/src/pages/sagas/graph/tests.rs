@@ -1,11 +1,11 @@
 #![cfg(not(playground))]
 #![cfg(test)]
 
-use coordinator_core::workflow::{
+use coordinator_saga::{Assumptions, Settings, TEMPLATES, read, review};
+use coordinator_workflow::{
     FailureKind, Injection, Interruption, Kind, Lane, Move, Role, Run, Scope, Script, TaskId,
     Workflow,
 };
-use coordinator_saga::{Assumptions, Settings, TEMPLATES, read, review};
 
 use super::{
     fixtures::{STEP, Sketch, catch, fail, id, order, saga, tangle, trip},

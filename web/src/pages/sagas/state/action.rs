@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::StateId;
 use coordinator_saga::{Acceptance, Assumption, Settings};
+use coordinator_workflow::StateId;
 
 use super::{Detail, Pane};
 use crate::{

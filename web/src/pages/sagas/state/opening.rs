@@ -2,7 +2,7 @@
 
 use std::{iter, mem, rc::Rc};
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use coordinator_saga::{Attachment, Settings};
 
 use super::{Detail, Offer, Pane, Shared, State};

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::workflow::Script;
 use coordinator_saga::table::{Harm, Row};
+use coordinator_workflow::Script;
 
 use super::State;
 use crate::{

@@ -1,7 +1,7 @@
 #![cfg(not(playground))]
 #![cfg(test)]
 
-use coordinator_core::scenario::MAX_TITLE;
+use coordinator_engine::scenario::MAX_TITLE;
 use coordinator_saga::{TEMPLATES, TaskRole, Verdict};
 use coordinator_worker::{JobQueue, messages::Request};
 

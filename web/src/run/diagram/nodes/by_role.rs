@@ -1,6 +1,6 @@
 //! Lays out a small run in rows: leaders, acceptors and participants.
 
-use coordinator_core::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, ProcessSet, Role, Setup},
 };

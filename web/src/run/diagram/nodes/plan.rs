@@ -1,6 +1,6 @@
 //! Arranges machines in rings or in a grid around the leaders.
 
-use coordinator_core::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, Role, Setup},
 };

@@ -1,6 +1,6 @@
 //! The messages of each variant as participants are added.
 
-use coordinator_core::analysis::costs::Split;
+use coordinator_engine::analysis::costs::Split;
 
 use super::{Contender, counts};
 use crate::routes::compare::cost::{CostSettings, FEWEST, MOST, Network};

@@ -1,13 +1,12 @@
-use coordinator_core::{
+use coordinator_engine::{
     analysis::costs::{MeasuredCosts, SplitCosts},
-    compare::as_variant,
     event::Event,
-    protocol::Convention,
-    protocols::ProtocolId,
+    registry::ProtocolId,
     scenario::Draft,
     simulate::simulate,
-    story::Ending,
 };
+use coordinator_explain::{compare::as_variant, story::Ending};
+use coordinator_protocols::protocol::Convention;
 
 use super::*;
 

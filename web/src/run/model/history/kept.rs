@@ -1,6 +1,6 @@
 //! Serialises the history for session storage, with runs encoded as links.
 
-use coordinator_core::scenario::Scenario;
+use coordinator_engine::scenario::Scenario;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use super::History;
@@ -79,7 +79,7 @@ impl History {
 
 /// Serialises a run as its link code.
 pub(super) mod as_code {
-    use coordinator_core::scenario::{Link, Scenario};
+    use coordinator_engine::scenario::{Link, Scenario};
     use serde::{Deserialize as _, Deserializer, Serializer, de::Error as _};
 
     pub(in super::super) fn serialize<S: Serializer>(
@@ -99,7 +99,7 @@ pub(super) mod as_code {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::scenario::{Note, Trigger, entry};
+    use coordinator_engine::scenario::{Note, Trigger, entry};
 
     use super::*;
 

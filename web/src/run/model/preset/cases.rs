@@ -1,11 +1,11 @@
 //! The sizes at which the questions are asked.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Promise,
     explore::{Budget, Change, Query, SmallerCase},
-    protocol::ProtocolFamily,
     scenario::Scenario,
 };
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use crate::routes::variants::{FASTER_PAXOS_COMMIT, PAXOS_COMMIT, offered_for};
 

@@ -2,14 +2,13 @@
 //!
 //! The search for a blocked saga assumes a repair, which the search of a commit protocol does not.
 
-use coordinator_core::{
-    compare::LockTimes,
-    protocol::WorkOutcome,
+use coordinator_engine::{
     scenario::{Environment, Fault, Scenario, Trigger},
     simulate::{continued, simulate},
-    story::Ending,
     trace::Trace,
 };
+use coordinator_explain::{compare::LockTimes, story::Ending};
+use coordinator_protocols::protocol::WorkOutcome;
 
 /// A run that ends with an unfinished saga and an unrepaired failure.
 pub(super) struct Stall {

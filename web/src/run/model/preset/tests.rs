@@ -1,16 +1,14 @@
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Promise,
     explore::{
         QueryLimit,
         fault_matrix::{FaultClass, ROWS},
     },
-    job::JobBuilder,
-    protocol::{ProcessId, WorkOutcome},
-    protocols::ProtocolId,
-    report::CellReport,
+    registry::ProtocolId,
     scenario::{Draft, Fault, LIBRARY, Trigger, entry},
-    story::Ending,
 };
+use coordinator_explain::{job::JobBuilder, report::CellReport, story::Ending};
+use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 use coordinator_worker::messages::{self, Figures};
 
 use super::*;
@@ -185,7 +183,7 @@ fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
 #[cfg_attr(playground, ignore)]
 fn a_library_run_that_is_unsafe_answers_the_question_itself() {
     let mut count = 0;
-    for scenario in LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario) {
+    for scenario in LIBRARY.iter().map(coordinator_engine::scenario::Entry::scenario) {
         let run = simulate(&scenario);
         let is_unsafe = Monitor::at(&run, run.len()).broken(&run.setup).is_some();
         let status = status(&preset(Question::Safety, scenario));

@@ -1,15 +1,15 @@
 //! The sentences of an answer.
 
-use coordinator_core::{
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::{
     analysis::verdict::{Monitor, Occurrence, Promise, Verdict},
-    checker::CheckVerdict,
     explore::{Change, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
-    protocol::{ProtocolFamily, WorkOutcome},
-    report::{NoteKind, SearchResult},
     scenario::{Link, Scenario},
     trace::Trace,
 };
+use coordinator_explain::report::{NoteKind, SearchResult};
+use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
 use coordinator_worker::messages::{self, Checked};
 
 use super::{Answer, Attempt, Offer, ShortAnswer, Stall, cases, witness};

@@ -1,13 +1,13 @@
 use std::sync::LazyLock;
 
-use coordinator_core::{
-    checker::CheckVerdict,
+use coordinator_checker::CheckVerdict;
+use coordinator_engine::{
     explore::SearchSettings,
-    protocol::WorkOutcome,
-    protocols::ProtocolId,
-    report::SearchResult,
+    registry::ProtocolId,
     scenario::{Draft, Link, entry},
 };
+use coordinator_explain::report::SearchResult;
+use coordinator_protocols::protocol::WorkOutcome;
 use coordinator_worker::messages::Verdict;
 
 use super::*;

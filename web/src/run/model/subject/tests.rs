@@ -1,7 +1,5 @@
-use coordinator_core::{
-    scenario::{LIBRARY, Link},
-    story::Alternatives,
-};
+use coordinator_engine::scenario::{LIBRARY, Link};
+use coordinator_explain::story::Alternatives;
 
 use super::*;
 use crate::run::model::{headline::Headline, next_actions::in_another_protocol};

@@ -4,7 +4,7 @@
 //! so the wires between them run in the space above the acceptors. If leaders stand side by side,
 //! the wires run in a lane above them, or else below the row.
 
-use coordinator_core::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, ProcessSet, Role, Setup},
 };

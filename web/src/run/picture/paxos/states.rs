@@ -1,9 +1,9 @@
 //! Describes the states of the leaders and the acceptors in words.
 
-use coordinator_core::{
-    analysis::stored_votes::{Acceptor, Activity, Custody, Leader, StoredVotes},
-    protocol::{Decision, ProcessId, ProcessSet},
+use coordinator_engine::analysis::stored_votes::{
+    Acceptor, Activity, Custody, Leader, StoredVotes,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet};
 
 use super::text_box::TextBox;
 use crate::run::{model::at_cursor::AtCursor, picture::Tone};

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, Scenario, entry},
 };
 

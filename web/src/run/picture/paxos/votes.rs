@@ -1,7 +1,7 @@
 //! The votes that an acceptor holds.
 
-use coordinator_core::{
-    analysis::stored_votes::{Acceptor, Custody, StoredVotes, Vote},
+use coordinator_engine::analysis::stored_votes::{Acceptor, Custody, StoredVotes, Vote};
+use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, Setup},
 };

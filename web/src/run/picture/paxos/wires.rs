@@ -2,7 +2,7 @@
 //!
 //! Only the wires in use are drawn. The others appear under the pointer, and can be cut too.
 
-use coordinator_core::protocol::ProcessId;
+use coordinator_protocols::protocol::ProcessId;
 
 use super::layout::{Layout, Machine, are_replicated};
 use crate::run::diagram::{Point, Rect, nodes::Density, route::Route};

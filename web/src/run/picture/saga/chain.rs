@@ -1,10 +1,10 @@
 //! Builds the content of a choreography's picture: the events that each service heard and
 //! published, and the order's events.
 
-use coordinator_core::{
-    analysis::saga_progress::{Choreography, Delivery, Forward, SagaEvent, SagaState},
-    protocol::{Decision, ProcessId},
+use coordinator_engine::analysis::saga_progress::{
+    Choreography, Delivery, Forward, SagaEvent, SagaState,
 };
+use coordinator_protocols::protocol::{Decision, ProcessId};
 
 use super::{
     Detail, is_over,

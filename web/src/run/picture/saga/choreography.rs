@@ -1,11 +1,8 @@
 //! The picture of a choreography: a chain of services, with the bus or the order log as a pipe
 //! below them.
 
-use coordinator_core::{
-    analysis::saga_progress::{self, Delivery, SagaEvent},
-    num::bounded,
-    protocol::ProcessId,
-};
+use coordinator_engine::analysis::saga_progress::{self, Delivery, SagaEvent};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{
     Detail, STYLE, add_panel,

@@ -1,6 +1,6 @@
 //! Places the services of a saga that has too many for one row.
 
-use coordinator_core::num::bounded;
+use coordinator_protocols::num::bounded;
 
 use crate::run::diagram::{Rect, Size};
 

@@ -1,10 +1,7 @@
 //! The picture of an orchestration: each orchestrator with its plan, above the services.
 
-use coordinator_core::{
-    analysis::saga_progress::{self, KeyState, Stock},
-    num::bounded,
-    protocol::ProcessId,
-};
+use coordinator_engine::analysis::saga_progress::{self, KeyState, Stock};
+use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{
     Detail, STYLE,

@@ -1,7 +1,9 @@
 //! The card of an orchestrator: each step of its plan, with its attempts and its compensation.
 
-use coordinator_core::{
-    analysis::saga_progress::{Kind, PlanStep, Reply, Request, SagaProgress, SagaState},
+use coordinator_engine::analysis::saga_progress::{
+    Kind, PlanStep, Reply, Request, SagaProgress, SagaState,
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Decision, OutcomeStatus, ProcessId},
 };

@@ -1,11 +1,13 @@
 //! The card of a saga's service: its state, its data and the keys that it has saved.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         consequences::Consequence,
         saga_progress::{self, Backward, Forward, Key, KeyState, Row, SagaState, Stock},
     },
     event::Event,
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Decision, ProcessId},
 };

@@ -1,10 +1,10 @@
 use std::rc::Rc;
 
-use coordinator_core::{
-    protocol::ProcessId,
-    protocols::ProtocolId,
+use coordinator_engine::{
+    registry::ProtocolId,
     scenario::{Draft, LIBRARY, Scenario, entry},
 };
+use coordinator_protocols::protocol::ProcessId;
 
 use crate::run::{
     diagram::{Rect, Size, links::links},
@@ -270,7 +270,7 @@ fn cards_stay_apart_and_no_route_passes_under_one() {
         let protocol = ProtocolId::named(protocol).expect("it is in the registry");
         let mut draft = Draft::new(protocol, count).with_option(option, value);
         // The last step is refused, so that a failure goes to every service.
-        draft.votes[usize::from(count) - 1] = coordinator_core::protocol::WorkOutcome::Refused;
+        draft.votes[usize::from(count) - 1] = coordinator_protocols::protocol::WorkOutcome::Refused;
         let scenario: Scenario = draft.build().expect("it is valid");
         let run = Run::of(&scenario);
         let mut pairs: Vec<_> = run.trace.messages.iter().map(|it| (it.from, it.to)).collect();

@@ -1,15 +1,13 @@
 //! The card of a client: its statements with their results, its snapshot, and the total that it
 //! saw.
 
-use coordinator_core::{
-    analysis::{
-        history::{
-            Failure, Row, SerialRun, State, Statement, Transaction, Verb, Version, VersionState,
-        },
-        verdict::{Anomaly, Occurrence},
+use coordinator_engine::analysis::{
+    history::{
+        Failure, Row, SerialRun, State, Statement, Transaction, Verb, Version, VersionState,
     },
-    protocol::{Decision, Level, ProcessId},
+    verdict::{Anomaly, Occurrence},
 };
+use coordinator_protocols::protocol::{Decision, Level, ProcessId};
 
 use super::{
     facts::Facts,

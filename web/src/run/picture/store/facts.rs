@@ -1,14 +1,14 @@
 //! The facts of a store's run at one cursor, and the formatting of its names and values.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::{
         history::{History, Row, SerialRun, Statement, VersionState},
         verdict::{Anomaly, Occurrence, Reason, Ruling, TransactionReason, Verdict},
     },
-    protocol::{ProcessId, ProcessSet},
     snapshot::Snapshot,
     trace::Trace,
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 /// The state of a store at one cursor.
 pub(super) struct Facts<'a> {

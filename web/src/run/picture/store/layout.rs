@@ -1,6 +1,6 @@
 //! Places the clients and the shards of a store, and routes the messages between them.
 
-use coordinator_core::{
+use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, ProcessSet},
 };

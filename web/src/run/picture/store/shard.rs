@@ -1,12 +1,10 @@
 //! The card of a shard: its rows with their values, locks and versions.
 
-use coordinator_core::{
-    analysis::{
-        history::{Row, Verb, Version, VersionState},
-        verdict::Anomaly,
-    },
-    protocol::{Level, OutcomeStatus, ProcessId, ProcessSet},
+use coordinator_engine::analysis::{
+    history::{Row, Verb, Version, VersionState},
+    verdict::Anomaly,
 };
+use coordinator_protocols::protocol::{Level, OutcomeStatus, ProcessId, ProcessSet};
 
 use super::{
     facts::{Facts, is_open},

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::history::{State, Verb},
-    protocol::ProtocolFamily,
     scenario::{LIBRARY, Scenario, entry},
-    story::Alternatives,
 };
+use coordinator_explain::story::Alternatives;
+use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::*;
 use crate::run::{
@@ -43,7 +43,7 @@ fn largest(protocol: &str, shards: u8) -> Rc<Run> {
 }
 
 fn stores() -> impl Iterator<Item = Rc<Run>> {
-    let all = LIBRARY.iter().map(coordinator_core::scenario::Entry::scenario);
+    let all = LIBRARY.iter().map(coordinator_engine::scenario::Entry::scenario);
     all.filter(|it| it.info().family == ProtocolFamily::Transactions).map(|it| Run::of(&it).into())
 }
 

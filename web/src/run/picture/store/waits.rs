@@ -1,7 +1,8 @@
 //! Draws each wait as an arrow above the clients, from the one that waits to the one that it waits
 //! for.
 
-use coordinator_core::{analysis::history::Wait, protocol::ProcessSet};
+use coordinator_engine::analysis::history::Wait;
+use coordinator_protocols::protocol::ProcessSet;
 
 use super::{facts::Facts, layout::Layout};
 use crate::run::{

@@ -1,9 +1,7 @@
 //! Tests where the cursor is, and whether the run plays, after the user has chosen a fault.
 
-use coordinator_core::{
-    protocol::ProcessSet,
-    trace::{Fate, MessageView},
-};
+use coordinator_engine::trace::{Fate, MessageView};
+use coordinator_protocols::protocol::ProcessSet;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! The user looks at a twin or a counterexample, and returns.
 
-use coordinator_core::story::Twins;
+use coordinator_explain::story::Twins;
 
 use super::*;
 use crate::run::opening::{self, Opening};

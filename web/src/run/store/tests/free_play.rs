@@ -1,11 +1,11 @@
 //! Properties of free play, on a seeded sample of faults in every family. `COORDINATOR_CASES` sets
 //! its size.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::verdict::Verdict,
-    num::bounded,
     trace::{End, Fate, MessageView},
 };
+use coordinator_protocols::num::bounded;
 
 use super::*;
 use crate::run::model::{

@@ -1,10 +1,8 @@
 //! The lit lines of the rule sheet, at every stop of the library's runs and of seeded ones.
 
-use coordinator_core::{
-    event::Event,
-    protocol::{OutcomeStatus, ProcessId},
-    rule_sheet::{RuleFiring, RuleMark, RuleMarkKind},
-};
+use coordinator_engine::event::Event;
+use coordinator_explain::rule_sheet::{RuleFiring, RuleMark, RuleMarkKind};
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId};
 
 use crate::run::{
     model::{at_cursor::AtCursor, caption::Caption, samples},

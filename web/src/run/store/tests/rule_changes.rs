@@ -1,6 +1,6 @@
 //! Tests the choices in the rule sheet.
 
-use coordinator_core::{
+use coordinator_explain::{
     rule_sheet::{ChangedRule, RuleChange, RuleMarkKind, RuleSheet},
     story::Ending,
 };

@@ -1,10 +1,10 @@
 //! Properties of every choice in the rule sheets, after seeded faults that Play offers.
 //! `COORDINATOR_CASES` sets the number of runs for each protocol.
 
-use coordinator_core::{
+use coordinator_engine::simulate::simulate;
+use coordinator_explain::{
     compare::ModelLimit,
     rule_sheet::{RuleChoice, RuleLine, RuleSheet},
-    simulate::simulate,
     story::Ending,
 };
 

@@ -1,6 +1,6 @@
 //! Tests the actions and the state that refer to a run that has been replaced.
 
-use coordinator_core::protocol::ProcessSet;
+use coordinator_protocols::protocol::ProcessSet;
 
 use super::*;
 

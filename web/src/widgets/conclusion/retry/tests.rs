@@ -1,11 +1,11 @@
-use coordinator_core::{
+use coordinator_engine::{
     analysis::script_warning::ScriptWarningKind,
     program::Workload,
-    protocol::WorkOutcome,
     scenario::{Fault, LIBRARY, Scenario, entry},
     simulate::at_level,
-    story::{Alternatives, Beat},
 };
+use coordinator_explain::story::{Alternatives, Beat};
+use coordinator_protocols::protocol::WorkOutcome;
 
 use super::*;
 use crate::{

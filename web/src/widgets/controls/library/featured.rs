@@ -1,6 +1,6 @@
 //! The runs that the library opens with.
 
-use coordinator_core::scenario::entry;
+use coordinator_engine::scenario::entry;
 use yew::prelude::*;
 
 use super::{LibraryProps, item};

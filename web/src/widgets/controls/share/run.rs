@@ -1,6 +1,6 @@
 //! The Share dialog of Play and Check.
 
-use coordinator_core::scenario::Link;
+use coordinator_engine::scenario::Link;
 use yew::prelude::*;
 
 use super::{ShareDialog, SharedLink, embed::EmbedRun, homework::Homework, revealed};

@@ -6,15 +6,17 @@ use std::{
     rc::Rc,
 };
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::causal_past::CausalPast,
     event::MessageId,
     explore::{Goal, SearchSettings, Timing},
     fault::BUDGET_KINDS,
-    num::bounded,
-    protocol::{ProcessId, WorkOutcome},
     scenario::{Link, Scenario},
     simulate::Turns,
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, WorkOutcome},
 };
 use coordinator_worker::{
     JobQueue,

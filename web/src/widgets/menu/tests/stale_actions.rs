@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::scenario::{Link, entry};
+use coordinator_engine::scenario::{Link, entry};
 use yew::Reducible as _;
 
 use super::random_actions::{Random, check_run, kinds, logged};

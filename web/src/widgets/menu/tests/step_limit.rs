@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{num::bounded, simulate::simulate_prefix, trace::End};
+use coordinator_engine::{simulate::simulate_prefix, trace::End};
+use coordinator_protocols::num::bounded;
 use yew::Reducible as _;
 
 use super::*;

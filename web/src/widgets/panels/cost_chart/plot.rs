@@ -2,11 +2,10 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
-    analysis::formulas::are_derived,
+use coordinator_engine::{analysis::formulas::are_derived, scenario::Draft};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Convention, WorkOutcome},
-    scenario::Draft,
 };
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use coordinator_core::rule_sheet::{
+use coordinator_explain::rule_sheet::{
     ChangedRule, RuleGroup, RuleId, RuleLine, RuleMark, RuleMarkKind, RuleSheet,
 };
 use yew::prelude::*;

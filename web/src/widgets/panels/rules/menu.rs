@@ -1,6 +1,6 @@
 //! The menu of a line that an option or a mistake changes.
 
-use coordinator_core::rule_sheet::{RuleChoice, RuleId, RuleLine};
+use coordinator_explain::rule_sheet::{RuleChoice, RuleId, RuleLine};
 use yew::prelude::*;
 
 use super::lines::next_states;

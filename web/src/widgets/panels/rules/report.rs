@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{rule_sheet::Demonstration, scenario::Link};
+use coordinator_engine::scenario::Link;
+use coordinator_explain::rule_sheet::Demonstration;
 use yew::prelude::*;
 
 use crate::{

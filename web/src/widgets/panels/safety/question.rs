@@ -1,10 +1,9 @@
 //! One question of the tab, with its progress or its answer.
 
-use coordinator_core::{
-    checker::{CheckStatus, CheckVerdict},
+use coordinator_checker::{CheckStatus, CheckVerdict};
+use coordinator_engine::{scenario::Link, simulate::simulate};
+use coordinator_explain::{
     rule_sheet::Demonstration,
-    scenario::Link,
-    simulate::simulate,
     story::{Cause, Explanation},
 };
 use yew::prelude::*;

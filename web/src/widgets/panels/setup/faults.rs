@@ -1,6 +1,6 @@
 //! Lists the run's injected faults, repairs and ordering choices.
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::narrate,
     fault::Nature,
     scenario::{Link, Scenario},

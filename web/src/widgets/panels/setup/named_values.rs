@@ -1,6 +1,6 @@
 //! Labels for numeric options whose values are not plain quantities.
 
-use coordinator_core::protocol::{OptionInfo, OptionKind};
+use coordinator_protocols::protocol::{OptionInfo, OptionKind};
 use yew::AttrValue;
 
 use crate::run::model::labels;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_core::{
+use coordinator_engine::{
     analysis::script_warning::ScriptWarning, program::Workload, simulate::edited,
 };
 use coordinator_worker::messages::{Reply, Request};

@@ -1,9 +1,7 @@
 //! The environment of the run: latencies, local times and timeouts in ticks, and the random seed.
 
-use coordinator_core::{
-    num::bounded,
-    scenario::{Environment, Latency, Slow},
-};
+use coordinator_engine::scenario::{Environment, Latency, Slow};
+use coordinator_protocols::num::bounded;
 use yew::prelude::*;
 
 use crate::widgets::controls::{
@@ -108,7 +106,7 @@ fn short(ticks: u32) -> u16 {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_core::{event::Event, scenario::Scenario, simulate::simulate};
+    use coordinator_engine::{event::Event, scenario::Scenario, simulate::simulate};
 
     use super::*;
 

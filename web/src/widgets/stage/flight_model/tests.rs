@@ -1,12 +1,11 @@
 use std::rc::Rc;
 
-use coordinator_core::{
-    num::bounded,
-    protocol::WorkOutcome,
+use coordinator_engine::{
     scenario::{Fault, LIBRARY, Link, Scenario, entry},
-    story::Twins,
     trace::MessageView,
 };
+use coordinator_explain::story::Twins;
+use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
 use yew::Reducible;
 
 use super::*;
@@ -355,7 +354,10 @@ fn a_receipt_has_an_arrow_and_a_label_of_its_own_kind() {
         let (flights, _) = placed(&arrangement.input(&at));
         for label in &flights.labels {
             let phase = run.trace.messages[label.messages[0].index()].phase;
-            assert_eq!(label.is_uncounted, phase == coordinator_core::protocol::Phase::Receipt);
+            assert_eq!(
+                label.is_uncounted,
+                phase == coordinator_protocols::protocol::Phase::Receipt
+            );
             assert!(flights.arrows.iter().any(|arrow| arrow.is_uncounted == label.is_uncounted));
             receipts += usize::from(label.is_uncounted);
         }

@@ -1,6 +1,7 @@
 //! Tests of the notes on timing and on scripts.
 
-use coordinator_core::{event::Event, program::Program, report::NoteKind};
+use coordinator_engine::{event::Event, program::Program};
+use coordinator_explain::report::NoteKind;
 
 use super::*;
 use crate::messages::Verdict;

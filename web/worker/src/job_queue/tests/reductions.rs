@@ -1,6 +1,6 @@
 //! Tests of smaller cases, unbounded checks and shared proofs.
 
-use coordinator_core::report::CaseReport;
+use coordinator_explain::report::CaseReport;
 
 use super::*;
 

@@ -2,6 +2,11 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Purpose, Role,
+    Setup, Status, WorkOutcome,
+};
+
 use super::{
     NonTriviality,
     votes::{Votes, has_read_vote},
@@ -12,10 +17,6 @@ use crate::{
     },
     event::Event,
     program::SetupExt,
-    protocol::{
-        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Purpose, Role,
-        Setup, Status, WorkOutcome,
-    },
 };
 
 /// The facts observed so far, including the process and step at which each violation first

@@ -2,16 +2,17 @@
 
 use alloc::{format, string::String};
 
+use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Role, Setup, WorkOutcome};
+
 use crate::{
     analysis::verdict::{Ruling, Termination, subject},
     event::Event,
     program::SetupExt,
-    protocol::{Decision, ProcessId, ProcessSet, Role, Setup, WorkOutcome},
     trace::Trace,
 };
 
 /// Explains why FORGET holds for a program without the declarations that it rests on.
-pub(crate) fn no_forgetting(setup: &Setup) -> String {
+pub fn no_forgetting(setup: &Setup) -> String {
     let advice = if setup.with_role(Role::Coordinator).is_empty() {
         ""
     } else {

@@ -1,11 +1,12 @@
 //! Tracks each participant's vote, so that it can be checked against the participant's local work
 //! and log.
 
+use coordinator_protocols::protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome};
+
 use crate::{
     event::{Event, Planned},
     fault::Fault,
     program::SetupExt,
-    protocol::{Names, ProcessId, ProcessSet, Setup, Work, WorkOutcome},
 };
 
 /// Returns whether a program's handler plans to send a message that is declared `vote read`.

@@ -2,6 +2,11 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup, Work,
+    WorkOutcome,
+};
+
 use super::{
     isolation::Isolation,
     steps::{HalfDone, Place, Saga, StepCounts},
@@ -11,10 +16,6 @@ use crate::{
     event::Event,
     fault::Fault,
     program::{RunKind, SetupExt},
-    protocol::{
-        Decision, Names, Note, OutcomeStatus, ProcessId, ProcessSet, ProtocolInfo, Role, Setup,
-        Work, WorkOutcome,
-    },
 };
 
 /// The facts observed so far, including the first occurrence of each violation.

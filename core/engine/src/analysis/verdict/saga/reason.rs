@@ -2,11 +2,12 @@
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::Decision;
+
 use super::steps::{HalfDone, Place};
 use crate::{
     analysis::verdict::{NonTriviality, Ruling, Termination},
     program::SetupExt,
-    protocol::Decision,
     trace::Trace,
 };
 

@@ -2,12 +2,9 @@
 
 use alloc::vec::Vec;
 
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::{Decision, Note, Setup},
-    trace::Trace,
-};
+use coordinator_protocols::protocol::{Decision, Note, Setup};
+
+use crate::{event::Event, program::SetupExt, trace::Trace};
 
 /// A saga step, and the point in the run at which it or its compensation took effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -23,7 +20,7 @@ pub struct Place<At> {
 impl Place<u32> {
     /// Returns whether a [late](super::SagaReason::Late) step had `released` or `lost` its
     /// reservation, or `None` if the step had been compensated.
-    pub(crate) fn end_of_reservation(self, trace: &Trace) -> Option<&'static str> {
+    pub fn end_of_reservation(self, trace: &Trace) -> Option<&'static str> {
         let Self { saga, step, at } = self;
         let has = |wanted: Note| {
             let mut events = trace.events_until(at + 1).iter();

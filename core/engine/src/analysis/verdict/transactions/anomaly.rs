@@ -6,16 +6,14 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
+use coordinator_protocols::protocol::{ANOMALIES, Level, ProcessId, ProcessSet, Setup};
+
 use super::{
     Promise,
     conflicts::{Access, Conflict, Operation},
     key, versions,
 };
-use crate::{
-    analysis::verdict::Monitor,
-    protocol::{ANOMALIES, Level, ProcessId, ProcessSet, Setup},
-    trace::Trace,
-};
+use crate::{analysis::verdict::Monitor, trace::Trace};
 
 /// A way in which concurrent transactions interfere, which some isolation levels allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

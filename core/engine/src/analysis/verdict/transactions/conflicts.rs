@@ -2,7 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use crate::protocol::{ProcessId, ProcessSet};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 /// An operation on a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

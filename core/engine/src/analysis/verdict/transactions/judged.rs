@@ -2,11 +2,10 @@
 
 use alloc::vec::Vec;
 
+use coordinator_protocols::protocol::{ANOMALIES, DURABLE, PropertyInfo, ProtocolFamily, Setup};
+
 use super::{Anomaly, Observations, Promise, RULES};
-use crate::{
-    analysis::verdict::{PropertySet, rule::Rule},
-    protocol::{ANOMALIES, DURABLE, PropertyInfo, ProtocolFamily, Setup},
-};
+use crate::analysis::verdict::{PropertySet, rule::Rule};
 
 /// The properties that a monitor of a store evaluates. Bit `n` of each set is rule `n` of
 /// [`RULES`].

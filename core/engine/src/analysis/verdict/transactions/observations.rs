@@ -3,6 +3,10 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{
+    self, Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup,
+};
+
 use super::{
     Anomaly, Judged, Occurrence, TransactionReason, anomaly,
     conflicts::{Access, Conflict, Operation},
@@ -12,7 +16,6 @@ use super::{
 use crate::{
     analysis::verdict::{Unfinished, decisions::DecisionTimes, faults::Faults},
     event::Event,
-    protocol::{self, Decision, Note, OutcomeStatus, ProcessId, ProcessSet, Role, Setup},
 };
 
 /// The index of `w` among the verbs of a script.

@@ -3,12 +3,15 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::{
+    protocol::{Level, Setup},
+    words::list,
+};
+
 use super::Anomaly;
 use crate::{
     analysis::verdict::{ON_REQUEST, Property, Verdict},
-    protocol::{Level, Setup},
     trace::Trace,
-    words::list,
 };
 
 /// The guarantee of a store that allows some anomalies by design. Its verdict covers only this
@@ -58,8 +61,8 @@ impl Promise {
         format!("{name} is not serialisable: it prevents {prevented}, but allows {allowed}.")
     }
 
-    /// Returns the counterpart of [`FamilyInfo::promise`](crate::protocol::FamilyInfo::promise).
-    pub(crate) fn summary(self) -> String {
+    /// Returns the counterpart of [`FamilyInfo::promise`](coordinator_protocols::protocol::FamilyInfo::promise).
+    pub fn summary(self) -> String {
         format!("all or nothing, but allows {}", self.listed(false))
     }
 

@@ -1,10 +1,8 @@
 //! Follows the read-back of a user's store, which must commit and see the last committed writes.
 
-use crate::{
-    event::Event,
-    fault::Fault,
-    protocol::{ProcessId, Setup},
-};
+use coordinator_protocols::protocol::{ProcessId, Setup};
+
+use crate::{event::Event, fault::Fault};
 
 /// The progress of the read-back, with its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -2,10 +2,11 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, ProcessId};
+
 use super::{conflicts::Conflict, key, versions};
 use crate::{
     analysis::verdict::{Ruling, Termination},
-    protocol::{Decision, ProcessId},
     trace::Trace,
 };
 

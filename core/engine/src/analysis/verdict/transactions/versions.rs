@@ -8,8 +8,9 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_protocols::protocol::{Level, ProcessId, ProcessSet, Setup};
+
 use super::conflicts::{Access, Conflict, Operation};
-use crate::protocol::{Level, ProcessId, ProcessSet, Setup};
 
 /// Returns whether the reads of a run's store may return an old version.
 pub(super) fn apply_to(setup: &Setup) -> bool {

@@ -2,15 +2,13 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_protocols::protocol::{Decision, Effect, Note, ProtocolFamily, Role, Timer, Work};
 use serde_json::Value;
 
 use super::{Body, Message, Reader, Record, declared};
-use crate::{
-    program::wire::{
-        greeting::{SCRIPT, Words, only_fields, word},
-        json::{display, limited, quoted, shortened, sorted},
-    },
-    protocol::{Decision, Effect, Note, ProtocolFamily, Role, Timer, Work},
+use crate::program::wire::{
+    greeting::{SCRIPT, Words, only_fields, word},
+    json::{display, limited, quoted, shortened, sorted},
 };
 
 type Effects = Vec<Effect<Message, Record>>;

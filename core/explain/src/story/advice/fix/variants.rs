@@ -3,7 +3,9 @@
 //! Other variants are not tried. If one of them survived a run, it would be through an accident of
 //! timing.
 
-use crate::{compare::as_variant, protocols::ProtocolId, scenario::Draft};
+use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+
+use crate::compare::as_variant;
 
 /// A variant, and the rule in which it differs from the protocols that it improves on.
 pub(super) struct Remedy {

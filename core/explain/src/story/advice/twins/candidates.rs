@@ -5,19 +5,20 @@
 
 use alloc::{vec, vec::Vec};
 
+use coordinator_engine::{
+    analysis::causal_past::CausalPast,
+    event::{Event, MessageId},
+    scenario::{Draft, Fault, Notes, Trigger},
+    simulate::{anchored, played, step_of},
+    trace::{Fate, Tick, Trace},
+};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, WorkOutcome};
+
 use super::{
     doubt::{Doubt, Unknown},
     view::Views,
 };
-use crate::{
-    analysis::causal_past::CausalPast,
-    event::{Event, MessageId},
-    protocol::{ProcessId, ProcessSet, WorkOutcome},
-    scenario::{Draft, Fault, Notes, Trigger},
-    simulate::{anchored, played, step_of},
-    story::facts::faults::by_name,
-    trace::{Fate, Tick, Trace},
-};
+use crate::story::facts::faults::by_name;
 
 /// The preferred way to keep a message from the observers.
 #[derive(Clone, Copy, PartialEq, Eq)]

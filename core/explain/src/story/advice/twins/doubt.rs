@@ -2,17 +2,19 @@
 
 use alloc::{vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{shortage::reachable, verdict::Verdict},
-    compare::ModelLimit,
     event::Event,
     fault::Fault,
+    trace::{Tick, Trace},
+};
+use coordinator_protocols::{
     num::bounded,
     protocol::{Decision, Note, ProcessSet, ProtocolFamily, Role},
-    story::facts::mistake,
-    trace::{Tick, Trace},
     vocabulary::saga::{Call, SagaMessage},
 };
+
+use crate::{compare::ModelLimit, story::facts::mistake};
 
 /// The size of the largest run that is searched. These limits bound the work for one candidate.
 const MAX_STEPS: u32 = 2_000;

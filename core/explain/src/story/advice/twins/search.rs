@@ -2,18 +2,19 @@
 
 use alloc::vec::Vec;
 
+use coordinator_engine::{
+    analysis::verdict::Verdict,
+    scenario::{Draft, Fault, Scenario, Trigger},
+    simulate::{played, simulate_prefix, simulate_to_end},
+    trace::{End, Trace},
+};
+
 use super::{
     candidates::{Original, Silence, keeping},
     doubt::Doubt,
     view::Clue,
 };
-use crate::{
-    analysis::verdict::Verdict,
-    scenario::{Draft, Fault, Scenario, Trigger},
-    simulate::{played, simulate_prefix, simulate_to_end},
-    story::words::push_new,
-    trace::{End, Trace},
-};
+use crate::story::words::push_new;
 
 /// The limit on the work for one doubt, in the unit of [`simulate_to_end`].
 const MAX_WORK: u64 = 1_000_000;

@@ -2,12 +2,13 @@
 
 use alloc::{borrow::Cow, vec::Vec};
 
-use super::doubt::Doubt;
-use crate::{
+use coordinator_engine::{
     event::{Event, MessageId},
-    protocol::{ProcessId, ProcessSet},
     trace::{Tick, Trace},
 };
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
+use super::doubt::Doubt;
 
 /// The events of each observer up to the horizon.
 pub(super) struct Views(Vec<Vec<Sighting>>);

@@ -2,21 +2,17 @@
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_engine::{analysis::help::Help, scenario::Link, simulate::simulate, trace::Trace};
+use coordinator_protocols::protocol::ProcessSet;
+
 use super::{
     Twin, Twins,
     doubt::{Doubt, Unknown},
 };
-use crate::{
-    analysis::help::Help,
-    protocol::ProcessSet,
-    scenario::Link,
-    simulate::simulate,
-    story::{
-        cause::unseen,
-        facts::saga,
-        words::{agree, definite_subject, group},
-    },
-    trace::Trace,
+use crate::story::{
+    cause::unseen,
+    facts::saga,
+    words::{agree, definite_subject, group},
 };
 
 /// Describes the twins of a run. The answer to the doubt is no in the first, and yes in the second.

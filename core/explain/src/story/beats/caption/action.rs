@@ -3,20 +3,23 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::arrival;
-use crate::{
+use coordinator_engine::{
     event::Event,
+    trace::{Fate, MessageView, Trace},
+};
+use coordinator_protocols::{
     protocol::{
         Decision, Note, Phase, ProcessId, ProcessSet, Purpose, Role, Setup, Work, WorkOutcome,
     },
-    story::facts::{order::shop_action, saga::settling_step},
-    trace::{Fate, MessageView, Trace},
     vocabulary::{
         commit::Keyword,
         paxos::{PaxosMessage, Votes},
         saga::{Answer, Call, SagaMessage, SagaRecord},
     },
 };
+
+use super::arrival;
+use crate::story::facts::{order::shop_action, saga::settling_step};
 
 /// The amount of detail in a caption, the most first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,13 +1,14 @@
 //! Finds the arrivals that a caption tells, because their messages are late or repeated.
 
-use super::action::{Action, past};
-use crate::{
+use coordinator_engine::{
     event::{Event, MessageId},
     fault::FaultKind,
-    protocol::Phase,
-    story::facts::mistake,
     trace::{MessageView, Trace},
 };
+use coordinator_protocols::protocol::Phase;
+
+use super::action::{Action, past};
+use crate::story::facts::mistake;
 
 /// Returns the action of a step in which a process ignores a late or repeated message, or reacts to
 /// a delayed one or a copy.

@@ -3,13 +3,11 @@
 use alloc::{vec, vec::Vec};
 use core::ops::Range;
 
+use coordinator_engine::{event::Event, trace::Trace};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+
 use super::action::{Action, Basis, Detail, Extent, action, is_told, without_hindsight};
-use crate::{
-    event::Event,
-    protocol::{ProcessId, ProcessSet},
-    story::words::push_new,
-    trace::Trace,
-};
+use crate::story::words::push_new;
 
 /// Consecutive actions that each process of a group takes.
 #[derive(Clone, Debug, PartialEq, Eq)]

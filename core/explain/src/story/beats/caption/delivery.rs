@@ -3,13 +3,14 @@
 use alloc::{format, string::String, vec::Vec};
 use core::ops::Range;
 
-use super::{Title, predicate::label};
-use crate::{
+use coordinator_engine::{
     event::Event,
-    protocol::{ProcessSet, Setup},
-    story::words::{group, subject},
     trace::{Tally, TallyKind, Trace},
 };
+use coordinator_protocols::protocol::{ProcessSet, Setup};
+
+use super::{Title, predicate::label};
+use crate::story::words::{group, subject};
 
 /// The arrival of the messages of one name.
 #[derive(Debug)]

@@ -8,22 +8,25 @@ use alloc::{
 };
 use core::ops::Range;
 
-use super::action::{Action, Basis, Change, Meaning};
-use crate::{
+use coordinator_engine::{
     analysis::{narrate::awaited_in, verdict::key},
     event::Event,
     program::SetupExt,
-    protocol::{Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome},
-    story::{
-        facts::{order::shop_action, saga},
-        words::{agree, group, number},
-    },
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{Decision, Level, ProcessId, ProcessSet, Role, Setup, Work, WorkOutcome},
     vocabulary::{
         commit::Keyword,
         paxos::{PaxosMessage, Votes},
         saga::{Answer, Call, SagaMessage},
     },
+};
+
+use super::action::{Action, Basis, Change, Meaning};
+use crate::story::{
+    facts::{order::shop_action, saga},
+    words::{agree, group, number},
 };
 
 /// The group of processes that a sentence is about, in some steps.

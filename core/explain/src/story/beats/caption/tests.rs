@@ -2,21 +2,26 @@
 
 use alloc::{string::ToString, vec::Vec};
 
+use coordinator_engine::{
+    scenario::{LIBRARY, Link, Scenario, entry},
+    simulate::simulate,
+};
+use coordinator_protocols::{
+    protocol::{Convention, Decision, Phase, Role},
+    vocabulary::paxos::PaxosMessage,
+};
+
 use super::{
     action::{Basis, Change},
     *,
 };
 use crate::{
     batch::{Batch, FaultRates},
-    protocol::{Convention, Decision, Phase, Role},
-    scenario::{LIBRARY, Link, Scenario, entry},
-    simulate::simulate,
     story::{
         Explanation,
         beats::{Beat, BeatKind},
         words::MAX_WORDS,
     },
-    vocabulary::paxos::PaxosMessage,
 };
 
 /// Checks every beat of each library run, as it is and with random losses, a crash and perhaps a

@@ -2,19 +2,18 @@
 
 use alloc::{format, string::String};
 
-use super::action::{Action, Basis, Change, Meaning};
-use crate::{
-    fault::FaultKind,
-    program::SetupExt,
+use coordinator_engine::{fault::FaultKind, program::SetupExt, trace::Trace};
+use coordinator_protocols::{
     protocol::{Decision, Phase, Work, WorkOutcome},
-    story::facts::order::shop_action,
-    trace::Trace,
     vocabulary::{
         commit::Keyword,
         paxos::{PaxosMessage, Votes},
         saga::{Answer, Call, SagaMessage},
     },
 };
+
+use super::action::{Action, Basis, Change, Meaning};
+use crate::story::facts::order::shop_action;
 
 /// The main thing that happens in a beat. The most important comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

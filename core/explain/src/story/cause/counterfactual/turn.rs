@@ -3,13 +3,10 @@
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
-use crate::{
-    event::Event,
-    protocol::{Decision, ProcessId},
-    simulate::SourceLines,
-    story::{cause::suspects::Run, facts::reaction::Reaction},
-    trace::Trace,
-};
+use coordinator_engine::{event::Event, simulate::SourceLines, trace::Trace};
+use coordinator_protocols::protocol::{Decision, ProcessId};
+
+use crate::story::{cause::suspects::Run, facts::reaction::Reaction};
 
 /// The maximum number of turns that a replay must repeat.
 const MAX_TURNS: usize = 8;

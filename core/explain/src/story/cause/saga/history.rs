@@ -2,20 +2,23 @@
 
 use alloc::{vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::Event,
-    protocol::{Note, Phase, ProcessId, ProcessSet, WorkOutcome},
-    story::{
-        facts::{
-            events::is_parked,
-            order::stock_in,
-            reaction::Reaction,
-            saga::{Deed, Job, is_choreographed, service},
-        },
-        statement::saga::{Fact, Guard, Next, stock::Stock},
-    },
     trace::{MessageView, Trace},
+};
+use coordinator_protocols::{
+    protocol::{Note, Phase, ProcessId, ProcessSet, WorkOutcome},
     vocabulary::saga::{Answer, Call, SagaMessage, SagaRecord},
+};
+
+use crate::story::{
+    facts::{
+        events::is_parked,
+        order::stock_in,
+        reaction::Reaction,
+        saga::{Deed, Job, is_choreographed, service},
+    },
+    statement::saga::{Fact, Guard, Next, stock::Stock},
 };
 
 /// The maximum number of distinct facts to keep. An explanation can include only a few.

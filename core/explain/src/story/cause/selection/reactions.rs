@@ -2,18 +2,16 @@
 
 use alloc::vec::Vec;
 
+use coordinator_engine::{event::Event, program::SetupExt};
+use coordinator_protocols::protocol::ProcessSet;
+
 use super::Selection;
-use crate::{
-    event::Event,
-    program::SetupExt,
-    protocol::ProcessSet,
-    story::{
-        beats::Beat,
-        cause::{Link, Placed, saga, suspects::Run, three_phase},
-        statement::{
-            Statement,
-            predicate::{Action, Predicate, Response},
-        },
+use crate::story::{
+    beats::Beat,
+    cause::{Link, Placed, saga, suspects::Run, three_phase},
+    statement::{
+        Statement,
+        predicate::{Action, Predicate, Response},
     },
 };
 

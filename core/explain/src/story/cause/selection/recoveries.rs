@@ -2,19 +2,18 @@
 
 use alloc::vec::Vec;
 
+use coordinator_engine::fault::Fault;
+
 use super::{ENOUGH, Selection};
-use crate::{
-    fault::Fault,
-    story::{
-        cause::{
-            Link, Placed, Subject,
-            faults::{Blame, MAX_TOLD},
-            recovery,
-            suspects::Run,
-        },
-        facts::faults::{blocking_crash, ends_doubt, fault, last_block, unblocked},
-        statement::Statement,
+use crate::story::{
+    cause::{
+        Link, Placed, Subject,
+        faults::{Blame, MAX_TOLD},
+        recovery,
+        suspects::Run,
     },
+    facts::faults::{blocking_crash, ends_doubt, fault, last_block, unblocked},
+    statement::Statement,
 };
 
 impl Selection<'_> {

@@ -2,13 +2,15 @@
 
 use alloc::{format, vec, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     event::Event,
-    num::bounded,
-    protocol::{ProcessSet, WorkOutcome},
     scenario::{Draft, Fault, Notes, Scenario, Trigger, entry},
     simulate::{Random, simulate},
     trace::Trace,
+};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessSet, WorkOutcome},
 };
 
 /// The variants of each family, and after `@` its library runs, whose faults are removed.

@@ -2,15 +2,16 @@
 
 use alloc::{string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         narrate::capitalized,
         verdict::{Anomaly, Conflict, Occurrence, Reason, TransactionReason, Verdict},
     },
-    protocol::Level,
-    story::outcome::violation,
     trace::Trace,
 };
+use coordinator_protocols::protocol::Level;
+
+use crate::story::outcome::violation;
 
 /// A failure of isolation, whether or not the level promises to prevent it.
 #[derive(Clone, PartialEq, Eq)]

@@ -3,15 +3,16 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use super::{Flaw, Place, Store};
-use crate::{
+use coordinator_engine::{
     analysis::{
         history::SerialRun,
         verdict::{Anomaly, Occurrence},
     },
     program::workload::{Operand, Sum},
-    protocol::{Level, ProcessId},
 };
+use coordinator_protocols::protocol::{Level, ProcessId};
+
+use super::{Flaw, Place, Store};
 
 /// A flaw, the statements that make it up, and its effect on the values.
 #[derive(PartialEq, Eq)]

@@ -2,13 +2,10 @@
 
 use alloc::vec::Vec;
 
-use crate::{
-    event::Event,
-    protocol::{Decision, ProcessId, Work, WorkOutcome},
-    simulate::SourceLines,
-    story::facts::reaction::Reaction,
-    trace::Trace,
-};
+use coordinator_engine::{event::Event, simulate::SourceLines, trace::Trace};
+use coordinator_protocols::protocol::{Decision, ProcessId, Work, WorkOutcome};
+
+use crate::story::facts::reaction::Reaction;
 
 /// An input that a process handles in both runs, with different effects.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,17 +2,22 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use crate::{
+use coordinator_engine::{
     analysis::{
         help::Help,
         shortage::{Shortage, majority},
     },
-    compare::ModelLimit,
-    protocol::{ProcessSet, Setup},
-    protocols::three_phase::Clause,
-    story::words::{agree, group, subject},
     trace::Trace,
+};
+use coordinator_protocols::{
+    protocol::{ProcessSet, Setup},
+    three_phase::Clause,
     vocabulary::commit::three_phase,
+};
+
+use crate::{
+    compare::ModelLimit,
+    story::words::{agree, group, subject},
 };
 
 /// The maximum number of groups to describe.

@@ -2,8 +2,9 @@
 
 use alloc::{format, string::String};
 
+use coordinator_engine::trace::Trace;
+
 use super::owner;
-use crate::trace::Trace;
 
 /// One saga's operation on the shared stock.
 #[derive(Clone, Copy, PartialEq, Eq)]

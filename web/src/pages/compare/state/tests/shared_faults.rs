@@ -1,9 +1,7 @@
 //! A fault is translated from the run in which it was made, whatever happens to other faults.
 
-use coordinator_core::{
-    protocol::{ProcessSet, WorkOutcome},
-    rule_sheet::ChangedRule,
-};
+use coordinator_explain::rule_sheet::ChangedRule;
+use coordinator_protocols::protocol::{ProcessSet, WorkOutcome};
 
 use super::*;
 

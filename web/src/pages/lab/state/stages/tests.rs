@@ -1,6 +1,6 @@
 //! Tests the reducer in tabs that share a storage.
 
-use coordinator_core::lab::TEMPLATES;
+use coordinator_lab::TEMPLATES;
 use yew::Reducible as _;
 
 use super::*;

@@ -1,11 +1,9 @@
 //! The definitions, on histories in textbook notation.
 
+use coordinator_protocols::protocol::{Decision, Note};
+
 use super::*;
-use crate::{
-    event::Event,
-    protocol::{Decision, Note},
-    scenario::entry,
-};
+use crate::{event::Event, scenario::entry};
 
 /// Returns the anomalies of a history, each as `ID reader writer keys @step`.
 ///
