@@ -137,8 +137,8 @@ pub mod protocol {
         Assumption, Choice, Configuration, Context, Decision, Effect, Fact, FactValue, Input,
         Level, Machine, MessageInfo, Names, Note, OptionInfo, OptionKind, Options, Outbox,
         OutcomeStatus, Phase, Process, ProcessId, ProcessSet, Protocol, ProtocolFamily,
-        ProtocolInfo, Purpose, RecordInfo, Role, Setup, Status, Timer, TimerInfo, TimerKind, Work,
-        WorkOutcome, WorkOutcomeInfo,
+        ProtocolInfo, Purpose, RecordInfo, Role, Setup, Status, StoryRole, Timer, TimerInfo,
+        TimerKind, Variant, Work, WorkOutcome, WorkOutcomeInfo,
     };
 }
 
@@ -152,8 +152,9 @@ pub mod scenario {
     pub use coordinator_engine::{
         program::WorkloadError,
         scenario::{
-            Capabilities, Draft, Entry, Environment, Fault, Intervention, Invalid, Latency, Link,
-            LinkError, MessageRef, Scenario, TextError, Trigger, entry, first_run,
+            Capabilities, Draft, Entry, Environment, Fault, Intervention, Invalid, Label, Latency,
+            Link, LinkError, MessageRef, Scenario, Slow, TextError, Trigger, View, entry,
+            first_run,
         },
     };
 }
@@ -168,9 +169,13 @@ pub mod simulate {
 
 /// The facts that are derived from a trace.
 pub mod analysis {
+    pub use coordinator_engine::analysis::script_warning::ScriptWarning;
+
     /// The ruling on each property at one step of a run.
     pub mod verdict {
-        pub use coordinator_engine::analysis::verdict::{Property, Ruling, Verdict};
+        pub use coordinator_engine::analysis::verdict::{
+            Anomaly, Blocking, Property, Ruling, Verdict,
+        };
     }
 }
 
@@ -182,20 +187,20 @@ pub mod goal {
 /// The settings and the results of a search.
 pub mod explore {
     pub use coordinator_engine::explore::{
-        Goal, QueryError, QueryLimit, Scope, SettingsError, Timing, Witness,
+        Condition, Goal, QueryError, QueryLimit, Scope, SettingsError, Timing, Witness,
     };
 }
 
 /// The model checker: the full check of a protocol, or a single search.
 pub mod job {
-    pub use coordinator_explain::job::{Caveat, Job, JobBuilder, JobReport};
+    pub use coordinator_explain::job::{Caveat, CaveatKind, Job, JobBuilder, JobReport, Lint};
 }
 
 /// The parts of a [`JobReport`](job::JobReport).
 pub mod report {
     pub use coordinator_explain::report::{
-        BoundReport, CheckReport, NoteReport, PropertyReport, PropertyResult, SearchReport,
-        SearchResult,
+        BoundReport, CaseReport, CheckReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
+        SearchReport, SearchResult,
     };
 }
 
@@ -203,18 +208,22 @@ pub mod report {
 pub mod story {
     pub use coordinator_explain::{
         fault_sentences::with_faults,
-        story::{Beat, Cause, Ending, Explanation, Retry},
+        story::{Beat, BeatKind, Cause, Ending, Explanation, Retry},
     };
 }
 
 /// A built-in protocol's rules in plain words.
 pub mod rule_sheet {
     pub use coordinator_explain::rule_sheet::{
-        RuleFiring, RuleFirings, RuleGroup, RuleId, RuleLine, RuleSheet,
+        RuleChoice, RuleFiring, RuleFirings, RuleGroup, RuleHeading, RuleId, RuleLine, RuleSheet,
+        RuleText,
     };
 }
 
 /// The check of a service design.
 pub mod design {
-    pub use coordinator_explain::design::{DesignReport, DesignResult, RuleReport, check};
+    pub use coordinator_explain::design::{
+        Counterexample, DesignLimit, DesignLink, DesignReport, DesignResult, Remark, RuleReport,
+        check,
+    };
 }

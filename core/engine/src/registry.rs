@@ -3,9 +3,9 @@
 
 mod custom;
 pub(crate) mod design;
-pub mod external;
+mod external;
 pub mod scripted;
-pub mod workflow;
+pub(crate) mod workflow;
 
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{

@@ -1,4 +1,4 @@
-//! The full check, which runs the searches of a [plan] until one finds a violation.
+//! The full check, which runs the searches of a plan until one finds a violation.
 //!
 //! The results are taken in the order of the plan, and every budget is counted in states. The
 //! verdict therefore depends neither on the machine nor on the threads that run the searches.

@@ -20,7 +20,7 @@ use crate::program::{
 
 /// The protocol that runs any program in another language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct External;
+pub(crate) struct External;
 
 type Cx<'a> = protocol::Context<'a, External>;
 type Out = protocol::Outbox<External>;
@@ -29,7 +29,7 @@ type Record = Body<Purpose>;
 
 /// The volatile state of a process.
 #[derive(Clone, Debug)]
-pub struct Node {
+pub(crate) struct Node {
     /// The state after the last valid reply, if there was one.
     state: Option<Arc<State>>,
     halt: Option<Halt>,

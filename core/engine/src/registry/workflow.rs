@@ -24,7 +24,7 @@ use service::Service;
 
 /// The protocol that runs any workflow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Orchestration;
+pub(crate) struct Orchestration;
 
 type Cx<'a> = protocol::Context<'a, Orchestration>;
 type Out = protocol::Outbox<Orchestration>;
@@ -47,7 +47,7 @@ struct Call {
 
 /// A request, or its reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Message {
+pub(crate) struct Message {
     /// In a reply, `failure` is the one that has occurred.
     call: Call,
     label: Label,
@@ -60,14 +60,14 @@ struct Label(String, u32);
 
 /// The whole state of a process, which makes earlier records obsolete.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Record {
+pub(crate) struct Record {
     node: Node,
     label: Label,
 }
 
 /// The volatile state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Node(Part);
+pub(crate) struct Node(Part);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Part {
