@@ -1,19 +1,15 @@
 // Installs the CLI by running the recipes of docs/install.md and xtask/README.md.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { cpSync, existsSync, readFileSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { PACKAGES, ROOT, VERSION, run, scratch } from './harness.mjs';
-
-const WITH_GIT = { skip: !existsSync(join(ROOT, '.git')) && 'not a Git checkout' };
+import { PACKAGES, ROOT, VERSION, WITH_GIT, gitUrl, run, scratch } from './harness.mjs';
 
 // Both installations are unoptimised and share their compiled dependencies.
 process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';
 process.env.CARGO_PROFILE_RELEASE_LTO = 'off';
 // A packaged crate lacks the workspace's profiles. See `tests/tidy/profiles.rs`.
 process.env.CARGO_PROFILE_RELEASE_BUILD_OVERRIDE_STRIP = 'none';
-process.env.CARGO_TARGET_DIR ??= join(ROOT, 'target/package-tests');
 
 /** Returns the one shell block of `page` that contains `words`. */
 function recipe(page, words) {
@@ -66,12 +62,7 @@ test('the CLI installs from the crates', () => {
 });
 
 test('the CLI installs from a Git URL', WITH_GIT, () => {
-  // Cargo keeps a copy of the repository for each URL, so the URL must not change between runs.
-  const clone = resolve(process.env.CARGO_TARGET_DIR, 'coordinator.git');
-  rmSync(clone, { recursive: true, force: true });
-  run(ROOT, 'git', 'clone', '--bare', '.', clone);
-
-  process.env.REPOSITORY = pathToFileURL(clone).href;
+  process.env.REPOSITORY = gitUrl('coordinator.git');
   installAndUse(scratch(), recipe('xtask/README.md', '--git URL').replace('URL', '"$REPOSITORY"'));
 });
 
