@@ -5,8 +5,10 @@ use crate::sources::Source;
 /// The manual whose table offers crates as dependencies.
 const MANUAL: &str = "docs/rust.md";
 /// The package and folder of each crate that users name, but that is not in the manual's table.
-const OTHERS: [(&str, &str); 4] = [
-    ("coordinator-core", "core"),
+const OTHERS: [(&str, &str); 6] = [
+    ("coordinator-design", "design"),
+    ("coordinator-input", "input"),
+    ("coordinator-program", "program"),
     ("coordinator", "cli"),
     ("coordinator-js", "js"),
     ("coordinator-learn", "learn"),
