@@ -253,6 +253,11 @@ suite('the checklist of a task', (test) => {
     },
     LAPTOP,
   );
+
+  test('the browser revalidates a cached task file, which may be from an earlier release', async ({ page, open }) => {
+    const [request] = await Promise.all([page.waitForRequest('**/programs/1.json'), open(task(1))]);
+    assert.equal(await request.headerValue('cache-control'), 'max-age=0');
+  });
 });
 
 suite('the required reactions in a checklist', (test) => {

@@ -4,7 +4,9 @@ use coordinator_input::{EncodingError, unix_line_ends};
 use js_sys::Array;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Response, Url};
+use web_sys::{
+    Blob, BlobPropertyBag, File, HtmlAnchorElement, RequestCache, RequestInit, Response, Url,
+};
 use yew::Callback;
 
 /// The maximum size of a file to read.
@@ -39,7 +41,11 @@ fn offer(name: &str, blob: &Blob) -> Option<()> {
 
 /// Fetches the text at a relative URL. Returns `None` on failure.
 pub(crate) async fn fetch(address: &str) -> Option<String> {
-    let answer = JsFuture::from(web_sys::window()?.fetch_with_str(address)).await.ok()?;
+    // These files have no hash in their names, so a cached one may belong to an earlier release.
+    let options = RequestInit::new();
+    options.set_cache(RequestCache::NoCache);
+    let answer =
+        JsFuture::from(web_sys::window()?.fetch_with_str_and_init(address, &options)).await.ok()?;
     let answer: Response = answer.dyn_into().ok().filter(Response::ok)?;
     JsFuture::from(answer.text().ok()?).await.ok()?.as_string()
 }
