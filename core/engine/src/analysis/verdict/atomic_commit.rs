@@ -11,7 +11,7 @@ use coordinator_protocols::protocol::{Decision, ProtocolFamily, Role, Setup};
 use super::{
     PropertyKind::{Both, Liveness, Safety},
     Reason, Termination, Unfinished,
-    rule::{Future, Rule},
+    rule::{Future, PropertySet, Rule},
 };
 pub(super) use observations::Observations;
 pub use reason::no_forgetting;
@@ -19,6 +19,7 @@ pub use reason::{AtomicCommitReason, NonTriviality};
 pub(super) use votes::has_read_vote;
 
 const COUNT: usize = ProtocolFamily::AtomicCommit.info().properties.len();
+const _: () = assert!(COUNT < PropertySet::BITS as usize, "`PropertySet` needs another bit");
 
 /// The definition of each property of the family, in the family's order.
 pub(super) const RULES: [Rule<Observations>; COUNT] = [

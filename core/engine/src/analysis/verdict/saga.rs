@@ -16,13 +16,14 @@ use super::{
     NonTriviality,
     PropertyKind::{Both, Liveness, Safety},
     Reason, Termination, Unfinished,
-    rule::{Future, Rule},
+    rule::{Future, PropertySet, Rule},
 };
 pub(super) use observations::Observations;
 pub use reason::SagaReason;
 pub use steps::{HalfDone, Place, StepCounts};
 
 const COUNT: usize = ProtocolFamily::Saga.info().properties.len();
+const _: () = assert!(COUNT < PropertySet::BITS as usize, "`PropertySet` needs another bit");
 
 /// The definition of each property of the family, in the family's order.
 pub(super) const RULES: [Rule<Observations>; COUNT] = [

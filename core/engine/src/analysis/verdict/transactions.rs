@@ -16,7 +16,7 @@ use coordinator_protocols::protocol::{ANOMALIES, Decision, ProtocolFamily, Setup
 use super::{
     PropertyKind::{Liveness, Safety},
     Reason, Ruling, Termination,
-    rule::Rule,
+    rule::{PropertySet, Rule},
 };
 use crate::{program::SetupExt, trace::Trace};
 pub use anomaly::{Anomaly, Occurrence};
@@ -27,6 +27,7 @@ pub use promise::Promise;
 pub use reason::TransactionReason;
 
 const COUNT: usize = ProtocolFamily::Transactions.info().properties.len() + ANOMALIES.len() + 1;
+const _: () = assert!(COUNT < PropertySet::BITS as usize, "`PropertySet` needs another bit");
 
 /// The definition of each property of the family, in the family's order, then of each anomaly, and
 /// then of the read-back.

@@ -108,6 +108,7 @@ impl Observations {
         }
     }
 
+    /// Receives only the events that `Monitor::depends_on` accepts, or in a reduced search their `Monitor::essence`.
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         self.faults.observe(event);
         self.disturbance.observe(event, step);
@@ -361,27 +362,51 @@ impl Observations {
     }
 
     pub(in super::super) fn rename(&mut self, names: &Names) {
-        self.standings = names.reordered(&self.standings);
-        self.decisions = names.reordered(&self.decisions);
-        self.votes.rename(names);
-        self.disturbance.rename(names);
+        // The pattern has no `..`, so that a new field cannot be forgotten.
+        let Self {
+            decisions,
+            faults,
+            disturbance,
+            promised,
+            votes,
+            standings,
+            booting,
+            expects_placeholder: _,
+            presuming,
+            askers,
+            logged_only,
+            undeclared_decider: _,
+            keeping,
+            locking,
+            unprotected,
+            overwritten,
+            aborted_needlessly: _,
+            reversed,
+            unfounded,
+            unprepared,
+            false_read,
+            committed_lost_work,
+            trespass,
+            forgotten,
+        } = self;
+        *standings = names.reordered(standings);
+        *decisions = names.reordered(decisions);
+        votes.rename(names);
+        disturbance.rename(names);
 
-        let Self { promised, booting, presuming, logged_only, .. } = self;
-        let Self { unprotected, keeping, locking, faults, .. } = self;
-        for set in [promised, booting, presuming, logged_only, unprotected, keeping, locking] {
+        let down = &mut faults.down;
+        for set in
+            [promised, booting, presuming, logged_only, unprotected, keeping, locking, askers, down]
+        {
             *set = names.of_all(*set);
         }
-        self.askers = names.of_all(self.askers);
-        faults.down = names.of_all(faults.down);
 
-        let Self { reversed, trespass, overwritten, false_read, committed_lost_work, .. } = self;
         for (id, _) in
             [reversed, trespass, overwritten, false_read, committed_lost_work].into_iter().flatten()
         {
             *id = names.of(*id);
         }
 
-        let Self { unfounded, unprepared, forgotten, .. } = self;
         for (id, _, set) in [unfounded, unprepared, forgotten].into_iter().flatten() {
             *id = names.of(*id);
             *set = names.of_all(*set);

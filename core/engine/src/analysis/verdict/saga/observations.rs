@@ -110,6 +110,7 @@ impl Observations {
         }
     }
 
+    /// Receives only the events that `Monitor::depends_on` accepts, or in a reduced search their `Monitor::essence`.
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, at: u32) {
         self.faults.observe(event);
         self.disturbance.observe(event, at);

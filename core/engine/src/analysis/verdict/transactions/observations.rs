@@ -79,6 +79,7 @@ impl Observations {
         }
     }
 
+    /// Receives only the events that `Monitor::depends_on` accepts, or in a reduced search their `Monitor::essence`.
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         let is_over = || self.unfinished().is_none() && self.faults.unrepaired().is_none();
         self.read_back = self.read_back.after(event, is_over);
