@@ -18,12 +18,13 @@ pub(crate) const PROFILE: &str = "preview";
 const PACKAGES: [&str; 4] =
     ["coordinator-web", "coordinator-worker", runner::PACKAGE, "coordinator-browser-tests"];
 /// The crates in which a search spends its time, and their optimisation levels.
-const OPTIMISED: [(&str, u8); 8] = [
+const OPTIMISED: [(&str, u8); 9] = [
     ("coordinator-checker", 2),
     ("coordinator-design", 2),
     ("coordinator-engine", 2),
     ("coordinator-protocols", 2),
     ("coordinator-workflow", 2),
+    ("coordinator-explain", 1),
     ("coordinator-lab", 1),
     ("coordinator-program", 1),
     ("serde_json", 1),
