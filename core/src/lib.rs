@@ -150,7 +150,7 @@ pub mod protocols {
 /// The inputs of a run, and their link, text and JSON forms.
 pub mod scenario {
     pub use coordinator_engine::{
-        program::WorkloadError,
+        program::{Program, WorkloadError},
         scenario::{
             Capabilities, Draft, Entry, Environment, Fault, Intervention, Invalid, Label, Latency,
             Link, LinkError, MessageRef, Scenario, Slow, TextError, Trigger, View, entry,

@@ -28,7 +28,7 @@ const browser = sharedBrowser();
 
 const isModule = (/** @type {string} */ path) => path.endsWith('worker_bg.wasm');
 const isOfWorker = (/** @type {string} */ path) => path.includes('worker');
-const progress = (/** @type {Page} */ page) => page.getByRole('progressbar', { name: /^Downloading the search/ });
+const progress = (/** @type {Page} */ page) => page.getByRole('progressbar', { name: /^Downloading the tools/ });
 
 /**
  * Opens a page on a host that allows no caching. `paths` collects its requests.

@@ -77,7 +77,8 @@ impl UserProgram for Program {
     }
 
     fn retriable_steps(&self) -> u64 {
-        self.retriable_steps()
+        let of_kit = self.external().map(|it| it.declarations.retriable_steps);
+        of_kit.or_else(|| self.lab().map(lab::Program::retriable_steps)).unwrap_or(0)
     }
 
     fn is(&self, other: &dyn Any) -> bool {
@@ -233,12 +234,6 @@ impl Program {
         ];
         let is_assumed = |assumption| self.lab().is_some_and(|source| source.assumes(assumption));
         known.into_iter().filter(|it| is_assumed(it.0)).map(|it| it.1).collect()
-    }
-
-    /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
-    pub fn retriable_steps(&self) -> u64 {
-        let of_kit = self.external().map(|it| it.declarations.retriable_steps);
-        of_kit.or_else(|| self.lab().map(lab::Program::retriable_steps)).unwrap_or(0)
     }
 
     /// Returns the protocol's name as a TLA+ module name, such as `TwoPhaseCommit`.

@@ -260,7 +260,6 @@ impl Challenge {
         // A workload holds the order of its statements, which the user chooses.
         if start.script == scenario.script {
             start.workload.clone_from(&scenario.workload);
-            start.program.clone_from(&scenario.program);
         }
         // A run that was carried over from another protocol keeps its initiator.
         if start.protocol == scenario.protocol

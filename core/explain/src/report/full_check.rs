@@ -17,7 +17,7 @@ use coordinator_engine::{
     scenario::{Scenario, entry_of},
 };
 use coordinator_protocols::{
-    protocol::{Assumption, RefusalsLeft},
+    protocol::{Assumption, RefusalsLeft, UserProgram},
     words::{alternatives, list},
 };
 

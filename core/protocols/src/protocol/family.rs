@@ -173,6 +173,7 @@ pub const DESIGN_RULES: [PropertyInfo; 2] = [
     property("EVENTUALLY", "rules that must eventually hold"),
 ];
 
+/// Nothing in a design commits or votes, so no text about one uses the terms for that.
 const DESIGN: FamilyInfo = FamilyInfo {
     properties: &DESIGN_RULES,
     promise: "its own rules",

@@ -9,7 +9,7 @@ const DELAY_MS: u32 = 300;
 const CONTENT: &str = concat!(
     "<style>",
     include_str!("indicator.css"),
-    r#"</style><label>Downloading the search and export tools <progress max="100" value="0"></progress></label>"#,
+    r#"</style><label>Downloading the tools for this <progress max="100" value="0"></progress></label>"#,
     r#"<span aria-hidden="true">0%</span>"#,
 );
 

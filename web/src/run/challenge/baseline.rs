@@ -30,7 +30,6 @@ pub(super) fn baseline(start: &Scenario, run: &Scenario) -> Option<Scenario> {
     // A workload holds the order of its statements.
     if start.script == run.script {
         draft.workload.clone_from(&start.workload);
-        draft.program.clone_from(&start.program);
     }
     draft.build().ok()
 }

@@ -241,8 +241,7 @@ fn trigger_instead(
 ) -> Option<Trigger> {
     let (from, to) = (&before.scenario, &after.scenario);
     let is_other = from.protocol != to.protocol;
-    let is_same =
-        !is_other && from.options == to.options && from.program.as_ref() == to.program.as_ref();
+    let is_same = !is_other && from.options == to.options && from.program == to.program;
     if is_same || matches!(there.trigger, Trigger::Tick(_)) {
         return None;
     }

@@ -12,7 +12,7 @@ use coordinator_engine::{
     program::{Program, SetupExt},
 };
 use coordinator_protocols::protocol::{
-    Note, OutcomeStatus, Phase, ProcessId, Purpose, Work, WorkOutcome,
+    Note, OutcomeStatus, Phase, ProcessId, Purpose, UserProgram, Work, WorkOutcome,
 };
 
 use super::suspects::{Run, is_first_yes};

@@ -13,7 +13,7 @@ pub(super) struct Plan {
     machines: Vec<Vec<ProcessId>>,
     /// The machines that host a leader.
     hubs: Vec<usize>,
-    /// The machines that host only acceptors.
+    /// The machines that host only acceptors or a timestamp service.
     acceptors: Vec<usize>,
     /// All others.
     around: Vec<usize>,
