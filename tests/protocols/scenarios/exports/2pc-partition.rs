@@ -1,6 +1,6 @@
 //! 2PC, exported from this run: `#/play/2pc-partition`.
 
-use coordinator_engine::{
+use coordinator_core::{
     goal::{Expression, TraceCursor},
     scenario::Scenario,
     simulate::simulate,

@@ -83,7 +83,7 @@ mod tests {
 
     use super::super::File;
 
-    const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/scenario.schema.json");
+    const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/scenario.schema.json");
 
     #[test]
     fn the_schema_is_that_of_the_types() {
