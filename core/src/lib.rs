@@ -51,7 +51,7 @@
 //! # Write a protocol
 //!
 //! Implement [`Machine`](protocol::Machine) and [`Protocol`](protocol::Protocol). In this protocol,
-//! each participant decides by its own vote, and the check finds that they can disagree.
+//! each participant decides by its own vote, so the check finds a violation.
 //! `examples/own_protocol.rs` is a correct protocol, with logs, timers and recovery.
 //!
 //! ```
@@ -93,10 +93,11 @@
 //!     }
 //!
 //!     fn status(_: Context<'_, Self>, node: &Self::Node) -> Status {
-//!         match *node {
-//!             None => Status::new("WORKING", OutcomeStatus::Undecided),
-//!             Some(decision) => Status::new("DECIDED", OutcomeStatus::Decided(decision)),
-//!         }
+//!         let (state, outcome_status) = match *node {
+//!             None => ("WORKING", OutcomeStatus::Undecided),
+//!             Some(decision) => ("DECIDED", OutcomeStatus::Decided(decision)),
+//!         };
+//!         Status { state: state.into(), outcome_status, locks: false, facts: Vec::new() }
 //!     }
 //!
 //!     fn awaits(_: Context<'_, Self>, _: &Self::Node, _timer: u8) -> ProcessSet {
@@ -121,7 +122,7 @@
 //! let scenario = Draft::new(ProtocolId::custom::<Alone>()?, 2).build()?;
 //! let mut job = Job::check(scenario).start()?;
 //! job.finish();
-//! assert!(job.witness().is_some_and(|witness| witness.property.is_some()));
+//! println!("{}", job.witness().ok_or("no run fails")?.why);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 #![no_std]
