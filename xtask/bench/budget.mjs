@@ -1,6 +1,6 @@
-// Fails if the first visit or the first search exceeds its download budget: `node xtask/bench/budget.mjs`.
+// Fails if the first visit or a worker exceeds its download budget: `node xtask/bench/budget.mjs`.
 import { fileURLToPath } from 'node:url';
-import { FIRST_SEARCH_GZIP, GOAL_GZIP as BUDGET, firstLoad, firstSearch, shown } from './bytes.mjs';
+import { FIRST_FILE_GZIP, FIRST_SEARCH_GZIP, GOAL_GZIP as BUDGET, firstFile, firstLoad, firstSearch, shown } from './bytes.mjs';
 
 const site = fileURLToPath(new URL('../../dist', import.meta.url));
 const files = firstLoad(site);
@@ -9,4 +9,6 @@ const rows = files.map((file) => `  ${file.name}: ${shown(file.gzip)}`).join('\n
 process.stdout.write(`a first visit loads ${shown(total)} bytes, gzipped, and may load ${shown(BUDGET)}:\n${rows}\n`);
 const search = firstSearch(site);
 process.stdout.write(`the first search loads ${shown(search)} more, and may load ${shown(FIRST_SEARCH_GZIP)}\n`);
-if (total > BUDGET || search > FIRST_SEARCH_GZIP) process.exitCode = 1;
+const file = firstFile(site);
+process.stdout.write(`the first import or export loads ${shown(file)} more, and may load ${shown(FIRST_FILE_GZIP)}\n`);
+if (total > BUDGET || search > FIRST_SEARCH_GZIP || file > FIRST_FILE_GZIP) process.exitCode = 1;

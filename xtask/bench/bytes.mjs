@@ -8,7 +8,9 @@ export const GOAL_GZIP = 410_000;
 /** The budget for everything that the home page downloads without a click. */
 export const IDLE_VISIT_GZIP = 1_850_000;
 /** The budget for the worker that the first search downloads. */
-export const FIRST_SEARCH_GZIP = 1_850_000;
+export const FIRST_SEARCH_GZIP = 1_350_000;
+/** The budget for the worker that the first import, export or check of a design downloads. */
+export const FIRST_FILE_GZIP = 1_300_000;
 /** The number of files outside the first load that are listed. */
 const LARGEST = 10;
 
@@ -21,6 +23,8 @@ export function* measureBytes(folder) {
 
   const gzip = firstSearch(folder);
   yield { ...row({ name: 'first search', gzip }), goal: `under ${shown(FIRST_SEARCH_GZIP)} gzip`, ok: gzip < FIRST_SEARCH_GZIP };
+  const ofFiles = firstFile(folder);
+  yield { ...row({ name: 'first file', gzip: ofFiles }), goal: `under ${shown(FIRST_FILE_GZIP)} gzip`, ok: ofFiles < FIRST_FILE_GZIP };
 
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -54,6 +58,9 @@ export function downloaded(folder, base, paths) {
 
 /** Returns the gzipped size of the search worker. */
 export const firstSearch = (/** @type {string} */ folder) => downloaded(folder, '', ['worker_loader.js', 'worker_bg.wasm']);
+
+/** Returns the gzipped size of the worker for files and designs. */
+export const firstFile = (/** @type {string} */ folder) => downloaded(folder, '', ['file_worker_loader.js', 'file_worker_bg.wasm']);
 
 /** Returns the page and the files that its head refers to. Scripts are bundled, and import nothing. */
 function firstNames(folder) {
