@@ -127,7 +127,9 @@ suite('the verdict of a script', (test) => {
     async ({ page, open }) => {
       await open(`#/check/${ORPHAN}?crashes=0&goal=violated(SER)`);
       await startSearch(page);
-      const headline = result(page).getByRole('heading', { name: /^Fail\. .* T2's write of child matches no row/ });
+      const headline = result(page).getByRole('heading', {
+        name: /^Fail\. .* Client 2's write of child matches no row/,
+      });
       assert.equal(await headline.getAttribute('class'), 'answer found');
 
       await button(page, 'Play the run').click();
