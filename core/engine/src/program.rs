@@ -1,5 +1,5 @@
-//! What users write, as stored in a scenario: a Lab program, a program in another language, a saga
-//! workflow or a service design, each of which is a [`Program`], or a script with values.
+//! Users' programs and scripts, as a scenario stores them. A [`Program`] is a Lab program, a program
+//! in another language, a saga workflow or a service design.
 
 mod design;
 mod external;

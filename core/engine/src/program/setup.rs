@@ -1,4 +1,4 @@
-//! What a [`Setup`] knows from the user's program. A built-in protocol has default values.
+//! The methods of a [`Setup`] that read the user's program. For a built-in protocol, they return defaults.
 
 use alloc::{format, string::String, vec::Vec};
 use core::any::Any;

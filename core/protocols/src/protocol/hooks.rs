@@ -1,4 +1,4 @@
-//! What the simulator and the search ask of a state machine, beyond what a user implements.
+//! The methods of a state machine that the simulator and the search call, but that users do not implement.
 
 use alloc::vec::Vec;
 

@@ -1,5 +1,5 @@
-//! What the contract knows about a user's program, and about a store's script with values. The code
-//! that reads and runs them implements these traits.
+//! The traits through which a setup holds a user's program, or a store's script with values. The
+//! engine implements them.
 
 use core::{
     any::Any,

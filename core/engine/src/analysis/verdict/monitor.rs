@@ -45,7 +45,7 @@ impl Monitor {
     /// Creates a monitor that has seen no event. To judge a design, use [`Self::at`] instead.
     pub fn new(info: &ProtocolInfo, setup: &Setup) -> Self {
         let of_family = || match info.family {
-            // A design's rules are judged from its trace, so nothing reads its observations but for the faults.
+            // A design's rules are judged from its trace, so only the faults in these observations matter.
             ProtocolFamily::AtomicCommit | ProtocolFamily::Design => {
                 Memory::AtomicCommit(atomic_commit::Observations::new(info, setup))
             }
