@@ -113,12 +113,17 @@ Misses(p, other) ==
 
 Quiet == (\A p \in Processes : ~ node[p].prepares /\ ~ Busy(p)) /\ \A m \in msgs : m.to \in faults.down
 
+\* A message in flight could still reach its crashed receiver after a restart.
+MessageAwaitsRestart == faults.restarts > 0 /\ \E m \in msgs : m.to \in faults.down
+
 \* Under synchronous timing, a timer fires if every awaited message is missing or nothing else can happen.
+\* No delay spans a whole timeout, so a message that could still arrive after a restart is lost first.
 MayFire(p, timer) ==
     \/ ~ Synchronous
-    \/ Quiet
-    \/ LET awaited == Awaits(p, node[p], timer)
-       IN  awaited # {} /\ \A other \in awaited : Misses(p, other)
+    \/ /\ ~ MessageAwaitsRestart
+       /\ \/ Quiet
+          \/ LET awaited == Awaits(p, node[p], timer)
+             IN  awaited # {} /\ \A other \in awaited : Misses(p, other)
 
 Fire(p) ==
     \E armed \in node[p].timers :
