@@ -176,7 +176,7 @@ impl Report {
                 _ => {}
             }
         }
-        for property in check.properties.iter().filter(|property| self.has_own_run(property)) {
+        for property in check.properties.iter().filter(|property| self.has_own_link(property)) {
             add(&format!("The violation of {}", property.id), property.link.as_ref());
         }
         for case in &check.smaller_cases {
@@ -261,6 +261,11 @@ impl Report {
     fn has_own_run(&self, property: &PropertyReport) -> bool {
         let search = &self.job.check.search;
         property.link != search.link || property.faults != search.faults
+    }
+
+    /// Returns whether neither the headline nor a caveat links to the run of a property.
+    fn has_own_link(&self, property: &PropertyReport) -> bool {
+        self.has_own_run(property) && self.job.caveats.iter().all(|it| it.link != property.link)
     }
 
     fn bounds(&self) -> Vec<String> {

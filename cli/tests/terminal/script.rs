@@ -63,6 +63,22 @@ fn a_script_that_passes_only_because_a_write_with_a_false_condition_locks_fails(
 }
 
 #[test]
+fn the_property_that_a_skipped_write_violates_is_not_listed_as_holding() {
+    let report = check("kv-snapshot", ORPHAN, SER, &["--json"]).exits(1).json();
+    let properties = report["properties"].as_array().expect("it is a list");
+    let row = properties.iter().find(|it| it["id"] == "SER").expect("it is listed");
+    assert_eq!(row["result"], "violated");
+    assert_eq!(row["link"], report["caveats"][0]["link"]);
+
+    let shown = check("kv-snapshot", ORPHAN, SER, &["--links=always"]).exits(1).out;
+    assert_eq!(shown.matches(text(&row["link"])).count(), 1, "{shown}");
+
+    let all = check("kv-snapshot", ORPHAN, "violated", &["--json"]).exits(1).json();
+    let rows = all["properties"].as_array().expect("it is a list");
+    assert!(rows.iter().all(|row| row["result"] != "holds"), "{all}");
+}
+
+#[test]
 fn a_skipped_conditional_write_contradicts_expect() {
     let ordered = format!("{ORPHAN}; order: T1 T1 T1 T1 T2 T2 T2 T2");
     check("kv-snapshot", &ordered, SER, &["--expect", "none"]).exits(1);
@@ -269,6 +285,8 @@ fn undecided_write_conditions_share_one_caveat_whose_remedy_settles_them() {
     let report = check("kv-read-committed", &script, SER, &["--json"]).exits(3).json();
     assert_eq!(report["caveats"].as_array().map(Vec::len), Some(1));
     assert!(text(&report["sentence"]).contains("Read the key “for update”"), "{report}");
+    let rows = report["properties"].as_array().expect("it is a list");
+    assert!(rows.iter().all(|row| row["result"] != "holds"), "{report}");
 
     let locked = script.replace("w(n =", "r(n for update) w(n =");
     check("kv-read-committed", &locked, SER, &[]).exits(0);

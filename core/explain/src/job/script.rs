@@ -12,7 +12,10 @@ use coordinator_engine::{
 };
 
 use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
-use crate::report::{NoteKind, NoteReport};
+use crate::report::{NoteKind, NoteReport, PropertyReport, PropertyResult, interventions};
+
+const ONLY_AS_WRITTEN: &str = "The check found no violation in the script as written, but did not \
+    settle the runs in which a write matches no row.";
 
 impl JobReport {
     /// Returns the caveats and warnings about a script or a program as notes, for a view with one
@@ -146,17 +149,17 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
                 &limit.explained(&check.query),
                 "Raise the limit, or shorten the script.",
             ),
-            Skipped::Confirmed(writes, run) => Caveat {
-                kind: CaveatKind::SkippedWrite,
-                undecided: false,
-                sentence: format!(
-                    "{} {}.",
-                    capitalized(&harm(check, run)),
-                    if_unmatched(workload, writes)
-                ),
-                why: Some(run.why.clone()),
-                link: run.link().shareable(),
-            },
+            Skipped::Confirmed(writes, run) => {
+                let condition = if_unmatched(workload, writes);
+                mark_violated(report, check, run, &condition);
+                Caveat {
+                    kind: CaveatKind::SkippedWrite,
+                    undecided: false,
+                    sentence: format!("{} {condition}.", capitalized(&harm(check, run))),
+                    why: Some(run.why.clone()),
+                    link: run.link().shareable(),
+                }
+            }
         };
         if report.caveats.iter().all(|earlier| earlier.sentence != caveat.sentence) {
             report.caveats.push(caveat);
@@ -170,6 +173,9 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     report.caveats.extend(unsettled(searches).map(open_caveat));
     report.caveats.sort_by_key(|caveat| caveat.undecided);
 
+    if report.caveats.iter().any(|caveat| caveat.kind == CaveatKind::SkippedWrite) {
+        withdraw_passes(&mut report.check.properties);
+    }
     if let Some(first) = report.caveats.first() {
         let own = core::mem::replace(&mut report.check.search.sentence, first.sentence.clone());
         report
@@ -178,12 +184,34 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     }
 }
 
+/// Returns the property that a run violates, if the check asks about properties.
+fn violated(check: &Check, run: &Witness) -> Option<&'static str> {
+    run.property.filter(|_| check.target.is_about_properties())
+}
+
+/// Marks the property that a run with a skipped write violates, unless it is marked already.
+fn mark_violated(report: &mut JobReport, check: &Check, run: &Witness, condition: &str) {
+    let Some(id) = violated(check, run) else { return };
+    let row = report.check.properties.iter_mut().find(|row| row.id == id);
+    if let Some(row) = row.filter(|row| row.result != PropertyResult::Violated) {
+        row.result = PropertyResult::Violated;
+        row.why = Some(format!("This property can be violated {condition}."));
+        row.faults = interventions(&run.scenario);
+        row.link = run.link().shareable();
+    }
+}
+
+/// Marks each property that holds for the script as written as not checked.
+fn withdraw_passes(properties: &mut [PropertyReport]) {
+    for row in properties.iter_mut().filter(|row| row.result == PropertyResult::Holds) {
+        row.result = PropertyResult::NotChecked;
+        row.why = Some(ONLY_AS_WRITTEN.into());
+    }
+}
+
 /// States what a run shows, as a clause.
 fn harm(check: &Check, run: &Witness) -> String {
-    let id = match run.property {
-        Some(id) if check.target.is_about_properties() => id,
-        _ => return "a run reaches the goal".into(),
-    };
+    let Some(id) = violated(check, run) else { return "a run reaches the goal".into() };
     match Anomaly::named(id) {
         Some(anomaly) => format!("{} ({id}) can occur", anomaly.phrase()),
         None => format!(
@@ -251,7 +279,7 @@ mod tests {
 
     use crate::{
         job::Job,
-        report::{NoteKind, SearchResult},
+        report::{NoteKind, PropertyResult, SearchResult},
     };
 
     #[test]
@@ -267,6 +295,10 @@ mod tests {
         assert!(early.caveats.iter().any(|caveat| caveat.undecided));
         assert!(early.check.search.sentence.ends_with("it was stopped. Let the check finish."));
         assert!(early.notes.iter().any(|note| note.kind == NoteKind::Unfinished));
-        assert_eq!(job.finish().caveats, []);
+        assert!(early.check.properties.iter().all(|row| row.result != PropertyResult::Holds));
+
+        let last = job.finish();
+        assert_eq!(last.caveats, []);
+        assert!(last.check.properties.iter().any(|row| row.result == PropertyResult::Holds));
     }
 }

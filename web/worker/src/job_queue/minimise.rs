@@ -10,11 +10,16 @@ use coordinator_engine::{
     snapshot::ProcessView,
     trace::Trace,
 };
-use coordinator_explain::report::{CaseReport, CheckReport, ShrinkReport};
+use coordinator_explain::report::{CaseReport, CheckReport, SearchResult, ShrinkReport};
 
 /// Minimises every run in a report. A run that shows a transient state, or a process that never
 /// decides, is left unchanged: only the end of a run is compared.
 pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
+    // After a pass, a property's run shows a skipped write, and a smaller run might not skip it.
+    if report.search.result == SearchResult::None {
+        return;
+    }
+
     for property in &mut report.properties {
         let least = property.link.as_ref().and_then(|link| violating(link, &property.id, query));
         if let Some(least) = least {
