@@ -131,6 +131,9 @@ suite('the verdict of a script', (test) => {
         name: /^Fail\. .* Client 2's write of child matches no row/,
       });
       assert.equal(await headline.getAttribute('class'), 'answer found');
+      await result(page).getByText('Properties: 1 violated').waitFor();
+      await result(page).getByText("This property can be violated if Client 2's write").waitFor({ state: 'attached' });
+      assert.doesNotMatch(await page.locator('main').innerText(), /\bT[12]\b/);
 
       await button(page, 'Play the run').click();
       await stage(page).waitFor();
@@ -164,7 +167,7 @@ suite('the verdict of a script', (test) => {
       await startSearch(page);
       const note = result(page).getByRole('note').filter({ hasText: 'can deadlock without a fault' });
       await note
-        .getByText(/one lock order in every transaction: a, then b\..* In one run, T1 waits for T2's lock on b/)
+        .getByText(/one lock order in every transaction: a, then b\..* In one run, Client 1 waits for Client 2's lock on b/)
         .waitFor();
 
       await note.getByRole('link', { name: 'Play the run with the deadlock' }).click();

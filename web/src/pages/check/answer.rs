@@ -14,7 +14,6 @@ use crate::{
     hooks::use_search::SearchHandle,
     run::{
         model::{
-            check_names,
             preset::{Answer, Offer, ShortAnswer, Status, status},
             search_state::{Preset, Stage},
         },
@@ -78,7 +77,7 @@ pub(super) fn preset_outcome(
                 },
                 Status::Answered(answer) => {
                     let offer = answer.offer.as_ref().map(|it| offer(handle, preset, it));
-                    answered(answer, scenario, applies(answer, scenario, current), offer, dispatch)
+                    answered(answer, applies(answer, scenario, current), offer, dispatch)
                 }
             } }
         </>
@@ -114,13 +113,7 @@ fn offer(handle: &SearchHandle, preset: &Preset, offer: &Offer) -> Html {
     }
 }
 
-fn answered(
-    found: &Answer,
-    asked: &Scenario,
-    is_current: bool,
-    offer: Option<Html>,
-    dispatch: &Dispatch,
-) -> Html {
+fn answered(found: &Answer, is_current: bool, offer: Option<Html>, dispatch: &Dispatch) -> Html {
     let (class, shape) = match found.verdict {
         CheckVerdict::Fail if is_current && found.short == ShortAnswer::No => {
             ("wrong", Icon::Cross)
@@ -148,9 +141,9 @@ fn answered(
             if !found.evidence.is_empty() {
                 <details class="evidence">
                     <summary>{ "Properties and bounds" }</summary>
-                    for checked in found.evidence.iter().map(|it| check_names::of_scenario(it, asked)) {
+                    for checked in &found.evidence {
                         <p class="covered about">{ checked.report.covered.clone() }</p>
-                        { verdict_table(&checked, &runs) }
+                        { verdict_table(checked, &runs) }
                     }
                 </details>
             }

@@ -16,7 +16,7 @@ use crate::{
     hooks::{use_address, use_search::SearchHandle},
     run::{
         model::{
-            check_names, labels,
+            labels,
             run::Run,
             search_state::{SearchState, Stage, differences},
         },
@@ -81,7 +81,7 @@ pub(crate) fn outcome(
         },
         Stage::Done(checked) => html! {
             <>
-                { done(search, run, &named(&search.state, checked), is_current, smaller, dispatch) }
+                { done(search, run, &search.state.named(checked), is_current, smaller, dispatch) }
                 { figures(&checked.figures) }
             </>
         },
@@ -106,7 +106,7 @@ pub(crate) fn said(search: &SearchState) -> String {
             let result = search.result().unwrap_or_default();
             let case = case.map(|case| format!(" {case}")).unwrap_or_default();
             let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
-            format!("{result} {}{case}{more}", checked.report.covered)
+            format!("{result} {}{case}{more}", search.named(checked).report.covered)
         }
     }
 }
@@ -142,12 +142,6 @@ pub(super) fn answer(class: &'static str, shape: Icon, sentence: &str) -> Html {
             <span class={long}>{ sentence.to_owned() }</span>
         </h2>
     }
-}
-
-/// Returns a result with the names that the picture of the searched run shows.
-fn named(search: &SearchState, checked: &Checked) -> Checked {
-    let link = search.searched.as_ref().and_then(|(code, _)| crate::routes::link::parse(code).ok());
-    link.map_or_else(|| checked.clone(), |link| check_names::of_scenario(checked, &link.scenario))
 }
 
 fn done(

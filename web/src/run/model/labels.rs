@@ -31,7 +31,8 @@ pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
 
     for piece in sentence.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
-        let process = setup.ids().find(|id| setup.name(*id) == word);
+        // In "through a bus", the word is a common noun rather than the name of a process.
+        let process = setup.named(word).filter(|_| !renamed.ends_with(" a "));
         renamed.push_str(process.map_or(word, |id| setup.display_name(id)));
         renamed.push_str(&piece[word.len()..]);
     }
@@ -222,7 +223,7 @@ pub(crate) fn capitalized(words: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft, simulate::simulate};
 
     use super::*;
 
@@ -230,8 +231,18 @@ mod tests {
     fn only_whole_short_names_become_display_names() {
         let run = crate::run::model::run::Run::first();
         assert_eq!(
-            with_display_names(&run.trace.setup, "C sent “COMMIT” to p1, not p12 (AC1) or p2"),
-            "Checkout sent “COMMIT” to Inventory, not p12 (AC1) or Payment"
+            with_display_names(&run.trace.setup, "C's “COMMIT” is for p1, not C1, p12 (AC1) or p2"),
+            "Checkout's “COMMIT” is for Inventory, not C1, p12 (AC1) or Payment"
+        );
+    }
+
+    #[test]
+    fn a_common_noun_does_not_become_a_display_name() {
+        let scenario = coordinator_learn::run::read("saga-events-bus").unwrap();
+        let trace = simulate(&scenario).with_shop_names();
+        assert_eq!(
+            with_display_names(&trace.setup, "through a bus: bus crashed"),
+            "through a bus: Event bus crashed"
         );
     }
 

@@ -22,7 +22,10 @@ use coordinator_explain::report::{NoteKind, NoteReport, SearchResult};
 use coordinator_protocols::protocol::ProtocolFamily;
 use coordinator_worker::messages::Checked;
 
-use super::search_state::{Preset, Question, merge_change};
+use super::{
+    check_names,
+    search_state::{Preset, Question, merge_change},
+};
 use stall::Stall;
 
 /// The memory limit of a search for blocking, in MiB. Most stop far below it, at [`STATES`].
@@ -75,7 +78,7 @@ pub(crate) struct Answer {
     pub(crate) remarks: Vec<String>,
     /// A link to the run that shows the problem.
     pub(crate) link: Option<String>,
-    /// The searches that support the answer.
+    /// The searches that support the answer, with the display names of the run.
     pub(crate) evidence: Vec<Checked>,
 }
 
@@ -163,7 +166,7 @@ pub(crate) fn status(preset: &Preset) -> Status {
     }
 
     let mut results = results.iter();
-    status_of(*question, &simulate(scenario), accepted, &mut |_| results.next())
+    status_of(*question, &simulate(scenario).with_shop_names(), accepted, &mut |_| results.next())
 }
 
 /// Returns whether a search was stopped before it had finished.
@@ -185,7 +188,15 @@ pub(super) fn status_of<'a>(
         Question::Safety => inquiry.safety(),
         Question::Blocking => inquiry.blocking(),
     };
-    answer.map(words::with_script_notes).map_or_else(Status::Searching, Status::Answered)
+    let mut answer = match answer {
+        Ok(answer) => answer,
+        Err(search) => return Status::Searching(search),
+    };
+
+    for checked in &mut answer.evidence {
+        *checked = check_names::with_display_names(checked, &run.setup);
+    }
+    Status::Answered(words::with_script_notes(answer))
 }
 
 /// A value, or the search that is needed to compute it.

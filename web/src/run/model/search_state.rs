@@ -10,8 +10,8 @@ use coordinator_explain::report::{CaseReport, SearchResult};
 use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
 use yew::Reducible;
 
-use super::preset::Search;
-use crate::platform::worker::Answer;
+use super::{check_names, preset::Search};
+use crate::{platform::worker::Answer, routes::link};
 
 /// The status of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -105,7 +105,15 @@ impl SearchState {
         };
         let scope =
             if self.holds_for_less() { " This result applies only to a smaller case." } else { "" };
-        Some(format!("{}{scope}", checked.headline()))
+        Some(format!("{}{scope}", self.named(checked).headline()))
+    }
+
+    /// Returns a result with the names that the picture of the searched run shows.
+    pub(crate) fn named(&self, checked: &Checked) -> Checked {
+        match self.searched.as_ref().and_then(|(code, _)| link::parse(code).ok()) {
+            Some(link) => check_names::of_scenario(checked, &link.scenario),
+            None => checked.clone(),
+        }
     }
 
     /// Returns whether the result applies only to the smaller case. A run found with crashes

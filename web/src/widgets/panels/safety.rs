@@ -14,10 +14,7 @@ use crate::{
     platform::focus,
     routes::{self, Screen},
     run::{
-        model::{
-            at_cursor::AtCursor, check_names, panel::Column, run::Run, safety::Report,
-            system::Family,
-        },
+        model::{at_cursor::AtCursor, panel::Column, run::Run, safety::Report, system::Family},
         opening,
         store::{Action, Detour, Dispatch, State},
     },
@@ -124,7 +121,7 @@ fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
                 }
                 { for rows }
             </div>
-            { evidence(&safety.report, asked, watch) }
+            { evidence(&safety.report, watch) }
         </>
     }
 }
@@ -159,19 +156,16 @@ fn watcher(start: Start, dispatch: Dispatch) -> Callback<String> {
 }
 
 /// Renders the properties and the bounds of each search that a final answer rests on.
-fn evidence(report: &Report, asked: &Run, play: Callback<String>) -> Html {
+fn evidence(report: &Report, play: Callback<String>) -> Html {
     let runs = Counterexamples { url: use_address::of_link, play };
     let answers = report.rows.iter().filter_map(|row| row.answer.as_ref());
-    let searches: Vec<_> = answers
-        .flat_map(|answer| &answer.evidence)
-        .map(|checked| check_names::with_display_names(checked, &asked.trace.setup))
-        .collect();
+    let searches: Vec<_> = answers.flat_map(|answer| &answer.evidence).collect();
 
     html! {
         if !searches.is_empty() {
             <details class="safety-evidence">
                 <summary>{ "What was searched" }</summary>
-                for checked in &searches {
+                for checked in searches {
                     <p><b>{ checked.headline() }</b>{ " " }{ &checked.report.covered }</p>
                     { verdict_table(checked, &runs) }
                 }

@@ -61,6 +61,16 @@ fn a_run_with_an_anomaly_that_its_level_allows_is_not_said_to_stall() {
     assert_eq!(answer.headline(), "No. This store can go wrong even without a fault.");
 }
 
+#[test]
+fn the_notes_of_an_answer_use_display_names() {
+    let warn = |checked: &mut Checked, _| {
+        let sentence = "C waits.".into();
+        checked.notes.push(NoteReport { kind: NoteKind::Warning, sentence, why: None, link: None });
+    };
+    let answer = ask_with(Question::Safety, with_size("2pc", 1), warn);
+    assert!(answer.remarks.contains(&"Checkout waits.".into()), "{:?}", answer.remarks);
+}
+
 pub(crate) fn with_size(id: &str, participants: usize) -> Scenario {
     Draft { votes: vec![WorkOutcome::Done; participants], ..draft(id) }.build().unwrap()
 }
