@@ -6,8 +6,9 @@ use coordinator_learn::{
     program_task::{ProgramTask, Sources, TaskCheck},
     solution::{Language, Slot},
 };
-use coordinator_program::{Language as Kit, Task};
+use coordinator_program::{Checklist, Language as Kit, Task};
 use pulldown_cmark::{Options, Parser, html::push_html};
+use serde::Serialize;
 
 use crate::{
     body::{Body, Piece, Section, escaped, read_body},
@@ -120,16 +121,25 @@ fn definition(task: &Task, specification: &Specification) -> ProgramTask {
     }
 }
 
-/// Returns the file from which the Lab reads a task. It includes the checklist, whose type
-/// `coordinator-learn` does not know.
+/// The file from which the Lab reads a task. The checklist is not a field of [`ProgramTask`], because
+/// `coordinator-learn` does not know its type.
+#[derive(Serialize)]
+struct TaskFile<'a> {
+    #[serde(flatten)]
+    task: &'a ProgramTask,
+    /// Its goal and context are HTML.
+    checklist: Option<Checklist>,
+}
+
+/// Returns the [`TaskFile`] of a task as JSON.
 pub(crate) fn json(task: &ProgramTask) -> serde_json::Result<String> {
-    let mut file = serde_json::to_value(task)?;
-    if let Some(mut checklist) = Task::numbered(task.number).ok().and_then(Task::checklist) {
-        checklist.goal = rendered(&checklist.goal);
-        checklist.context = rendered(&checklist.context);
-        file["checklist"] = serde_json::to_value(checklist)?;
-    }
-    Ok(file.to_string())
+    let checklist = Task::numbered(task.number).ok().and_then(Task::checklist);
+    let checklist = checklist.map(|it| Checklist {
+        goal: rendered(&it.goal),
+        context: rendered(&it.context),
+        ..it
+    });
+    serde_json::to_string(&TaskFile { task, checklist })
 }
 
 fn rendered(markdown: &str) -> String {
