@@ -225,7 +225,7 @@ suite(
         ["['2pc', '3pc'].map(simulate).length", 2],
         ["explain('2pc-coordinator-crash').outcome", 'The transaction cannot finish: all three participants are blocked, and keep their locks.'],
         ["explain('m21-no-outbox').fix.link", '#/play/saga-events-outbox'],
-        ["explain('saga-events-outbox').safeguards.map((it) => it.mistake)", ['M21']],
+        ["explain('saga-events-outbox').safeguards.map((it) => it.mistake)", ['M21', 'M14']],
         ["explain('2pc-commit').fix", null],
         ["explain('2pc-coordinator-crash').beats.map((beat) => beat.first_step)", [1, 8, 23, 24]],
         ["crash_map('2pc-commit', { process: 'C' }).moments[9].result", 'blocked'],
