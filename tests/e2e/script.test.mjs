@@ -167,7 +167,9 @@ suite('the verdict of a script', (test) => {
       await startSearch(page);
       const note = result(page).getByRole('note').filter({ hasText: 'can deadlock without a fault' });
       await note
-        .getByText(/one lock order in every transaction: a, then b\..* In one run, Client 1 waits for Client 2's lock on b/)
+        .getByText(
+          /one lock order in every transaction: a, then b\..* In one run, Client 1 waits for Client 2's lock on b/,
+        )
         .waitFor();
 
       await note.getByRole('link', { name: 'Play the run with the deadlock' }).click();
