@@ -4,7 +4,7 @@ import { editor, paste, select, setSource, source } from './harness/editor.mjs';
 import { importRun, sharedLink } from './harness/header.mjs';
 import { button, link, problem } from './harness/play.mjs';
 import { STILL, showsSource } from './harness/programs.mjs';
-import { SAGA, failures } from './harness/saga.mjs';
+import { SAGA, UNDECLARED, verdict } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
 const DESIGN = 'design 1 "One"\nrole A {\n  saved n = 0\n  once "go" { n = 1 }\n}\nalways "small": A.n <= 1\n';
@@ -60,10 +60,7 @@ suite('input in the wrong place or form', (test) => {
       await open(SAGA);
       await paste(page.getByLabel(/^Paste a Step Functions/), fenced(FUNCTION));
       await showsSource(page, `\n${FUNCTION}\n`);
-      await failures(page)
-        .getByRole('row', { name: /cards\.charge/ })
-        .first()
-        .waitFor();
+      await verdict(page, UNDECLARED);
     },
     STILL,
   );
