@@ -92,9 +92,8 @@ suite('the manual', (test) => {
         assert.ok(right <= DEVICES.phone.viewport.width, await picture.getAttribute('src'));
       }
 
-      const firstLink = new URL(await page.locator('main pre code').first().innerText());
       const caption = await page.locator('main blockquote p').first().innerText();
-      await open(firstLink.hash);
+      await page.locator('main a', { hasText: '#/play/' }).first().click();
       await stage(page).waitFor();
       await page.locator('.scene').getByText(caption).first().waitFor();
     },
