@@ -96,6 +96,15 @@ fn every_variant_gets_answers_that_agree_with_the_fault_matrix() {
                 continue;
             }
 
+            // The full check also fails a safe protocol that stays blocked after a repair.
+            if answer.short == ShortAnswer::Unfinished {
+                let cells = cells.as_ref().expect(id);
+                assert!(cells.iter().all(|cell| cell.safe == Some(true)), "{id}: {headline}");
+                assert!(cells.iter().any(|cell| cell.blocking == Some(true)), "{id}: {headline}");
+                assert_eq!(id, "xa", "{headline}");
+                continue;
+            }
+
             let has_problem = answer.verdict == CheckVerdict::Fail;
             let is_yes = has_problem == (question == Question::Blocking);
             let is_weak =
