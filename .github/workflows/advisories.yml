@@ -11,8 +11,8 @@ permissions:
   contents: read
 
 env:
-  RUSTUP_TOOLCHAIN: 1.95.0
-  NODE_VERSION: 22.22.3
+  RUSTUP_TOOLCHAIN: 1.100.1
+  NODE_VERSION: 26.15.1
 
 jobs:
   crates:

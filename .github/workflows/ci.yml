@@ -17,8 +17,8 @@ concurrency:
 
 env:
   # The minimum supported version. Pinning it also stops new Clippy lints from failing the build.
-  RUSTUP_TOOLCHAIN: 1.95.0
-  NODE_VERSION: 22.22.3
+  RUSTUP_TOOLCHAIN: 1.100.1
+  NODE_VERSION: 26.15.1
   CARGO_INCREMENTAL: 0
   # AppArmor blocks the sandbox of the image's `chromium`.
   CHROME: /usr/bin/google-chrome

@@ -11,7 +11,7 @@ permissions:
 
 env:
   RUSTUP_TOOLCHAIN: stable
-  NODE_VERSION: 22.22.3
+  NODE_VERSION: 26.15.1
 
 jobs:
   # Nothing is cached, so that this job also tests the set-up.

@@ -7,7 +7,6 @@ mod layers;
 mod module_layers;
 mod numbers;
 mod paths;
-mod profiles;
 mod saga_stages;
 mod shape;
 mod sources;
@@ -77,11 +76,6 @@ fn crates_stay_in_the_folders_that_users_depend_on() {
 #[test]
 fn a_number_that_does_not_fit_has_a_reason() {
     check(numbers::unexplained_reserves);
-}
-
-#[test]
-fn macro_libraries_are_not_stripped() {
-    check(profiles::stripped_macros);
 }
 
 #[test]

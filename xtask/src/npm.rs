@@ -10,11 +10,7 @@ use crate::files::root;
 use crate::process::run_logged;
 
 /// Flags for every installation. No dependency needs its install script.
-///
-/// `aws-local-stepfunctions` declares Node.js 22, which a user's `engine-strict` setting would enforce.
-/// It runs on Node.js 20 with `tests/oracles/differential/polyfill.mjs`.
-pub(crate) const FLAGS: [&str; 4] =
-    ["--ignore-scripts", "--no-audit", "--no-fund", "--engine-strict=false"];
+pub(crate) const FLAGS: [&str; 3] = ["--ignore-scripts", "--no-audit", "--no-fund"];
 const LOCK: &str = "package-lock.json";
 /// A copy of the lock file, written after a successful installation.
 const INSTALLED: &str = "node_modules/installed-from.json";

@@ -1,5 +1,4 @@
 //! Selects the wasm toolchain: the user's own if it has the target, or else one with a locally built library.
-pub(crate) mod debian;
 mod local;
 mod own;
 
@@ -10,12 +9,11 @@ use anyhow::{Context, Result};
 
 use crate::files::which;
 use crate::process::{output_of, run_logged};
-use local::Compiler;
 
 /// The compilation target of the site.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// A target without a standard library, used to verify `no_std` support.
-pub(crate) const BARE_METAL: &str = "thumbv7em-none-eabi";
+pub(crate) const BARE_METAL: &str = "x86_64-unknown-none";
 /// Windows and macOS, on which no test runs, so their code is only type-checked.
 pub(crate) const OTHER_SYSTEMS: [&str; 2] = ["x86_64-pc-windows-msvc", "aarch64-apple-darwin"];
 
@@ -34,23 +32,18 @@ impl Toolchain {
         if library.is_some_and(|folder| folder.is_dir()) {
             return Some(Self::Own);
         }
-        compilers().find_map(|compiler| compiler.wrappers()).map(Self::Local)
+        own::compiler()?.wrappers().map(Self::Local)
     }
-}
-
-/// Returns the compilers whose library can be built. The user's is first, because Debian's takes half as long again.
-fn compilers() -> impl Iterator<Item = Compiler> {
-    [own::compiler, debian::compiler].into_iter().filter_map(|find| find())
 }
 
 /// Returns whether [`build_library`] has what it needs.
 pub(crate) fn has_library_source() -> bool {
-    compilers().next().is_some()
+    own::compiler().is_some()
 }
 
 /// Installs a [local](Toolchain::Local) toolchain.
 pub(crate) fn build_library() -> Result<()> {
-    compilers().next().context("the source of the standard library is not installed")?.set_up()
+    own::compiler().context("the source of the standard library is not installed")?.set_up()
 }
 
 /// An optional part of a Rust toolchain.

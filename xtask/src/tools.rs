@@ -56,7 +56,7 @@ pub(crate) const WASM_SPLIT: Tool = Tool {
     package: "wasm_split_cli_support",
     programs: &["wasm-split-cli"],
     source: Source::Cargo { features: "build-binary" },
-    version: Version::Pinned("0.2.3"),
+    version: Version::Pinned("0.2.4"),
     minimum: None,
     prebuilt: None,
 };
@@ -73,7 +73,7 @@ pub(crate) const WASM_PACK: Tool = Tool {
     package: "wasm-pack",
     programs: &["wasm-pack"],
     source: Source::Cargo { features: "" },
-    version: Version::Pinned("0.15.1"),
+    version: Version::Pinned("0.15.2"),
     minimum: Some("0.14"),
     prebuilt: Some("0.14.0"),
 };
@@ -98,8 +98,8 @@ pub(crate) const NODE: Tool = Tool {
     programs: &["node", "npm"],
     source: Source::NodeArchive,
     version: Version::Pinned(node::VERSION),
-    minimum: Some("20.19"),
-    prebuilt: Some(node::VERSION),
+    minimum: Some("26"),
+    prebuilt: Some("26.10.0"),
 };
 
 /// Every tool, in the order of their folders on the PATH.
@@ -186,8 +186,8 @@ source = \"registry\"
         assert!(WASM_OPT.accepts("wasm-opt version 121 (version_121)"));
         assert!(!WASM_OPT.accepts("wasm-opt version 132 (version_132)"));
         assert!(!WASM_OPT.accepts("wasm-opt version 108"));
-        assert!(NODE.accepts("v20.19.0") && NODE.accepts("20.19.2+dfsg-1"));
-        assert!(!NODE.accepts("v20.9.0") && !NODE.accepts("18.20.4+dfsg-1~deb12u2"));
+        assert!(NODE.accepts("v26.0.0") && NODE.accepts("26.3.1+dfsg-1"));
+        assert!(!NODE.accepts("v25.9.0") && !NODE.accepts("18.20.4+dfsg-1~deb12u2"));
         assert!(!WASM_BINDGEN.accepts("wasm-bindgen 0.2.999"), "it must match the crate");
     }
 

@@ -5,7 +5,6 @@
 mod system;
 
 use std::fs;
-use std::path::Path;
 
 use system::{MIRROR, PYTHON, System};
 
@@ -99,20 +98,18 @@ fn a_failed_installation_names_its_log_and_does_not_stop_the_next() {
 }
 
 #[test]
-fn a_rustup_failure_does_not_install_a_compiler_unasked() {
+fn a_rustup_failure_does_not_install_another_compiler() {
     let system = System::new("rustup").with("rustc", "").with("rustup", "echo offline; exit 1");
-    // With Debian's compiler installed, the set-up would really build its library.
-    if !Path::new("/usr/lib/rustlib/src/rust").exists() {
-        let run = system.run("setup --for serve");
-        run.assert_printed("rustc-web");
-        assert!(log_in(run.only_advice()).contains("offline"));
-        assert!(!run.called("sudo") && system.has_packages("web/editor"), "{}", run.calls);
-    }
+    let run = system.run("setup --for serve --yes");
+
+    run.assert_printed("run `rustup target add wasm32-unknown-unknown`");
+    assert!(log_in(run.only_advice()).contains("offline"));
+    assert!(!run.called("sudo") && system.has_packages("web/editor"), "{}", run.calls);
 }
 
 #[test]
 fn without_rustup_the_library_is_built_from_the_source_on_conda_forge() {
-    let rustc = r#"case $1 in -vV) echo "host: mock"; echo "release: 1.95.0";; *) echo "$HOME/rust";; esac"#;
+    let rustc = r#"case $1 in -vV) echo "host: mock"; echo "release: 1.100.1";; *) echo "$HOME/rust";; esac"#;
     let micromamba = r#"command -p mkdir -p "$8/lib/rustlib/src""#;
     let cargo = r#"
         folder="$CARGO_TARGET_DIR/wasm32-unknown-unknown/any/layout"
@@ -133,12 +130,12 @@ fn without_rustup_the_library_is_built_from_the_source_on_conda_forge() {
 
     let run = system.run("setup --for serve --yes");
     assert!(run.succeeded && !run.called("apt-get"), "{}", run.output);
-    assert!(run.calls.contains("rust-src==1.95.0") && run.calls.contains("-Zbuild-std"));
-    system.run("env").assert_printed("rust-1.95.0-layout-");
+    assert!(run.calls.contains("rust-src==1.100.1") && run.calls.contains("-Zbuild-std"));
+    system.run("env").assert_printed("rust-1.100.1-layout-");
 }
 
 #[test]
-fn the_quick_tests_need_only_node_20_python_and_a_browser() {
+fn the_quick_tests_need_only_node_python_and_a_browser() {
     // Without `ensurepip`, as on Debian without python3-venv.
     let python = r#"case "$2" in *ensurepip*) exit 1;; esac"#;
     let system = System::new("quick").with_browser().with("python3", python).with("curl", "exit 1");
@@ -146,14 +143,13 @@ fn the_quick_tests_need_only_node_20_python_and_a_browser() {
 
     assert!(run.succeeded, "{}", run.output);
     assert!(!run.called("curl") && !run.called("sudo"), "{}", run.calls);
-    assert!(run.calls.contains("--engine-strict=false"), "{}", run.calls);
     system.run("setup --for test").assert_printed("everything is installed");
 }
 
 #[test]
 fn node_comes_from_conda_forge_before_the_official_archive() {
     let system = System::new("conda-node").without("node").with("curl", "exit 1");
-    let run = system.with_prebuilt("node", "echo v22.22.3").run("setup --for serve");
+    let run = system.with_prebuilt("node", "echo v26.10.0").run("setup --for serve");
     assert!(run.succeeded && run.called("npm ci") && !run.called("curl"), "{}", run.output);
 }
 
@@ -163,7 +159,7 @@ fn a_node_archive_with_another_sum_is_not_unpacked() {
     let system = System::new("node-sum").with("node", "echo v18.20.4").with("curl", curl);
     let run = system.with("tar", "").with("micromamba", "exit 1").run("setup --for serve");
 
-    assert!(run.calls.contains(&format!("--url {MIRROR}/v22.")), "{}", run.calls);
+    assert!(run.calls.contains(&format!("--url {MIRROR}/v26.")), "{}", run.calls);
     assert!(log_in(run.only_advice()).contains("SHA-256"));
     assert!(!run.called("tar") && !run.called("npm"), "{}", run.calls);
 }
@@ -172,7 +168,7 @@ fn a_node_archive_with_another_sum_is_not_unpacked() {
 fn without_node_the_other_tools_are_still_compiled() {
     let run = System::new("node").with("node", "echo v18.20.4").run("setup --for build --yes");
 
-    assert!(run.only_advice().contains("install Node.js 20.19 or newer"), "{}", run.output);
+    assert!(run.only_advice().contains("install Node.js 26 or newer"), "{}", run.output);
     assert!(log_in(run.only_advice()).contains("`curl` is needed"));
     assert!(run.called("cargo install") && !run.called("sudo"), "{}", run.calls);
 }
@@ -199,7 +195,7 @@ fn a_recent_node_package_is_installed_if_the_download_fails() {
     let system = System::new("new-package")
         .without("node")
         .with("curl", "exit 6")
-        .with("apt-cache", "echo Version: 20.19.2+dfsg-1")
+        .with("apt-cache", "echo Version: 26.3.1+dfsg-1")
         .with("apt-get", r#"if [ "$1" = install ]; then provide "$HOME" node; fi"#);
 
     let run = system.run("setup --for serve --yes");

@@ -3,7 +3,6 @@
 import process from 'node:process';
 import { json } from 'node:stream/consumers';
 import { StateMachine } from 'aws-local-stepfunctions';
-import './polyfill.mjs';
 
 /** @type {{ state: string, error: string | null }[]} */
 let visits = [];

@@ -4,7 +4,6 @@ import process from 'node:process';
 import { json } from 'node:stream/consumers';
 import { setImmediate as untilIdle } from 'node:timers/promises';
 import { StateMachine } from 'aws-local-stepfunctions';
-import './polyfill.mjs';
 
 /**
  * @typedef {Record<string, any>} Json

@@ -5,7 +5,6 @@ import process from 'node:process';
 import { json } from 'node:stream/consumers';
 import { setImmediate as untilIdle } from 'node:timers/promises';
 import { StateMachine } from 'aws-local-stepfunctions';
-import './polyfill.mjs';
 
 /** The abort signal of the current branch or iteration. */
 const branch = new AsyncLocalStorage();

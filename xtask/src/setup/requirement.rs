@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 
 use crate::files::which;
 use crate::python::{self, VirtualEnv};
-use crate::toolchain::{self, Component, Toolchain, debian};
+use crate::toolchain::{self, Component, Toolchain};
 use crate::tools::{self, Source, Tool};
 use crate::{apt, browser, kits, npm, postgres};
 
@@ -98,7 +98,6 @@ impl Requirement {
     pub(super) fn system_packages(&self) -> Vec<Vec<&'static str>> {
         let chromium = vec!["chromium", "chromium-driver"];
         match *self {
-            Self::Target(_) if !toolchain::has_library_source() => vec![debian::PACKAGES.to_vec()],
             NODE if apt_may_provide_node() => vec![NODE_PACKAGES.to_vec()],
             // No package can correct a variable that names the wrong file.
             Self::Chrome | Self::Chromedriver if browser::wrong_variable().is_some() => Vec::new(),

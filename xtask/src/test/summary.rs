@@ -34,7 +34,7 @@ impl Summary<'_> {
         };
         row(["Step", "Elapsed", "CPU", "Tests", "Result"])?;
 
-        let cpu = |time: Option<Duration>| time.map(shown).unwrap_or_default();
+        let cpu = |time: Option<Duration>| time.map_or_default(shown);
         for Report { name, outcome, elapsed, cpu: time, tests } in self.reports {
             let tests = tests.passed + tests.failed;
             let tests = if tests == 0 { String::new() } else { tests.to_string() };

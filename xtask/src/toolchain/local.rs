@@ -27,8 +27,6 @@ pub(super) struct Compiler {
     pub(super) rustlib: PathBuf,
     /// The folder that has `rust/library`.
     pub(super) source: PathBuf,
-    /// The linker, if the compiler has no `rust-lld`.
-    pub(super) linker: Option<PathBuf>,
 }
 
 impl Compiler {
@@ -80,14 +78,8 @@ impl Compiler {
         fs::create_dir_all(&linked)?;
         link(&self.source, &linked.with_file_name("src"))?;
         link(&original.join("lib"), &linked.join("lib"))?;
-
-        if let Some(linker) = &self.linker {
-            fs::create_dir(linked.join("bin"))?;
-            link(linker, &linked.join("bin/rust-lld"))
-        } else {
-            link(&self.programs, &sysroot.join("bin"))?;
-            link(&original.join("bin"), &linked.join("bin"))
-        }
+        link(&self.programs, &sysroot.join("bin"))?;
+        link(&original.join("bin"), &linked.join("bin"))
     }
 
     /// Compiles the wasm32 standard library through an empty package, and returns its rlibs.

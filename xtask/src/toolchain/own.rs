@@ -28,7 +28,6 @@ pub(super) fn compiler() -> Option<Compiler> {
         rustlib: programs.with_file_name("lib/rustlib"),
         programs,
         source,
-        linker: None,
     })
 }
 

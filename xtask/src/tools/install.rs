@@ -133,9 +133,7 @@ fn cargo_install(programs: &[&str], features: &str, folder: &Path) -> Result<Com
         .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
         .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
         .env("CARGO_PROFILE_RELEASE_DEBUG", "0")
-        .env("CARGO_PROFILE_RELEASE_STRIP", "true")
-        // macOS 27 cannot load the macro libraries that some compilers strip.
-        .env("CARGO_PROFILE_RELEASE_BUILD_OVERRIDE_STRIP", "none");
+        .env("CARGO_PROFILE_RELEASE_STRIP", "true");
     Ok(command)
 }
 

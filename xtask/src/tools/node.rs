@@ -11,19 +11,19 @@ use crate::files::which;
 use crate::npm::lock::platform;
 use crate::process::{run_logged, run_quietly};
 
-pub(super) const VERSION: &str = "22.22.3";
+pub(super) const VERSION: &str = "26.15.1";
 /// The variable with which Node.js's own tools select a mirror of [`RELEASES`].
 const MIRROR: &str = "NODEJS_ORG_MIRROR";
 const RELEASES: &str = "https://nodejs.org/dist";
 
 /// The end of each archive's name and its SHA-256 sum, which the release lists in `SHASUMS256.txt`.
 const ARCHIVES: [(&str, &str); 6] = [
-    ("darwin-arm64.tar.gz", "0da7ff74ef8611328c8212f17943368713a2ad953fb7d89a8c8a0eae87c23207"),
-    ("darwin-x64.tar.gz", "45830ba752fa0d892c6dcd640946669801293cac820a33591ded40ac075198ec"),
-    ("linux-arm64.tar.gz", "cc8bc82b2dd0b595c3b95a4c3c9c8c350907cff011afbdee3d1379e812e1e3e3"),
-    ("linux-x64.tar.gz", "c7a10d6816da8eaaa7534dd73c71c6e2b2c391dbbf845e364902d156615dd1b8"),
-    ("win-arm64.zip", "00be129a09e8872cd52d3bb8bba12412c5733d2224123a482a2dca4a6fbf2586"),
-    ("win-x64.zip", "6c8d54f635feff4df76c2ca80f45332eb2ff57d25226edce36592e51a177ee33"),
+    ("darwin-arm64.tar.gz", "61736b6519adcc3142aba5a7cffe0763cd750f96b58a27ea4c95f109d9fe6515"),
+    ("darwin-x64.tar.gz", "e03baed9ebdf74d98987bff133984d3546458ace517fe6669c6e995ff0c61a32"),
+    ("linux-arm64.tar.gz", "445cbe20f8dd106dabd470c81bcb0f7758684dac81dc2b68dffcb8af6de927b5"),
+    ("linux-x64.tar.gz", "1866b4e5a0116e006cdffd40c32980429760613406df18fa5e8900efd0a662cd"),
+    ("win-arm64.zip", "41319cc1ed09ff2ec785fcc23343867d03e9479c5ebed3546a7fa50fb220729a"),
+    ("win-x64.zip", "d2547f11d5f9b9d227c73ae32ce7c47ea9acfdf1fe77421268909c5e0c37de1e"),
 ];
 
 /// Downloads and unpacks Node.js into an empty folder.

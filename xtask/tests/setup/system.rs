@@ -10,7 +10,7 @@ pub(crate) const MIRROR: &str = "file:///mock-mirror";
 
 const TARGETS: [&str; 4] = [
     "wasm32-unknown-unknown",
-    "thumbv7em-none-eabi",
+    "x86_64-unknown-none",
     "x86_64-pc-windows-msvc",
     "aarch64-apple-darwin",
 ];
@@ -75,7 +75,7 @@ impl System {
             .with("id", "echo 1000")
             .with("rustc", r#"echo "$HOME""#)
             .with("cargo", CARGO)
-            .with("node", "echo v20.19.0")
+            .with("node", "echo v26.0.0")
             .with("npm", NPM)
             .with("python3", PYTHON)
             .knowing("python", PYTHON)
