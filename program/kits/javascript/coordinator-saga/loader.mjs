@@ -8,23 +8,6 @@ export const QUERY = '?second-load';
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const INLINE_MAP = /(?<=sourceMappingURL=data:application\/json;base64,)[\w+/=]+(?=\s*$)/;
 
-/** @type {{ texts: string[], kit: string }} */
-let settings;
-
-/** @param {typeof settings} given */
-export function initialize(given) {
-  settings = given;
-}
-
-/** @param {string} specifier @param {{ parentURL?: string }} context @param {Function} next */
-export async function resolve(specifier, context, next) {
-  const resolved = await next(specifier, context);
-  const { url } = resolved;
-  const isKit = url === `${settings.kit}.mjs` || url.startsWith(`${settings.kit}/`);
-  const isOwn = url.startsWith('file:') && !url.includes('/node_modules/') && !url.includes('?') && !isKit;
-  return isOwn && context.parentURL?.endsWith(QUERY) ? { ...resolved, url: url + QUERY } : resolved;
-}
-
 /** Moves the segments in a line of a source map that start at or after a column. @param {string} line @param {number} column @param {number} growth */
 function shifted(line, column, growth) {
   /** @param {number} bits @returns {string} */
@@ -38,11 +21,11 @@ function shifted(line, column, growth) {
   });
 }
 
-/** Also corrects an inline source map, because tsx puts a whole module on one line. @param {string} source */
-function instrumented(source) {
+/** Also corrects an inline source map, because tsx puts a whole module on one line. @param {string} source @param {string[]} texts */
+function instrumented(source, texts) {
   /** @type {number[][]} */
   const edits = [];
-  return instrument(source, settings.texts, (...edit) => edits.unshift(edit)).replace(INLINE_MAP, (text) => {
+  return instrument(source, texts, (...edit) => edits.unshift(edit)).replace(INLINE_MAP, (text) => {
     const map = JSON.parse(globals.Buffer.from(text, 'base64'));
     const lines = (map.mappings ?? '').split(';');
     for (const [end, growth] of edits) {
@@ -53,9 +36,25 @@ function instrumented(source) {
   });
 }
 
-/** @param {string} url @param {object} context @param {Function} next */
-export async function load(url, context, next) {
-  const loaded = await next(url, context);
-  if (!url.endsWith(QUERY) || !loaded.source || !loaded.format.startsWith('module')) return loaded;
-  return { ...loaded, source: instrumented(String(globals.Buffer.from(loaded.source))) };
-}
+/**
+ * Returns the hooks for `module.registerHooks`.
+ * @param {string[]} texts The source texts of the functions to wrap.
+ * @param {string} kit The URL of the kit's folder.
+ */
+export const hooks = (texts, kit) => ({
+  /** @param {string} specifier @param {{ parentURL?: string }} context @param {Function} next */
+  resolve(specifier, context, next) {
+    const resolved = next(specifier, context);
+    const { url } = resolved;
+    const isKit = url === `${kit}.mjs` || url.startsWith(`${kit}/`);
+    const isOwn = url.startsWith('file:') && !url.includes('/node_modules/') && !url.includes('?') && !isKit;
+    return isOwn && context.parentURL?.endsWith(QUERY) ? { ...resolved, url: url + QUERY } : resolved;
+  },
+
+  /** @param {string} url @param {object} context @param {Function} next */
+  load(url, context, next) {
+    const loaded = next(url, context);
+    if (!url.endsWith(QUERY) || !loaded.source || !loaded.format?.startsWith('module')) return loaded;
+    return { ...loaded, source: instrumented(String(globals.Buffer.from(loaded.source)), texts) };
+  },
+});

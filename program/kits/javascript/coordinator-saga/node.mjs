@@ -1,7 +1,7 @@
 // Connects the kit to Node.js.
 import { checker, created } from './check.mjs';
 import { ensure } from './declaration.mjs';
-import { QUERY } from './loader.mjs';
+import { QUERY, hooks } from './loader.mjs';
 import { instrument, isWrapper } from './replace.mjs';
 import { REAL_IO, intercept } from './undeclared.mjs';
 import { globals } from './values.mjs';
@@ -144,16 +144,16 @@ function locate(saga) {
 /** @param {string[]} texts */
 function reload(texts) {
   ensure(
-    modules.register,
-    'replacing a function needs Node.js 20.6 or later; update it, or declare methods of objects',
+    modules.registerHooks,
+    'replacing a function needs Node.js 26 or later; update it, or declare methods of objects',
   );
   const { require, url } = {
     require: modules.createRequire(process.argv[1]),
     url: /** @type {any} */ (import.meta).url,
   };
   const main = urls.pathToFileURL(require.resolve(process.argv[1]));
-  modules.register('./loader.mjs', url, { data: { texts, kit: url.slice(0, url.lastIndexOf('/')) } });
-  // The hooks do not apply to CommonJS modules.
+  modules.registerHooks(hooks(texts, url.slice(0, url.lastIndexOf('/'))));
+  // A CommonJS module is cached by its path, so a query does not load it again.
   const isOwn = (/** @type {string} */ file) => !file.includes('node_modules') && !file.endsWith('.node');
   for (const file of Object.keys(require.cache).filter(isOwn)) delete require.cache[file];
   const compile = modules.prototype._compile;
