@@ -121,7 +121,7 @@ impl TaskLink {
     pub fn code(&self) -> Result<String, TaskLinkError> {
         self.block()?;
 
-        let mut payload = postcard::to_allocvec(self).expect("every field of a task serialises");
+        let mut payload = postcard::to_vec(self).expect("every field of a task serialises");
         payload.extend(truncated(&self.title).bytes());
         let mut bytes = CRC.checksum(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);

@@ -84,7 +84,9 @@ struct State {
 
 impl State {
     fn encode(&self) -> Rc<[u8]> {
-        postcard::to_extend(self, Vec::with_capacity(256)).expect("it is plain data").into()
+        let mut bytes = Vec::with_capacity(256);
+        postcard::to_extend(self, &mut bytes).expect("it is plain data");
+        bytes.into()
     }
 }
 
@@ -325,7 +327,7 @@ impl Search {
     pub fn unexcused(&self, are_variants: bool) -> Vec<Finding> {
         let run = |witness| self.run(witness);
         let collector = self.collector.unexcused.as_ref();
-        collector.map(|all| all.findings(&self.workflow, &run, are_variants)).unwrap_or_default()
+        collector.map_or_default(|all| all.findings(&self.workflow, &run, are_variants))
     }
 
     fn run(&self, witness: Witness) -> Run {

@@ -41,6 +41,22 @@ fn json_may_have_tabs_comments_and_every_escape() {
 }
 
 #[test]
+fn a_json_string_may_have_the_control_characters_that_json_allows() {
+    // An apostrophe becomes the first of these if UTF-8 is read as Latin-1.
+    for name in ["itâ\u{80}\u{99}s", "a\u{7F}b"] {
+        let source =
+            format!(r#"{{"version": 1, "steps": {{"A": {{}}, "B": {{}}}}, "name": "{name}"}}"#);
+        assert_eq!(task_names(&source), ["A", "B"]);
+    }
+}
+
+#[test]
+fn a_quoted_item_may_continue_at_the_indentation_of_its_dash() {
+    let source = "version: 1\nsteps:\n  a b: {}\n  C:\n    after:\n    - 'a\n    b'\n";
+    assert_eq!(task_names(source), ["a b", "C"]);
+}
+
+#[test]
 fn flow_yaml_is_not_mistaken_for_json() {
     let source = "{version: 1, # it's \"one\n steps: {'a // b': {}, http://: {}, it's: {}}}";
     assert_eq!(task_names(source), ["a // b", "http://", "it's"]);

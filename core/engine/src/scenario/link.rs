@@ -301,7 +301,7 @@ impl Link {
     /// Returns the code without the route prefix.
     #[expect(clippy::missing_panics_doc, reason = "every field of a link serialises")]
     pub fn code(&self) -> String {
-        let payload = postcard::to_allocvec(&link_format::fields_of(self))
+        let payload = postcard::to_vec(&link_format::fields_of(self))
             .expect("every field of a link serialises");
         let mut bytes = CRC.checksum(&payload).to_le_bytes().to_vec();
         bytes.extend(payload);

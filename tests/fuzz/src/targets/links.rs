@@ -67,7 +67,7 @@ fn code(input: &[u8]) -> String {
 
 /// Returns a program's text as a payload stores it.
 fn compress(program: &[u8]) -> Vec<u8> {
-    postcard::to_allocvec(&compress_to_vec(program, COMPRESSION)).expect("bytes serialise")
+    postcard::to_vec(&compress_to_vec(program, COMPRESSION)).expect("bytes serialise")
 }
 
 /// Returns the input from which [`code`] builds this link.

@@ -8,7 +8,7 @@ use serde::{Serialize, de::DeserializeOwned};
 ///
 /// Never, because plain data always serialises.
 pub(crate) fn pack<T: Serialize>(value: &T) -> String {
-    let bytes = postcard::to_allocvec(value).expect("plain data serialises");
+    let bytes = postcard::to_vec(value).expect("plain data serialises");
     bytes.into_iter().map(char::from).collect()
 }
 

@@ -386,6 +386,6 @@ fn minimised_counterexamples_violate_their_property() {
 fn a_verdict_survives_the_encoding_of_messages() {
     let sent = checked(code("m5-majority"), SearchSettings::of_query("crashes=0&goal=violated"));
     assert!(!sent.properties.is_empty() && !sent.bounds.is_empty());
-    let bytes = postcard::to_allocvec(&sent).expect("a verdict can be encoded");
+    let bytes = postcard::to_vec(&sent).expect("a verdict can be encoded");
     assert_eq!(postcard::from_bytes(&bytes), Ok(sent));
 }

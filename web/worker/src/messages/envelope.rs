@@ -26,7 +26,7 @@ pub enum Unread {
 ///
 /// Never, because every message serialises and a plain object accepts any property.
 pub fn encode<T: Serialize>(ticket: Ticket, message: &T) -> JsValue {
-    let body = postcard::to_allocvec(&(ticket, message)).expect("every message serialises");
+    let body = postcard::to_vec(&(ticket, message)).expect("every message serialises");
     let envelope = Object::new();
     for (name, value) in [("version", VERSION.into()), ("body", Uint8Array::from(&body[..]).into())]
     {
