@@ -139,7 +139,7 @@ fn normalised(text: &str) -> Result<String, String> {
     let path = url.path().as_str();
     let is_page = path.rsplit_once('.').is_some_and(|(_, it)| it.eq_ignore_ascii_case("html"));
     let slash = if is_page || path.ends_with('/') { "" } else { "/" };
-    let query = url.query().map(|query| format!("?{query}")).unwrap_or_default();
+    let query = url.query().map_or_default(|query| format!("?{query}"));
     Ok(format!("{scheme}://{}{path}{slash}{query}", authority.as_str()))
 }
 

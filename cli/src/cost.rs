@@ -248,7 +248,7 @@ impl<T> Quantities<T> {
 impl Report {
     fn text(&self, variant: &Variant) -> String {
         let Counting { id, name, about } = self.convention;
-        let faults = self.faults.map(|faults| format!(", F = {faults}")).unwrap_or_default();
+        let faults = self.faults.map_or_default(|faults| format!(", F = {faults}"));
         let machines = if self.colocated { ", on shared machines" } else { "" };
         let votes = self.fail_at.map_or_else(
             || format!("{} voting NO, {} read-only", self.no_votes, self.read_only),

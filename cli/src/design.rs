@@ -165,7 +165,7 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
 fn story(counterexample: &Counterexample) -> impl Iterator<Item = String> {
     (1..).zip(&counterexample.story).map(|(number, step)| {
         let fault = if step.fault { "Fault: " } else { "" };
-        let line = step.line.map(|line| format!(" (line {line})")).unwrap_or_default();
+        let line = step.line.map_or_default(|line| format!(" (line {line})"));
         format!("{number:3}. {fault}{}{line}", step.sentence)
     })
 }
@@ -224,7 +224,7 @@ fn new(args: &args::New) -> Result<Answer, Problem> {
     let id = given.to_ascii_lowercase();
     let source = pattern_source(&id).ok_or_else(|| {
         let near = ids().find(|it| it.contains(&id)).or_else(|| nearest(&id, ids()));
-        let near = near.map(|it| format!("the nearest name is `{it}`, and ")).unwrap_or_default();
+        let near = near.map_or_default(|it| format!("the nearest name is `{it}`, and "));
         Problem::new(format_args!(
             "unknown pattern `{given}`; {near}`coordinator design new` lists them all"
         ))

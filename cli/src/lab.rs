@@ -139,7 +139,7 @@ pub(crate) fn check(
     };
 
     let warnings = search.job.lints.clone();
-    let story = job.witness().map(Story::of).unwrap_or_default();
+    let story = job.witness().map_or_default(Story::of);
     let unreached = program
         .lab()
         .filter(|_| args.coverage && is_whole)

@@ -156,7 +156,7 @@ fn check(
     connection.confirm()?;
 
     let witness = job.witness();
-    let story = witness.map(Story::of).unwrap_or_default();
+    let story = witness.map_or_default(Story::of);
     let checked = Checked { search, story, calls: session.calls() };
 
     // The result is still printed if the run cannot be saved.
@@ -200,7 +200,7 @@ impl Checked {
         Details {
             steps: self.story.text(),
             remarks: vec![Story::of_early_timeout(job)],
-            links: run.map(|run| invitation(&run.scenario, link)).unwrap_or_default(),
+            links: run.map_or_default(|run| invitation(&run.scenario, link)),
         }
     }
 }

@@ -203,7 +203,7 @@ impl Report {
         let query = job.query();
         let is_pass = report.check.search.result == SearchResult::None
             && matches!(query.goal, Goal::Violated | Goal::Safety);
-        let allowed = query.promise().filter(|_| is_pass).map(Promise::allowed).unwrap_or_default();
+        let allowed = query.promise().filter(|_| is_pass).map_or_default(Promise::allowed);
         let sentence =
             job.why_inconclusive().unwrap_or_else(|| report.check.search.sentence.clone());
         let next_steps = hint::after_pass(job, &report);

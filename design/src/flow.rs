@@ -237,7 +237,7 @@ impl<'a> Scope<'a> {
             }
             ExprKind::Not(inner) => self.value(inner)?.negated(),
             ExprKind::Count(set) => {
-                Possible::number(self.value(set)?.sets.map(|sets| sets.sizes()).unwrap_or_default())
+                Possible::number(self.value(set)?.sets.map_or_default(|sets| sets.sizes()))
             }
             ExprKind::Min(set) => Possible::number(self.extreme(set, i64::min)?),
             ExprKind::Max(set) => Possible::number(self.extreme(set, i64::max)?),

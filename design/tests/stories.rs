@@ -124,7 +124,7 @@ fn stories(source: &str) -> Vec<String> {
         lines.push(story.headline.clone());
         for (number, step) in (1..).zip(&story.steps) {
             let flag = if step.is_fault { "Fault: " } else { "" };
-            let line = step.line.map(|it| format!(" (line {it})")).unwrap_or_default();
+            let line = step.line.map_or_default(|it| format!(" (line {it})"));
             lines.push(format!("{number:>3}. {flag}{}{line}", step.text));
         }
         lines.extend(

@@ -80,7 +80,7 @@ pub(crate) fn check(protocol: &Protocol<'_>, errors: &mut Vec<Diagnostic>) -> Ch
     let design = checker.design(protocol);
 
     let Checker { messages, records, timers, awaits, words, .. } = checker;
-    let name = protocol.name.map(|name| name.text.to_owned()).unwrap_or_default();
+    let name = protocol.name.map_or_default(|name| name.text.to_owned());
     Checked {
         name,
         judge,

@@ -72,7 +72,7 @@ mod tests {
     fn what_has_no_place_in_another_protocol_is_left_out_and_said() {
         let run = read("2pc-coordinator-crash").unwrap();
         let edited = with_lines(&run, "protocol: saga-orchestrated").unwrap();
-        assert!(edited.scenario.interventions.is_empty());
+        assert_eq!(edited.scenario.interventions, []);
         assert_eq!(edited.left_out, ["just before C's 1st log write: crash C"]);
     }
 }

@@ -107,7 +107,7 @@ pub struct Row {
 impl Row {
     /// Returns the text of each of the [`COLUMNS`].
     pub fn cells(&self) -> Vec<String> {
-        let faults = self.faults.map(|count| count.to_string()).unwrap_or_default();
+        let faults = self.faults.map_or_default(|count| count.to_string());
         let (name, details) = (self.name.clone(), self.details.clone());
         vec![self.line.to_string(), name, self.mark.label().into(), faults, details]
     }

@@ -287,7 +287,7 @@ fn assumption(task: &Entry) -> Result<Assumption, Error> {
     let known = role.as_str().and_then(TaskRole::from_id);
     let role = known.ok_or_else(|| role.expected(&format!("the role of {subject}"), &roles))?;
 
-    let steps = node.get("undoes").map(Node::one_or_many).unwrap_or_default().iter();
+    let steps = node.get("undoes").map_or_default(Node::one_or_many).iter();
     let undoes = steps.map(|it| it.name("`undoes`").map(String::from));
     let undoes: Vec<String> = undoes.collect::<Result<_, _>>()?;
     if undoes.is_empty() == (role == TaskRole::Compensation) {
@@ -299,7 +299,7 @@ fn assumption(task: &Entry) -> Result<Assumption, Error> {
     }
 
     let idempotent = node.get("idempotent").map(|it| it.boolean("`idempotent`")).transpose()?;
-    let errors = node.get("refusals").map(Node::one_or_many).unwrap_or_default().iter();
+    let errors = node.get("refusals").map_or_default(Node::one_or_many).iter();
     let refusals = errors.map(|it| it.name("`refusals`").map(String::from));
     let refusals = refusals.collect::<Result<_, _>>()?;
     let result_checked =

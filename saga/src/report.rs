@@ -76,6 +76,6 @@ impl FindingReport {
 
 /// Returns the name and the items of the state that a finding is about, or an empty string.
 fn subject(workflow: &Workflow, finding: &Finding) -> String {
-    let origin = finding.state.map(|it| encoding::origin(workflow, it)).unwrap_or_default();
+    let origin = finding.state.map_or_default(|it| encoding::origin(workflow, it));
     origin.items.iter().fold(origin.name, |name, item| format!("{name}[{item}]"))
 }

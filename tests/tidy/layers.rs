@@ -115,13 +115,13 @@ mod tests {
     fn a_page_may_use_itself_and_lower_layers() {
         let text =
             "use super::{editor, hooks::*};\nuse crate::run; // crate::app\npub(crate) fn f() {}";
-        assert!(forbidden_imports(&source("pages/lab/state", text)).is_empty());
+        assert_eq!(forbidden_imports(&source("pages/lab/state", text)), [""; 0]);
     }
 
     #[test]
     fn url_formats_are_allowed_only_in_routes() {
         let text = "format!(\"#/check/{code}\")";
         assert_eq!(stray_urls(&source("pages/lab", text)).len(), 1);
-        assert!(stray_urls(&source("routes/lab", text)).is_empty());
+        assert_eq!(stray_urls(&source("routes/lab", text)), [""; 0]);
     }
 }

@@ -38,7 +38,7 @@ impl Story {
     /// none.
     pub(crate) fn of_early_timeout(job: &Job) -> String {
         let text = |run| format!("\nThe run with an early timeout:{}", Self::of(run).text());
-        job.early_timeout_run().map(text).unwrap_or_default()
+        job.early_timeout_run().map_or_default(text)
     }
 
     /// Returns the steps of a run up to a cursor, or else up to the first violation of a property.

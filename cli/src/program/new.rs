@@ -40,7 +40,7 @@ pub(super) fn new(args: &args::New) -> Result<Answer, Problem> {
         let _ = writeln!(text, "Wrote {}", folder.join(name).display());
     }
 
-    let flags = task.map(|it| format!(" --task {}", it.number)).unwrap_or_default();
+    let flags = task.map_or_default(|it| format!(" --task {}", it.number));
     let command = match rust_task {
         Some(_) => {
             format!("cargo test --manifest-path {}", file_argument(folder.join("Cargo.toml")))

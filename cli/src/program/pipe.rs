@@ -129,7 +129,7 @@ impl Pipe {
                     Some(code) => format!("exited with status {code}"),
                     None => "stopped or closed its output".into(),
                 };
-                tell(&self.errors.take().map(Capture::finish).unwrap_or_default());
+                tell(&self.errors.take().map_or_default(Capture::finish));
                 Err(Error(format!(
                     "The program {ending} before it could {awaited}. Any error that it printed is above."
                 )))

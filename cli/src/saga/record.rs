@@ -100,7 +100,7 @@ fn record(args: &args::Check, seed: &str) -> Result<String, Failure> {
 
     Err(Failure {
         message: format!("`{}` {reason}", args.command.join(" ")),
-        errors: errors.map(Capture::finish).unwrap_or_default(),
+        errors: errors.map_or_default(Capture::finish),
     })
 }
 

@@ -105,7 +105,7 @@ impl<'a> Report<'a> {
             half_done: outcome.half_done.is_some(),
             handed_over: outcome.is_handed_over,
             applied: names(outcome.applied),
-            missing: names(outcome.half_done.map(|it| it.missing).unwrap_or_default()),
+            missing: names(outcome.half_done.map_or_default(|it| it.missing)),
             repeated: names(outcome.repeated),
             notes,
             story: Story::default(),

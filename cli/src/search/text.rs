@@ -92,7 +92,7 @@ impl Report {
     }
 
     fn lint(&self, Lint { line, column, message }: &Lint) -> String {
-        let file = self.file.as_ref().map(|file| format!("{file}:")).unwrap_or_default();
+        let file = self.file.as_ref().map_or_default(|file| format!("{file}:"));
         format!("{file}{line}:{column}: warning: {message}")
     }
 
@@ -246,11 +246,10 @@ impl Report {
     fn row(&self, property: &PropertyReport) -> Vec<String> {
         let PropertyReport { id, name, result, why, faults, .. } = property;
         let result = if *result == PropertyResult::Violated { "VIOLATED" } else { result.name() };
-        let why = why.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
+        let why = why.as_ref().map_or_default(|why| format!(": {why}"));
         let mut lines = vec![format!("  {result:11}  {name} ({id}){why}")];
         if self.has_own_run(property) {
-            let hidden =
-                self.level.and(property.link.as_deref()).map(ordering_of).unwrap_or_default();
+            let hidden = self.level.and(property.link.as_deref()).map_or_default(ordering_of);
             let shown = faults.iter().filter(|fault| !hidden.contains(fault));
             lines.extend(shown.map(|fault| format!("{:17}{fault}", "")));
         }
@@ -295,7 +294,7 @@ impl Report {
 
 /// Returns the phrases of the interventions that only reorder the events of a linked run.
 fn ordering_of(link: &str) -> Vec<String> {
-    Link::parse(link).map(|link| ordering(&link.scenario)).unwrap_or_default()
+    Link::parse(link).map_or_default(|link| ordering(&link.scenario))
 }
 
 /// Returns whether a note qualifies the headline of a store's script.

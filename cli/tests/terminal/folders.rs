@@ -173,7 +173,7 @@ fn a_folder_check_does_not_skip_a_file_named_by_an_argument_or_a_template() {
 
     let script = ("script.txt", "T1: r(x)\n");
     let project = Project::new(&[("a.txt", "protocol: kv-snapshot\nparticipants: 1"), script]);
-    assert!(skipped(&project.run("check . --script script.txt --json").exits(0)).is_empty());
+    assert_eq!(skipped(&project.run("check . --script script.txt --json").exits(0)), [""; 0]);
 }
 
 #[test]

@@ -56,6 +56,6 @@ fn list_finds_the_library_run_that_matches_a_described_symptom() {
     };
     assert_eq!(ids(&["list", "refund", "twice", "--json"])[0], "m14-refunded-twice");
     assert_eq!(ids(&["list", "why does 2PC block", "--json"])[0], "2pc-coordinator-crash");
-    assert!(ids(&["list", "zebra", "--json"]).is_empty());
+    assert_eq!(ids(&["list", "zebra", "--json"]), [""; 0]);
     assert_eq!(say(&["list", "zebra"]).out, "No library run matches these words.\n");
 }

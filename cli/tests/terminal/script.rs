@@ -200,7 +200,7 @@ fn a_missing_transaction_label_or_a_misspelt_key_is_a_warning_in_a_run_and_an_er
         check("kv", script, LOST_UPDATE, &[]).is_refused_with(&[words]);
     }
     for script in ["r(x); w(x)", "r(n); T2: w(n)", "T1: r(seats); T2: r(seat)"] {
-        assert!(kinds(&say(&["run", "kv", "--script", script, "--json"]).json()).is_empty());
+        assert_eq!(kinds(&say(&["run", "kv", "--script", script, "--json"]).json()), [""; 0]);
     }
 }
 

@@ -306,10 +306,8 @@ impl Job {
             && let Some(witness) = self.witness()
         {
             // These notes concern the timing of a search.
-            let run = Some(&witness.scenario).filter(|_| !self.check.is_replayed);
-            return run
-                .map(|run| NoteReport::of_counterexample(self.query(), run))
-                .unwrap_or_default();
+            let run = (!self.check.is_replayed).then_some(&witness.scenario);
+            return run.map_or_default(|run| NoteReport::of_counterexample(self.query(), run));
         }
 
         let found = self.early_timeouts.iter().flat_map(|search| &search.found);

@@ -205,7 +205,7 @@ impl Explanation {
     }
 
     fn headline(&self) -> String {
-        let name = self.anomaly_label().map(|name| format!("{name}: ")).unwrap_or_default();
+        let name = self.anomaly_label().map_or_default(|name| format!("{name}: "));
         let replay = self.one_shard.as_ref().map(|replay| &replay.sentence);
         let mut text = name + &self.outcome;
         for sentence in self.allowed.iter().chain(replay) {
@@ -219,7 +219,7 @@ impl Explanation {
         let row = |cause: &Cause| {
             let Cause { sentence, step, line, .. } = cause;
             let step = if cause.is_counterfactual() { String::new() } else { format!("{step}") };
-            let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
+            let line = line.map_or_default(|line| format!(" (line {line})"));
             format!("  {step:>7}  {sentence}{line}\n")
         };
         let rows: String = self.cause.iter().map(row).collect();

@@ -401,7 +401,7 @@ impl<'a> Narrator<'a> {
     fn finish(&mut self, act: &Act, run: &Run, value: Option<&Value>) {
         self.update(act.run, |it| it.progress = Progress::Returned);
         if let Origin::Call(_) = run.origin {
-            self.say("replies", "replied", &value.map(show).unwrap_or_default());
+            self.say("replies", "replied", &value.map_or_default(show));
             if value.is_none() && self.tense == Tense::Past && !run.is_unanswered {
                 self.phrase.weight = Weight::Implied;
             }

@@ -226,7 +226,7 @@ impl Divider<'_> {
         let mut begin = self.copy(&division.tokens, false, "copy");
         let lock = self.locks.iter().find(|lock| lock.tokens == division.tokens);
         begin.extend(lock.map(|lock| format!("{} += 1;", lock.holders)));
-        let unlock = lock.map(|lock| format!("{} -= 1;", lock.holders)).unwrap_or_default();
+        let unlock = lock.map_or_default(|lock| format!("{} -= 1;", lock.holders));
         self.text.before(start, &one_step(&begin));
 
         let is_deferred = !division.writes.is_empty();

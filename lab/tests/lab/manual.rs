@@ -21,7 +21,7 @@ fn blocks_of(text: &'static str, info: &str) -> Vec<&'static str> {
 #[test]
 fn its_programs_run() {
     let sources = blocks("lab");
-    assert!(!sources.is_empty());
+    assert_ne!(sources, [""; 0]);
     for source in sources {
         let program = program(source);
         assert_eq!(format(source).as_deref(), Ok(source));
@@ -45,7 +45,7 @@ fn its_saga_and_declarations_compile_without_warnings() {
 #[test]
 fn the_tutorial_shows_what_the_template_has() {
     let parts = blocks_of(TUTORIAL, "lab part");
-    assert!(!parts.is_empty());
+    assert_ne!(parts, [""; 0]);
     let template = TEMPLATES.iter().find(|template| template.id == "2pc").expect("there is one");
     for part in parts {
         assert!(template.source.contains(part), "{part}");

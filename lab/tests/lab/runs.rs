@@ -55,7 +55,7 @@ fn a_coordinator_asks_counts_and_decides() {
     let yes = message(&program, "YES");
     out.clear();
     program.step(&context, &mut node, Input::Message { from: 2, message: &yes }, &mut out);
-    assert!(out.is_empty());
+    assert_eq!(out, []);
     assert_eq!(program.awaits(&context, &node, 0), Processes::one(1));
     program.step(&context, &mut node, Input::Message { from: 1, message: &yes }, &mut out);
     assert_eq!(

@@ -137,7 +137,7 @@ impl Watched {
     /// Returns the [phase](super::roles::Role::phase) in which the process gets an input.
     pub(super) fn phase(&self, input: &Input) -> String {
         let phase = |monitor: &Monitor| monitor.role().phase(&self.process, input);
-        self.monitor.as_ref().map(phase).unwrap_or_default()
+        self.monitor.as_ref().map_or_default(phase)
     }
 
     pub(super) fn restoring_rule(&self) -> Option<&'static str> {

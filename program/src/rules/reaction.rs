@@ -379,7 +379,7 @@ impl<'a> Reaction<'a> {
         match started.collect::<Vec<_>>()[..] {
             [it] if it["perform"] == work && it["step"] == json!(step) => self.credit(effect),
             _ => {
-                let step = step.map(|it| format!(" with the step {it}")).unwrap_or_default();
+                let step = step.map_or_default(|it| format!(" with the step {it}"));
                 self.breaks(effect, format!("perform `{work}`{step}, once"))
             }
         }

@@ -203,10 +203,8 @@ impl Writer<'_> {
     /// Describes the error in a reply, if it has one. `line` replaces the reply's own.
     fn error(&self, reply: &Value, line: Option<u32>) -> Option<String> {
         let message: String = reply["error"].as_str()?.chars().take(MAX_ERROR).collect();
-        let place = line
-            .or_else(|| line_of(reply))
-            .map(|line| format!(" at line {line}"))
-            .unwrap_or_default();
+        let place =
+            line.or_else(|| line_of(reply)).map_or_default(|line| format!(" at line {line}"));
         let stop = if message.ends_with(['.', '?', '!']) { "" } else { "." };
         Some(format!("{} failed{place}: {message}{stop}", self.name))
     }

@@ -117,7 +117,7 @@ pub(super) fn difference(first: &Value, second: &Value) -> String {
     let (subject, one, other) = differing.unwrap_or_else(|| ("the reply".into(), first, second));
 
     let line = [one, other, first, second].into_iter().find_map(|it| it["line"].as_u64());
-    let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
+    let line = line.map_or_default(|line| format!(" (line {line})"));
     format!("{subject} was {} the first time and {} the second{line}", shown(one), shown(other))
 }
 

@@ -101,10 +101,8 @@ impl Growth {
     fn message(&self, least: usize) -> Option<String> {
         let Largest { subject, values, counter, timer, .. } =
             self.largest.as_ref().filter(|it| it.excess >= least)?;
-        let occasion = timer
-            .as_ref()
-            .map(|timer| format!(" when the timer `{timer}` fires"))
-            .unwrap_or_default();
+        let occasion =
+            timer.as_ref().map_or_default(|timer| format!(" when the timer `{timer}` fires"));
         let remedy = match counter {
             Some(name) => format!(
                 "A search supports counters up to {MAX_VALUES}. Remove it, or compare it only with smaller numbers and give it a maximum above those, as in `{}`.",

@@ -145,7 +145,7 @@ pub(super) fn markdown(task: u8) -> Option<String> {
 }
 
 fn list_item(RuleLine { when, then, note, .. }: &RuleLine) -> String {
-    let note = note.as_ref().map(|note| format!("  {note}\n")).unwrap_or_default();
+    let note = note.as_ref().map_or_default(|note| format!("  {note}\n"));
     format!("- **{when}** → {then}.\n{note}")
 }
 

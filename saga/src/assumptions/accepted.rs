@@ -65,8 +65,7 @@ impl Acceptance {
     pub(crate) fn identity(&self) -> String {
         let kind =
             self.caveat.map_or_else(|| serde_json::json!(self.kind), |it| serde_json::json!(it));
-        let field =
-            self.field.as_ref().map(|it| format!(", field: {}", scalar(it))).unwrap_or_default();
+        let field = self.field.as_ref().map_or_default(|it| format!(", field: {}", scalar(it)));
         format!("kind: {}, tasks: {}{field}", kind.as_str().unwrap_or_default(), list(&self.tasks))
     }
 

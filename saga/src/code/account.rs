@@ -40,7 +40,7 @@ impl Attempt {
 
 /// Returns the steps that the run without faults applies.
 pub(super) fn usual_steps(workflow: &Workflow) -> TaskSet {
-    Script::default().run(workflow).map(|run| run.outcome(workflow).applied).unwrap_or_default()
+    Script::default().run(workflow).map_or_default(|run| run.outcome(workflow).applied)
 }
 
 /// Returns the failure and the harm of a half-done ending as one sentence, or `None` for any other

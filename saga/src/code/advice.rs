@@ -60,7 +60,7 @@ impl Words {
 pub(crate) fn offer(workflow: &Workflow, condition: &str, acceptance: &Acceptance) -> String {
     let reactions = workflow.reactions().filter(|_| acceptance.is_specific());
     let entry = reactions.map(|it| entry(Kit::named(&it.kit), acceptance.kind, &acceptance.tasks));
-    entry.map(|it| format!(". If {condition}, add {it} to `accepted`")).unwrap_or_default()
+    entry.map_or_default(|it| format!(". If {condition}, add {it} to `accepted`"))
 }
 
 /// Returns the change that removes a finding, unless the advice is the same as for a definition.

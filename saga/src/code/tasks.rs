@@ -99,7 +99,7 @@ impl Request<'_> {
 
     fn name(&self) -> String {
         let Origin { name, items, lacks_id, .. } = self.origin();
-        let number = items.first().map(|it| format!("[{it}]")).unwrap_or_default();
+        let number = items.first().map_or_default(|it| format!("[{it}]"));
         let blind = if lacks_id { BLIND } else { "" };
         format!("{name}{number}{blind}")
     }

@@ -37,7 +37,7 @@ pub(super) fn definition(name: &str, saga: &Saga<'_>, order: &Order) -> Definiti
             Scope::Started => "Compensate started steps",
             Scope::Completed => "Compensate completed steps",
         };
-        let catch = handover.map(catch).unwrap_or_default();
+        let catch = handover.map_or_default(catch);
         let state = builder.state(name, 0, Kind::Compensate { scope, catch, next: Some(failed) });
         rollbacks.push((scope, state));
         state

@@ -217,8 +217,7 @@ impl Decisions {
             let nearest = known
                 .map(|other| quoted(other))
                 .min_by_key(|other| strsim::osa_distance(other, &claim));
-            let hint =
-                nearest.map(|other| format!("; the nearest claim is {other}")).unwrap_or_default();
+            let hint = nearest.map_or_default(|other| format!("; the nearest claim is {other}"));
             self.warnings.push(format!("The answer to {claim} matches no question{hint}"));
         }
     }

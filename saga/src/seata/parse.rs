@@ -285,11 +285,7 @@ impl Parser<'_> {
                 .into(),
             method: text("ServiceMethod").unwrap_or_default().into(),
             input: entry.value.get("Input").map(crate::step_functions::canonical),
-            expressions: entry
-                .value
-                .get("Input")
-                .map(super::inputs::expressions)
-                .unwrap_or_default(),
+            expressions: entry.value.get("Input").map_or_default(super::inputs::expressions),
             output: output
                 .map(|it| (it.key.clone(), it.value.as_str().unwrap_or_default().into()))
                 .collect(),

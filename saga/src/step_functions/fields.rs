@@ -180,7 +180,7 @@ pub(super) fn writes(state: &Node) -> Vec<Write> {
 /// Returns a text that is equal for two Fail states if a caller cannot tell them apart.
 pub(super) fn error_output(fail: &Node) -> String {
     let fields = ["Error", "ErrorPath", "Cause", "CausePath"];
-    fields.map(|key| fail.get(key).map(canonical).unwrap_or_default()).join("\n")
+    fields.map(|key| fail.get(key).map_or_default(canonical)).join("\n")
 }
 
 pub(super) fn error_name(fail: &Node) -> Result<ErrorName, Error> {

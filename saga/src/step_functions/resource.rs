@@ -128,9 +128,7 @@ impl Resource {
         let integration = integration.strip_prefix("aws-sdk:").unwrap_or(integration);
         let (service, action) = integration.split_once(':').unwrap_or_default();
         let action = match service {
-            "http" | "apigateway" => {
-                argument("Method").map(text).unwrap_or_default().to_lowercase()
-            }
+            "http" | "apigateway" => argument("Method").map_or_default(text).to_lowercase(),
             _ => action.split('.').next().unwrap_or_default().into(),
         };
 
@@ -140,7 +138,7 @@ impl Resource {
             "states" | "sfn" => (argument("StateMachineArn"), argument("Input")),
             _ => (None, arguments),
         };
-        let constants = payload.map(constants).unwrap_or_default();
+        let constants = payload.map_or_default(constants);
         let payload = payload.map(canonical);
         let context = ["State.Name", ": $,", ": $}", "$states.input %}"];
 
@@ -152,7 +150,7 @@ impl Resource {
             identifiers: identifiers(arguments),
             function: function.map(canonical),
             table: argument("TableName").map(text),
-            row: arguments.map(Row::new).unwrap_or_default(),
+            row: arguments.map_or_default(Row::new),
             passes_context: payload
                 .as_ref()
                 .is_none_or(|it| context.iter().any(|part| it.contains(part))),
@@ -299,7 +297,7 @@ impl Row {
         let values =
             attributes.unwrap_or_default().iter().map(|it| (it.key.clone(), canonical(&it.value)));
 
-        let update = arguments.get("UpdateExpression").map(text).unwrap_or_default();
+        let update = arguments.get("UpdateExpression").map_or_default(text);
         let is_keyword = |word: &str| {
             ["set", "add", "remove", "delete", "if_not_exists", "list_append"]
                 .contains(&&*word.to_lowercase())

@@ -83,7 +83,7 @@ pub(super) fn sources(root: &Node) -> Result<Vec<Source<'_>>, Error> {
         sources.push(include(plugin));
     }
 
-    let nested = root.get("resources").map(Node::one_or_many).unwrap_or_default();
+    let nested = root.get("resources").map_or_default(Node::one_or_many);
     for template in [root].into_iter().chain(nested) {
         resources(entries(template.get("Resources")), &mut sources);
     }

@@ -115,7 +115,7 @@ impl<'a> Style<'a> {
                 let step = self.step.unwrap_or("  ");
                 let step = node.as_sequence().and(self.dash_step).unwrap_or(step);
                 let (indent, newline) = (format!("{indent}{step}"), self.newline);
-                let tag = node.tag.as_ref().map(|it| format!(" !{it}")).unwrap_or_default();
+                let tag = node.tag.as_ref().map_or_default(|it| format!(" !{it}"));
                 format!("{key}:{tag}{newline}{indent}{}", self.lines(node, &indent, context))
             }
             (None, Context::Block) if is_expanded && node.tag.is_none() => {
@@ -123,7 +123,7 @@ impl<'a> Style<'a> {
             }
             (None, Context::Block) => format!("- {}", self.value(node, None, context)),
             (key, _) => {
-                let key = key.map(|it| format!("{it}:{}", self.gap)).unwrap_or_default();
+                let key = key.map_or_default(|it| format!("{it}:{}", self.gap));
                 key + &self.value(node, is_expanded.then_some(indent), context)
             }
         }
@@ -132,7 +132,7 @@ impl<'a> Style<'a> {
     /// Returns a scalar, or a collection in brackets. With an indentation, each of its items has
     /// its own line.
     pub(super) fn value(&self, node: &Node, indent: Option<&str>, context: Context) -> String {
-        let tag = node.tag.as_ref().map(|it| format!("!{it} ")).unwrap_or_default();
+        let tag = node.tag.as_ref().map_or_default(|it| format!("!{it} "));
         let (open, close) = match &node.value {
             Value::Scalar(_) if node.is_null() => return "null".into(),
             Value::Scalar(scalar) => return tag + &self.scalar(scalar, context),

@@ -151,7 +151,7 @@ fn an_old_temporal_kit_passes_only_if_it_has_tried_cancellation_and_permanent_er
         assert_eq!(old.verdict, Verdict::Inconclusive, "{failure}");
         assert_eq!(old.cautions[0].kind, Some(CautionKind::OutdatedKit));
         assert!(old.cautions[0].message.contains(failure), "{:?}", old.cautions);
-        assert!(with(&recording, r#""reports_untried":true"#).cautions.is_empty());
+        assert_eq!(with(&recording, r#""reports_untried":true"#).cautions, []);
     }
 }
 

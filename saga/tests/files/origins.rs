@@ -100,7 +100,7 @@ fn a_seata_state_may_have_the_name_of_an_added_one() {
         report.defects.iter().map(|it| it.fix.replace(name, "Failed")).collect::<Vec<_>>()
     };
     let expected = advice("Failed");
-    assert!(!expected.is_empty());
+    assert_ne!(expected, [""; 0]);
     for name in ["GaveUp", "RolledBack", "NoChoiceMatched", "CompensationStateNotFound"] {
         assert_eq!(advice(name), expected, "{name}");
     }

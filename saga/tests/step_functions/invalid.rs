@@ -99,7 +99,7 @@ fn too_many_tasks_are_refused_before_any_role_is_inferred() {
 
     let Model::Invalid(error) = machine.model else { panic!("the definition was accepted") };
     assert!(error.message.contains("more than 250 tasks"), "{error}");
-    assert!(machine.assumptions.is_empty());
+    assert_eq!(machine.assumptions, []);
 }
 
 #[test]

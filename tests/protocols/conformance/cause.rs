@@ -436,5 +436,5 @@ fn an_explanation_is_about_the_property_that_was_asked_for() {
     assert_eq!(Explanation::about(&trace, &["S4", "no such property"]), any);
     let goal = Goal::Expression("violated(S7) and up(O)".into());
     assert_eq!(goal.properties(&trace.scenario), ["S7"]);
-    assert!(Goal::Expression("violated(".into()).properties(&trace.scenario).is_empty());
+    assert_eq!(Goal::Expression("violated(".into()).properties(&trace.scenario), [""; 0]);
 }

@@ -106,7 +106,7 @@ fn no_property_is_reported_as_holding_before_the_search_has_finished() {
     let mut check =
         Check::new(&query(library("2pc-commit"), "losses=1&votes=all")).expect("it is valid");
     while check.answer() == QueryResult::Unfinished {
-        assert!(ids(&CheckReport::stopped(&check), Holds).is_empty());
+        assert_eq!(ids(&CheckReport::stopped(&check), Holds), [""; 0]);
         check.advance(500);
     }
     assert_eq!(ids(&CheckReport::stopped(&check), NotChecked), ["ISO"]);

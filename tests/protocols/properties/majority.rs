@@ -121,5 +121,5 @@ fn a_participant_that_reaches_a_majority_decides() {
 #[cfg_attr(playground, ignore)]
 fn with_only_two_leaders_a_participant_that_reaches_a_majority_can_stay_undecided() {
     let each = crate::cases().max(crate::CASES).div_ceil(4);
-    assert!(!sample(["paxos-commit", "faster-paxos-commit"], 3, each).failures.is_empty());
+    assert_ne!(sample(["paxos-commit", "faster-paxos-commit"], 3, each).failures, [""; 0]);
 }

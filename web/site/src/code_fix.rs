@@ -54,11 +54,8 @@ impl CodeFix {
             // The first class keeps `highlight::page` from highlighting the code again.
             format!(r#"<pre><code class="lines language-{language}">{lines}</code></pre>"#)
         };
-        let also = self
-            .also
-            .as_deref()
-            .map(|code| listing("python", code, highlight::python))
-            .unwrap_or_default();
+        let also =
+            self.also.as_deref().map_or_default(|code| listing("python", code, highlight::python));
         let tables = listing("sql", &self.tables, highlight::sql);
 
         Ok(format!(

@@ -158,7 +158,7 @@ fn section(
     let title = escaped(&task.title);
     let link = |number: u8| {
         let is_it = |it: &&Page| it.kind == Kind::Task && it.front.number == Some(number.into());
-        let url = pages.iter().find(is_it).map(Page::address).unwrap_or_default();
+        let url = pages.iter().find(is_it).map_or_default(Page::address);
         format!(r#"<a href="{TO_LEARN}{url}#{ID}">task {number}</a>"#)
     };
 

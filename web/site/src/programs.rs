@@ -30,8 +30,7 @@ pub(crate) fn read(root: &Path, name: &str) -> Result<Program, String> {
 }
 
 pub(crate) fn parse(text: &str) -> Result<Program, String> {
-    Program::parse(text)
-        .map_err(|errors| errors.first().map(ToString::to_string).unwrap_or_default())
+    Program::parse(text).map_err(|errors| errors.first().map_or_default(ToString::to_string))
 }
 
 /// Applies a wrong answer's edit to the solution.

@@ -126,7 +126,7 @@ pub(crate) fn on_files(open: impl Fn(Vec<File>) + 'static) -> Callback<Event> {
     Callback::from(move |event: Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
         dialog::close_popover(ID);
-        open(input.files().as_ref().map(files_of).unwrap_or_default());
+        open(input.files().as_ref().map_or_default(files_of));
         // Clear the input, so that the same file can be selected again.
         input.set_value("");
     })

@@ -181,7 +181,7 @@ impl Receiver {
     /// Starts to receive input, and returns the function that stops it.
     fn mount(self) -> impl FnOnce() {
         MOUNTED.set(Some(self.clone()));
-        let url = self.home.map(elsewhere::url).unwrap_or_default();
+        let url = self.home.map_or_default(elsewhere::url);
         if let Some((name, text)) = handover::take(&url) {
             self.open(&name, &text);
         }

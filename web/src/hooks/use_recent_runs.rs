@@ -16,7 +16,7 @@ use crate::{
 
 /// Loads the recent runs, or returns an empty list if storage is unavailable.
 pub(crate) fn stored() -> RecentRuns {
-    storage::read(keys::RECENT_RUNS).map(|text| RecentRuns::from_text(&text)).unwrap_or_default()
+    storage::read(keys::RECENT_RUNS).map_or_default(|text| RecentRuns::from_text(&text))
 }
 
 /// Saves the recent runs, if storage is available.

@@ -141,7 +141,7 @@ fn editor(state: &Store) -> Html {
             (marked_lines(shown), cause.map(|mark| mark.line))
         }
         _ => {
-            let (marks, cause) = run.map(run_view::source_marks).unwrap_or_default();
+            let (marks, cause) = run.map_or_default(run_view::source_marks);
             (marks.into_iter().flat_map(marked_line).collect(), cause)
         }
     };

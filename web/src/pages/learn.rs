@@ -81,7 +81,7 @@ pub fn mount() {
 /// heading, and some open no fold at all.
 fn unfold_target(document: &Document) {
     let closed = document.query_selector_all("main details:not([open]):has(:target)");
-    for fold in closed.as_ref().map(focus::elements).unwrap_or_default() {
+    for fold in closed.as_ref().map_or_default(focus::elements) {
         let _ = fold.set_attribute("open", "");
         if let Ok(Some(target)) = fold.query_selector(":target") {
             target.scroll_into_view();
@@ -107,7 +107,7 @@ fn mount_blocks(root: &Element) -> Vec<AppHandle<BlockView>> {
 
 fn blocks(root: &Element) -> Vec<Element> {
     let found = root.query_selector_all(&format!("[{ATTRIBUTE}]"));
-    found.as_ref().map(focus::elements).unwrap_or_default()
+    found.as_ref().map_or_default(focus::elements)
 }
 
 /// Mounts a block. If its definition is invalid, the static HTML remains.
@@ -161,7 +161,7 @@ fn props_of(element: &Element) -> Option<BlockViewProps> {
     });
 
     let sheets = element.query_selector_all(".suspect-rules > .sheet-text");
-    let sheets = sheets.as_ref().map(focus::elements).unwrap_or_default();
+    let sheets = sheets.as_ref().map_or_default(focus::elements);
 
     Some(BlockViewProps {
         block: block.into(),

@@ -162,7 +162,7 @@ fn editor(
     on_change: Callback<String>,
 ) -> Html {
     let run = if state.follows_run() { state.current_run().map(|it| &*it.state) } else { None };
-    let (mut marks, cause) = run.map(run_view::source_marks).unwrap_or_default();
+    let (mut marks, cause) = run.map_or_default(run_view::source_marks);
     marks.retain(|mark| !state.hides_cause() || Some(mark.line) == state.failing_line());
 
     let failing = state.failing_line_on_screen();

@@ -56,7 +56,7 @@ pub(crate) fn first(selector: &str) -> Option<Element> {
 /// Returns the elements that match `selector`, in document order.
 pub(crate) fn stops(selector: &str) -> Vec<Element> {
     let found = document().and_then(|document| document.query_selector_all(selector).ok());
-    found.as_ref().map(elements).unwrap_or_default()
+    found.as_ref().map_or_default(elements)
 }
 
 /// Collects the elements of a node list.

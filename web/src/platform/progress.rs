@@ -134,7 +134,7 @@ pub(crate) fn submitted(id: &str) -> Option<String> {
 
 /// Returns the name under which the record stores an exercise on this page.
 pub(crate) fn name_of(id: &str) -> String {
-    block(id).map(|(_, name)| name).unwrap_or_default()
+    block(id).map_or_default(|(_, name)| name)
 }
 
 /// Returns whether a link leads to the task that the learner last worked on.

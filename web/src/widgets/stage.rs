@@ -170,7 +170,7 @@ pub fn Stage(props: &StageProps) -> Html {
         dispatch: dispatch.clone(),
     });
 
-    let (own_class, sheets) = input.picture.map(Picture::style).unwrap_or_default();
+    let (own_class, sheets) = input.picture.map_or_default(Picture::style);
     let class = classes!(
         "stage",
         own_class,
@@ -287,7 +287,7 @@ struct Content {
 
 impl Content {
     fn new(input: &Input<'_>, rules: &Rules) -> Self {
-        let mut drawing = input.picture.map(|picture| picture.draw(input.at)).unwrap_or_default();
+        let mut drawing = input.picture.map_or_default(|picture| picture.draw(input.at));
         let cards = cards(input, std::mem::take(&mut drawing.cards));
         let switches: Vec<_> =
             cards.iter().map(|card| SwitchesModel::new(input, rules, card.id)).collect();

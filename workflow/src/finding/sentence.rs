@@ -39,7 +39,7 @@ pub(super) fn message(
 ) -> String {
     let name = state.map_or("", |state| &workflow.state(state).name);
     let stay = workflow.stay_applied(evidence.applied);
-    let (event, noun) = evidence.cause.map(|it| phrases(workflow, it)).unwrap_or_default();
+    let (event, noun) = evidence.cause.map_or_default(|it| phrases(workflow, it));
     let when = if event.is_empty() { String::new() } else { format!(" when {event}") };
     let rest = if evidence.applied.is_empty() { String::new() } else { format!(", and {stay}") };
     let missing = workflow.names(evidence.missing);

@@ -76,7 +76,7 @@ impl Caller {
         let flag = |folder: &Path| {
             format!(" --manifest-path {}", file_argument(folder.join("Cargo.toml")))
         };
-        let manifest = self.package_elsewhere().map(flag).unwrap_or_default();
+        let manifest = self.package_elsewhere().map_or_default(flag);
         format!("\nTo check harder:\n  cargo test{manifest} -- --ignored\n")
     }
 

@@ -131,7 +131,7 @@ fn run(run: &Run<'_>) -> String {
             .cursor
             .map(|step| format!("The reaction that breaks the rule is at step {step}.")),
     };
-    let why = why.as_deref().map(paragraph).unwrap_or_default();
+    let why = why.as_deref().map_or_default(paragraph);
 
     let trace = simulate(&run.link.scenario);
     let property = check.and_then(CheckOutcome::asked_property);
@@ -157,7 +157,7 @@ fn story(explanation: &Explanation) -> String {
     let item = |step: u32, text: &str| format!("<dt>Step {step}</dt><dd>{}</dd>", prose(text));
     let items: String = if went_wrong(explanation) {
         let causes = explanation.cause.iter().map(|cause| {
-            let line = cause.line.map(|line| format!(" (line {line})")).unwrap_or_default();
+            let line = cause.line.map_or_default(|line| format!(" (line {line})"));
             item(cause.step, &format!("{}{line}", cause.sentence))
         });
         causes.collect()

@@ -112,7 +112,7 @@ impl Text<'_> {
         let rule_link = broken.and_then(|rule| rule.link.as_deref());
         // The story of the run would only end with the same error again.
         if self.has_slip() {
-            return (broken.map(earlier).unwrap_or_default(), rule_link);
+            return (broken.map_or_default(earlier), rule_link);
         }
 
         let rule_run = rule_link.and_then(parse);
@@ -131,7 +131,7 @@ impl Text<'_> {
         if !is_irrelevant && let Some(run) = check_run {
             let summary =
                 explanation.and_then(|explanation| explain::summary(explanation, run.cursor));
-            let mut text = summary.map(|summary| format!("\n{summary}")).unwrap_or_default();
+            let mut text = summary.map_or_default(|summary| format!("\n{summary}"));
             text += &Story::until(&run.scenario, run.cursor, failed.because.as_deref()).text();
             if !breaks_rule {
                 text.extend(broken.map(earlier));
@@ -143,7 +143,7 @@ impl Text<'_> {
                 let story = Story::until(&run.scenario, run.cursor, None).text();
                 format!("\nA run that breaks the rule:{story}")
             }
-            None => broken.map(earlier).unwrap_or_default(),
+            None => broken.map_or_default(earlier),
         };
         (text, rule_link)
     }
@@ -171,11 +171,11 @@ impl Text<'_> {
 
     fn warning(&self) -> String {
         let describe = |rule| earlier(rule) + &self.rule("Warning about this rule", rule);
-        self.graded.task.warning.as_ref().map(describe).unwrap_or_default()
+        self.graded.task.warning.as_ref().map_or_default(describe)
     }
 
     fn checklist(&self) -> String {
-        Checklist::of(&self.graded.task).map(|list| list.text()).unwrap_or_default()
+        Checklist::of(&self.graded.task).map_or_default(|list| list.text())
     }
 
     fn counts(&self) -> String {

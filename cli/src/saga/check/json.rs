@@ -109,7 +109,7 @@ fn file<'a>(outcome @ (path, result): &'a Outcome<'_>) -> Entry<'a> {
         Failure::Invalid { file, .. } => FileError { file, error: failure.error() },
         Failure::Unreadable(_) => FileError { file: path, error: failure.error() },
     });
-    let report = result.as_ref().map(|it| report(&it.review)).unwrap_or_default();
+    let report = result.as_ref().map_or_default(|it| report(&it.review));
     let verdict = verdict_of(outcome);
     Entry { file: path, verdict, status: verdict.status() as u8, error, report }
 }

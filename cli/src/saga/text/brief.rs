@@ -142,7 +142,7 @@ fn others(review: &MachineReview, group: &[usize], indent: &str) -> Paragraph {
     let mut lines: Paragraph = Vec::new();
     for (place, index) in group.iter().enumerate().skip(1) {
         let (number, line) = (index + 1, finding(review, *index).line);
-        let subject = review.subject(*index).map(|name| format!(" {name}")).unwrap_or_default();
+        let subject = review.subject(*index).map_or_default(|name| format!(" {name}"));
         let line = if line == 0 { String::new() } else { format!(" (line {line})") };
         let separator = if place + 1 < group.len() { "," } else { "" };
         let item = format!(" #{number}{subject}{line}{separator}");

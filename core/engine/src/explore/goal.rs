@@ -88,7 +88,7 @@ impl Goal {
     /// Returns the ids of the properties that the goal names, if it is a valid expression for this scenario.
     pub fn properties(&self, scenario: &Scenario) -> Vec<&'static str> {
         let Self::Expression(text) = self else { return Vec::new() };
-        Expression::parse(text, scenario).map(|it| it.properties()).unwrap_or_default()
+        Expression::parse(text, scenario).map_or_default(|it| it.properties())
     }
 
     /// All named goals, except state goals.

@@ -143,7 +143,7 @@ impl Proof {
             calm_progress: NO_PROGRESS,
             progress: NO_PROGRESS,
             answer: QueryResult::Unfinished,
-            reached: tables.as_ref().map(|it| it.reached()).unwrap_or_default(),
+            reached: tables.as_ref().map_or_default(|it| it.reached()),
             search: tables.map(search),
             calm,
             is_capped,
@@ -152,7 +152,7 @@ impl Proof {
 
     /// Returns the role of a process whose decision no state may have declared, in any run so far.
     pub(super) fn blind_spots(&self) -> BlindSpots {
-        self.search.as_ref().map(|search| search.blind_spots()).unwrap_or_default()
+        self.search.as_ref().map_or_default(|search| search.blind_spots())
     }
 
     /// Gives the next probe a turn, and returns its progress. Its counterexample replaces any result

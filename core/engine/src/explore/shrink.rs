@@ -78,7 +78,7 @@ struct Shrinking {
 
 /// Returns the broken rules of a design, which a symptom does not tell apart.
 fn broken_rules(trace: &Trace) -> Vec<usize> {
-    trace.design_run().map(|run| run.broken().collect()).unwrap_or_default()
+    trace.design_run().map_or_default(|run| run.broken().collect())
 }
 
 impl Shrinking {

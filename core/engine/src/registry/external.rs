@@ -160,7 +160,7 @@ impl protocol::Machine for External {
 
 impl protocol::Hooks for External {
     fn variables(_cx: Cx<'_>, node: &Node) -> Vec<Fact> {
-        node.state.as_deref().map(State::variables).unwrap_or_default()
+        node.state.as_deref().map_or_default(State::variables)
     }
 
     fn line(node: &Node) -> Option<u32> {

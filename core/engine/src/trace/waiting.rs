@@ -35,7 +35,7 @@ impl Trace {
     pub fn waiting(&self, process: ProcessId, cursor: u32) -> Waiting {
         let Some(changes) = self.waits.get(process.index()) else { return Waiting::default() };
         let next = changes.partition_point(|(since, _)| *since <= cursor);
-        changes[..next].last().map(|(_, waiting)| *waiting).unwrap_or_default()
+        changes[..next].last().map_or_default(|(_, waiting)| *waiting)
     }
 
     /// Returns when a message of a built-in protocol arrives, unless a fault interferes. A busy

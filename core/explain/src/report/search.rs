@@ -127,8 +127,8 @@ impl SearchReport {
             covered: covered(query, result, progress),
             property: witness.and_then(|it| it.property).map(String::from),
             why: witness.map(|it| it.why.clone()),
-            faults: witness.map(|it| interventions(&it.scenario)).unwrap_or_default(),
-            ordering: witness.map(|it| ordering(&it.scenario)).unwrap_or_default(),
+            faults: witness.map_or_default(|it| interventions(&it.scenario)),
+            ordering: witness.map_or_default(|it| ordering(&it.scenario)),
             link: witness.and_then(|it| it.link().shareable()),
         }
     }
@@ -373,7 +373,7 @@ impl CellReport {
             limited: cell.limited,
             as_published: agree(safe, Some(published.safe)) && agree(blocking, published.blocking),
             why: run.map(|run| run.why.clone()),
-            faults: run.map(|run| interventions(&run.scenario)).unwrap_or_default(),
+            faults: run.map_or_default(|run| interventions(&run.scenario)),
             link: run.map(|run| run.link().to_string()),
         }
     }

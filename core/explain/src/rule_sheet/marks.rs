@@ -227,7 +227,7 @@ impl RuleFirings {
             timeout.filter(|firing| trace.waiting(process, firing.step).timer == Some(timer));
 
         let earlier = || self.of_this_life(trace, process, cursor).map(|firing| self.line(firing));
-        let states = earlier().next().map(Line::states_after).unwrap_or_default();
+        let states = earlier().next().map_or_default(Line::states_after);
         let is_current = |line: &&Line| {
             states.is_empty() || line.states().iter().any(|state| states.contains(state))
         };

@@ -102,7 +102,7 @@ impl RunSearch {
         let draft =
             Draft { program: session.with_replies(Arc::new(tripwire)), ..finding.scenario.draft() };
 
-        let allowed = Task::numbered(finding.task).map(Task::faults).unwrap_or_default();
+        let allowed = Task::numbered(finding.task).map_or_default(Task::faults);
         let grader = |(more, others, is_random): &(&str, usize, bool)| {
             let crashes = restarts + others;
             let query = format!("{least}&crashes={crashes}&recoveries={crashes}{more}");

@@ -78,7 +78,7 @@ impl<'a> Wording<'a> {
             return next.describe(self.workflow);
         };
 
-        let error = self.error(task, index).map(|error| format!(" ({error})")).unwrap_or_default();
+        let error = self.error(task, index).map_or_default(|error| format!(" ({error})"));
         let attempts = attempts(run, task);
         let frequency = match times {
             1 if attempts == 1 => String::new(),

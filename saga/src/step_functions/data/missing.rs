@@ -159,7 +159,7 @@ impl Site<'_> {
         }
 
         let discards = self.reference().filter(|it| it.root == Root::Input);
-        let discards = discards.map(|it| self.discards(&it, visits, entries)).unwrap_or_default();
+        let discards = discards.map_or_default(|it| self.discards(&it, visits, entries));
         if discards.is_empty() {
             vec![DataFact::Lacking { reader: state.name.clone(), path }]
         } else {

@@ -54,7 +54,7 @@ pub(super) fn states_with<'a>(branch: &'a mut Node, name: &str) -> Option<&'a mu
 
 fn branches(state: &mut Node) -> impl Iterator<Item = &mut Node> {
     state.entries_mut().into_iter().flatten().flat_map(|entry| match &*entry.key {
-        "Branches" => entry.value.items_mut().map(Vec::as_mut_slice).unwrap_or_default(),
+        "Branches" => entry.value.items_mut().map_or_default(Vec::as_mut_slice),
         "ItemProcessor" | "Iterator" => std::slice::from_mut(&mut entry.value),
         _ => &mut [],
     })

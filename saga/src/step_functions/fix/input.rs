@@ -48,7 +48,7 @@ impl Draft<'_> {
         let machine = &self.machine;
         let is_jsonata = self.is_jsonata(Some(id));
         let start = self.id(next).or_else(|| self.preludes.get(next).copied());
-        let later = start.map(|start| machine.onward(start)).unwrap_or_default();
+        let later = start.map_or_default(|start| machine.onward(start));
         let key = if is_jsonata { "Output" } else { "ResultPath" };
 
         // AWS fails an execution that sets a path in anything but an object.

@@ -27,7 +27,7 @@ impl Graph<'_> {
             entered.iter().rev().find_map(|state| self.keep(finding, *state, reader, facts))
         };
         let with_cause = |reader: Option<&str>, advice: String| {
-            let causes = reader.map(|it| lacking(facts, it)).unwrap_or_default();
+            let causes = reader.map_or_default(|it| lacking(facts, it));
             causes.into_iter().take(MAX_CAUSES).chain([advice]).collect::<Vec<_>>().join(". ")
         };
 

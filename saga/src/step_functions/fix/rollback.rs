@@ -249,7 +249,7 @@ impl Draft<'_> {
     pub(super) fn discard_results(&mut self, place: usize) -> Option<()> {
         for id in self.machine.after(place) {
             let state = &self.machine.states[id];
-            let later = state.next.map(|next| self.machine.onward(next)).unwrap_or_default();
+            let later = state.next.map_or_default(|next| self.machine.onward(next));
             let is_read = |field: &str| {
                 later
                     .iter()

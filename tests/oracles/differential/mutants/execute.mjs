@@ -1,7 +1,6 @@
 // Runs a definition in aws-local-stepfunctions against services in memory. Every task has a local handler, so nothing is sent to AWS.
 import { setImmediate as untilIdle } from 'node:timers/promises';
 import { StateMachine } from 'aws-local-stepfunctions';
-import '../polyfill.mjs';
 import { statesOf } from './edits.mjs';
 
 /** The call whose handler has just returned. The next timer is its timeout. */

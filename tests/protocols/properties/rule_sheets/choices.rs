@@ -92,7 +92,7 @@ fn the_search_finds_a_counterexample_for_every_2pc_rule_choice_with_a_warning() 
     let sheet = RuleSheet::of(&run).unwrap();
     let choices = sheet.lines().flat_map(|line| &line.choices);
     let warned: Vec<_> = choices.filter(|choice| choice.warning.is_some()).collect();
-    assert!(!warned.is_empty());
+    assert_ne!(warned.len(), 0);
 
     for choice in warned {
         let changed = choice.applied_to(&run).draft.build().unwrap();

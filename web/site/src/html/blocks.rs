@@ -92,7 +92,7 @@ impl Writer<'_, '_> {
             (None, _) => String::new(),
         };
 
-        let heading = title.map(|title| self.heading(&title)).unwrap_or_default();
+        let heading = title.map_or_default(|title| self.heading(&title));
         let is_player = matches!(block, Block::Run(figure) if self.opens_as_player(figure));
         let player = if is_player { " data-player" } else { "" };
 

@@ -59,7 +59,7 @@ const MORE: [(&str, &str); 7] = [
 /// Returns Learn's home page.
 pub(crate) fn home(pages: &[(Page, Body)], head_tags: &str) -> String {
     let lessons = lessons(pages.iter().map(|(page, _)| page));
-    let first = lessons.first().map(|page| page.address()).unwrap_or_default();
+    let first = lessons.first().map_or_default(|page| page.address());
     let chapters = lessons.chunk_by(|before, page| before.front.track == page.front.track);
     let path: String = chapters.map(|lessons| chapter(lessons, pages)).collect();
 
@@ -177,7 +177,7 @@ fn next_lessons(page: &Page, pages: &[Page]) -> String {
         let production = pages.iter().find(|page| is_reference(page, PRODUCTION));
         return format!(
             r#"{}<span>This is the last task of the course. <a href="{TO_LEARN}interview/index.html">Test yourself with interview questions</a>.</span>"#,
-            production.map(button).unwrap_or_default()
+            production.map_or_default(button)
         );
     };
 
@@ -185,5 +185,5 @@ fn next_lessons(page: &Page, pages: &[Page]) -> String {
         Some(&(_, label, to)) => (label, later.iter().find(|task| task.slug == to)),
         None => ("Or go to the next task", later.first().filter(|_| next.kind != Kind::Task)),
     };
-    button(next) + &task.map(|task| link("to-page", label, task)).unwrap_or_default()
+    button(next) + &task.map_or_default(|task| link("to-page", label, task))
 }

@@ -81,7 +81,7 @@ pub(super) fn question(page: &Page, body: &Body, pages: &[(Page, Body)]) -> Stri
 /// are HTML, and `url` is the page of the full answer.
 pub(crate) fn fold(class: &str, question: &str, answer: &str, url: Option<&str>) -> String {
     let link = |url| format!(r#"<p><a href="{url}#answer">Full answer</a></p>"#);
-    let link = url.map(link).unwrap_or_default();
+    let link = url.map_or_default(link);
     format!(
         r#"<details class="{class}"><summary>{question}</summary><p>{answer}</p>{link}</details>"#
     )

@@ -246,7 +246,7 @@ impl Location {
             let unreadable = || Some((self.backups_key(), data.as_str().into()));
             record.unwrap_or_else(|| Record { unreadable: unreadable(), ..Record::default() })
         };
-        let mut record = storage.read(&self.backups_key()).map(parse).unwrap_or_default();
+        let mut record = storage.read(&self.backups_key()).map_or_default(parse);
 
         let Some(data) = storage.read(&self.history_key()) else { return record };
         let backups = &mut record.backups;

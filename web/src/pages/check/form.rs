@@ -293,7 +293,7 @@ fn optional_number(
         say.emit(why.map(|why| Wrong { control: id.into(), why: why.into() }));
     });
 
-    let value = value.map(|value| value.to_string()).unwrap_or_default();
+    let value = value.map_or_default(|value| value.to_string());
     let input =
         html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> };
     field((id, name), about, ask.error_at(id), input)

@@ -104,7 +104,7 @@ pub(crate) fn said(search: &SearchState) -> String {
         Stage::Failed(why) => labels::sentence(why),
         Stage::Done(checked) => {
             let result = search.result().unwrap_or_default();
-            let case = case.map(|case| format!(" {case}")).unwrap_or_default();
+            let case = case.map_or_default(|case| format!(" {case}"));
             let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
             format!("{result} {}{case}{more}", search.named(checked).report.covered)
         }

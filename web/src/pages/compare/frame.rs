@@ -127,7 +127,7 @@ mod tests {
         let dismissed = shown.reduce(Action::All(RunAction::Dismiss));
         assert_eq!(dismissed.0.panes[1].state.selection, Selection::None);
         let crash = RunAction::Intervene(Fault::Crash(ProcessId(0)));
-        assert!(frame.clone().reduce(Action::In(0, crash)).0 == frame.0);
+        assert_eq!(frame.clone().reduce(Action::In(0, crash)).0, frame.0);
     }
 
     #[test]

@@ -293,7 +293,7 @@ impl State {
         self.subject = subject;
         self.expected = self.counterexample().map_or(&report.run, |found| &found.run).scenario();
 
-        let speed = self.run.as_ref().map(|run| run.speed).unwrap_or_default();
+        let speed = self.run.as_ref().map_or_default(|run| run.speed);
         self.run = self.expected.clone().map(|scenario| {
             let state = RunState { speed, ..RunState::new(&Link::new(scenario)) };
             let end = RunAction::Seek(self.broken_at(&state).unwrap_or_else(|| state.run.end()));

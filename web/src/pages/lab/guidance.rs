@@ -39,7 +39,7 @@ impl WarningFilter {
     pub(super) fn new(stage: &Stage) -> Self {
         let answer = Program::parse(&stage.answer);
         Self {
-            tolerated: answer.map(|it| it.warnings().into()).unwrap_or_default(),
+            tolerated: answer.map_or_default(|it| it.warnings().into()),
             has_faults: stage
                 .checks
                 .iter()

@@ -117,7 +117,7 @@ fn of_address() -> String {
     let fragment = page::fragment();
     let text = fragment.strip_prefix(QUERY);
     let decoded = text.and_then(|text| js_sys::decode_uri_component(text).ok());
-    decoded.map(String::from).unwrap_or_default()
+    decoded.map_or_default(String::from)
 }
 
 /// Stores the query in the URL, so that going back restores the results.

@@ -31,7 +31,7 @@ pub(super) fn TaskPage() -> Html {
     let answer = answer.filter(|_| *switches == 0);
     let address = format!("#{code}");
     let parsed = TaskLink::parse(code);
-    use_effect_with(parsed.as_ref().map(|task| task.title.clone()).unwrap_or_default(), |title| {
+    use_effect_with(parsed.as_ref().map_or_default(|task| task.title.clone()), |title| {
         if !title.is_empty() {
             show_title(title);
         }

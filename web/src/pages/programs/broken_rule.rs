@@ -91,7 +91,7 @@ pub(super) fn watch(state: &Store, action: Action) -> Html {
 
 /// Renders the button that selects a line in the editor, as the start of a sentence.
 pub(super) fn go_to(state: &Store, line: u32, function: Option<&str>) -> Html {
-    let function = function.map(|name| format!(", in {name}")).unwrap_or_default();
+    let function = function.map_or_default(|name| format!(", in {name}"));
     let onclick = show_line(state).reform(move |_: MouseEvent| line);
     html! { <><button type="button" class="plain" {onclick}>{ format!("Line {line}{function}") }</button>{ ": " }</> }
 }

@@ -30,7 +30,7 @@ pub(super) fn use_folds(state: &State) -> Folds {
 
     let has_passed = state.report().is_some_and(|report| report.passed());
     let checklist = state.checklist().filter(|_| !has_passed);
-    Folds { foldable: checklist.map(|it| it.folded.clone()).unwrap_or_default(), opened, shows_all }
+    Folds { foldable: checklist.map_or_default(|it| it.folded.clone()), opened, shows_all }
 }
 
 impl Folds {

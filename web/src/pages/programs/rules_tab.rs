@@ -42,7 +42,7 @@ pub(super) fn RulesTab(props: &RulesTabProps) -> Html {
     let rule = report.and_then(|report| report.broken_rule.as_ref());
     let cause = rule.map(|rule| &rule.rule).or_else(|| failure?.because.as_ref());
     let (revealed, reveal) = use_hints(failure.map(|it| (it.name.clone(), cause.cloned())));
-    let hints = failure.map(|failure| hints(failure, revealed, reveal)).unwrap_or_default();
+    let hints = failure.map_or_default(|failure| hints(failure, revealed, reveal));
     use_result_in_view(state, revealed);
     let folds = use_folds(state);
 

@@ -44,7 +44,7 @@ impl Annotations {
         lines.extend(mark);
 
         let fix = check.finding.and_then(|it| machine.fix(it));
-        let changes = fix.map(|it| preview(&it.diff)).unwrap_or_default();
+        let changes = fix.map_or_default(|it| preview(&it.diff));
         let nearest = changes.iter().map(|it| it.0).min_by_key(|it| it.abs_diff(line.unwrap_or(0)));
         lines.extend(changes);
 

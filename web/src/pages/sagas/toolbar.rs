@@ -84,7 +84,7 @@ fn origin(state: &State) -> Html {
     });
 
     let format = state.language().and_then(|_| state.draft.language_name()).or(format);
-    let format = format.map(|it| format!(", {it}")).unwrap_or_default();
+    let format = format.map_or_default(|it| format!(", {it}"));
     let name = format!("{}{format}. ", state.title());
 
     html! {

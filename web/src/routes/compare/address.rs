@@ -111,7 +111,7 @@ impl Address {
             "per" if is("process") => self.batch.is_some(),
             "listed" if is("yes") => self.batch.is_some(),
             _ => {
-                let written = self.batch.map(|batch| format!("?{batch}")).unwrap_or_default();
+                let written = self.batch.map_or_default(|batch| format!("?{batch}"));
                 unfollowed::value(&written, key).is_some_and(is)
             }
         }

@@ -216,8 +216,7 @@ pub(crate) fn capitalized(words: &str) -> String {
     }
 
     let mut chars = words.chars();
-    let first =
-        chars.next().map(|first| String::from(first.to_ascii_uppercase())).unwrap_or_default();
+    let first = chars.next().map_or_default(|first| String::from(first.to_ascii_uppercase()));
     first + chars.as_str()
 }
 

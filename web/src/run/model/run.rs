@@ -254,7 +254,7 @@ impl Run {
         let faults = narrate::faults(&self.trace);
         let participants = labels::count(scenario.votes.len(), "participant", "participants");
 
-        let votes = vote::dissent(self).map(|clause| format!(", {clause}")).unwrap_or_default();
+        let votes = vote::dissent(self).map_or_default(|clause| format!(", {clause}"));
 
         format!("{participants}{votes}, {faults}")
     }

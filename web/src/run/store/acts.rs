@@ -60,7 +60,7 @@ fn address(state: &State) -> String {
         let settings = state.settings.clone().fitting(state.run.scenario().info());
         settings.query()
     } else {
-        state.twin_place().or(state.asked_twin).map(TwinPlace::query).unwrap_or_default()
+        state.twin_place().or(state.asked_twin).map_or_default(TwinPlace::query)
     };
     Route { screen: state.screen, run, query }.to_string()
 }

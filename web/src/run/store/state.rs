@@ -191,7 +191,7 @@ impl State {
         if let Some(entry) = self.run.entry {
             return entry.id.into();
         }
-        self.acts.map(|acts| (acts.code)(self)).unwrap_or_default()
+        self.acts.map_or_default(|acts| (acts.code)(self))
     }
 }
 

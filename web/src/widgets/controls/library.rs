@@ -207,7 +207,7 @@ fn run(found: &directory::Entry) -> Option<&'static Entry> {
 /// Renders links to the best-matching pages.
 fn page_links(answer: Option<&Answer<'_>>) -> Html {
     const MOST: usize = 3;
-    let entries = answer.map(|answer| &*answer.entries).unwrap_or_default();
+    let entries = answer.map_or_default(|answer| &*answer.entries);
     let pages = entries.iter().filter(|found| run(found).is_none()).take(MOST);
     let links: Vec<Html> = pages
         .map(|page| html! { <li><a href={page.address.clone()}>{ &page.title }</a></li> })

@@ -247,7 +247,7 @@ fn local_work_ends_when_it_is_told_to_and_only_while_it_goes_on() {
     assert!(offer(&page(0, cursor - 1), who, "finish").act.is_none());
     let before = page(0, cursor);
     let after = does(&before, &offer(&before, who, "finish"));
-    assert!(after.run.trace.snapshot(after.cursor).processes[1].work.is_empty());
+    assert_eq!(after.run.trace.snapshot(after.cursor).processes[1].work, []);
 }
 
 #[test]

@@ -48,7 +48,7 @@ fn Rules(props: &RulesProps) -> Html {
         use_memo(previous.clone(), |previous| RuleSheet::of(previous.as_ref()?.scenario()));
     let changed = use_memo(at.run.clone(), |run| ChangedRule::all(run.scenario()));
     let used = use_memo(at.run.clone(), |run| {
-        run.firings().map(|firings| firings.used(&run.trace)).unwrap_or_default()
+        run.firings().map_or_default(|firings| firings.used(&run.trace))
     });
     let diagram = use_memo(at.run.clone(), |run| StateDiagram::of(&run.trace, run.firings()?));
     let shows_all = use_state_eq(|| false);

@@ -66,8 +66,7 @@ fn describe(run: &Run, snapshot: &Snapshot, selection: Selection) -> Option<Stri
             let family = run.scenario().info().family;
             let outcome_status =
                 labels::outcome_status(setup, id, view.status.outcome_status, family);
-            let outcome_status =
-                outcome_status.map(|status| format!(", {status}")).unwrap_or_default();
+            let outcome_status = outcome_status.map_or_default(|status| format!(", {status}"));
             format!("{}: {}{outcome_status}{up}", setup.display_name(id), view.status.state)
         }
         Selection::Message(id) => message(run, id)?,

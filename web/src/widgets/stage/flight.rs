@@ -71,7 +71,7 @@ pub(super) fn arrows(flights: &Flights, font: i32) -> Html {
     let aims: String = flights.intended.iter().map(|route| route.head(font * 2 / 3)).collect();
 
     // A new key restarts the animation when the messages change.
-    let key = flights.labels.first().map(|label| label.key.clone()).unwrap_or_default();
+    let key = flights.labels.first().map_or_default(|label| label.key.clone());
     html! {
         <g {key} class="arrows">
             <g class="is-intended"><path class="arrow" d={intended} /><path class="arrow-head" d={aims} /></g>

@@ -209,7 +209,7 @@ impl Pointer {
         let Some(way) = *self.stroke else { return html! {} };
 
         let sides = self.sides(way);
-        let wall = sides.map(|sides| input.wall(&sides)).unwrap_or_default();
+        let wall = sides.map_or_default(|sides| input.wall(&sides));
         let words = match sides {
             Some(sides) => fault_label(&self.at.run.trace, &cut(sides)),
             None => "Cross a wire to cut it".into(),

@@ -76,7 +76,7 @@ pub(super) fn wires<'a>(input: &Input<'a>, origin: Option<&Run>) -> Vec<Wire<'a>
 
     // Buckets keep a sorting algorithm out of the first load.
     let mut ranks: [Vec<_>; 6] = Default::default();
-    let causes = origin.map(|origin| at.losses_unlike(origin)).unwrap_or_default();
+    let causes = origin.map_or_default(|origin| at.losses_unlike(origin));
     ranks[0].extend(causes.iter().map(|id| (*id, input.message(*id), Status::Lost)));
     for (id, message) in at.shown().filter(|(_, message)| !(hides_local && message.local)) {
         let status = Status::of(at.fate_of(message));

@@ -224,7 +224,7 @@ mod tests {
         let saved = serde_json::to_string(&draft).expect("it serialises");
         let reopened =
             serde_json::from_str::<Draft>(&saved).expect("it was saved").with_run(&crash);
-        assert!(start_of(&reopened).interventions.is_empty());
+        assert_eq!(start_of(&reopened).interventions, []);
         let other = named("3pc-split-brain", "");
         assert_eq!(start_of(&reopened.with_run(&other)), other);
     }

@@ -74,8 +74,7 @@ pub fn undecided_because(trace: &Trace) -> String {
 pub fn caveat(trace: &Trace, cursor: u32) -> String {
     let found = trace.design_run().and_then(DesignRun::contradiction).filter(|it| it.0 < cursor);
     let role = found.map(|it| &trace.setup.processes[it.1].name);
-    role.map(|it| format!(" The run has a fault that the assumptions of {it} rule out."))
-        .unwrap_or_default()
+    role.map_or_default(|it| format!(" The run has a fault that the assumptions of {it} rule out."))
 }
 
 /// Returns which of `RUNS` and [`DESIGN_RULES`] are violated at a cursor, if the run is that of a

@@ -104,8 +104,8 @@ impl RunningSearch {
             planned: self.planned.clone(),
             result,
             progress: self.progress,
-            blind_spots: strategy.map(|it| it.blind_spots).unwrap_or_default(),
-            reached: strategy.map(|it| it.reached().clone()).unwrap_or_default(),
+            blind_spots: strategy.map_or_default(|it| it.blind_spots),
+            reached: strategy.map_or_default(|it| it.reached().clone()),
         }
     }
 }

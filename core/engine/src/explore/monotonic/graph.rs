@@ -184,7 +184,7 @@ impl Builder {
                 }
 
                 let monitor = local.monitor.map(|it| self.monitors.known.value(it).clone());
-                let summary = monitor.map(|it| it.summary(&self.setup, id)).unwrap_or_default();
+                let summary = monitor.map_or_default(|it| it.summary(&self.setup, id));
                 vertices.push(Vertex { summary, moves: moves.iter().map(|it| it.0).collect() });
             }
             processes.push(vertices);

@@ -133,7 +133,7 @@ impl MonotonicSearch {
     }
 
     pub(super) fn blind_spots(&self) -> BlindSpots {
-        self.space.as_ref().map(|space| space.blind_spots).unwrap_or_default()
+        self.space.as_ref().map_or_default(|space| space.blind_spots)
     }
 
     pub(super) fn progress(&self) -> Progress {

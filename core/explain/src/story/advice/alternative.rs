@@ -292,7 +292,7 @@ fn retry(run: &Store<'_>, replay: &Store<'_>, victims: ProcessSet) -> String {
         }
         _ => None,
     };
-    let then = right.map(|value| format!("; then {value}")).unwrap_or_default();
+    let then = right.map_or_default(|value| format!("; then {value}"));
     // Without an anomaly the row compares outcomes, so a client that it leaves out would seem to
     // commit.
     let who = if run.harm.is_some() { victims } else { replay.aborted() };

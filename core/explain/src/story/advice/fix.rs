@@ -312,7 +312,7 @@ impl<'a> Broken<'a> {
             Change::Variant(name) => name,
         };
         let absent = &replay.untriggered;
-        let faults = self.noun(absent).map(|noun| format!(" and the {noun}")).unwrap_or_default();
+        let faults = self.noun(absent).map_or_default(|noun| format!(" and the {noun}"));
         let scenario = as_written(self.trace, &replay.trace);
 
         Fix {

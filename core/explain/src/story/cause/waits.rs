@@ -42,7 +42,7 @@ pub(super) fn hindrances<'a>(
         return all;
     }
 
-    let freed = unblocked(trace).map(|(who, ..)| who).unwrap_or_default();
+    let freed = unblocked(trace).map_or_default(|(who, ..)| who);
     for id in verdict.blocked.union(freed).into_iter().filter(|_| verdict.violated().is_none()) {
         all.extend(
             awaited_decision(trace, id).and_then(|sent| stopper(trace, sent, trace.len(), told)),

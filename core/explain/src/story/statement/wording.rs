@@ -62,7 +62,7 @@ impl Input<'_> {
     pub(super) fn words(&self, trace: &Trace) -> String {
         let (setup, info) = (&trace.setup, trace.scenario.info());
         let in_state =
-            |state: Option<&str>| state.map(|name| format!(" in state {name}")).unwrap_or_default();
+            |state: Option<&str>| state.map_or_default(|name| format!(" in state {name}"));
         let knowing = |knew| match knew {
             None => String::new(),
             Some(Knew::Sent(name)) => format!(" after sending {name}"),

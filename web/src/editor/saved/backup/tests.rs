@@ -263,7 +263,7 @@ fn an_export_of_any_size_can_be_imported() {
     assert!(file.len() > 5_000_000);
     import(to, &file);
     assert!(to.write(keys::IMPORTED.name(), None));
-    assert!(to.values() == from.values());
+    assert_eq!(to.values(), from.values());
 }
 
 #[test]

@@ -231,7 +231,7 @@ fn before_an_audience_all_runs_stop_at_a_note() {
 fn a_process_of_a_replaced_run_is_ignored() {
     let state = open("#/compare/2pc-commit,3pc");
     let past = RunAction::ShowPast(Some(ProcessId(6)));
-    assert!(state.clone().reduce(Action::In(0, past)) == state);
+    assert_eq!(state.clone().reduce(Action::In(0, past)), state);
 }
 
 #[test]
@@ -248,7 +248,7 @@ fn a_saga_that_changes_its_style_keeps_its_mistake_and_its_link_says_so() {
 #[test]
 fn a_choice_for_a_removed_run_is_ignored() {
     let state = open("#/compare/2pc-commit,3pc,2pc-pa").reduce(Action::Remove(2));
-    assert!(state.clone().reduce(Action::Choose(2, "2pc-pc")) == state);
+    assert_eq!(state.clone().reduce(Action::Choose(2, "2pc-pc")), state);
 }
 
 #[test]

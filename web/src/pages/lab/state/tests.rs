@@ -229,7 +229,7 @@ fn the_model_answer_is_played_under_the_same_faults() {
     );
     assert_eq!((state.run.cursor, there.cursors), (own.cursor, [own.cursor, model.cursor]));
     assert_eq!(there.run.scenario().interventions, state.run.run.scenario().interventions);
-    assert!(there.absent.is_empty());
+    assert_eq!(there.absent, []);
     // One cursor leads the other, whichever is moved.
     let state = state.reduce(Action::Run(RunAction::End));
     let there = with_model(&state);

@@ -182,7 +182,7 @@ impl Builder<'_> {
     fn connect(&mut self, from: Node, to: Vec<Point>, errors: Option<&Errors>, is_implied: bool) {
         let kind = if errors.is_some() { EdgeKind::Error } else { EdgeKind::Next };
         for (to, is_join) in self.targets(to) {
-            let errors = errors.map(describe).unwrap_or_default();
+            let errors = errors.map_or_default(describe);
             let new = Edge { from, to, kind, errors, is_join, is_implied };
             let merge = |old: &mut Edge| {
                 if kind == EdgeKind::Error && !is_implied {

@@ -173,7 +173,7 @@ fn an_outage_that_alerts_nobody_is_open_and_fails_a_strict_check() {
 #[test]
 fn the_page_opens_on_the_first_defect_or_question_and_not_on_a_note() {
     let mut state = opened(OPEN);
-    assert!(!state.check.machine().unwrap().cards().is_empty());
+    assert_ne!(state.check.machine().unwrap().cards().len(), 0);
     assert_eq!(state.check.finding, None);
 
     perform(&mut state, Action::Answer("Frob has an effect".into(), Some(false)));

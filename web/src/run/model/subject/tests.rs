@@ -15,7 +15,7 @@ fn reloaded(scenario: &Scenario) -> Run {
 }
 
 fn alternatives(run: &Run) -> Vec<Scenario> {
-    let rows = Alternatives::of(&run.trace).map(|all| all.rows).unwrap_or_default();
+    let rows = Alternatives::of(&run.trace).map_or_default(|all| all.rows);
     rows.iter().map(|row| row.scenario().clone()).collect()
 }
 

@@ -47,7 +47,7 @@ fn run(id: &str) -> Rc<Run> {
 fn words(run: &Rc<Run>, cursor: u32, room: Room) -> Vec<String> {
     let picture = arrange(run, room).unwrap();
     let words = |(_, card): (_, Card)| {
-        let state = Part::text("", card.state.map(|it| it.1).unwrap_or_default());
+        let state = Part::text("", card.state.map_or_default(|it| it.1));
         Part::group("", [state].into_iter().chain(card.body)).words()
     };
     picture.draw(&AtCursor::new(run, cursor)).cards.into_iter().map(words).collect()

@@ -122,7 +122,7 @@ impl<'a> Service<'a> {
     /// log.
     pub(super) fn orchestrated(&self, keys: Option<&[Key]>, stock: Option<&Stock>) -> Card {
         let stock = stock.filter(|stock| stock.service == self.id);
-        let mut body = stock.map(|stock| self.stock(stock)).unwrap_or_default();
+        let mut body = stock.map_or_default(|stock| self.stock(stock));
         body.extend(self.data(stock));
 
         // A brief card has two rows. If the count is right, a customer who was turned away matters

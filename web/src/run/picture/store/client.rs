@@ -90,8 +90,7 @@ impl Client<'_> {
         };
 
         let (label, formula) = self.label(nth);
-        let number =
-            self.facts.number(statement).map(|number| number.to_string()).unwrap_or_default();
+        let number = self.facts.number(statement).map_or_default(|number| number.to_string());
         let mut lines = vec![Line::entry(class, label, result).after(number)];
         let is_stopped = matches!(statement.state, State::Waiting(_) | State::Failed(_));
         if self.detail == Detail::Full

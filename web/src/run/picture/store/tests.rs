@@ -51,7 +51,7 @@ fn stores() -> impl Iterator<Item = Rc<Run>> {
 fn frames(run: &Rc<Run>) -> Vec<Vec<String>> {
     let picture = arrange(run, room(ROOMS[0])).expect("it fits");
     let words = |(_, card): (_, Card)| {
-        let state = Part::text("", card.state.map(|it| it.1).unwrap_or_default());
+        let state = Part::text("", card.state.map_or_default(|it| it.1));
         Part::group("", [state].into_iter().chain(card.body)).words()
     };
     let frame = |cursor| {
@@ -250,7 +250,7 @@ fn a_partition_has_a_wall_beside_the_client_that_is_cut_off() {
     let sides = [alone, run.trace.setup.ids().collect::<ProcessSet>().without(alone)];
     for layout in ROOMS.iter().filter_map(|it| layout(&run.trace, room(*it))) {
         let (walls, cards) = (layout.wall(&sides), &layout.stage.cards);
-        assert!(!walls.is_empty());
+        assert_ne!(walls, []);
         assert!(walls.iter().all(|way| cards.iter().all(|it| !way.passes(*it, 0))), "{walls:?}");
     }
 }

@@ -52,7 +52,7 @@ fn every_conflict_in_the_library_is_retried_at_every_level() {
     let mut missing = Vec::new();
     for entry in stores {
         let origin = library(entry.id);
-        let rows = Alternatives::of(&origin.trace).map(|all| all.rows).unwrap_or_default();
+        let rows = Alternatives::of(&origin.trace).map_or_default(|all| all.rows);
         for run in rows.iter().map(|row| Run::of(row.scenario())).chain([origin]) {
             let explanation = run.explanation();
             let has_conflict = explanation.result == Ending::Mixed

@@ -92,8 +92,7 @@ fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
     let words = scenario
         .interventions
         .get(place)
-        .map(|intervention| narrate::intervention(setup, scenario.info(), intervention))
-        .unwrap_or_default();
+        .map_or_default(|intervention| narrate::intervention(setup, scenario.info(), intervention));
     let refused =
         run.trace.refused.iter().find(|refusal| usize::from(refusal.intervention) == place);
 

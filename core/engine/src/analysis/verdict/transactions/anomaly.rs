@@ -95,7 +95,7 @@ impl Anomaly {
     /// Returns the anomalies that a run's store allows by design. There are none unless it has a
     /// [`Promise`] of its own.
     pub fn allowed(setup: &Setup) -> Vec<Self> {
-        Promise::of(setup).map(Promise::allowed).unwrap_or_default()
+        Promise::of(setup).map_or_default(Promise::allowed)
     }
 }
 

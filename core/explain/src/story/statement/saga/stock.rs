@@ -34,14 +34,9 @@ impl Stock {
     pub(crate) fn words(self, trace: &Trace, saga: u8) -> String {
         let whose = owner(trace, saga);
         let unfinished = |pending: Option<u8>| {
-            pending
-                .map(|other| {
-                    format!(
-                        " while the reservation of {} could still be undone",
-                        owner(trace, other)
-                    )
-                })
-                .unwrap_or_default()
+            pending.map_or_default(|other| {
+                format!(" while the reservation of {} could still be undone", owner(trace, other))
+            })
         };
         match self {
             Self::Reserved { left, is_locked, pending } if is_locked || pending.is_none() => {
