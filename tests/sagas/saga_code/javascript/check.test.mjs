@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
-import { follow, run } from './harness.mjs';
+import { follow, program, run } from './harness.mjs';
 
 test('check() checks its own saga, and runs no test again', () => {
   const source = `import assert from 'node:assert/strict';
@@ -39,4 +39,10 @@ await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();\n/
   });
   const recording = JSON.parse(stdout);
   assert.deepEqual([recording.file, recording.line, follow(recording).started[0].line], ['pay.ts', 2, 3]);
+});
+
+test('replacing a function uses nothing about which Node.js warns', () => {
+  const { stdout, stderr } = run(process.execPath, ['main.mjs'], { 'main.mjs': program('await reserve(order);') });
+  assert.equal(follow(JSON.parse(stdout)).names, 'reserve');
+  assert.equal(stderr, '');
 });
