@@ -2,7 +2,7 @@
 
 use coordinator_input::{EncodingError, unix_line_ends};
 use encoding_rs::UTF_8;
-use similar::{ChangeTag, DiffableStr, TextDiff};
+use similar::{Algorithm, ChangeTag, DiffableStr, TextDiff};
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
@@ -40,9 +40,13 @@ impl Decoded {
         let ends: Vec<&str> = self.text.tokenize_lines().into_iter().filter_map(line_end).collect();
         let original = unix_line_ends(&self.text);
 
+        // The diff must be minimal, so that every unchanged line keeps its own line end.
+        let diff =
+            TextDiff::configure().algorithm(Algorithm::RawMyers).diff_lines(&*original, edited);
+
         let mut end = ends.first().unwrap_or(&"\n");
         let mut result = String::new();
-        for change in TextDiff::from_lines(&*original, edited).iter_all_changes() {
+        for change in diff.iter_all_changes() {
             end = change.old_index().and_then(|index| ends.get(index)).unwrap_or(end);
             if change.tag() != ChangeTag::Delete {
                 result += &change.value().replace('\n', end);

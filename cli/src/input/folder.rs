@@ -87,7 +87,8 @@ impl Search {
     /// Returns the files below a folder, in the order of their names. Excluded paths, hidden
     /// folders, `node_modules`, links to folders and special files are left out.
     fn files(&self, folder: &Path) -> Result<Vec<Result<PathBuf, Unreadable>>, Problem> {
-        let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name().into_iter();
+        // Without `max_open`, a deep tree could exceed the system's limit on open files.
+        let walk = WalkDir::new(folder).max_open(10).min_depth(1).sort_by_file_name().into_iter();
         let walk = walk.filter_entry(|entry| !is_ignored(entry) && !self.excludes(entry));
 
         let mut files = Vec::new();

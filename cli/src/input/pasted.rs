@@ -109,7 +109,8 @@ fn changes(old: &str, new: &str, split: fn(&str) -> Vec<&str>) -> Vec<Change> {
         )
     };
 
-    capture_diff_slices(Algorithm::Myers, &old, &new).into_iter().map(change).collect()
+    // The diff must be minimal, so that unchanged text stays as the user wrote it.
+    capture_diff_slices(Algorithm::RawMyers, &old, &new).into_iter().map(change).collect()
 }
 
 /// Returns the offset of each part of a text, followed by its length.
