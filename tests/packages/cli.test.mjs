@@ -8,8 +8,6 @@ import { PACKAGES, ROOT, VERSION, WITH_GIT, gitUrl, run, scratch } from './harne
 // Both installations are unoptimised and share their compiled dependencies.
 process.env.CARGO_PROFILE_RELEASE_OPT_LEVEL = '0';
 process.env.CARGO_PROFILE_RELEASE_LTO = 'off';
-// A packaged crate lacks the workspace's profiles. See `tests/tidy/profiles.rs`.
-process.env.CARGO_PROFILE_RELEASE_BUILD_OVERRIDE_STRIP = 'none';
 
 /** Returns the one shell block of `page` that contains `words`. */
 function recipe(page, words) {

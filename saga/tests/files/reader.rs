@@ -42,7 +42,7 @@ fn json_may_have_tabs_comments_and_every_escape() {
 
 #[test]
 fn a_json_string_may_have_the_control_characters_that_json_allows() {
-    // An apostrophe becomes the first of these if UTF-8 is read as Latin-1.
+    // UTF-8 that is read as Latin-1 turns an apostrophe into such characters.
     for name in ["itâ\u{80}\u{99}s", "a\u{7F}b"] {
         let source =
             format!(r#"{{"version": 1, "steps": {{"A": {{}}, "B": {{}}}}, "name": "{name}"}}"#);

@@ -23,8 +23,6 @@ pub(super) struct Compiler {
     pub(super) origin: String,
     /// The folder of `rustc` and `cargo`.
     pub(super) programs: PathBuf,
-    /// The folder that has the host's libraries.
-    pub(super) rustlib: PathBuf,
     /// The folder that has `rust/library`.
     pub(super) source: PathBuf,
 }
@@ -72,7 +70,7 @@ impl Compiler {
     fn link_sysroot(&self, sysroot: &Path) -> Result<()> {
         let about = self.about()?;
         let host = host_in(&about).context("rustc names no host")?;
-        let original = self.rustlib.join(host);
+        let original = self.programs.with_file_name("lib/rustlib").join(host);
         let linked = sysroot.join("lib/rustlib").join(host);
 
         fs::create_dir_all(&linked)?;

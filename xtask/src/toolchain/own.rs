@@ -23,12 +23,7 @@ pub(super) fn compiler() -> Option<Compiler> {
     // If a local toolchain is on the PATH already, this link leads to the original one.
     let programs = fs::canonicalize(sysroot()?.join("bin")).ok()?;
 
-    source.is_dir().then(|| Compiler {
-        origin: digest_of(&programs),
-        rustlib: programs.with_file_name("lib/rustlib"),
-        programs,
-        source,
-    })
+    source.is_dir().then(|| Compiler { origin: digest_of(&programs), programs, source })
 }
 
 /// Downloads the source of the standard library. Does nothing without micromamba, or on Windows.

@@ -41,7 +41,7 @@ await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();\n/
   assert.deepEqual([recording.file, recording.line, follow(recording).started[0].line], ['pay.ts', 2, 3]);
 });
 
-test('replacing a function uses nothing about which Node.js warns', () => {
+test('replacing a function prints no warning', () => {
   const { stdout, stderr } = run(process.execPath, ['main.mjs'], { 'main.mjs': program('await reserve(order);') });
   assert.equal(follow(JSON.parse(stdout)).names, 'reserve');
   assert.equal(stderr, '');
