@@ -10,5 +10,5 @@ pub(crate) fn completions(shell: Shell) -> Answer {
     // Buffered, because `generate` panics if standard output is closed.
     let mut script = Vec::new();
     generate(shell, &mut Args::command(), env!("CARGO_BIN_NAME"), &mut script);
-    Answer::fine(String::from_utf8_lossy(&script).into_owned())
+    Answer::fine(String::from_utf8_lossy_owned(script))
 }

@@ -172,7 +172,7 @@ fn a_recording_without_own_error_gets_advice_only_if_the_name_of_its_error_diffe
 #[test]
 fn design_patterns_keep_their_ids() {
     for file in releases_with("designs").iter().flat_map(Release::files) {
-        if let Some(id) = file.strip_prefix("designs/").and_then(|it| it.strip_suffix(".design")) {
+        if let Some(id) = file.strip_circumfix("designs/", ".design") {
             assert!(coordinator_design::pattern_source(id).is_some(), "{id}");
         }
     }

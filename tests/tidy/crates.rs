@@ -45,7 +45,7 @@ fn offered_crate(row: &str) -> Option<(&str, &str)> {
 
 fn package_name(manifest: &str) -> Option<&str> {
     let (_, package) = manifest.split_once("[package]\n")?;
-    package.lines().find_map(|line| line.strip_prefix("name = \"")?.strip_suffix('"'))
+    package.lines().find_map(|line| line.strip_circumfix("name = \"", '"'))
 }
 
 #[test]

@@ -51,7 +51,7 @@ pub(crate) fn stray_urls(source: &Source) -> Vec<Complaint> {
 }
 
 fn module_of(source: &Source) -> Option<Vec<&str>> {
-    let path = source.path.strip_prefix("web/src/")?.strip_suffix(".rs")?;
+    let path = source.path.strip_circumfix("web/src/", ".rs")?;
     (path != "lib").then(|| path.split('/').collect())
 }
 

@@ -117,7 +117,7 @@ fn browser_command(environment: &Environment, target: &str) -> Result<Command> {
 fn output(command: &mut Command, expected: &str) -> Result<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::inherit()).output();
     let output = output.with_context(|| format!("cannot run {command:?}"))?;
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    let text = String::from_utf8_lossy_owned(output.stdout);
     if !output.status.success() || !text.contains(expected) {
         bail!("{command:?} failed ({}):\n{text}", output.status);
     }

@@ -143,7 +143,7 @@ fn version_in(text: &str) -> Option<Vec<u32>> {
 /// Returns the version of `package` in a lock file.
 fn locked_version<'a>(lock: &'a str, package: &str) -> Option<&'a str> {
     let mut lines = lock.lines().skip_while(|line| *line != format!("name = \"{package}\""));
-    lines.nth(1)?.strip_prefix("version = \"")?.strip_suffix('"')
+    lines.nth(1)?.strip_circumfix("version = \"", '"')
 }
 
 #[cfg(test)]

@@ -47,7 +47,7 @@ pub(super) fn joined(text: &str) -> String {
 /// Returns the lines inside a Markdown fence. Prose around it is kept, because it may hold another
 /// link.
 fn unfenced(text: &str) -> &str {
-    let block = text.strip_prefix("```").and_then(|rest| rest.strip_suffix("```"));
+    let block = text.strip_circumfix("```", "```");
     let parts = block.and_then(|block| block.split_once(['\n', '\r']));
     let is_language = |word: &str| word.chars().all(char::is_alphabetic);
     parts.filter(|(first, _)| is_language(first)).map_or(text, |(_, lines)| lines)
@@ -83,7 +83,7 @@ pub(super) fn unwrapped(text: &str) -> &str {
 fn inside(text: &str) -> Option<&str> {
     let text = text.trim_start_matches(is_noise);
     let sentence = text.trim_end_matches(|last| is_punctuation(last) || is_noise(last));
-    if let Some(label) = sentence.strip_prefix('[').and_then(|rest| rest.strip_suffix(')')) {
+    if let Some(label) = sentence.strip_circumfix('[', ')') {
         // Only the user knows which of two links is meant.
         let target = label.split_once("](").map(|(_, target)| target);
         return target.filter(|target| !target.contains("]("));

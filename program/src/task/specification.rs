@@ -13,7 +13,7 @@ static SPECIFICATIONS: LazyLock<BTreeMap<u8, Specification>> = LazyLock::new(|| 
     let mut all = BTreeMap::new();
     // The paths are sorted, so a task follows those that it inherits from.
     for (path, text) in FILES {
-        let name = path.strip_prefix("specifications/").and_then(|it| it.strip_suffix(".toml"));
+        let name = path.strip_circumfix("specifications/", ".toml");
         if let Some(number) = name.and_then(|it| it.parse().ok()) {
             let file: File = toml::from_str(text).expect("a test parses every specification");
             all.insert(number, file.resolve(number, &all));

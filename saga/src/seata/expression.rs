@@ -69,7 +69,7 @@ impl Condition {
         if let Some(inner) = text.strip_prefix('!') {
             return Some(Self::Not(Box::new(Self::operand(inner.trim())?)));
         }
-        if let Some(inner) = text.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
+        if let Some(inner) = text.strip_circumfix('(', ')') {
             return is_balanced(inner).then(|| Self::parse(inner));
         }
         text.parse()
@@ -149,7 +149,7 @@ pub(super) fn path(text: &str) -> Option<String> {
 
 fn literal(text: &str) -> Option<String> {
     let text = text.trim();
-    let string = ['\'', '"'].into_iter().find_map(|it| text.strip_prefix(it)?.strip_suffix(it));
+    let string = ['\'', '"'].into_iter().find_map(|it| text.strip_circumfix(it, it));
     match (string, text.to_lowercase()) {
         (Some(string), _) => (!string.contains(['\'', '"'])).then(|| format!("'{string}'")),
         (None, word) if ["true", "false", NULL].contains(&&*word) => Some(word),

@@ -379,7 +379,7 @@ impl Parser<'_> {
                 Some("UN") => Status::Unknown,
                 _ => return Err(entry.value.expected("a status", "`SU`, `FA` or `UN`")),
             };
-            let class = entry.key.strip_prefix("$Exception{").and_then(|it| it.strip_suffix('}'));
+            let class = entry.key.strip_circumfix("$Exception{", '}');
             let test = match class.or_else(|| entry.key.strip_prefix("$Exception.")) {
                 // `ExceptionMatchExpression` throws after every call if it cannot load the class.
                 Some(class) if !class.contains('.') => {

@@ -41,8 +41,7 @@ pub(crate) fn originals() -> Vec<Original> {
         }
 
         let page = read(&path);
-        let ids =
-            page.lines().filter_map(|line| line.strip_prefix("answer = \"")?.strip_suffix('"'));
+        let ids = page.lines().filter_map(|line| line.strip_circumfix("answer = \"", '"'));
         answers.extend(ids.map(str::to_owned));
     }
     assert!(!answers.is_empty(), "no page in learn/course/stages has an `answer`");

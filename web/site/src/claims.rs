@@ -61,7 +61,7 @@ fn trace_of(runs: &Runs, run: &str) -> Result<std::rc::Rc<Trace>, String> {
 pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(String, String), String> {
     let claim = parse(text, page)?;
     let trace = trace_of(runs, claim.run)?;
-    if let Some(key) = claim.expression.strip_prefix("value(").and_then(|it| it.strip_suffix(')')) {
+    if let Some(key) = claim.expression.strip_circumfix("value(", ')') {
         return Ok((statements::final_value(&trace, key)?, claim.run.to_owned()));
     }
 

@@ -22,7 +22,7 @@ pub(super) struct Log(String);
 impl Log {
     /// Reads a log. A missing one is empty.
     pub(super) fn read(file: &Path) -> Self {
-        Self(String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned())
+        Self(String::from_utf8_lossy_owned(fs::read(file).unwrap_or_default()))
     }
 
     /// Cargo ends each state of its progress bar with a carriage return.

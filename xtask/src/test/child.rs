@@ -136,7 +136,7 @@ fn activity(output: &str) -> &str {
 }
 
 fn read(file: &Path) -> String {
-    String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned()
+    String::from_utf8_lossy_owned(fs::read(file).unwrap_or_default())
 }
 
 /// Parses the output of `times`, whose second line has the user and system time of the shell's children.

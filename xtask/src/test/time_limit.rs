@@ -61,7 +61,7 @@ pub(super) fn watch(command: &mut Command, limit: Duration, mut echo: impl Write
             }
         }
     };
-    Ok(Ended { status, output: String::from_utf8_lossy(&output).into_owned() })
+    Ok(Ended { status, output: String::from_utf8_lossy_owned(output) })
 }
 
 /// Reads on another thread, which nothing waits for: a process that a hung test started may never close the pipe.

@@ -356,7 +356,7 @@ impl FromStr for Slow {
     /// Parses `participant 2, 10 times`. The range is checked when the scenario is built.
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.to_ascii_lowercase();
-        let words = text.strip_prefix("participant ").and_then(|it| it.strip_suffix(" times"));
+        let words = text.strip_circumfix("participant ", " times");
         let Some((participant, times)) = words.and_then(|it| it.split_once(", ")) else {
             return Err(format!(
                 "expected a value such as `participant 2, 10 times`, found `{text}`"

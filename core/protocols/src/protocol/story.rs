@@ -30,7 +30,7 @@ impl StoryRole {
 /// the prefix and suffix and appending the ending.
 pub(crate) fn reword(name: &str, patterns: &[(&str, &str, &str)]) -> Option<String> {
     patterns.iter().find_map(|(prefix, suffix, ending)| {
-        let step = name.strip_prefix(prefix)?.strip_suffix(suffix)?;
+        let step = name.strip_circumfix(prefix, suffix)?;
         Some(format!("{step}{ending}"))
     })
 }

@@ -166,7 +166,7 @@ impl Setup {
     pub fn saga_record(&self, name: &str) -> Option<(SagaRecord, Call)> {
         let name = self.is_built_in_saga().then_some(name)?;
         RECORDS.iter().find_map(|(before, after, record)| {
-            Some((*record, Call::parse(name.strip_prefix(before)?.strip_suffix(after)?)?))
+            Some((*record, Call::parse(name.strip_circumfix(before, after)?)?))
         })
     }
 }

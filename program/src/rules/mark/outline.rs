@@ -101,7 +101,7 @@ impl Line<'_> {
     /// Returns whether the line has a condition or a loop.
     pub(super) fn branches(&self) -> bool {
         // Rust needs a `match` on an argument where the other languages pass its string along.
-        let subject = self.code.strip_prefix("match ").and_then(|it| it.strip_suffix(" {"));
+        let subject = self.code.strip_circumfix("match ", " {");
         if subject.is_some_and(|subject| subject == leading_name(subject) && subject != "message") {
             return false;
         }

@@ -110,7 +110,7 @@ fn trigger(states: &mut Node) -> Option<String> {
 }
 
 fn exception(key: &str) -> Option<&str> {
-    key.strip_prefix("$Exception{")?.strip_suffix('}')
+    key.strip_circumfix("$Exception{", '}')
 }
 
 /// Returns the conditions on results in a status map, and whether each means a success.

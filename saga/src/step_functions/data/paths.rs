@@ -152,7 +152,7 @@ pub(super) fn call(text: &str) -> Option<(&str, Vec<&str>)> {
 /// Parses a string, a Boolean, a number or null.
 pub(super) fn constant(text: &str) -> Option<Value> {
     let text = text.trim();
-    let quoted = |quote| text.strip_prefix(quote)?.strip_suffix(quote);
+    let quoted = |quote| text.strip_circumfix(quote, quote);
     match quoted('\'').or_else(|| quoted('"')) {
         Some(inner) => (!inner.contains(['\'', '"', '\\'])).then(|| Value::Text(inner.into())),
         None if ["true", "false", "null"].contains(&text) => Some(Value::Literal(text.into())),
@@ -166,7 +166,7 @@ pub(super) fn constant(text: &str) -> Option<Value> {
 /// Returns the JSONata expression in a value, without its delimiters and comments. A regular
 /// expression becomes an empty string, because a quote in it would hide the reads after it.
 pub(super) fn expression(node: &Node) -> Option<String> {
-    let mut rest = node.as_str()?.trim().strip_prefix("{%")?.strip_suffix("%}")?;
+    let mut rest = node.as_str()?.trim().strip_circumfix("{%", "%}")?;
     let mut text = String::new();
     while let Some((at, _)) =
         code(rest).find(|(_, letter)| *letter == '/' && rest.len() <= MAX_LENGTH)

@@ -71,7 +71,7 @@ pub(super) fn edited(text: &str, edits: &[Edit]) -> String {
     for edit in edits {
         edit.apply(&mut bytes);
     }
-    String::from_utf8_lossy(&bytes).into_owned()
+    String::from_utf8_lossy_owned(bytes)
 }
 
 /// The schema of a scenario file, which a test of the core holds against the types that read it.

@@ -103,7 +103,7 @@ impl Document {
             return Some(String::new());
         }
 
-        let id = html.strip_prefix("<a id=\"")?.strip_suffix("\">")?;
+        let id = html.strip_circumfix("<a id=\"", "\">")?;
         (anchor(id, &[]) == id).then(|| {
             self.anchors.push(id.into());
             format!(r#"<span id="{}"></span>"#, escaped(id))
