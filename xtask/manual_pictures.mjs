@@ -90,7 +90,7 @@ const SCENES = [
     name: 'check',
     document: GUIDE,
     route: '#/check/3pc',
-    viewport: { width: 1024, height: 660 },
+    viewport: { width: 1024, height: 720 },
     prepare: askIfSafe,
     crop: '.check-questions, .check-outcome',
   },
