@@ -88,12 +88,15 @@ mod tests {
         let crates = |edges: &str| {
             let mut cargo = Command::new("cargo");
             cargo.current_dir(root()).args(["tree", "--locked", FEATURES]).args(QUICK_PACKAGES);
-            cargo.args([edges, "--prefix=none", "--format={p} {f}"]);
-            output_of(&mut cargo).unwrap().replace(" (*)", "")
+            cargo.args([edges, "--no-dedupe", "--prefix=none", "--format={p} {f}"]);
+            output_of(&mut cargo).unwrap()
         };
 
         let of_tests = crates("--edges=normal,build,dev");
-        for line in crates("--edges=normal,build").lines() {
+        let of_builds = crates("--edges=normal,build");
+        // A blank line separates the trees of the packages.
+        let generator = of_builds.split("\n\n").find(|it| it.starts_with("coordinator-site "));
+        for line in generator.unwrap().lines() {
             assert!(of_tests.lines().any(|it| it == line), "the tests add a feature to {line}");
         }
     }
