@@ -43,9 +43,10 @@ fn json_may_have_tabs_comments_and_every_escape() {
 #[test]
 fn a_json_string_may_have_the_control_characters_that_json_allows() {
     // UTF-8 that is read as Latin-1 turns an apostrophe into such characters.
-    for name in ["itâ\u{80}\u{99}s", "a\u{7F}b"] {
-        let source =
-            format!(r#"{{"version": 1, "steps": {{"A": {{}}, "B": {{}}}}, "name": "{name}"}}"#);
+    for text in ["itâ\u{80}\u{99}s", "a\u{7F}b"] {
+        let source = format!(
+            r#"{{"version": 1, "steps": {{"A": {{}}, "B": {{}}}}, "description": "{text}"}}"#
+        );
         assert_eq!(task_names(&source), ["A", "B"]);
     }
 }

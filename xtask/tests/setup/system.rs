@@ -32,7 +32,7 @@ const PROVIDE: &str = r#"provide() { command -p mkdir -p "$1"; command -p ln -s 
 const CARGO: &str = r#"
 if [ "$1 $6" = "install --root" ]; then provide "$7/bin" "${8#--bin=}"; else [ "$2" = --version ]; fi"#;
 const NPM: &str = r#"
-if [ "$1" = ci ]; then command -p mkdir -p node_modules; else provide "$7/bin" wasm-opt; fi"#;
+if [ "$1" = ci ]; then command -p mkdir -p node_modules; else provide "$6/bin" wasm-opt; fi"#;
 /// Passes every check, and creates virtual environments.
 pub(crate) const PYTHON: &str = r#"
 for last; do :; done
