@@ -31,6 +31,11 @@ class Visit {
     this.resize = resize;
     this.open = async (url) => {
       await open(url);
+      // Firefox 128 can report the end of a navigation while the previous page is still shown.
+      await eventually(async () => {
+        const hasLoaded = (search) => location.search === search && document.readyState === 'complete';
+        if (!await this.run(hasLoaded, new URL(url).search)) throw new Error(`${url} has not loaded`);
+      });
       await this.run(setTimeLimits);
     };
     this.run = (work, ...given) => evaluate(`(${work})(...${JSON.stringify(given)})`);
