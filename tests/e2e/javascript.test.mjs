@@ -37,6 +37,14 @@ const evaluate = (page, expression) =>
 suite(
   'the engine for JavaScript',
   (test) => {
+    test('declares each type once, because TypeScript would merge unrelated ones', () => {
+      const declarations = readFileSync(`${ENGINE.folder}/pkg/coordinator.d.ts`, 'utf8');
+      const names = [...declarations.matchAll(/^export (?:type|interface) (\w+)/gm)].map(([, name]) => name);
+      const repeated = names.filter((name, index) => names.indexOf(name) !== index);
+      // The second declaration of `Limits` adds a field for each kind of fault.
+      assert.deepEqual(repeated, ['Limits']);
+    });
+
     test('reports a checksum that it waives', async ({ page, open }) => {
       await ready(page, open);
       // Endless retries, as release 0.1.9 linked them: at step 200,000.

@@ -97,6 +97,7 @@ pub struct JobReport {
     pub notes: Vec<NoteReport>,
     /// The findings that keep a search which found no violation from being a plain pass.
     #[serde(default)]
+    #[cfg_attr(feature = "typescript", tsify(type = "CheckCaveat[]"))]
     pub caveats: Vec<Caveat>,
     /// The warnings about the writes of a store's script in the run that was found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -15,10 +15,15 @@ use crate::{report::NoteReport, story::agree};
 
 /// A way in which a protocol or a store's script may go wrong although its search has found nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(missing_as_null))]
+#[cfg_attr(
+    feature = "typescript",
+    derive(tsify::Tsify),
+    tsify(missing_as_null, rename = "CheckCaveat")
+)]
 pub struct Caveat {
     /// The subject of the caveat.
     #[serde(default)]
+    #[cfg_attr(feature = "typescript", tsify(type = "CheckCaveatKind"))]
     pub kind: CaveatKind,
     /// Whether the caveat is neither shown nor ruled out.
     pub undecided: bool,
@@ -43,7 +48,7 @@ impl Caveat {
 
 /// The subject of a [`Caveat`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
+#[cfg_attr(feature = "typescript", derive(tsify::Tsify), tsify(rename = "CheckCaveatKind"))]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatKind {
     /// The pass may fail if a write with a false condition is skipped, as in SQL. The script of the run lacks that write.
