@@ -21,8 +21,18 @@ function shifted(line, column, growth) {
   });
 }
 
-/** Also corrects an inline source map, because tsx puts a whole module on one line. @param {string} source @param {string[]} texts */
-function instrumented(source, texts) {
+/**
+ * Wraps the functions with the given texts. Also corrects an inline source map, because tsx puts a whole module on one line.
+ * @param {string} written
+ * @param {string | undefined} format The module's format, as Node.js names it.
+ * @param {string[]} texts
+ */
+export function instrumented(written, format, texts) {
+  // The text of a function has spaces in place of its types.
+  const { stripTypeScriptTypes } = globals.process.getBuiltinModule('node:module');
+  /** @type {string} */
+  const source = format?.endsWith('typescript') ? stripTypeScriptTypes(written) : written;
+
   /** @type {number[][]} */
   const edits = [];
   return instrument(source, texts, (...edit) => edits.unshift(edit)).replace(INLINE_MAP, (text) => {
@@ -55,6 +65,6 @@ export const hooks = (texts, kit) => ({
   load(url, context, next) {
     const loaded = next(url, context);
     if (!url.endsWith(QUERY) || !loaded.source || !loaded.format?.startsWith('module')) return loaded;
-    return { ...loaded, source: instrumented(String(globals.Buffer.from(loaded.source)), texts) };
+    return { ...loaded, source: instrumented(String(globals.Buffer.from(loaded.source)), loaded.format, texts) };
   },
 });

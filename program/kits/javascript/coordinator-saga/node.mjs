@@ -1,8 +1,8 @@
 // Connects the kit to Node.js.
 import { checker, created } from './check.mjs';
 import { ensure } from './declaration.mjs';
-import { QUERY, hooks } from './loader.mjs';
-import { instrument, isWrapper } from './replace.mjs';
+import { QUERY, hooks, instrumented } from './loader.mjs';
+import { isWrapper } from './replace.mjs';
 import { REAL_IO, intercept } from './undeclared.mjs';
 import { globals } from './values.mjs';
 
@@ -160,9 +160,10 @@ function reload(texts) {
   modules.prototype._compile = function (
     /** @type {string} */ source,
     /** @type {string} */ file,
+    /** @type {string | undefined} */ format,
     /** @type {unknown[]} */ ...rest
   ) {
-    return compile.call(this, isOwn(file) ? instrument(source, texts) : source, file, ...rest);
+    return compile.call(this, isOwn(file) ? instrumented(source, format, texts) : source, file, format, ...rest);
   };
   created.clear();
   return import(`${main}${QUERY}`);

@@ -327,9 +327,12 @@ export class Recorder {
       .filter(({ url }) => this.host.fileOf(url) === file)
       .map(({ line }) => line);
     if (!call) return own[0] ?? 0;
+
+    const words = (/** @type {number} */ line) => lines[line - 1]?.split(/[^\w$]+/) ?? [];
     // The wrapper of a function declaration has a frame on the line of that declaration.
-    if (own.length > 1 && lines[own[0] - 1]?.includes(`function ${call.real.name}(`)) own.shift();
-    return own.find((line) => lines[line - 1]?.split(/[^\w$]+/).includes(call.key)) ?? own[0] ?? 0;
+    const isWrapper = words(own[0]).some((word, at, all) => word === 'function' && all[at + 1] === call.real.name);
+    if (own.length > 1 && isWrapper) own.shift();
+    return own.find((line) => words(line).includes(call.key)) ?? own[0] ?? 0;
   }
 
   /** @param {number} line @param {string} message */

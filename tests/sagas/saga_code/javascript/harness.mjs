@@ -12,7 +12,8 @@ cpSync(join(KITS, 'javascript'), folder, { recursive: true });
 process.on('exit', () => rmSync(folder, { recursive: true }));
 
 const NAMES = ['reserve', 'release', 'charge', 'refund', 'alert'];
-const REAL = "process.getBuiltinModule('fs').writeSync(1, 'A real step ran')";
+/** A statement that makes `run` fail if it is executed. */
+export const REAL = "process.getBuiltinModule('fs').writeSync(1, 'A real step ran')";
 
 /** Returns a program whose function starts on line 1, so that its body starts on line 2. */
 export function program(body, { options = '', prefix = 'async', after = '' } = {}) {
