@@ -62,7 +62,7 @@ fn link(scenario: Scenario, base: &BaseUrl) -> Option<String> {
 fn code_command(file: &str) -> Option<String> {
     let interpreter = match Path::new(file).extension()?.to_str()? {
         "py" => PYTHON,
-        "js" | "mjs" => "node",
+        "js" | "mjs" | "cjs" | "ts" | "mts" | "cts" => "node",
         _ => return None,
     };
     Some(format!("coordinator saga check --exec -- {interpreter} {}", file_argument(file)))

@@ -178,6 +178,7 @@ fn invalid_uses_of_the_exec_flag_are_refused() {
         ("--exec-timeout 0 --exec -- cat recording", "invalid value"),
         ("--exec -- not-installed main.py", "cannot find the command `not-installed`"),
         ("--exec -- shop.py", "try `coordinator saga check --exec -- python3 shop.py`"),
+        ("--exec -- check.mts", "try `coordinator saga check --exec -- node check.mts`"),
     ] {
         saga_in(&folder, &format!("check {arguments}")).is_refused_with(&[&as_suggested(words)]);
     }
