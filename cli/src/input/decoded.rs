@@ -83,4 +83,15 @@ mod tests {
             assert_eq!(Decoded::lossy(original.into()).with_line_ends(edited), expected);
         }
     }
+
+    #[test]
+    fn a_frequent_line_keeps_its_end_among_many_changed_lines() {
+        let text = |word: &str, brace: &str| -> String {
+            let line = |at| if at % 10 == 5 { brace.into() } else { format!("{word} {at}\n") };
+            (0..1000).map(line).collect()
+        };
+
+        let file = Decoded::lossy(text("old", "}\r\n").into());
+        assert_eq!(file.with_line_ends(&text("new", "}\n")), text("new", "}\r\n"));
+    }
 }

@@ -83,7 +83,7 @@ mod linux {
         process::Command,
     };
 
-    use crate::heard::Heard;
+    use crate::heard::{Heard, say};
 
     /// Runs a shell script in which `$0` is the program.
     fn shell(folder: &Path, script: &str) -> Heard {
@@ -105,6 +105,17 @@ mod linux {
             assert_eq!(fs::read_dir(&folder).unwrap().count(), 1, "{command}");
         }
         assert_eq!(fs::read(folder.path().join("old.svg")).unwrap(), b"old");
+    }
+
+    #[test]
+    fn a_folder_may_be_deeper_than_the_limit_on_open_files() {
+        let folder = tempfile::tempdir().unwrap();
+        let deepest = folder.path().join("a/".repeat(100));
+        fs::create_dir_all(&deepest).unwrap();
+        let saga = say(&["saga", "new", "order"]).exits(0).out;
+        fs::write(deepest.join("order.saga.yaml"), saga).unwrap();
+
+        shell(folder.path(), "ulimit -n 32; exec \"$0\" check a").exits(0);
     }
 
     #[test]
