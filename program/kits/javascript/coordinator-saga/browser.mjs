@@ -5,6 +5,13 @@ import { globals } from './values.mjs';
 /** @import { Recorder } from './recorder.mjs' */
 
 /**
+ * @typedef {object} Source
+ * @property {string} text The file as it is written.
+ * @property {string[]} lines Its lines, without the types of TypeScript.
+ * @property {string} [problem] Says why the lines still have their types.
+ */
+
+/**
  * @typedef {object} Host
  * @property {number} stepFailures
  * @property {number} compensationFailures
@@ -18,8 +25,8 @@ import { globals } from './values.mjs';
  * @property {() => Promise<unknown>} settle Waits until no microtask remains and unhandled rejections have been reported.
  * @property {() => boolean} isIdle Returns whether it is certain that no real I/O is in progress.
  * @property {(url: string) => string} fileOf
- * @property {(saga: Function) => { file: string, line: number, lines: string[] }} locate
- * @property {() => Map<string, string>} sources Returns the text of each of the user's files.
+ * @property {(saga: Function) => Source & { file: string, line: number }} locate
+ * @property {() => Map<string, Source>} sources Returns each of the user's files.
  * @property {() => { lines: number[], exits: { line: number, test: string }[] }} [unreached] Returns the lines of the located function that have not run since the last call, and each such `if` branch that acts.
  * @property {(stack: unknown, options: unknown) => { isWanted: boolean, check: (flags: object) => Promise<unknown> }} [checker]
  * @property {(recording: object) => void} print
@@ -30,6 +37,7 @@ const FILE = 'main.mjs';
 /** @param {any} page @returns {Host} */
 export function browserHost(page) {
   let source = String(page.source);
+  const read = () => ({ text: source, lines: source.split('\n') });
   /** @type {Recorder | undefined} */
   let recorder;
   /** @type {((value?: unknown) => void)[]} */
@@ -66,10 +74,10 @@ export function browserHost(page) {
       return {
         file: FILE,
         line: offset < 0 ? 0 : source.slice(0, offset).split('\n').length,
-        lines: source.split('\n'),
+        ...read(),
       };
     },
-    sources: () => new Map([[FILE, source]]),
+    sources: () => new Map([[FILE, read()]]),
     print(recording) {
       recorder = undefined;
       page.print(JSON.stringify(recording));

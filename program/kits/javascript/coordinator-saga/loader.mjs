@@ -1,5 +1,6 @@
 // Module hooks of Node.js that load the user's modules a second time, with the declared functions wrapped.
 import { instrument } from './replace.mjs';
+import { blanked } from './typescript.mjs';
 import { globals } from './values.mjs';
 
 /** Distinguishes the second instance of a module from the first. */
@@ -29,9 +30,7 @@ function shifted(line, column, growth) {
  */
 export function instrumented(written, format, texts) {
   // The text of a function has spaces in place of its types.
-  const { stripTypeScriptTypes } = globals.process.getBuiltinModule('node:module');
-  /** @type {string} */
-  const source = format?.endsWith('typescript') ? stripTypeScriptTypes(written) : written;
+  const source = format?.endsWith('typescript') ? blanked(written) : written;
 
   /** @type {number[][]} */
   const edits = [];

@@ -3,6 +3,7 @@ import { checker, created } from './check.mjs';
 import { ensure } from './declaration.mjs';
 import { QUERY, hooks, instrumented } from './loader.mjs';
 import { isWrapper } from './replace.mjs';
+import { sourceOf } from './typescript.mjs';
 import { REAL_IO, intercept } from './undeclared.mjs';
 import { globals } from './values.mjs';
 
@@ -117,11 +118,14 @@ function unreached() {
   return { lines: [...reached.keys()].filter((line) => !reached.get(line)), exits };
 }
 
+/** @param {string} file */
+const read = (file) => sourceOf(file, fs.readFileSync(file, 'utf8'));
+
 function sources() {
   const own = [...scripts.values()]
     .map(fileOf)
     .filter((file) => !/node_modules|coordinator-saga(\.mjs|[/\\][\w/\\-]+\.mjs)$/.test(file) && fs.existsSync(file));
-  return new Map(own.sort().map((file) => [file, fs.readFileSync(file, 'utf8')]));
+  return new Map(own.sort().map((file) => [file, read(file)]));
 }
 
 /** @param {Function} saga */
@@ -138,7 +142,7 @@ function locate(saga) {
     'tsx hides the source of CommonJS code from an ES module; declare the saga in a .ts file that loads the kit with import(), or compile it with tsc',
   );
   ensure(file, 'the source of the function cannot be found; pass a function that is defined in a file');
-  return { file, line, lines: fs.readFileSync(file, 'utf8').split('\n') };
+  return { file, line, ...read(file) };
 }
 
 /** @param {string[]} texts */

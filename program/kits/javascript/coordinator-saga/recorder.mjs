@@ -328,7 +328,7 @@ export class Recorder {
       .map(({ line }) => line);
     if (!call) return own[0] ?? 0;
 
-    const words = (/** @type {number} */ line) => lines[line - 1]?.split(/[^\w$]+/) ?? [];
+    const words = (/** @type {number} */ line) => lines[line - 1]?.split(/[^\p{ID_Continue}$]+/u) ?? [];
     // The wrapper of a function declaration has a frame on the line of that declaration.
     const isWrapper = words(own[0]).some((word, at, all) => word === 'function' && all[at + 1] === call.real.name);
     if (own.length > 1 && isWrapper) own.shift();

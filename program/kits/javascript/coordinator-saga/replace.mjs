@@ -6,8 +6,8 @@ import { globals } from './values.mjs';
 /** @import { Declared } from './declaration.mjs' */
 
 const HOOKS = 'globalThis.coordinatorSagaHooks';
-const NAMED = /^(?:async\s+)?function\b\s*([\w$]+)\s*\(/;
-const METHOD = /^(?!(?:async\s*)?(?:function\b|\())(?:async\s+)?[\w$]+\s*\(/;
+const NAMED = /^(?:async\s+)?function\b\s*([\p{ID_Continue}$]+)\s*\(/u;
+const METHOD = /^(?!(?:async\s*)?(?:function\b|\())(?:async\s+)?[\p{ID_Continue}$]+\s*\(/u;
 
 /** @type {Map<Function, (args: unknown[]) => unknown>} */
 const replacements = new Map();

@@ -12,14 +12,16 @@ const MAX_FIELD_DEPTH = 8;
 /** The names of fields on which code usually branches. */
 const STATUS =
   /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
+/** The characters of a name, for a character class. */
+const NAME = String.raw`\w$\u00aa-\ufefe`;
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
 const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
 
 /** Returns whether code compares an operand, other than with null, or looks it up in a table. @param {string} code @param {string} operand A pattern. */
 function compares(code, operand) {
   const left = String.raw`${operand}\s*${OPERATOR}(?!\s*(?:null|undefined)\b)`;
-  const right = String.raw`(?:${OPERATOR}|['"] in |(?:\bswitch|\.includes|\.has|\.test)\s*\()\s*${operand}(?![\w$.]|\?\.)`;
-  const index = String.raw`[\w)]\[${operand}(?<![iI]d)\](?!\s*=[^=])`;
+  const right = String.raw`(?:${OPERATOR}|['"] in |(?:\bswitch|\.includes|\.has|\.test)\s*\()\s*${operand}(?![${NAME}.]|\?\.)`;
+  const index = String.raw`[${NAME})]\[${operand}(?<![iI]d)\](?!\s*=[^=])`;
   return new RegExp(`${left}|${right}|${index}`).test(code.replace(/(^|\s)\/\/.*/, ''));
 }
 
@@ -88,8 +90,13 @@ export class Samples {
     const part = this.#parts.get(path) ?? { path, name, fields, lines: new Set(), hasFields: false };
     this.#parts.set(path, part);
     part.lines.add(line);
-    const texts = framesOf(stack).map((it) => this.sources.get(recorder.host.fileOf(it.url))?.split('\n')[it.line - 1]);
-    const text = texts.find(Boolean) ?? recorder.place.lines[line - 1] ?? '';
+
+    const frames = framesOf(stack).map((it) => ({ ...it, source: this.sources.get(recorder.host.fileOf(it.url)) }));
+    const reader = frames.find((it) => it.source?.lines[it.line - 1]);
+    const text = reader?.source?.lines[reader.line - 1] ?? recorder.place.lines[line - 1] ?? '';
+    const unreadable = reader?.source?.problem ?? recorder.place.problem;
+    if (unreadable) recorder.problem(line, unreadable);
+
     const variable = this.#variable(part, line);
     const isTested = STATUS.test(field ?? '') || compares(text, this.#operand(part));
     const tested = isTested ? line : variable && this.#lineAfter(line, (it) => compares(it, variable));
@@ -102,21 +109,21 @@ export class Samples {
 
   /** Returns a pattern for the expression that yields a part. @param {Part} part */
   #operand({ name, fields }) {
-    const call = String.raw`(?:await )?[\w$.]*\b${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}\([^()]*\)`;
+    const call = String.raw`(?:await )?[${NAME}.]*(?<![${NAME}])${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}\([^()]*\)`;
     return fields.length > 0
-      ? String.raw`(?:[\w$.?]*|\(${call}\)[\w$.?]*)\.${escaped(String(fields.at(-1)))}`
+      ? String.raw`(?:[${NAME}.?]*|\(${call}\)[${NAME}.?]*)\.${escaped(String(fields.at(-1)))}`
       : String.raw`(?:${call}|\(${call}\))`;
   }
 
   /** Returns a pattern for the variable to which a line assigns a part, if it does. @param {Part} part @param {number} line */
   #variable(part, line) {
-    const assigned = String.raw`([\w$]+)\s*=\s*${this.#operand(part)}\s*(?:;|$)`;
-    const destructured = String.raw`[{,]\s*(?=${escaped(part.fields.at(-1) ?? '=')}\b)(?:[\w$]+:\s*)?([\w$]+)[^=;]*\}\s*=[^=>]`;
+    const assigned = String.raw`([${NAME}]+)\s*=\s*${this.#operand(part)}\s*(?:;|$)`;
+    const destructured = String.raw`[{,]\s*(?=${escaped(part.fields.at(-1) ?? '=')}(?![${NAME}]))(?:[${NAME}]+:\s*)?([${NAME}]+)[^=;]*\}\s*=[^=>]`;
     const name = new RegExp(`${assigned}|${destructured}`)
       .exec(this.recorder.place.lines[line - 1] ?? '')
       ?.slice(1)
       .find(Boolean);
-    return name && String.raw`(?<![\w$.])${escaped(name)}`;
+    return name && String.raw`(?<![${NAME}.])${escaped(name)}`;
   }
 
   /** Returns the first line that passes a test, from this one to the end of its top-level block, or 0. @param {number} line @param {(text: string) => boolean} test */
@@ -136,7 +143,9 @@ export class Samples {
 
   /** Returns the values that take the place of a placeholder in replays. */
   alternatives() {
-    const all = [this.code, ...this.recorder.place.lines, ...this.sources.values()].join('\n');
+    const sources = [this.recorder.place, ...this.sources.values()];
+    // Enums and types also name constants, and an annotation hides that of a variable.
+    const all = [this.code, ...sources.flatMap(({ text, lines }) => [text, ...lines])].join('\n');
     const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\()?\[`);
     const literals = [...new Set([...literalsIn(all, '==|!=|case'), ...constants])].slice(0, MAX_LITERALS);
     // A result that is spread into another object has no field that is read.
@@ -171,7 +180,7 @@ export class Samples {
         if (/^(_?id)?$/.test(fields.at(-1) ?? '') || Math.min(...lines) > line) continue;
         const names = [escaped(String(fields.at(-1)))];
         const depends = (/** @type {string} */ text) =>
-          new RegExp(String.raw`(?<![\w$])(${names.join('|')})(?![\w$])`).test(text);
+          new RegExp(String.raw`(?<![${NAME}])(${names.join('|')})(?![${NAME}])`).test(text);
         for (const text of place.lines.slice(Math.min(...lines) - 1, line)) {
           for (const [, name, value] of text.matchAll(
             /([\w$]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)/g,

@@ -60,6 +60,7 @@ CASES = [
     ("temporal-success-after-handover.py", DEFECT, "(pay,", "ignored-failure"),
     ("temporal-tests-clock.py", INCONCLUSIVE, "> deadline", "depends on the time"),
     ("temporal-tests-result.py", INCONCLUSIVE, "(approve,", "tests the result of `approve`"),
+    ("typescript-tests-result.mts", INCONCLUSIVE, "debt !== limit", "the result of `shop.owed`"),
     ("undeclared-call.py", INCONCLUSIVE, "db.execute(", "does I/O but is not declared"),
     ("undo-adds-money.py", INCONCLUSIVE, "credit(", "after `debit` was refused"),
     ("undo-has-other-amount.py", INCONCLUSIVE, "credit(", "another amount than `debit`"),
@@ -118,7 +119,7 @@ class Cases(unittest.TestCase):
             source = Path(path).read_text(encoding="utf-8").replace("steps={", f"{options}, steps={{")
             path = str(Path(path).with_stem(f"{Path(path).stem}-{abs(hash(options))}"))
             Path(path).write_text(source.replace("import Saga", "import Saga, finding"), encoding="utf-8")
-        command = ["node" if name.endswith(".mjs") else sys.executable, Path(path).name, *args]
+        command = ["node" if name.endswith((".mjs", ".mts")) else sys.executable, Path(path).name, *args]
         if name.startswith("temporal"):
             # Importing the SDK takes longer than a check, so these programs share this process.
             with open(f"{path}.json", "w", encoding="utf-8") as file, contextlib.redirect_stdout(file):

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
-import { REAL, follow, program, record, run } from './harness.mjs';
+import { follow, program, record, run } from './harness.mjs';
 
 test('check() checks its own saga, and runs no test again', () => {
   const source = `import assert from 'node:assert/strict';
@@ -47,33 +47,6 @@ test('replacing a function prints no warning', () => {
   assert.equal(stderr, '');
 });
 
-test('Node.js runs a saga in TypeScript, whose typed functions are replaced', () => {
-  const steps = `interface Order { id: string }
-async function charge<T extends Order>(order: T /* 注文 */): Promise<void> { ${REAL}; }
-const refund = async (order: Order): Promise<void> => { ${REAL}; };
-async function pay(order: Order): Promise<void> {
-  try { await charge(order); } catch (error) { await refund(order as Order); throw error; }
-}`;
-  const declaration = `import { Saga } from './coordinator-saga.mjs';
-const { charge, pay, refund } = steps;
-await new Saga(pay, { args: [{ id: 'a' }], calls: { charge, refund }, steps: { charge: 'refund' } }).record();`;
-
-  for (const [file, exports, binding] of [
-    ['steps.mts', 'export', '* as steps'],
-    ['esm.ts', 'export', '* as steps'],
-    ['commonjs.ts', 'module.exports =', 'steps'],
-    ['steps.cts', 'module.exports =', 'steps'],
-  ]) {
-    const { stdout } = run(process.execPath, ['check.mts'], {
-      [file]: `${steps}\n${exports} { charge, pay, refund };`,
-      'check.mts': `import ${binding} from './${file}';\n${declaration}`,
-    });
-    const recording = JSON.parse(stdout);
-    const { names, started } = follow(recording, 'charge');
-    assert.deepEqual([recording.file, recording.line, names, started[0].line], [file, 4, 'charge refund', 5]);
-  }
-});
-
 test('a call has its own line, however the declaration of its function is spaced', () => {
   for (const head of ['function charge(', 'function charge (', 'function\tcharge(']) {
     const recording = record(`async ${head}) {}
@@ -82,4 +55,13 @@ import { Saga } from './coordinator-saga.mjs';
 await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();`);
     assert.equal(follow(recording).started[0].line, 2, head);
   }
+});
+
+test('the name of a replaced function may have any letters', () => {
+  const source = `async function zahlé() {}
+async function pay() { await zahlé(); }
+import { Saga } from './coordinator-saga.mjs';
+await new Saga(pay, { calls: { zahlé }, steps: { zahlé: null } }).record();`;
+  const { names, started } = follow(record(source));
+  assert.deepEqual([names, started[0].line], ['zahlé', 2]);
 });

@@ -31,3 +31,11 @@ test('reading the status of a placeholder is a problem, and reading another fiel
   assert.deepEqual(other.problems, []);
   assert.match(String(other.notes), /assumed to have every field/);
 });
+
+test('the variable that holds a compared placeholder may have any letters', () => {
+  const { problems } = record(program('const 金额 = await charge(order);\nif (金额 === order.amount) return;'));
+  assert.deepEqual(
+    problems.map(({ line }) => line),
+    [3],
+  );
+});
