@@ -5,19 +5,9 @@
 use coordinator_protocols::protocol::Setup;
 use coordinator_worker::messages::Checked;
 
-/// Replaces each word of `text` that is the short name of a process with its display name.
-pub(crate) fn in_text(text: &str, setup: &Setup) -> String {
-    let ends_word = |it: char| !it.is_alphanumeric() && it != '-' && it != '_';
-    let mut renamed = String::new();
-    for piece in text.split_inclusive(ends_word) {
-        let (word, rest) = piece.split_at(piece.trim_end_matches(ends_word).len());
-        let process = setup.ids().find(|id| setup.name(*id) == word);
-        renamed.extend([process.map_or(word, |id| setup.display_name(id)), rest]);
-    }
-    renamed
-}
+use crate::run::model::labels::with_display_names;
 
-/// Like [`in_text`], but keeps code in backticks and quotations, such as a program's error message.
+/// Like [`with_display_names`], but keeps code in backticks and quotations, such as a program's error message.
 pub(crate) fn in_prose(text: &str, setup: &Setup) -> String {
     let mut renamed = String::new();
     let mut rest = text;
@@ -27,11 +17,11 @@ pub(crate) fn in_prose(text: &str, setup: &Setup) -> String {
         let (literal, after) =
             opening.split_at(end.map_or(opening.len(), |(at, _)| at + closing.len_utf8()));
 
-        renamed += &in_text(prose, setup);
+        renamed += &with_display_names(setup, prose);
         renamed += literal;
         rest = after;
     }
-    renamed + &in_text(rest, setup)
+    renamed + &with_display_names(setup, rest)
 }
 
 /// Returns the result of a check with display names in its explanations and notes.
@@ -40,7 +30,7 @@ pub(crate) fn in_result(checked: &Checked, setup: &Setup) -> Checked {
     let reasons = checked.properties.iter_mut().filter_map(|it| it.why.as_mut());
     let notes = checked.notes.iter_mut().map(|it| &mut it.sentence);
     for text in reasons.chain(notes).chain(&mut checked.report.why) {
-        *text = in_text(text, setup);
+        *text = with_display_names(setup, text);
     }
     checked
 }
@@ -58,15 +48,6 @@ mod tests {
         assert_eq!(
             in_prose("C forced `p1`, told p1 and raised “no `p2`” at p2: `C", &trace.setup),
             "Checkout forced `p1`, told Inventory and raised “no `p2`” at Payment: `C"
-        );
-    }
-
-    #[test]
-    fn only_whole_words_are_renamed() {
-        let trace = simulate(&first_run()).with_shop_names();
-        assert_eq!(
-            in_text("C's COMMIT reached p1, but not “p2” or p12 in PRE-C (AC1).", &trace.setup),
-            "Checkout's COMMIT reached Inventory, but not “Payment” or p12 in PRE-C (AC1)."
         );
     }
 }

@@ -66,7 +66,7 @@ pub(crate) fn outcome(
                     } }
                 </h2>
                 { scope(&search.state) }
-                { smaller_cases(&search.state.cases, true, &runs(dispatch)) }
+                { smaller_cases(&search.state.named_cases(), true, &runs(dispatch)) }
                 { smaller.map(|case| offer(search, case)) }
                 { figures(&so_far.unwrap_or_default()) }
                 <p class="about">{ "These counters cover only the current search. They reset when the checker switches to another search method or problem size." }</p>
@@ -76,7 +76,7 @@ pub(crate) fn outcome(
             <>
                 { answer("wrong", Icon::Warning, "The check could not run") }
                 <p role="alert">{ labels::sentence(why) }</p>
-                { smaller_cases(&search.state.cases, false, &runs(dispatch)) }
+                { smaller_cases(&search.state.named_cases(), false, &runs(dispatch)) }
             </>
         },
         Stage::Done(checked) => html! {
@@ -184,7 +184,7 @@ fn done(
             }
             { scope(&search.state) }
             { notes(checked, dispatch) }
-            { smaller_cases(&search.state.cases, false, &runs) }
+            { smaller_cases(&search.state.named_cases(), false, &runs) }
             { smaller.map(|case| offer(search, case)) }
             if let Some(link) = &report.link {
                 { witness(search, checked, link, table, dispatch) }

@@ -21,7 +21,7 @@ use crate::{
     editor::{
         check_form::{grade_progress, on_submit, start_button},
         completion::{Completion, lesson_link, onward},
-        dispatching, names, on,
+        dispatching, on,
         task::use_hints,
         verdict::answer,
         versions::summary,
@@ -29,7 +29,7 @@ use crate::{
     hooks::use_job::JobHandle,
     platform::{focus, progress},
     routes,
-    run::model::job::Progress,
+    run::model::{job::Progress, labels},
     widgets::{
         controls::icon::{Icon, IconButton, icon},
         rich_text::rich,
@@ -182,7 +182,7 @@ fn result(state: &Store, stage: &Stage, judged: &Judged) -> Html {
     html! {
         <>
             { answer("found", Icon::Warning, "A check failed.", show(state, failure.run.as_ref())) }
-            <p>{ names::in_text(&failure.why, &state.run.run.trace.setup) }</p>
+            <p>{ labels::with_display_names(&state.run.run.trace.setup, &failure.why) }</p>
             if let Some(mistake) = mistake {
                 <p><strong>{ "Why: " }</strong>{ rich(&mistake.why) }</p>
             }
@@ -237,7 +237,7 @@ fn still_violated(state: &State) -> Option<String> {
          different properties, different faults or a different number of participants.",
         property.name,
         property.id,
-        names::in_text(&property.why, &trace.setup)
+        labels::with_display_names(&trace.setup, &property.why)
     ))
 }
 

@@ -19,13 +19,12 @@ use crate::{
     editor::{
         defaults::first_search,
         frame::Command,
-        names,
         saved::{SavedDocument, Storage},
         shown_at::shown_at,
     },
     routes::lab::{self, CheckSetup, Opened, SourceKind},
     run::{
-        model::system::Change,
+        model::{labels, system::Change},
         store::{Action as RunAction, Acts, State as RunState},
     },
 };
@@ -247,7 +246,7 @@ impl State {
         run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
         run.furthest = run.cursor;
 
-        let lost = lost.map(|it| names::in_text(&it, &before.run.trace.setup));
+        let lost = lost.map(|it| labels::with_display_names(&before.run.trace.setup, &it));
         self.run = Rc::new(run);
         self.notice = lost.map(Into::into).or_else(|| self.notice.take());
     }

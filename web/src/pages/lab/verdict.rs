@@ -1,5 +1,6 @@
 //! The verdict of the Lab's check, with its counterexamples.
 
+use coordinator_engine::scenario::Link;
 use coordinator_worker::messages::Reply;
 use yew::prelude::*;
 
@@ -17,7 +18,7 @@ use crate::{
     hooks::use_job::JobHandle,
     platform::media::reduced_motion,
     routes::lab,
-    run::store::Action as RunAction,
+    run::{model::check_names, store::Action as RunAction},
     widgets::{
         check_notes::notes_below_headline,
         smaller_cases::smaller_cases,
@@ -52,7 +53,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
             </div>
             // Outside the live region, which would read out every cell.
             if request.is_some() {
-                { smaller_cases(&job.job.cases, job.job.is_running(), &runs) }
+                { smaller_cases(&check_names::of_cases(&job.job.cases, Link::parse), job.job.is_running(), &runs) }
             }
             if let Some(checked) = checked {
                 { notes_below_headline(checked, &runs) }

@@ -21,6 +21,7 @@ use crate::{
         runner::{Error, Owner},
         solutions,
     },
+    run::model::check_names,
 };
 
 /// The result of checking a solution.
@@ -166,7 +167,7 @@ pub(super) async fn check(
     // The page lacks the query, but a report lists properties only if its goal is about them.
     let is_about_properties = !report.check.properties.is_empty();
     let verdict = report.verdict_of_result(is_about_properties, false);
-    let cases = report.check.smaller_cases.clone();
+    let cases = check_names::of_cases(&report.check.smaller_cases, parse);
     let figures = Figures::of_states(report.check.search.states);
     let checked = Checked::new(report, verdict, figures);
     Ok(CheckResult { settings, size: program.size, checked, cases })

@@ -1,7 +1,11 @@
-//! Rewrites the result of a built-in protocol's check with the names of its picture, such as
-//! Inventory for `p1`.
+//! Rewrites the result of a check with the names of its picture, such as Inventory for `p1`.
 
-use coordinator_engine::{explore::Goal, scenario::Scenario, simulate::simulate};
+use coordinator_engine::{
+    explore::Goal,
+    scenario::{Link, Scenario},
+    simulate::simulate,
+};
+use coordinator_explain::report::CaseReport;
 use coordinator_protocols::protocol::Setup;
 use coordinator_worker::messages::Checked;
 
@@ -32,4 +36,48 @@ pub(crate) fn with_display_names(checked: &Checked, setup: &Setup) -> Checked {
     }
 
     checked
+}
+
+/// Returns the smaller cases, each with the names that its own run shows. `parse` is the page's
+/// parser of links.
+pub(crate) fn of_cases<E>(
+    cases: &[CaseReport],
+    parse: fn(&str) -> Result<Link, E>,
+) -> Vec<CaseReport> {
+    let mut cases = cases.to_vec();
+    for case in &mut cases {
+        if let Some(why) = &mut case.why
+            && let Some(Ok(link)) = case.link.as_deref().map(parse)
+        {
+            let trace = simulate(&link.scenario).with_shop_names();
+            *why = labels::with_display_names(&trace.setup, why);
+        }
+    }
+
+    cases
+}
+
+#[cfg(test)]
+mod tests {
+    use coordinator_engine::scenario::first_run;
+    use coordinator_explain::report::SearchResult;
+
+    use super::*;
+
+    #[test]
+    fn a_smaller_case_has_the_names_of_its_run() {
+        let why = |link| {
+            let case = CaseReport {
+                size: "3 participants".into(),
+                result: SearchResult::Found,
+                sentence: "A process can be blocked.".into(),
+                why: Some("p1 waits for C.".into()),
+                link,
+            };
+            of_cases(&[case], Link::parse).remove(0).why.unwrap()
+        };
+
+        assert_eq!(why(Link::new(first_run()).shareable()), "Inventory waits for Checkout.");
+        assert_eq!(why(None), "p1 waits for C.");
+    }
 }

@@ -26,7 +26,7 @@ pub(crate) fn names(setup: &Setup, set: ProcessSet) -> String {
 /// Replaces each word of a generated sentence that is the short name of a process with its display
 /// name.
 pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
-    let is_separator = |character: char| !character.is_alphanumeric();
+    let is_separator = |it: char| !it.is_alphanumeric() && !matches!(it, '-' | '_');
     let mut renamed = String::new();
 
     for piece in sentence.split_inclusive(is_separator) {
@@ -230,8 +230,11 @@ mod tests {
     fn only_whole_short_names_become_display_names() {
         let run = crate::run::model::run::Run::first();
         assert_eq!(
-            with_display_names(&run.trace.setup, "C's “COMMIT” is for p1, not C1, p12 (AC1) or p2"),
-            "Checkout's “COMMIT” is for Inventory, not C1, p12 (AC1) or Payment"
+            with_display_names(
+                &run.trace.setup,
+                "C's “COMMIT” is for p1, not C1, p12 (AC1) or “p2” in PRE-C or C_1"
+            ),
+            "Checkout's “COMMIT” is for Inventory, not C1, p12 (AC1) or “Payment” in PRE-C or C_1"
         );
     }
 

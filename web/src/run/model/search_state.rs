@@ -116,6 +116,11 @@ impl SearchState {
         }
     }
 
+    /// Returns the smaller cases with the names that their runs show.
+    pub(crate) fn named_cases(&self) -> Vec<CaseReport> {
+        check_names::of_cases(&self.cases, link::parse)
+    }
+
     /// Returns whether the result applies only to the smaller case. A run found with crashes
     /// between inputs is also valid for the original query.
     pub(crate) fn holds_for_less(&self) -> bool {
