@@ -3,6 +3,7 @@
 pub mod golden;
 mod methods;
 pub mod reference;
+pub mod templates;
 
 use coordinator_engine::{
     registry::ProtocolId,

@@ -8,8 +8,7 @@ use coordinator_engine::{
     scenario::{Draft, Scenario},
     simulate::simulate,
 };
-
-use crate::program::{changed, program, source};
+use coordinator_tests::templates::{changed, program, source};
 
 fn scenario(template: &str, changes: &[(&str, &str)]) -> Scenario {
     Draft::of_program(&program(&changed(source(template), changes)), 2)

@@ -19,8 +19,7 @@ use coordinator_explain::{
     report::{CheckReport, SearchResult},
 };
 use coordinator_tests::library;
-
-use crate::program::{program, source};
+use coordinator_tests::templates::{program, source};
 
 fn two_phase(participants: u8) -> Scenario {
     Draft::new(ProtocolId::named("2pc").expect("it exists"), participants).build().expect("valid")

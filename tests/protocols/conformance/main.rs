@@ -1,16 +1,11 @@
-//! Tests that the protocols, the checker and the explanations agree with the literature and with the simulated runs.
+//! Tests that the protocols and the checker agree with the literature and with the simulated runs.
 
 mod abstractions;
-mod advice;
 mod anomalies;
 mod broadcast_order;
-mod captions;
-mod cause;
-mod conclusion;
 mod contract;
 mod cost;
 mod custom;
-mod decisive_acts;
 mod disk;
 mod endless;
 mod examples;
@@ -21,7 +16,6 @@ mod job;
 mod mistakes;
 mod model;
 mod monitor;
-mod omissions;
 mod production;
 mod program;
 mod protocol;
@@ -33,11 +27,9 @@ mod schedule;
 #[path = "../../oracles/second_opinion/lib.rs"]
 #[cfg_attr(playground, allow(dead_code, reason = "most of its users are left to the gate"))]
 mod second_opinion;
-mod story;
 mod templates;
 mod timer_lengths;
 mod trusted;
 mod verdict_table;
 mod vocabulary;
-mod waiting;
 mod writes;

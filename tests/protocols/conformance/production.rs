@@ -8,11 +8,9 @@ use coordinator_engine::{
     simulate::simulate,
 };
 use coordinator_protocols::protocol::Convention;
+use coordinator_tests::templates::{program, source};
 
-use crate::{
-    program::{program, source},
-    templates::{CRASH, LOSS, found},
-};
+use crate::templates::{CRASH, LOSS, found};
 
 const CORRECT: [&str; 2] = ["percolator", "parallel-commits"];
 

@@ -6,7 +6,6 @@ use coordinator_engine::{
         Budget, Goal, Query, QueryResult, Timing, explore,
         fault_matrix::{FaultClass, ROWS, Row},
     },
-    program::Program,
     registry::{ProtocolId, scripted::Scripted},
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
@@ -16,17 +15,10 @@ use coordinator_protocols::{
     protocol::WorkOutcome::{self, Done, Refused},
     two_phase::TwoPhase,
 };
+use coordinator_tests::templates::{changed, program, source};
 use stateright::Checker;
 
 use crate::second_opinion::{Checkable, worlds::Worlds};
-
-pub(crate) fn source(id: &str) -> &'static str {
-    TEMPLATES.iter().find(|template| template.id == id).expect("it is a template").source
-}
-
-pub(crate) fn program(source: &str) -> Program {
-    Program::parse(source).unwrap_or_else(|errors| panic!("{errors:?}\n{source}"))
-}
 
 /// Returns whether a run was found, and the property that it violates, if any.
 fn answer(query: &Query) -> (bool, Option<&'static str>) {
@@ -127,13 +119,6 @@ fn states(model: impl Checkable) -> usize {
 }
 
 /// A text with some of it replaced.
-pub(crate) fn changed(text: &str, changes: &[(&str, &str)]) -> String {
-    changes.iter().fold(text.to_owned(), |text, (old, new)| {
-        assert!(text.contains(old), "the template has no `{old}` any more");
-        text.replace(old, new)
-    })
-}
-
 /// A mistake of the catalogue, made in the text of a template.
 struct Mistake {
     name: &'static str,

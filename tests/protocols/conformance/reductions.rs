@@ -9,9 +9,8 @@ use coordinator_engine::{
     fault::FaultKind,
     scenario::{Draft, Scenario},
 };
+use coordinator_tests::templates::{changed, program, source};
 use coordinator_tests::{draft, explore_with};
-
-use crate::program::{changed, program, source};
 
 /// Returns two-phase commit for two participants, as a Lab program with some changes.
 fn two_phase(changes: &[(&str, &str)]) -> Scenario {

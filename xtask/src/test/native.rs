@@ -16,8 +16,14 @@ use selection::{Group, INTERPRETED, List, PROPERTIES, REGRESSION};
 use target::{Settings, Target, Test};
 
 /// The targets of the first level, within [`Build::Quick`].
-const PLAYGROUND: [&str; 5] =
-    ["--lib", "--test=scenarios", "--test=links", "--test=conformance", "--test=properties"];
+const PLAYGROUND: [&str; 6] = [
+    "--lib",
+    "--test=scenarios",
+    "--test=links",
+    "--test=conformance",
+    "--test=explanations",
+    "--test=properties",
+];
 /// Running one target at a time would leave cores idle while its longest test finishes.
 const CONCURRENT_TARGETS: usize = 2;
 /// The targets that start first, so that none of them runs alone at the end.

@@ -11,8 +11,7 @@ use coordinator_engine::{
 use coordinator_explain::story::{AdvisedExplanation, Explanation, SourceMarkKind};
 use coordinator_protocols::protocol::{FactValue, ProcessId, WorkOutcome};
 use coordinator_tests::library;
-
-use crate::program::{program, source};
+use coordinator_tests::templates::{program, source};
 
 const COORDINATOR: ProcessId = ProcessId(0);
 

@@ -3,8 +3,7 @@
 use coordinator_engine::{scenario::Draft, simulate::simulate};
 use coordinator_explain::story::Explanation;
 use coordinator_protocols::protocol::WorkOutcome;
-
-use crate::program::{changed, program, source};
+use coordinator_tests::templates::{changed, program, source};
 
 #[test]
 fn a_caption_reports_the_coordinators_decision_even_if_a_vote_message_is_named_abort() {
