@@ -114,11 +114,15 @@ fn run(
 
 /// The crates of the core that have unit tests.
 const CORE: [&str; 3] = ["protocols", "engine", "explain"];
+/// The integration tests of those crates.
+const CORE_INTEGRATION: [&str; 1] = ["--test=explanations"];
 
 fn compile_all(environment: &Environment) -> Result<Vec<Target>> {
     let mut cargo = Build::Optimised.cargo(environment, "test")?;
     cargo.args(CORE.map(|name| format!("--exclude=coordinator-{name}")));
     let mut targets = Target::compile(cargo.arg("--tests"))?;
+    let mut cargo = Build::Optimised.cargo(environment, "test")?;
+    targets.extend(Target::compile(cargo.args(CORE_INTEGRATION))?);
     targets.extend(Target::compile(&mut core_tests(environment)?)?);
 
     targets.retain(|target| target.name != TIDY);
@@ -126,8 +130,7 @@ fn compile_all(environment: &Environment) -> Result<Vec<Target>> {
     Ok(targets)
 }
 
-/// Selects the core's own tests, which are all unit tests. Optimising the core again for them would take far longer
-/// than they run.
+/// Selects the core's unit tests. Optimising the core again for them would take far longer than they run.
 fn core_tests(environment: &Environment) -> Result<Command> {
     let mut cargo = environment.own("cargo")?;
     cargo.args(["test", "--locked", "--lib", "--all-features"]);
@@ -136,4 +139,24 @@ fn core_tests(environment: &Environment) -> Result<Command> {
         cargo.arg(format!("--config=profile.dev.package.coordinator-{package}.opt-level=0"));
     }
     Ok(cargo)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::files::root;
+
+    #[test]
+    fn every_integration_test_of_the_core_is_compiled() {
+        let folders = CORE.map(|name| root().join("core").join(name).join("tests"));
+        let entries =
+            folders.iter().filter(|it| it.exists()).flat_map(|it| fs::read_dir(it).unwrap());
+        let flag =
+            |entry: fs::DirEntry| format!("--test={}", entry.path().file_stem().unwrap().display());
+
+        let flags: Vec<_> = entries.map(|entry| flag(entry.unwrap())).collect();
+        assert_eq!(flags, CORE_INTEGRATION);
+    }
 }
