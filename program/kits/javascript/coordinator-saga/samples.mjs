@@ -1,5 +1,5 @@
 // Supplies placeholders for the results that are not declared, and finds the other values that the code may expect.
-import { framesOf, placeholder } from './values.mjs';
+import { NAME, framesOf, placeholder } from './values.mjs';
 
 /** @import { Call, Execution } from './execution.mjs' */
 /** @import { Recorder } from './recorder.mjs' */
@@ -12,10 +12,10 @@ const MAX_FIELD_DEPTH = 8;
 /** The names of fields on which code usually branches. */
 const STATUS =
   /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
-/** The characters of a name, for a character class. */
-const NAME = String.raw`\w$\u00aa-\ufefe`;
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
 const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
+/** Captures a variable, and the value that it receives or stores, unless that value is awaited. */
+const ASSIGNMENT = new RegExp(String.raw`([${NAME}]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)`, 'g');
 
 /** Returns whether code compares an operand, other than with null, or looks it up in a table. @param {string} code @param {string} operand A pattern. */
 function compares(code, operand) {
@@ -144,7 +144,7 @@ export class Samples {
   /** Returns the values that take the place of a placeholder in replays. */
   alternatives() {
     const sources = [this.recorder.place, ...this.sources.values()];
-    // Enums and types also name constants, and an annotation hides that of a variable.
+    // The written text has the constants of enums and types, and the lines show those that follow an annotation.
     const all = [this.code, ...sources.flatMap(({ text, lines }) => [text, ...lines])].join('\n');
     const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\()?\[`);
     const literals = [...new Set([...literalsIn(all, '==|!=|case'), ...constants])].slice(0, MAX_LITERALS);
@@ -182,10 +182,7 @@ export class Samples {
         const depends = (/** @type {string} */ text) =>
           new RegExp(String.raw`(?<![${NAME}])(${names.join('|')})(?![${NAME}])`).test(text);
         for (const text of place.lines.slice(Math.min(...lines) - 1, line)) {
-          for (const [, name, value] of text.matchAll(
-            /([\w$]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)/g,
-          ))
-            if (depends(value)) names.push(escaped(name));
+          for (const [, name, value] of text.matchAll(ASSIGNMENT)) if (depends(value)) names.push(escaped(name));
         }
         if (depends(test)) return { line, message: `no run takes this branch, and ${this.problem(path).message}` };
       }
@@ -200,7 +197,8 @@ export class Samples {
     const lines = [...part.lines];
     const variable = this.#variable(part, lines[0]);
     const later =
-      variable && this.#lineAfter(lines[0], (text) => isTest(text) && new RegExp(`${variable}\\b`).test(text));
+      variable &&
+      this.#lineAfter(lines[0], (text) => isTest(text) && new RegExp(`${variable}(?![${NAME}])`).test(text));
     const line = later || (lines.find((it) => isTest(this.recorder.place.lines[it - 1])) ?? lines[0]);
     const subject = `${part.fields.length > 0 ? `\`${part.fields.join('.')}\` of ` : ''}the result of \`${part.name}\``;
     return {

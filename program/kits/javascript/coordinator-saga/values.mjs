@@ -2,6 +2,8 @@
 
 /** The kit runs in Node.js and in browsers, so it uses the types of neither. */
 export const globals = /** @type {any} */ (globalThis);
+/** The characters of a name, for a character class. */
+export const NAME = String.raw`\w$\u00aa-\ufefe`;
 
 const MAX_DEPTH = 12;
 /** The limits on the depth of a recorded value, and on the length of a text in it. */

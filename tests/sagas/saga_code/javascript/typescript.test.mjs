@@ -42,8 +42,8 @@ await new Saga(pay, { args: [{ id: 'a' }], calls: { charge, refund }, steps: { c
 });
 
 /** Returns the problems of a saga that Node.js runs as TypeScript. */
-function problemsOf(body) {
-  const { stdout } = run(process.execPath, ['main.mts'], { 'main.mts': program(body) });
+function problemsOf(body, start = '') {
+  const { stdout } = run(process.execPath, ['main.mts'], { 'main.mts': start + program(body) });
   return JSON.parse(stdout).problems;
 }
 
@@ -68,6 +68,23 @@ test('no type hides the comparison of an undeclared result', () => {
   assert.deepEqual(problemsOf('const paid: Receipt<string> = await charge(order);\nawait reserve(paid!.id);'), []);
 });
 
+test('no parentheses, line break in a type or byte order mark hides a comparison', () => {
+  const paid = 'const paid = await charge(order);\n';
+  for (const [body, start] of [
+    [`${paid}return (paid as number) !== order.amount;`],
+    [`${paid}return ((paid as unknown) as number) !== order.amount;`],
+    [`${paid}return order.amount !== (paid?.total as number);`],
+    ['const 金额 = await charge(order);\nreturn (金额 as number) !== order.amount;'],
+    ['return order.amount !== ((await charge(order)) as Receipt).total;'],
+    ['const { total }: {\n  total: number;\n} = await charge(order);\nreturn total !== order.amount;'],
+    ['const paid = await charge<{\r\n  total: number;\r\n}>(order);\r\nreturn paid !== order.amount;'],
+    [`${paid}return paid !== order.amount;`, '\ufeff'],
+  ]) {
+    const lines = problemsOf(body, start).map(({ line }) => line);
+    assert.deepEqual(lines, [body.split('\n').length + 1], body);
+  }
+});
+
 /** Returns the problems of a compiled saga. Its source is `typed`, followed by `rest`, on the same lines. */
 function compiledProblemsOf(typed, rest) {
   const compiled = program('const paid = await charge(order);\nif (paid === order.amount) return;');
@@ -85,7 +102,18 @@ test('the source of a compiled saga may have enums and parameter properties', ()
 enum Size {
   Small,
 }
-class Shop { constructor(private readonly name: string, @Inject() protected size: Size) {} }`;
+/** A comment. */ enum Colour {}
+declare global {
+  enum Shape { Round }
+}
+const isError = (override: unknown) => override instanceof Error;
+class Shop {
+  constructor(
+    // A comment.
+    private readonly 名: string,
+    @Inject protected size: Size,
+  ) {}
+}`;
   const [problem, ...others] = compiledProblemsOf('const paid: number', rest);
   assert.deepEqual([problem.line, others], [3, []]);
   assert.match(problem.message, /the result of `charge`/);
