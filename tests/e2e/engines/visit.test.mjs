@@ -99,6 +99,10 @@ for (const { name, isOldest, start } of ENGINES) {
         await visit.resize(viewport);
         await shows('.stage-slot', '.is-stacked .conclusion-outcome', '.conclusion-reasons li', '.play-button');
 
+        // These buttons arrive with later chunks, and move the tabs down.
+        await visit.sees("Why can't they just decide?");
+        await visit.sees('Change the waiting rule');
+
         await visit.click('.conclusion button', 'Show step');
         await eventually(async () => assert.ok(await position() < 50));
         const atCause = await position();
