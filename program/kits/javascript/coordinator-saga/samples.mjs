@@ -14,6 +14,8 @@ const STATUS =
   /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
 const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
+/** The arguments of a call, with up to three further levels of parentheses. */
+const ARGUMENTS = String.raw`\((?:[^()]|\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*\)`;
 /** Captures a variable, and the value that it receives or stores, unless that value is awaited. */
 const ASSIGNMENT = new RegExp(String.raw`([${NAME}]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)`, 'g');
 
@@ -109,7 +111,7 @@ export class Samples {
 
   /** Returns a pattern for the expression that yields a part. @param {Part} part */
   #operand({ name, fields }) {
-    const call = String.raw`(?:await )?[${NAME}.]*(?<![${NAME}])${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}\([^()]*\)`;
+    const call = String.raw`(?:await )?[${NAME}.]*(?<![${NAME}])${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}${ARGUMENTS}`;
     return fields.length > 0
       ? String.raw`(?:[${NAME}.?]*|\(${call}\)[${NAME}.?]*)\.${escaped(String(fields.at(-1)))}`
       : String.raw`(?:${call}|\(${call}\))`;
@@ -119,10 +121,14 @@ export class Samples {
   #variable(part, line) {
     const assigned = String.raw`([${NAME}]+)\s*=\s*${this.#operand(part)}\s*(?:;|$)`;
     const destructured = String.raw`[{,]\s*(?=${escaped(part.fields.at(-1) ?? '=')}(?![${NAME}]))(?:[${NAME}]+:\s*)?([${NAME}]+)[^=;]*\}\s*=[^=>]`;
-    const name = new RegExp(`${assigned}|${destructured}`)
-      .exec(this.recorder.place.lines[line - 1] ?? '')
-      ?.slice(1)
-      .find(Boolean);
+
+    // A formatter may break an assignment after its `=`, and between its arguments.
+    const { lines } = this.recorder.place;
+    const [above = '', own = ''] = [lines[line - 2], lines[line - 1]];
+    const start = /=\s*$/.test(above) ? above + own : own;
+    const assignment = new RegExp(assigned, 'm').exec([start, ...lines.slice(line)].join('\n'));
+    const name =
+      assignment && assignment.index < start.length ? assignment[1] : new RegExp(destructured).exec(start)?.[1];
     return name && String.raw`(?<![${NAME}.])${escaped(name)}`;
   }
 

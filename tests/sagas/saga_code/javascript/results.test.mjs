@@ -39,3 +39,15 @@ test('the variable that holds a compared placeholder may have any letters', () =
     [3],
   );
 });
+
+test('neither nested calls nor line breaks hide the comparison of a placeholder', () => {
+  for (const body of [
+    'const paid = await charge(String(Number(order.id)));\nif (paid === order.amount) return;',
+    'const paid = await charge(\n  order,\n);\nif (paid === order.amount) return;',
+    'const paid =\n  await charge(order);\nif (paid === order.amount) return;',
+    'if ((await charge(String(order.id))) === order.amount) return;',
+  ]) {
+    const lines = record(program(body)).problems.map(({ line }) => line);
+    assert.deepEqual(lines, [body.split('\n').length + 1], body);
+  }
+});
