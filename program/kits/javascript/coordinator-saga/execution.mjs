@@ -11,6 +11,7 @@ import { Trace } from './variations.mjs';
 
 /** @typedef {{ kind: string, line?: number, [field: string]: unknown }} Ending */
 /** @typedef {{ on: string, call: number, index: number, to?: number | string, timer?: Timer }} Edge */
+/** @typedef {{ line: number, stack: string }} Site Where a call was made. */
 
 /**
  * A call in progress.
@@ -21,6 +22,7 @@ import { Trace } from './variations.mjs';
  * @property {string} key Identifies its request.
  * @property {string} hash The digest of its arguments.
  * @property {number} line
+ * @property {string} stack
  * @property {boolean} isRecovery
  * @property {unknown[]} results The results that its request has had.
  * @property {(value: unknown) => void} resolve
@@ -99,6 +101,7 @@ export class Execution {
     const threw = (/** @type {unknown} */ error) => void (this.#ending = this.#failed(error));
     try {
       const inputs = typeof args === 'function' ? args() : args;
+      if (this.recorder.inputs === undefined) this.recorder.variations.samples.started(inputs);
       this.recorder.inputs ??= this.recorder.values.add(inputs);
       const result = Reflect.apply(saga, thisArg, inputs);
       if (isThenable(result)) Promise.resolve(result).then(returned, threw);
@@ -220,7 +223,7 @@ export class Execution {
         index,
         call.args,
         isItem ? `${call.key}x${call.results.length + 1}` : call.key,
-        call.line,
+        call,
       );
       call.results.push(result);
       if (['step', 'no-effect'].includes(call.declared.role)) this.result = this.recorder.values.add(result);
@@ -239,9 +242,9 @@ export class Execution {
     call.reject(value);
   }
 
-  /** @param {Declared} declared @param {number} index @param {unknown[]} args @param {string} key */
-  #result({ name, results }, index, args, key, line = 0) {
-    if (!results) return this.recorder.variations.samples.result(this, name, key, line);
+  /** @param {Declared} declared @param {number} index @param {unknown[]} args @param {string} key @param {Site} site */
+  #result({ name, results }, index, args, key, site = { line: 0, stack: '' }) {
+    if (!results) return this.recorder.variations.samples.result(this, name, key, site);
     const result = results[index];
     try {
       return typeof result === 'function' ? result(...args) : result;
@@ -300,7 +303,8 @@ export class Execution {
   /** @param {Declared} declared @param {unknown[]} args @returns {Call | undefined} */
   #begin(declared, args) {
     const { name, role } = declared;
-    const line = this.recorder.lineIn(new Error().stack, declared);
+    const stack = String(new Error().stack);
+    const line = this.recorder.lineIn(stack, declared);
     this.#callCount += 1;
     if (this.#callCount > MAX_CALLS + (this.isOver ? GRACE_CALLS : 0)) {
       this.recorder.abort(
@@ -347,6 +351,7 @@ export class Execution {
       key,
       hash,
       line,
+      stack,
       isRecovery,
       results: request.results,
       resolve() {},

@@ -1,31 +1,35 @@
 // Supplies placeholders for the results that are not declared, and finds the other values that the code may expect.
-import { NAME, framesOf, placeholder } from './values.mjs';
+import { Flow } from './flow.mjs';
+import { Program } from './program.mjs';
+import { NAME, framesOf, partsOf, placeholder } from './values.mjs';
 
-/** @import { Call, Execution } from './execution.mjs' */
+/** @import { Source } from './browser.mjs' */
+/** @import { Declared } from './declaration.mjs' */
+/** @import { Call, Execution, Site } from './execution.mjs' */
 /** @import { Recorder } from './recorder.mjs' */
+/** @import { Node } from './syntax.mjs' */
 
-/** @typedef {{ path: string, name: string, fields: string[], lines: Set<number>, hasFields: boolean }} Part A result, or a field of one. */
+/**
+ * A result, or a field of one.
+ * @typedef {object} Part
+ * @property {string} path
+ * @property {string} name The name of the call.
+ * @property {string[]} fields
+ * @property {Set<number>} lines The lines of the function's file that make the call or read the field.
+ * @property {Set<number>} uses The lines of that file to which it flows from there.
+ * @property {boolean} hasFields
+ */
 
 const LARGE = 1e13;
 const MAX_LITERALS = 30;
+const MAX_ARGUMENTS = 20;
 const MAX_FIELD_DEPTH = 8;
 /** The names of fields on which code usually branches. */
 const STATUS =
   /^(is_?)?(ok|success(ful)?|succeeded|failed|failure|status(_?code)?|errors?|state|outcome|approved|accepted|declined|rejected|valid)$/i;
 const LITERAL = String.raw`['"\x60][^'"\x60\n]*['"\x60]|-?\b\d[\d.]*|\bnull\b|\bundefined\b`;
-const OPERATOR = String.raw`(?:[=!]==?(?!=)|\s[<>]=?\s|\sinstanceof\s)`;
-/** The arguments of a call, with up to three further levels of parentheses. */
-const ARGUMENTS = String.raw`\((?:[^()]|\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*\)`;
 /** Captures a variable, and the value that it receives or stores, unless that value is awaited. */
 const ASSIGNMENT = new RegExp(String.raw`([${NAME}]+)(?:\s*\+?=(?![=>]|\s*await\b)|\.(?:push|add|set)\()([^;]*)`, 'g');
-
-/** Returns whether code compares an operand, other than with null, or looks it up in a table. @param {string} code @param {string} operand A pattern. */
-function compares(code, operand) {
-  const left = String.raw`${operand}\s*${OPERATOR}(?!\s*(?:null|undefined)\b)`;
-  const right = String.raw`(?:${OPERATOR}|['"] in |(?:\bswitch|\.includes|\.has|\.test)\s*\()\s*${operand}(?![${NAME}.]|\?\.)`;
-  const index = String.raw`[${NAME})]\[${operand}(?<![iI]d)\](?!\s*=[^=])`;
-  return new RegExp(`${left}|${right}|${index}`).test(code.replace(/(^|\s)\/\/.*/, ''));
-}
 
 /** @param {string} name */
 const escaped = (name) => name.replace(/\W/g, '\\$&');
@@ -43,6 +47,12 @@ export class Samples {
   #parts = new Map();
   /** @type {Set<string>} */
   uses = new Set();
+  /** @type {Map<Source, Program>} */
+  #programs = new Map();
+  /** @type {Set<string>} The parts that have been followed, each with the place from which. */
+  #followed = new Set();
+  /** @type {unknown[]} The texts and numbers in the function's arguments. */
+  #arguments = [];
 
   /** @param {Recorder} recorder */
   constructor(recorder) {
@@ -53,15 +63,21 @@ export class Samples {
     this.compared = literalsIn(this.code, '==|!=|case');
   }
 
-  /** Returns the result of a call without a declared one. @param {Execution} execution @param {string} name @param {string} key @param {number} line */
-  result({ trace: { variation, inputs } }, name, key, line) {
+  /** @param {unknown[]} args The arguments of the function. */
+  started(args) {
+    const scalars = partsOf(args).filter((it) => typeof it === 'string' || typeof it === 'number');
+    this.#arguments = [...new Set(scalars)].slice(0, MAX_ARGUMENTS);
+  }
+
+  /** Returns the result of a call without a declared one. @param {Execution} execution @param {string} name @param {string} key @param {Site} site */
+  result({ trace: { variation, inputs } }, name, key, site) {
     const isVaried = variation && 'value' in variation && (variation.at ?? inputs.length - 1) === inputs.length - 1;
     /** @type {Map<string, unknown>} */
     const created = new Map();
     /** @param {string[]} fields @returns {unknown} */
     const part = (fields) => {
-      const path = [`${name}:${line}`, ...fields].join('.');
-      if (!variation) this.#use(path, name, fields, line);
+      const path = [`${name}:${site.line}`, ...fields].join('.');
+      if (!variation) this.#use(path, name, fields, site);
       if (isVaried && (variation.path ? variation.path === path : this.#parts.get(path)?.hasFields === false)) {
         // Large numbers differ from each other, so that their differences are large too.
         return [LARGE, -LARGE].includes(variation.value)
@@ -81,62 +97,57 @@ export class Samples {
     return part([]);
   }
 
-  /** Reports a comparison that the source shows, because no replay may guess the other operand. @param {string} path @param {string} name @param {string[]} fields @param {number} callLine */
-  #use(path, name, fields, callLine) {
+  /** Notes that the code has got a part. @param {string} path @param {string} name @param {string[]} fields @param {Site} site */
+  #use(path, name, fields, site) {
     const { recorder } = this;
     const field = fields.at(-1);
-    const stack = field ? new Error().stack : '';
-    if (this.uses.has(path + stack)) return;
-    this.uses.add(path + stack);
-    const line = recorder.lineIn(stack) || callLine;
-    const part = this.#parts.get(path) ?? { path, name, fields, lines: new Set(), hasFields: false };
+    const stack = field ? String(new Error().stack) : site.stack;
+    this.uses.add(field ? path + stack : path);
+    if (this.#followed.has(path + stack)) return;
+    this.#followed.add(path + stack);
+
+    const line = (field && recorder.lineIn(stack)) || site.line;
+    const part = this.#parts.get(path) ?? { path, name, fields, lines: new Set(), uses: new Set(), hasFields: false };
     this.#parts.set(path, part);
     part.lines.add(line);
 
-    const frames = framesOf(stack).map((it) => ({ ...it, source: this.sources.get(recorder.host.fileOf(it.url)) }));
-    const reader = frames.find((it) => it.source?.lines[it.line - 1]);
-    const text = reader?.source?.lines[reader.line - 1] ?? recorder.place.lines[line - 1] ?? '';
-    const unreadable = reader?.source?.problem ?? recorder.place.problem;
-    if (unreadable) recorder.problem(line, unreadable);
-
-    const variable = this.#variable(part, line);
-    const isTested = STATUS.test(field ?? '') || compares(text, this.#operand(part));
-    const tested = isTested ? line : variable && this.#lineAfter(line, (it) => compares(it, variable));
-    if (tested) recorder.problem(tested, this.problem(path).message);
+    const compared = this.#follow(part, stack, line);
+    const tested = STATUS.test(field ?? '') ? line : compared;
+    if (tested !== undefined) recorder.problem(tested, this.problem(path).message);
     if (field && field !== 'id')
       recorder.notes.add(
         `The result of \`${name}\` is not declared, and is assumed to have every field that the code reads`,
       );
   }
 
-  /** Returns a pattern for the expression that yields a part. @param {Part} part */
-  #operand({ name, fields }) {
-    const call = String.raw`(?:await )?[${NAME}.]*(?<![${NAME}])${escaped(this.recorder.declaration.calls.get(name)?.key ?? name)}${ARGUMENTS}`;
-    return fields.length > 0
-      ? String.raw`(?:[${NAME}.?]*|\(${call}\)[${NAME}.?]*)\.${escaped(String(fields.at(-1)))}`
-      : String.raw`(?:${call}|\(${call}\))`;
-  }
+  /**
+   * Follows a part from the innermost frame that has its call or reads its field, and returns the line of its first comparison.
+   * @param {Part} part @param {string} stack @param {number} line The line that stands for the places in other files.
+   */
+  #follow({ name, fields, uses }, stack, line) {
+    const { host, place, declaration } = this.recorder;
+    const namesOf = (/** @type {Declared | undefined} */ call) => (call ? [call.key, call.real.name] : []);
+    const declared = new Set([...declaration.calls.values()].flatMap(namesOf));
 
-  /** Returns a pattern for the variable to which a line assigns a part, if it does. @param {Part} part @param {number} line */
-  #variable(part, line) {
-    const assigned = String.raw`([${NAME}]+)\s*=\s*${this.#operand(part)}\s*(?:;|$)`;
-    const destructured = String.raw`[{,]\s*(?=${escaped(part.fields.at(-1) ?? '=')}(?![${NAME}]))(?:[${NAME}]+:\s*)?([${NAME}]+)[^=;]*\}\s*=[^=>]`;
+    for (const frame of framesOf(stack)) {
+      const file = host.fileOf(frame.url);
+      const source = file === place.file ? place : this.sources.get(file);
+      if (!source) continue;
+      if (source.problem) this.recorder.problem(line, source.problem);
 
-    // A formatter may break an assignment after its `=`, and between its arguments.
-    const { lines } = this.recorder.place;
-    const [above = '', own = ''] = [lines[line - 2], lines[line - 1]];
-    const start = /=\s*$/.test(above) ? above + own : own;
-    const assignment = new RegExp(assigned, 'm').exec([start, ...lines.slice(line)].join('\n'));
-    const name =
-      assignment && assignment.index < start.length ? assignment[1] : new RegExp(destructured).exec(start)?.[1];
-    return name && String.raw`(?<![${NAME}.])${escaped(name)}`;
-  }
+      const program = this.#programs.get(source) ?? new Program(source.lines);
+      this.#programs.set(source, program);
+      const flow = new Flow(program, declared, fields.at(-1) ?? '');
+      if (fields.length > 0) flow.fromReads(frame.line);
+      else flow.fromCalls(namesOf(declaration.calls.get(name)), frame.line);
+      // The innermost frame of a call may be that of the function's wrapper.
+      if (flow.uses.size === 0 && fields.length === 0) continue;
 
-  /** Returns the first line that passes a test, from this one to the end of its top-level block, or 0. @param {number} line @param {(text: string) => boolean} test */
-  #lineAfter(line, test) {
-    const rest = this.recorder.place.lines.slice(line - 1);
-    const index = rest.findIndex((text) => /^\};?\s*$/.test(text) || test(text));
-    return index >= 0 && test(rest[index]) ? line + index : 0;
+      const lineOf = (/** @type {Node} */ node) => (source === place ? program.lineOf(node) : line);
+      for (const node of flow.uses) uses.add(lineOf(node));
+      return flow.compared.size > 0 ? Math.min(...[...flow.compared].map(lineOf)) : undefined;
+    }
+    return undefined;
   }
 
   /** Returns the parts of a call's result that the code may use. @param {Call} call */
@@ -152,7 +163,7 @@ export class Samples {
     const sources = [this.recorder.place, ...this.sources.values()];
     // The written text has the constants of enums and types, and the lines show those that follow an annotation.
     const all = [this.code, ...sources.flatMap(({ text, lines }) => [text, ...lines])].join('\n');
-    const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\()?\[`);
+    const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\s*\()?\[`);
     const literals = [...new Set([...literalsIn(all, '==|!=|case'), ...constants])].slice(0, MAX_LITERALS);
     // A result that is spread into another object has no field that is read.
     const fields = [
@@ -171,6 +182,7 @@ export class Samples {
         () => true,
         record,
         ...literals,
+        ...this.#arguments,
       ]),
     ];
   }
@@ -200,12 +212,8 @@ export class Samples {
   problem(path) {
     const part = /** @type {Part} */ (this.#parts.get(path));
     const isTest = (/** @type {string} */ text) => /\b(if|while|switch)\b|&&|\|\||\?\s/.test(text);
-    const lines = [...part.lines];
-    const variable = this.#variable(part, lines[0]);
-    const later =
-      variable &&
-      this.#lineAfter(lines[0], (text) => isTest(text) && new RegExp(`${variable}(?![${NAME}])`).test(text));
-    const line = later || (lines.find((it) => isTest(this.recorder.place.lines[it - 1])) ?? lines[0]);
+    const lines = [...part.lines, ...part.uses].sort((a, b) => a - b);
+    const line = lines.find((it) => isTest(this.recorder.place.lines[it - 1])) ?? [...part.lines][0];
     const subject = `${part.fields.length > 0 ? `\`${part.fields.join('.')}\` of ` : ''}the result of \`${part.name}\``;
     return {
       line,
