@@ -3,7 +3,7 @@
 import { ANY, bindingsOf, enclosing, parametersOf } from './program.mjs';
 import { ASSIGNMENT } from './syntax.mjs';
 
-/** @import { Program } from './program.mjs' */
+/** @import { Origins } from './origins.mjs' */
 /** @import { Node } from './syntax.mjs' */
 
 /**
@@ -12,25 +12,48 @@ import { ASSIGNMENT } from './syntax.mjs';
  * @property {Node} node
  * @property {string[]} path The keys that lead from the expression's value to the placeholder.
  * @property {boolean} isComputed Whether the path leads to something that is computed from the placeholder.
+ * @property {boolean} isIndirect Whether it has been in an object, an array or a parameter, which other values share.
  * @property {{ call: Node, callee: Node }[]} calls The calls that it has entered as an argument, innermost first.
  */
 
 /** The key that stands for the result of a function. */
 const RESULT = '()';
+/** The key that stands for any position in a list. */
+const ITEM = '[]';
 /** The limit on the lengths of a path and of a chain of calls, which recursion would extend forever. */
 const MAX_DEPTH = 6;
 const MAX_HOLDERS = 20_000;
 
+const ORDER = /^[<>]=?$/;
 const COMPARISON = /^([=!]==?|[<>]=?|in|instanceof)$/;
 const LOGICAL = /^(&&|\|\||\?\?)$/;
 const ID = /(^|_)id$|I[dD]$/;
-const SEARCHES = ['has', 'includes', 'indexOf', 'is', 'lastIndexOf', 'test'];
+/** The methods that compare their argument with their object, or with its items. */
+const SEARCHES = ['has', 'includes', 'is', 'test'];
+/** The methods whose result is computed from such a comparison. */
+const POSITIONS = ['indexOf', 'lastIndexOf'];
+/** The methods that store their argument in a collection. */
 const INSERTIONS = ['add', 'push', 'set', 'unshift'];
-const SELECTIONS = ['at', 'find', 'findLast', 'get', 'pop', 'shift'];
+/** The methods that return one item of a list. */
+const SELECTIONS = ['at', 'find', 'findLast', 'pop', 'shift'];
+/** The methods that return a list of the same items. */
 const COPIES = ['concat', 'filter', 'reverse', 'slice', 'sort', 'toReversed', 'toSorted', 'values'];
+/** A map is a list of entries, and this is the key of an entry's value. */
+const VALUE = '1';
 
 /** @param {string | undefined} key */
-const isItem = (key) => key === ANY || /^\d+$/.test(key ?? '');
+const isItem = (key) => key === ITEM || key === ANY || /^\d+$/.test(key ?? '');
+
+/** @param {Node} node @returns {Holder} */
+const holderAt = (node) => ({ node, path: [], isComputed: false, isIndirect: false, calls: [] });
+
+/** Returns the holder for a copy of an object or a list, whose items move. @param {Holder} holder @returns {Holder} */
+function spread(holder) {
+  const [first, ...rest] = holder.path;
+  // The real result that a placeholder stands for may have any field.
+  if (first === undefined) return { ...holder, path: [ANY], isComputed: true };
+  return { ...holder, path: [/^\d+$/.test(first) ? ITEM : first, ...rest] };
+}
 
 /** @param {Node} node @returns {boolean} */
 const isNull = ({ type, text, parts }) =>
@@ -39,31 +62,49 @@ const isNull = ({ type, text, parts }) =>
 /** Returns whether a node is a call's function. @param {Node} node */
 const isCalled = (node) => node.parent?.type === 'call' && node.parent.parts[0] === node;
 
+/** Returns whether a node is assigned or deleted. @param {Node} node */
+const isWritten = (node) =>
+  node.parent?.parts[0] === node && (ASSIGNMENT.test(node.parent.text) || node.parent.text === 'delete');
+
 export class Flow {
   /** @type {Set<Node>} The expressions whose value is the placeholder, or is computed from it. */
   uses = new Set();
   /** @type {Set<Node>} Those that are compared, other than with null, or looked up in a table. */
   compared = new Set();
+  /** @type {Set<string>} The names of the functions that return it. */
+  returnedBy = new Set();
   /** @type {Map<string, Holder>} */
   #holders = new Map();
 
   /**
-   * @param {Program} program
+   * @param {Origins} origins
    * @param {Set<string>} declared The names of the declared functions, whose bodies never run.
    * @param {string} field The field that the placeholder stands for, if any.
    */
-  constructor(program, declared, field) {
-    this.program = program;
+  constructor(origins, declared, field) {
+    this.origins = origins;
+    this.program = origins.program;
     this.declared = declared;
     this.field = field;
   }
 
-  /** Starts at the calls on a line. @param {string[]} names @param {number} line */
+  /** Whether the search has stopped at its limit. */
+  get isCutOff() {
+    return this.#holders.size >= MAX_HOLDERS;
+  }
+
+  /** Starts at the calls on a line. @param {Iterable<string>} names @param {number} line */
   fromCalls(names, line) {
-    const { program } = this;
-    const callees = names.flatMap((it) => [...program.named('name', it), ...program.named('member', it)]);
-    for (const { parent } of callees.filter(isCalled)) if (parent && program.spans(parent, line)) this.#start(parent);
-    return this.#follow();
+    for (const { parent } of this.program.referencesTo(names).filter(isCalled))
+      if (parent && this.program.spans(parent, line)) this.#add(holderAt(parent));
+    this.#follow();
+  }
+
+  /** Starts where a function is passed on, to be called under another name. @param {Iterable<string>} names */
+  fromFunctions(names) {
+    for (const node of this.program.referencesTo(names))
+      if (!isCalled(node)) this.#add(holderAt(node), { path: [RESULT] });
+    this.#follow();
   }
 
   /** Starts where a line reads the field. @param {number} line */
@@ -74,22 +115,21 @@ export class Flow {
     const isNamed = bindings.length + members.length > 0;
     const reads = isNamed ? members : program.named('index', '').filter((it) => program.spans(it, line));
 
-    for (const node of reads) this.#start(node);
-    for (const { target } of bindings) this.#store(target, { node: target, path: [], isComputed: false, calls: [] });
-    return this.#follow();
-  }
-
-  /** @param {Node} node */
-  #start(node) {
-    this.#add({ node, path: [], isComputed: false, calls: [] });
+    for (const node of reads) this.#add(holderAt(node));
+    for (const { target } of bindings) this.#store(target, holderAt(target));
+    this.#follow();
   }
 
   /** @param {Holder} holder @param {Partial<Holder>} [changes] */
   #add(holder, changes) {
-    const { node, path, isComputed, calls } = { ...holder, ...changes };
-    if (Math.max(path.length, calls.length) > MAX_DEPTH || this.#holders.size >= MAX_HOLDERS) return;
-    const key = JSON.stringify([node.type, node.start, node.end, path, isComputed, calls.map((it) => it.call.end)]);
-    if (!this.#holders.has(key)) this.#holders.set(key, { node, path, isComputed, calls });
+    const added = { ...holder, ...changes };
+    const { node, path, isComputed, calls } = added;
+    if (Math.max(path.length, calls.length) > MAX_DEPTH || this.isCutOff) return;
+
+    added.isIndirect ||= path.length + calls.length > 0;
+    const entered = calls.map(({ call, callee }) => [call.end, callee.start]);
+    const key = JSON.stringify([node.type, node.start, node.end, path, isComputed, added.isIndirect, entered]);
+    if (!this.#holders.has(key)) this.#holders.set(key, added);
   }
 
   #follow() {
@@ -97,14 +137,30 @@ export class Flow {
     for (const holder of this.#holders.values()) {
       const { node, path } = holder;
       if (path.length === 0) this.uses.add(node);
+      if (String(path) === RESULT) this.returnedBy.add(node.parent?.type === 'property' ? node.parent.text : node.text);
       if (node.parent) this.#leave(holder, node.parent);
     }
-    return this;
   }
 
   /** @param {Holder} holder */
   #compare({ node, path }) {
     if (path.length === 0) this.compared.add(node);
+  }
+
+  /**
+   * Returns whether a comparison is left to the replays, which try the constants of the source. A shared helper, such as a
+   * logger, compares whatever it gets with constants, and only a replay shows whether that changes the saga's calls.
+   * @param {Holder} holder @param {Node} comparison
+   */
+  #isLeftToReplays({ node, isComputed, isIndirect }, { text, parts }) {
+    const isConstant = (/** @type {Node} */ it) =>
+      it.type === 'literal' || this.program.isBuiltIn(it) || (it.type === 'call' && it.parts[0].text === 'Symbol');
+    const other = parts[0] === node ? parts[1] : parts[0];
+    const values = other.type === 'name' ? this.program.mentionsOf(other).filter(isWritten) : [];
+    const isFixed = values.length === 1 && values[0].parent?.parent?.text === 'const';
+    // No replayed number need be between two bounds.
+    if (!isIndirect || (ORDER.test(text) && !isComputed)) return false;
+    return isConstant(isFixed ? /** @type {Node} */ (values[0].parent).parts[1] : other);
   }
 
   /** @param {Holder} holder @param {Node} node */
@@ -116,7 +172,9 @@ export class Flow {
   #under(holder, key) {
     const [first, ...path] = holder.path;
     if (first === undefined) return holder.isComputed ? holder : undefined;
-    const matches = first === key || (first === ANY && isItem(key)) || (key === ANY && first !== RESULT);
+    const isAny = (/** @type {string} */ one, /** @type {string} */ other) =>
+      one === ANY && ![RESULT, 'length', 'size'].includes(other);
+    const matches = first === key || (first === ITEM && isItem(key)) || isAny(first, key) || isAny(key, first);
     return matches ? { ...holder, path } : undefined;
   }
 
@@ -130,16 +188,27 @@ export class Flow {
   #assign(pattern, holder) {
     for (const { target, keys } of pattern ? bindingsOf(pattern) : []) {
       const inner = keys.reduce((outer, key) => outer && this.#under(outer, key), holder);
-      if (inner) this.#store(target, inner);
+      if (inner) this.#store(target, target.parent?.text === '...' ? spread(inner) : inner);
     }
   }
 
   /** @param {Node} target A variable or a field. @param {Holder} holder */
   #store(target, holder) {
     const { type, text, parts } = target;
-    if (type === 'name') for (const node of this.program.mentionsOf(target)) this.#add(holder, { node });
-    else if (type === 'member' || type === 'index')
-      this.#store(parts[0], { ...holder, path: [type === 'member' ? text : ANY, ...holder.path] });
+    if (type === 'member' || type === 'index') this.#insert(parts[0], holder, [type === 'member' ? text : ANY]);
+    if (type !== 'name') return;
+
+    for (const node of this.program.mentionsOf(target)) this.#add(holder, { node });
+    const owner = text === 'this' && this.program.classOf(target);
+    if (owner) this.#add(holder, { node: owner, path: [RESULT, ...holder.path] });
+  }
+
+  /** Stores a holder in an object, under each of the object's names. @param {Node} object @param {Holder} holder @param {string[]} keys */
+  #insert(object, holder, keys) {
+    const path = [...keys, ...holder.path];
+    if (path.length > MAX_DEPTH || this.isCutOff) return;
+    for (const target of object.type === 'name' ? this.origins.of(object) : [object])
+      this.#store(target, { ...holder, path });
   }
 
   /** Continues with the node around a holder. @param {Holder} holder @param {Node} parent */
@@ -162,10 +231,12 @@ export class Flow {
         return this.#leaveProperty(holder, parent, parent.text);
       case 'function':
         return isFirst || holder.node.text === '{' ? undefined : this.#return(holder, parent);
+      case 'class':
+        return this.#add(holder, { node: parent, path: isFirst ? [RESULT, ...holder.path] : holder.path });
       case 'conditional':
         return isFirst ? undefined : this.#add(holder, { node: parent });
       case 'declaration':
-        // A named function is also an expression.
+        // A named function or class is also an expression.
         return holder.path[0] === RESULT ? this.#add(holder, { node: parent }) : undefined;
     }
   }
@@ -178,14 +249,13 @@ export class Flow {
     if (group.text === '`') this.#compute(holder, owner.type === 'call' && isSuffix ? owner : group);
     else if (owner.type === 'call' && isSuffix) this.#pass(holder, owner);
     else if (owner.type === 'index' && isSuffix) {
-      const isWritten = owner.parent?.text === '=' && owner.parent.parts[0] === owner;
       // Code looks up an id to find what it has stored under it, whatever the id is.
-      if (!isWritten && !ID.test(this.field) && !ID.test(node.text)) this.#compare(holder);
+      if (!isWritten(owner) && !ID.test(this.field) && !ID.test(node.text)) this.#compare(holder);
     } else if (owner.type === 'control' && owner.text === 'switch' && !isSuffix) this.#compare(holder);
     else if (group.text === '(') this.#add(holder, { node: group });
     else if (group.text === '[') {
       const hasSpread = group.parts.some(({ text }) => text === '...');
-      this.#add(holder, { node: group, path: [hasSpread ? ANY : String(group.parts.indexOf(node)), ...path] });
+      this.#add(holder, { node: group, path: [hasSpread ? ITEM : String(group.parts.indexOf(node)), ...path] });
     } else if (node.type === 'name') this.#add(holder, { node: group, path: [node.text, ...path] });
   }
 
@@ -193,8 +263,8 @@ export class Flow {
   #leaveProperty(holder, property, key) {
     const path = [key, ...holder.path];
     this.#add(holder, { node: property.parent, path });
-    if (holder.node.type === 'function')
-      for (const node of this.program.named('name', 'this')) this.#add(holder, { node, path });
+    for (const node of holder.node.type === 'function' ? this.program.mentionsOf(property, 'this') : [])
+      this.#add(holder, { node, path });
   }
 
   /** @param {Holder} holder @param {Node} parent */
@@ -205,17 +275,17 @@ export class Flow {
     else if (text === 'return') {
       const callee = enclosing(parent, (it) => it.type === 'function');
       if (callee) this.#return(holder, callee);
-    } else if (text === '...' && holder.path.length > 0) {
-      const [first, ...rest] = holder.path;
-      this.#add(holder, { node: parent.parent, path: [isItem(first) ? ANY : first, ...rest] });
-    } else if (['+', '-', '~', 'typeof'].includes(text)) this.#compute(holder, parent);
+    } else if (text === '...') this.#add(spread(holder), { node: parent.parent });
+    else if (['+', '-', '~'].includes(text)) this.#compute(holder, parent);
+    else if (text === 'typeof' && !parent.parent?.parts.some((it) => /^(['"])undefined\1$/.test(it.text)))
+      this.#compute(holder, parent);
   }
 
   /** @param {Holder} holder @param {Node} parent @param {boolean} isLeft */
   #leaveBinary(holder, parent, isLeft) {
     const { text, parts } = parent;
     if (COMPARISON.test(text)) {
-      if (!parts.some(isNull)) this.#compare(holder);
+      if (!parts.some(isNull) && !this.#isLeftToReplays(holder, parent)) this.#compare(holder);
     } else if (LOGICAL.test(text)) {
       // A placeholder is truthy, so it is never the value of `placeholder && other`.
       if (!isLeft || text !== '&&') this.#add(holder, { node: parent });
@@ -236,20 +306,26 @@ export class Flow {
     this.#read(holder, text, member);
     if (!isCalled(member)) return;
 
-    /** @param {Holder | undefined} argument @param {number} position */
+    /** @param {Holder} argument @param {number} position */
     const callBack = (argument, position) => {
-      const callbacks = call.parts[1].parts.slice(0, 1).flatMap((it) => this.program.functionsOf(it));
-      for (const callback of callbacks) this.#assign(parametersOf(callback)[position], argument);
+      for (const callback of call.parts[1].parts.slice(0, 1)) this.#enter(callback, position, argument);
     };
     const item = isItem(holder.path[0]) ? this.#under(holder, ANY) : undefined;
     if (text === 'then') callBack(holder, 0);
     else if (text === 'catch' || text === 'finally') this.#add(holder, { node: call });
     else if (text === 'toString' || text === 'toJSON') this.#compute(holder, call);
+    else if (text === 'bind') this.#add(holder, { node: call });
+    else if (text === 'call' || text === 'apply') this.#read(holder, RESULT, call);
     else if (SEARCHES.includes(text)) this.#compare(item ?? holder);
+    else if (POSITIONS.includes(text)) this.#compute(item ?? holder, call);
     else if (item) {
       callBack(item, text === 'reduce' ? 1 : 0);
       if (SELECTIONS.includes(text)) this.#add(item, { node: call });
-      if (COPIES.includes(text)) this.#add(item, { node: call, path: [ANY, ...item.path] });
+      if (COPIES.includes(text)) this.#add(item, { node: call, path: [ITEM, ...item.path] });
+
+      const value = this.#under(item, VALUE);
+      if (value && text === 'get') this.#add(value, { node: call });
+      if (value && text === 'values') this.#add(value, { node: call, path: [ITEM, ...value.path] });
     }
   }
 
@@ -259,23 +335,52 @@ export class Flow {
     const [method, object] = callee.type === 'member' ? [callee.text, callee.parts[0]] : ['', callee];
     if (this.declared.has(callee.text)) return;
 
-    const functions = this.program.functionsOf(callee);
-    for (const it of functions) {
-      const calls = [{ call, callee: it }, ...holder.calls];
-      this.#assign(parametersOf(it)[args.indexOf(holder.node)], { ...holder, calls });
-    }
+    const position = args.indexOf(holder.node);
+    // A method of a collection is not the user's method of the same name.
+    const isKnown =
+      (!INSERTIONS.includes(method) || object.text === 'this') && this.#enter(callee, position, holder, call);
+
     if (SEARCHES.includes(method)) this.#compare(holder);
-    else if (INSERTIONS.includes(method)) {
-      if (method !== 'set' || holder.node !== args[0]) this.#store(object, { ...holder, path: [ANY, ...holder.path] });
-    } else if (holder.path[0] === RESULT) {
+    else if (POSITIONS.includes(method)) this.#compute(holder, call);
+    else if (method === 'set') this.#insert(object, holder, [ITEM, String(position)]);
+    else if (INSERTIONS.includes(method)) this.#insert(object, holder, [ITEM]);
+    else if (holder.path[0] === RESULT) {
       // A function such as `retry`, whose source is elsewhere, is assumed to return the result of its callback.
-      const path = [...(method === 'map' ? [ANY] : []), ...holder.path.slice(1)];
-      if (functions.length === 0) this.#add(holder, { node: call, path });
-    } else if (this.program.isBuiltIn(object)) {
-      if (method === 'race' || method === 'any') this.#read(holder, ANY, call);
-      else if (holder.path.length > 0 || object.text === 'Promise') this.#add(holder, { node: call });
-      else this.#compute(holder, call);
+      const path = [...(method === 'map' ? [ITEM] : []), ...holder.path.slice(1)];
+      if (!isKnown) this.#add(holder, { node: call, path });
+    } else if (this.program.isBuiltIn(object)) this.#passToBuiltIn(holder, call, `${object.text}.${method}`);
+  }
+
+  /**
+   * Continues in the functions that get a holder as an argument, and returns whether the file has any.
+   * @param {Node} called @param {number} position @param {Holder} holder @param {Node} [call] Receives what they return.
+   */
+  #enter(called, position, holder, call) {
+    for (const node of this.origins.promisesOf(called)) this.#add(holder, { node });
+
+    const functions = this.origins.functionsOf(called);
+    for (const callee of functions) {
+      const calls = call ? [{ call, callee }, ...holder.calls] : holder.calls;
+      const parameters = parametersOf(callee);
+      const rest = parameters.slice(0, position + 1).find(({ text }) => text === '...');
+      this.#assign(rest ?? parameters[position], {
+        ...holder,
+        calls,
+        path: rest ? [ITEM, ...holder.path] : holder.path,
+      });
     }
+    return functions.length > 0;
+  }
+
+  /** @param {Holder} holder @param {Node} call @param {string} name */
+  #passToBuiltIn(holder, call, name) {
+    const [first, ...rest] = holder.path;
+    if (name === 'Object.assign' && first) this.#insert(call.parts[1].parts[0], holder, []);
+
+    if (name === 'Promise.race' || name === 'Promise.any') this.#read(holder, ANY, call);
+    else if (name === 'Promise.allSettled' && first) this.#add(holder, { node: call, path: [first, 'value', ...rest] });
+    else if (first || name === 'Promise.resolve') this.#add(holder, { node: call });
+    else this.#compute(holder, call);
   }
 
   /** Continues with the callers of a function that returns a holder. @param {Holder} holder @param {Node} callee */

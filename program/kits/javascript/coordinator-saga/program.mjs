@@ -1,4 +1,4 @@
-// Finds the variables, patterns and functions of a source file.
+// Finds the variables and the patterns of a source file.
 import { ASSIGNMENT, parse } from './syntax.mjs';
 
 /** @import { Node } from './syntax.mjs' */
@@ -7,6 +7,12 @@ import { ASSIGNMENT, parse } from './syntax.mjs';
 
 /** Stands for a key that the source does not show. */
 export const ANY = '*';
+
+/** @template Key @param {Map<Key, Node[]>} lists @param {Key} key @param {Node} node */
+export function append(lists, key, node) {
+  if (!lists.has(key)) lists.set(key, []);
+  lists.get(key)?.push(node);
+}
 
 /** Returns what a pattern, or the plain left side of an assignment, assigns. @param {Node} node @param {string[]} [keys] @returns {Binding[]} */
 export function bindingsOf(node, keys = []) {
@@ -41,15 +47,18 @@ function patternsOf(node) {
 
 /** Returns the node in which the names of a declaration are visible. @param {Node} declaration */
 function scopeOf(declaration) {
-  const isBlock = (/** @type {Node} */ { type, text }) => type === 'control' || (type === 'group' && text === '{');
+  const isBlock = (/** @type {Node} */ { type, text, parts }) =>
+    type === 'control' ? parts[0] === declaration.parent : type === 'group' && text === '{';
   return enclosing(declaration, (it) => it.type === 'function' || (declaration.text !== 'var' && isBlock(it)));
 }
 
 export class Program {
   /** @type {Map<Node | undefined, Set<string>>} The names that each scope declares. */
   #declared = new Map();
-  /** @type {Map<string, Node[]>} The nodes with each text. */
+  /** @type {Map<string, Node[]>} The nodes of each type and text. */
   #named = new Map();
+  /** @type {Map<string, Map<Node | undefined, Node[]>>} The mentions of each name, by the scope that declares it. */
+  #mentions = new Map();
   /** @type {number[]} The offset at which each line starts. */
   #starts;
 
@@ -60,9 +69,9 @@ export class Program {
     this.#starts = [0, ...[...source.matchAll(/\n/g)].map(({ index }) => index + 1)];
 
     for (const node of this.nodes) {
-      if (!this.#named.has(node.text)) this.#named.set(node.text, []);
-      this.#named.get(node.text)?.push(node);
+      append(this.#named, `${node.type} ${node.text}`, node);
       if (node.type === 'declaration') this.#declare(scopeOf(node) ?? this.nodes[0], node.parts);
+      else if (node.type === 'class') this.#declared.set(node, new Set(['this']));
       else if (node.type !== 'binary') this.#declare(node, patternsOf(node));
     }
   }
@@ -73,9 +82,14 @@ export class Program {
       this.#declared.set(scope, (this.#declared.get(scope) ?? new Set()).add(target.text));
   }
 
-  /** Returns the scope that declares a name, unless it is a global, an import or `this`. @param {Node} name */
-  #scopeOf(name) {
-    return enclosing(name, (it) => this.#declared.get(it)?.has(name.text));
+  /** Returns the scope that declares a name, unless it is a global or an import. @param {Node} place @param {string} name */
+  #scopeOf(place, name = place.text) {
+    return enclosing(place, (it) => this.#declared.get(it)?.has(name));
+  }
+
+  /** @param {Node} place */
+  classOf(place) {
+    return this.#scopeOf(place, 'this');
   }
 
   /** @param {Node} node */
@@ -85,22 +99,27 @@ export class Program {
 
   /** @param {Node['type']} type @param {string} text */
   named(type, text) {
-    return this.#named.get(text)?.filter((it) => it.type === type) ?? [];
+    return this.#named.get(`${type} ${text}`) ?? [];
   }
 
-  /** Returns every use of the variable that a name refers to. @param {Node} name */
-  mentionsOf(name) {
-    const scope = this.#scopeOf(name);
-    return this.named('name', name.text).filter((it) => this.#scopeOf(it) === scope);
+  /**
+   * Returns every mention of the variable that a name refers to at a place. All objects of a class share one `this`, and so do
+   * all objects without a class, because the source does not tell them apart.
+   * @param {Node} place @param {string} name
+   */
+  mentionsOf(place, name = place.text) {
+    if (!this.#mentions.has(name)) {
+      /** @type {Map<Node | undefined, Node[]>} */
+      const byScope = new Map();
+      for (const it of this.named('name', name)) append(byScope, this.#scopeOf(it), it);
+      this.#mentions.set(name, byScope);
+    }
+    return this.#mentions.get(name)?.get(this.#scopeOf(place, name)) ?? [];
   }
 
-  /** Returns the functions of this file that an expression may be. A method is known only by its name. @param {Node} node */
-  functionsOf(node) {
-    if (node.type === 'member')
-      return this.named('property', node.text).flatMap(({ parts }) => parts.filter((it) => it.type === 'function'));
-    const assignments = node.type === 'name' ? this.mentionsOf(node).map((it) => it.parent) : [];
-    const values = assignments.flatMap((it) => (it?.text === '=' ? it.parts[1] : []));
-    return [node, ...values].filter((it) => it.type === 'function');
+  /** Returns the variables and the members with some names. @param {Iterable<string>} names */
+  referencesTo(names) {
+    return [...names].flatMap((it) => [...this.named('name', it), ...this.named('member', it)]);
   }
 
   /** Returns the bindings in the patterns on a line. @param {number} line */

@@ -1,5 +1,6 @@
 // Supplies placeholders for the results that are not declared, and finds the other values that the code may expect.
 import { Flow } from './flow.mjs';
+import { Origins } from './origins.mjs';
 import { Program } from './program.mjs';
 import { NAME, framesOf, partsOf, placeholder } from './values.mjs';
 
@@ -16,7 +17,7 @@ import { NAME, framesOf, partsOf, placeholder } from './values.mjs';
  * @property {string} name The name of the call.
  * @property {string[]} fields
  * @property {Set<number>} lines The lines of the function's file that make the call or read the field.
- * @property {Set<number>} uses The lines of that file to which it flows from there.
+ * @property {Set<number>} reached The lines of that file to which it flows from there.
  * @property {boolean} hasFields
  */
 
@@ -34,6 +35,9 @@ const ASSIGNMENT = new RegExp(String.raw`([${NAME}]+)(?:\s*\+?=(?![=>]|\s*await\
 /** @param {string} name */
 const escaped = (name) => name.replace(/\W/g, '\\$&');
 
+/** Returns the names under which the source may call a declared function. @param {Declared} call */
+const namesOf = ({ key, real }) => [key, real.name];
+
 /** @param {string} literal */
 const valueOf = (literal) =>
   /^['"`]/.test(literal) ? literal.slice(1, -1) : /\d/.test(literal) ? Number(literal) : { null: null }[literal];
@@ -47,8 +51,8 @@ export class Samples {
   #parts = new Map();
   /** @type {Set<string>} */
   uses = new Set();
-  /** @type {Map<Source, Program>} */
-  #programs = new Map();
+  /** @type {Map<Source, Origins>} */
+  #parsed = new Map();
   /** @type {Set<string>} The parts that have been followed, each with the place from which. */
   #followed = new Set();
   /** @type {unknown[]} The texts and numbers in the function's arguments. */
@@ -107,7 +111,14 @@ export class Samples {
     this.#followed.add(path + stack);
 
     const line = (field && recorder.lineIn(stack)) || site.line;
-    const part = this.#parts.get(path) ?? { path, name, fields, lines: new Set(), uses: new Set(), hasFields: false };
+    const part = this.#parts.get(path) ?? {
+      path,
+      name,
+      fields,
+      lines: new Set(),
+      reached: new Set(),
+      hasFields: false,
+    };
     this.#parts.set(path, part);
     part.lines.add(line);
 
@@ -120,34 +131,51 @@ export class Samples {
       );
   }
 
+  /** @param {Source} source @param {Part} part */
+  #flowIn(source, { fields }) {
+    const origins = this.#parsed.get(source) ?? new Origins(new Program(source.lines));
+    this.#parsed.set(source, origins);
+    const declared = [...this.recorder.declaration.calls.values()].flatMap(namesOf);
+    return new Flow(origins, new Set(declared), fields.at(-1) ?? '');
+  }
+
   /**
-   * Follows a part from the innermost frame that has its call or reads its field, and returns the line of its first comparison.
+   * Follows a part through the user's frames of a stack, from the innermost, and returns the line of its first comparison.
    * @param {Part} part @param {string} stack @param {number} line The line that stands for the places in other files.
    */
-  #follow({ name, fields, uses }, stack, line) {
+  #follow(part, stack, line) {
     const { host, place, declaration } = this.recorder;
-    const namesOf = (/** @type {Declared | undefined} */ call) => (call ? [call.key, call.real.name] : []);
-    const declared = new Set([...declaration.calls.values()].flatMap(namesOf));
+    const frames = framesOf(stack).flatMap(({ url, line }) => {
+      const source = host.fileOf(url) === place.file ? place : this.sources.get(host.fileOf(url));
+      return source ? { source, line } : [];
+    });
+    const flows = new Map(frames.map(({ source }) => [source, this.#flowIn(source, part)]));
 
-    for (const frame of framesOf(stack)) {
-      const file = host.fileOf(frame.url);
-      const source = file === place.file ? place : this.sources.get(file);
-      if (!source) continue;
-      if (source.problem) this.recorder.problem(line, source.problem);
-
-      const program = this.#programs.get(source) ?? new Program(source.lines);
-      this.#programs.set(source, program);
-      const flow = new Flow(program, declared, fields.at(-1) ?? '');
-      if (fields.length > 0) flow.fromReads(frame.line);
-      else flow.fromCalls(namesOf(declaration.calls.get(name)), frame.line);
-      // The innermost frame of a call may be that of the function's wrapper.
-      if (flow.uses.size === 0 && fields.length === 0) continue;
-
-      const lineOf = (/** @type {Node} */ node) => (source === place ? program.lineOf(node) : line);
-      for (const node of flow.uses) uses.add(lineOf(node));
-      return flow.compared.size > 0 ? Math.min(...[...flow.compared].map(lineOf)) : undefined;
+    const isField = part.fields.length > 0;
+    const names = new Set(isField ? [] : namesOf(/** @type {Declared} */ (declaration.calls.get(part.name))));
+    for (const [index, frame] of frames.entries()) {
+      const flow = /** @type {Flow} */ (flows.get(frame.source));
+      if (isField && index === 0) flow.fromReads(frame.line);
+      else flow.fromCalls(names, frame.line);
+      // Within a file, the flow itself finds the callers.
+      if (frames[index + 1]?.source !== frame.source) for (const name of flow.returnedBy) names.add(name);
     }
-    return undefined;
+    if ([...flows.values()].every(({ uses }) => uses.size === 0))
+      for (const flow of flows.values()) flow.fromFunctions(names);
+
+    const compared = [];
+    for (const [source, flow] of flows) {
+      const lineOf = (/** @type {Node} */ node) => (source === place ? flow.program.lineOf(node) : line);
+      for (const node of flow.uses) part.reached.add(lineOf(node));
+      for (const node of flow.compared) compared.push(lineOf(node));
+      if (source.problem) this.recorder.problem(line, source.problem);
+      if (flow.isCutOff)
+        this.recorder.problem(
+          line,
+          `the result of \`${part.name}\` goes to too many places to follow; declare its \`results\``,
+        );
+    }
+    return compared.sort((a, b) => a - b).at(0);
   }
 
   /** Returns the parts of a call's result that the code may use. @param {Call} call */
@@ -212,7 +240,7 @@ export class Samples {
   problem(path) {
     const part = /** @type {Part} */ (this.#parts.get(path));
     const isTest = (/** @type {string} */ text) => /\b(if|while|switch)\b|&&|\|\||\?\s/.test(text);
-    const lines = [...part.lines, ...part.uses].sort((a, b) => a - b);
+    const lines = [...part.lines, ...part.reached].sort((a, b) => a - b);
     const line = lines.find((it) => isTest(this.recorder.place.lines[it - 1])) ?? [...part.lines][0];
     const subject = `${part.fields.length > 0 ? `\`${part.fields.join('.')}\` of ` : ''}the result of \`${part.name}\``;
     return {

@@ -11,11 +11,12 @@
  * | prefix, binary | the operator | the operands |
  * | conditional | | the test, and both values |
  * | property | the key, or a label | the value |
- * | declaration | `const`, `let` or `var` | the declarators. A named function is assigned to a `const` |
+ * | declaration | `const`, `let` or `var` | the declarators. A named function or class is assigned to a `const` |
  * | function | | the parameters, and the body |
+ * | class | | the body, whose fields and methods are properties, and any base class |
  * | control | `if`, `for`, `while`, `switch` or `catch` | the head, and the body |
  *
- * @typedef {'name' | 'literal' | 'group' | 'member' | 'index' | 'call' | 'prefix' | 'binary' | 'conditional' | 'property' | 'declaration' | 'function' | 'control'} Type
+ * @typedef {'name' | 'literal' | 'group' | 'member' | 'index' | 'call' | 'prefix' | 'binary' | 'conditional' | 'property' | 'declaration' | 'function' | 'class' | 'control'} Type
  * @typedef {{ type: Type, text: string, parts: Node[], start: number, end: number, parent?: Node }} Node
  */
 
@@ -48,7 +49,7 @@ const UNARY = ['!', '~', '+', '-', '++', '--', 'await', 'delete', 'new', 'typeof
 const CLAUSES = ['...', 'case', 'return', 'throw', 'yield'];
 const CONTROLS = ['catch', 'for', 'if', 'switch', 'while'];
 /** The keywords that say nothing about the flow of values, and that would look like a call before parentheses. */
-const IGNORED = /(?:do|else)(?![\p{ID_Continue}$])|async(?=\s*[(/]|\s+[\p{ID_Start}$_])/uy;
+const IGNORED = /else(?![\p{ID_Continue}$])|async(?=\s*[(/]|\s+[\p{ID_Start}$_])/uy;
 
 class Parser {
   /** The next token, which is empty at the end of the source. */
@@ -196,11 +197,12 @@ class Parser {
     }
     if (CONTROLS.includes(token)) return this.#control();
     if (['const', 'let', 'var'].includes(token)) return this.#declaration();
+    if (token === 'class') return this.#class();
 
     const operand = token === 'function' ? this.#function() : this.#primary();
     // A bracket after a block usually starts the next statement.
-    const isInvoked = token === 'function' && this.#token === '(' && !this.#isOnNewLine();
-    const endsStatement = endsWithBlock(operand) && this.#token !== '.' && !isInvoked;
+    const isAttached = this.#token === (token === 'function' ? '(' : '[') && !this.#isOnNewLine();
+    const endsStatement = endsWithBlock(operand) && this.#token !== '.' && !isAttached;
     return endsStatement || this.#start === start ? operand : this.#chain(operand);
   }
 
@@ -225,8 +227,23 @@ class Parser {
     this.#take();
     this.#accept('*');
     const name = this.#type === 'name' ? this.#primary() : undefined;
-    const value = this.#node('function', '', [this.#primary(), this.#primary()], start);
-    return name ? this.#node('declaration', 'const', [this.#node('binary', '=', [name, value])], start) : value;
+    return this.#named(name, this.#node('function', '', [this.#primary(), this.#primary()], start));
+  }
+
+  #class() {
+    const start = this.#start;
+    this.#take();
+    const name = this.#type === 'name' && this.#token !== 'extends' ? this.#primary() : undefined;
+    const base = this.#accept('extends') ? [this.#unary()] : [];
+    const body = this.#primary();
+    for (const field of body.parts.filter(({ text, parts }) => text === '=' && parts[0].type === 'name'))
+      Object.assign(field, { type: 'property', text: field.parts[0].text, parts: [field.parts[1]] });
+    return this.#named(name, this.#node('class', '', [body, ...base], start));
+  }
+
+  /** Declares a function or a class, if it has a name. @param {Node | undefined} name @param {Node} value */
+  #named(name, value) {
+    return name ? this.#node('declaration', 'const', [this.#node('binary', '=', [name, value])], value.start) : value;
   }
 
   /** @returns {Node} */
@@ -283,6 +300,7 @@ const unquoted = (token) => token.replace(/^['"]|['"]$/g, '');
 
 /** @param {Node} node @returns {boolean} */
 function endsWithBlock({ type, text, parts }) {
+  if (type === 'class') return true;
   return type === 'group'
     ? text === '{'
     : parts.length > 0 && type !== 'member' && endsWithBlock(parts[parts.length - 1]);

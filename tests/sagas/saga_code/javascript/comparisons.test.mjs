@@ -50,8 +50,47 @@ for (const [name, before, comparison] of [
   ['a helper', 'async function pay() { return charge(order); }', `return (await pay()) === ${DUE};`],
   ['a wrapper', `${RETRY} const paid = await retry(() => charge(order));`, `return paid === ${DUE};`],
   ['a loop', 'let paid;', `for (let n = 0; n < 1 && paid !== ${DUE}; n++) paid = await charge(order);`],
+  ['a statement after a do loop', `do {} while (false) ${PAID}`, `return paid === ${DUE};`],
+  [
+    'a list of functions',
+    `${PAID} const rules = [`,
+    `(it) => it === ${DUE}]; return rules.some((rule) => rule(paid));`,
+  ],
+  ['a passed function', `${PAID} const span = (it, f) => f(it);`, `return span(paid, (sum) => sum === ${DUE});`],
+  [
+    'an object that a step fills',
+    'const state = {}; for (const step of [async (it) => { it.paid = await charge(order); }]) await step(state);',
+    `return state.paid === ${DUE};`,
+  ],
+  [
+    'a computed key',
+    "const all = {}; const key = 'paid'; all[key] = await charge(order);",
+    `return all.paid === ${DUE};`,
+  ],
+  ['Promise.allSettled', 'const [it] = await Promise.allSettled([charge(order)]);', `return it.value === ${DUE};`],
+  ['a map', 'const all = new Map(); all.set(1, await charge(order));', `return all.get(1) === ${DUE};`],
+  ['Object.assign', `${PAID} const state = {}; Object.assign(state, { paid });`, `return state.paid === ${DUE};`],
+  ['a spread result', 'const state = { ...order, ...(await charge(order)) };', `return state.total === ${DUE};`],
+  ['another name of the call', 'const step = { run: charge };', `return (await step.run(order)) === ${DUE};`],
+  ['a bound call', 'const pay = charge.bind(null, order);', `return (await pay.call(null)) === ${DUE};`],
+  ['a method named do', 'const step = { do() { return charge(order); } };', `return (await step.do()) === ${DUE};`],
+  [
+    'a class',
+    'class Run extends Object { pay = async () => { this.paid = await charge(order); };',
+    `isDue() { return this.paid === ${DUE}; } } await new Run().pay();`,
+  ],
+  ['a range in a helper', `${PAID} isSmall(paid);`, 'function isSmall(it) { return it > 5 && it < 9; }'],
+  ['a test of the class', `${PAID} void paid.id;`, 'return paid instanceof Error;'],
+  [
+    'a new promise',
+    'const paid = await new Promise((done, fail) => charge(order).then(done, fail));',
+    `return paid === ${DUE};`,
+  ],
+  ['a resolved promise', `${PAID} const sum = await new Promise((done) => done(paid));`, `return sum === ${DUE};`],
+  ['a rest parameter', `${PAID} isDue(1, 2, paid);`, `function isDue(_, ...all) { return all[1] === ${DUE}; }`],
+  ['the rest of a result', 'const { id, ...rest } = await charge(order);', `return rest.total === ${DUE};`],
   ['a case', PAID, `switch (${DUE}) { case paid: }`],
-  ['a search', PAID, `return [${DUE}].indexOf(paid);`],
+  ['a search', PAID, `return [${DUE}].indexOf(paid) >= 0;`],
   ['a table', PAID, `return order[paid];`],
 ]) {
   test(`the comparison is found through ${name}`, () => {
@@ -74,6 +113,21 @@ test('the comparison is found in the module that makes the call', () => {
   );
 });
 
+test('the comparison is found after another module has returned the result', () => {
+  const service = `export const payments = { pay: (charge) => charge(), async total(charge) { return (await charge()).sum; } };`;
+  for (const method of ['pay', 'total']) {
+    const body = `const paid = await payments.${method}(charge);\nreturn paid === ${DUE};`;
+    const main = program(body, { after: "import { payments } from './payments.mjs';" });
+    const lines = record(main, { 'payments.mjs': service }).problems.map(({ line }) => line);
+    assert.deepEqual(lines, [3], method);
+  }
+});
+
+test('a result that goes to too many places is a problem', () => {
+  const [problem] = record(program(`${PAID} ${'void paid;'.repeat(21_000)}`)).problems;
+  assert.match(problem.message, /too many places.*`results`/);
+});
+
 test('a replay finds a comparison with an argument that the source does not show', () => {
   const main = program(`${PAID}\nif (same(paid, order.amount)) await reserve(order);`, {
     after: "import { same } from './same.mjs';",
@@ -93,6 +147,21 @@ for (const [name, body] of [
   ['another item', `const [due] = await Promise.all([1, charge(order)]); return due === ${DUE};`],
   ['the length of a list', `const all = []; all.push(await charge(order)); return all.length > 0;`],
   ['a table of ids', `${PAID} const key = paid.id; order[paid] = 1; return order[key];`],
+  ['a test for undefined by its type', `${PAID} return typeof paid !== 'undefined';`],
+  [
+    'a logger',
+    `function log(it) { if (it instanceof Error || typeof it === 'object' || it.length > 200) console.info(it); }
+    ${PAID} log(paid.id); log('paid ' + paid.id);`,
+  ],
+  ['a key of a map', "const done = new Map(); done.set('paid', await charge(order)); return done.has('paid');"],
+  ['a settled promise', "return (await Promise.allSettled([charge(order)])).some((it) => 'reason' in it);"],
+  ['a sentinel', "const LATE = Symbol('late'); return (await Promise.race([charge(order)])) === LATE;"],
+  [
+    'another class',
+    `class Limit { set(key, it) { return it === ${DUE} || this.paid === ${DUE}; } }
+    class Run { async pay() { this.paid = await charge(order); new Map().set(1, this.paid); } } await new Run().pay();`,
+  ],
+  ['a removal', `${PAID} const all = [paid]; all.splice(all.indexOf(paid), 1); delete order[paid];`],
   ['a declared result', `${PAID} return (await reserve(paid)) === ${DUE};`],
   [
     'another call of a wrapper',

@@ -50,6 +50,7 @@ const AMBIGUOUS = [
   "if (a) /'/.test(b); c === d; e = '/'",
   "function f() {}\n/'/.test(b); c === d; e = '/'",
   'a = {}.toString.call(b) === function c() {}(d) === function () {}.name',
+  'a = { b }[c] === class extends d { e = f === g }',
   'a = b++ / c === d / e',
   'a = b\n++c === d',
   'a = b?.5:c === d',
