@@ -101,8 +101,10 @@ export class Execution {
     const threw = (/** @type {unknown} */ error) => void (this.#ending = this.#failed(error));
     try {
       const inputs = typeof args === 'function' ? args() : args;
-      if (this.recorder.inputs === undefined) this.recorder.variations.samples.started(inputs);
-      this.recorder.inputs ??= this.recorder.values.add(inputs);
+      if (this.recorder.inputs === undefined) {
+        this.recorder.inputs = this.recorder.values.add(inputs);
+        this.recorder.variations.samples.started(inputs);
+      }
       const result = Reflect.apply(saga, thisArg, inputs);
       if (isThenable(result)) Promise.resolve(result).then(returned, threw);
       else returned(result);

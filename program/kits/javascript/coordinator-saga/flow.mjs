@@ -1,6 +1,6 @@
 // Follows a placeholder through a source file, to the places that compare it. No proxy can observe `===`, and no replay can
 // be relied on to guess the other operand.
-import { ANY, bindingsOf, enclosing, parametersOf } from './program.mjs';
+import { ANY, bindingsOf, enclosing, isCalled, isNull, isWritten, parametersOf } from './program.mjs';
 import { ASSIGNMENT } from './syntax.mjs';
 
 /** @import { Origins } from './origins.mjs' */
@@ -24,12 +24,12 @@ const ITEM = '[]';
 const MAX_DEPTH = 6;
 const MAX_HOLDERS = 20_000;
 
-const ORDER = /^[<>]=?$/;
+const EQUALITY = /^([=!]==?|instanceof)$/;
 const COMPARISON = /^([=!]==?|[<>]=?|in|instanceof)$/;
 const LOGICAL = /^(&&|\|\||\?\?)$/;
 const ID = /(^|_)id$|I[dD]$/;
 /** The methods that compare their argument with their object, or with its items. */
-const SEARCHES = ['has', 'includes', 'is', 'test'];
+const SEARCHES = ['endsWith', 'has', 'includes', 'is', 'startsWith', 'test'];
 /** The methods whose result is computed from such a comparison. */
 const POSITIONS = ['indexOf', 'lastIndexOf'];
 /** The methods that store their argument in a collection. */
@@ -38,6 +38,17 @@ const INSERTIONS = ['add', 'push', 'set', 'unshift'];
 const SELECTIONS = ['at', 'find', 'findLast', 'pop', 'shift'];
 /** The methods that return a list of the same items. */
 const COPIES = ['concat', 'filter', 'reverse', 'slice', 'sort', 'toReversed', 'toSorted', 'values'];
+/** The built-in functions whose result has the same keys as their argument. */
+const KEEPERS = [
+  'Array.from',
+  'Map',
+  'Object.assign',
+  'Object.freeze',
+  'Promise.all',
+  'Promise.resolve',
+  'Set',
+  'structuredClone',
+];
 /** A map is a list of entries, and this is the key of an entry's value. */
 const VALUE = '1';
 
@@ -55,22 +66,13 @@ function spread(holder) {
   return { ...holder, path: [/^\d+$/.test(first) ? ITEM : first, ...rest] };
 }
 
-/** @param {Node} node @returns {boolean} */
-const isNull = ({ type, text, parts }) =>
-  type === 'group' && text === '(' ? parts.every(isNull) : type !== 'member' && /^(null|undefined|void)$/.test(text);
-
-/** Returns whether a node is a call's function. @param {Node} node */
-const isCalled = (node) => node.parent?.type === 'call' && node.parent.parts[0] === node;
-
-/** Returns whether a node is assigned or deleted. @param {Node} node */
-const isWritten = (node) =>
-  node.parent?.parts[0] === node && (ASSIGNMENT.test(node.parent.text) || node.parent.text === 'delete');
-
 export class Flow {
   /** @type {Set<Node>} The expressions whose value is the placeholder, or is computed from it. */
   uses = new Set();
   /** @type {Set<Node>} Those that are compared, other than with null, or looked up in a table. */
   compared = new Set();
+  /** @type {Set<string>} The texts of the constants that the replays must try. */
+  constants = new Set();
   /** @type {Set<string>} The names of the functions that return it. */
   returnedBy = new Set();
   /** @type {Map<string, Holder>} */
@@ -142,25 +144,17 @@ export class Flow {
     }
   }
 
-  /** @param {Holder} holder */
-  #compare({ node, path }) {
-    if (path.length === 0) this.compared.add(node);
-  }
-
   /**
-   * Returns whether a comparison is left to the replays, which try the constants of the source. A shared helper, such as a
-   * logger, compares whatever it gets with constants, and only a replay shows whether that changes the saga's calls.
-   * @param {Holder} holder @param {Node} comparison
+   * Notes a comparison. Shared code, such as a logger, tests whatever it gets for constants, types and lengths. Only a replay
+   * shows whether such a test changes the saga's calls, so those of an indirect holder are left to the replays.
+   * @param {Holder} holder @param {Node} [equalTo] The other operand of a test for equality.
    */
-  #isLeftToReplays({ node, isComputed, isIndirect }, { text, parts }) {
-    const isConstant = (/** @type {Node} */ it) =>
-      it.type === 'literal' || this.program.isBuiltIn(it) || (it.type === 'call' && it.parts[0].text === 'Symbol');
-    const other = parts[0] === node ? parts[1] : parts[0];
-    const values = other.type === 'name' ? this.program.mentionsOf(other).filter(isWritten) : [];
-    const isFixed = values.length === 1 && values[0].parent?.parent?.text === 'const';
-    // No replayed number need be between two bounds.
-    if (!isIndirect || (ORDER.test(text) && !isComputed)) return false;
-    return isConstant(isFixed ? /** @type {Node} */ (values[0].parent).parts[1] : other);
+  #compare({ node, path, isComputed, isIndirect }, equalTo) {
+    if (path.length > 0) return;
+
+    const constant = isIndirect && equalTo && this.program.constantOf(equalTo);
+    if (constant) this.constants.add(constant.text);
+    else if (equalTo || !(isIndirect && isComputed)) this.compared.add(node);
   }
 
   /** @param {Holder} holder @param {Node} node */
@@ -247,7 +241,7 @@ export class Flow {
     const owner = group.parent ?? group;
     const isSuffix = owner.parts[1] === group;
     if (group.text === '`') this.#compute(holder, owner.type === 'call' && isSuffix ? owner : group);
-    else if (owner.type === 'call' && isSuffix) this.#pass(holder, owner);
+    else if (owner.type === 'call' && isSuffix) this.#pass(holder, owner, group.parts.indexOf(node));
     else if (owner.type === 'index' && isSuffix) {
       // Code looks up an id to find what it has stored under it, whatever the id is.
       if (!isWritten(owner) && !ID.test(this.field) && !ID.test(node.text)) this.#compare(holder);
@@ -275,17 +269,29 @@ export class Flow {
     else if (text === 'return') {
       const callee = enclosing(parent, (it) => it.type === 'function');
       if (callee) this.#return(holder, callee);
-    } else if (text === '...') this.#add(spread(holder), { node: parent.parent });
+    } else if (text === '...') this.#leaveSpread(holder, parent);
     else if (['+', '-', '~'].includes(text)) this.#compute(holder, parent);
     else if (text === 'typeof' && !parent.parent?.parts.some((it) => /^(['"])undefined\1$/.test(it.text)))
       this.#compute(holder, parent);
+  }
+
+  /** @param {Holder} holder @param {Node} dots */
+  #leaveSpread(holder, dots) {
+    const group = /** @type {Node} */ (dots.parent);
+    if (group.text !== '(') return this.#add(spread(holder), { node: group });
+
+    const item = this.#under(holder, ANY);
+    const position = group.parts.indexOf(dots) + (Number(holder.path[0]) || 0);
+    if (item && group.parent?.type === 'call') this.#pass({ ...item, node: dots }, group.parent, position);
   }
 
   /** @param {Holder} holder @param {Node} parent @param {boolean} isLeft */
   #leaveBinary(holder, parent, isLeft) {
     const { text, parts } = parent;
     if (COMPARISON.test(text)) {
-      if (!parts.some(isNull) && !this.#isLeftToReplays(holder, parent)) this.#compare(holder);
+      const isLoop = text === 'in' && parent.parent?.type === 'declaration';
+      if (!isLoop && !parts.some(isNull))
+        this.#compare(holder, EQUALITY.test(text) ? parts[isLeft ? 1 : 0] : undefined);
     } else if (LOGICAL.test(text)) {
       // A placeholder is truthy, so it is never the value of `placeholder && other`.
       if (!isLeft || text !== '&&') this.#add(holder, { node: parent });
@@ -303,7 +309,8 @@ export class Flow {
   /** Continues with a field or a method of a holder. @param {Holder} holder @param {Node} member */
   #leaveObject(holder, member) {
     const { text, parent: call = member } = member;
-    this.#read(holder, text, member);
+    // A computed key is assumed not to replace a field that the object has from the start.
+    if (holder.path[0] !== ANY || !this.origins.defines(holder.node, text)) this.#read(holder, text, member);
     if (!isCalled(member)) return;
 
     /** @param {Holder} argument @param {number} position */
@@ -329,16 +336,14 @@ export class Flow {
     }
   }
 
-  /** Continues with a call that has a holder as an argument. @param {Holder} holder @param {Node} call */
-  #pass(holder, call) {
-    const [callee, { parts: args }] = call.parts;
+  /** Continues with a call that has a holder as an argument. @param {Holder} holder @param {Node} call @param {number} position */
+  #pass(holder, call, position) {
+    const [callee] = call.parts;
     const [method, object] = callee.type === 'member' ? [callee.text, callee.parts[0]] : ['', callee];
-    if (this.declared.has(callee.text)) return;
-
-    const position = args.indexOf(holder.node);
+    const [called, parameter] = method === 'call' ? [object, position - 1] : [callee, position];
     // A method of a collection is not the user's method of the same name.
-    const isKnown =
-      (!INSERTIONS.includes(method) || object.text === 'this') && this.#enter(callee, position, holder, call);
+    const isOpaque = this.declared.has(called.text) || (INSERTIONS.includes(method) && object.text !== 'this');
+    const isKnown = isOpaque || this.#enter(called, parameter, holder, call);
 
     if (SEARCHES.includes(method)) this.#compare(holder);
     else if (POSITIONS.includes(method)) this.#compute(holder, call);
@@ -348,7 +353,8 @@ export class Flow {
       // A function such as `retry`, whose source is elsewhere, is assumed to return the result of its callback.
       const path = [...(method === 'map' ? [ITEM] : []), ...holder.path.slice(1)];
       if (!isKnown) this.#add(holder, { node: call, path });
-    } else if (this.program.isBuiltIn(object)) this.#passToBuiltIn(holder, call, `${object.text}.${method}`);
+    } else if (this.program.isBuiltIn(object))
+      this.#passToBuiltIn(holder, call, method ? `${object.text}.${method}` : object.text);
   }
 
   /**
@@ -362,12 +368,10 @@ export class Flow {
     for (const callee of functions) {
       const calls = call ? [{ call, callee }, ...holder.calls] : holder.calls;
       const parameters = parametersOf(callee);
-      const rest = parameters.slice(0, position + 1).find(({ text }) => text === '...');
-      this.#assign(rest ?? parameters[position], {
-        ...holder,
-        calls,
-        path: rest ? [ITEM, ...holder.path] : holder.path,
-      });
+      const rest = parameters.slice(0, position + 1).findIndex(({ text }) => text === '...');
+      if (rest < 0) this.#assign(parameters[position], { ...holder, calls });
+      else
+        this.#store(parameters[rest].parts[0], { ...holder, calls, path: [String(position - rest), ...holder.path] });
     }
     return functions.length > 0;
   }
@@ -378,9 +382,11 @@ export class Flow {
     if (name === 'Object.assign' && first) this.#insert(call.parts[1].parts[0], holder, []);
 
     if (name === 'Promise.race' || name === 'Promise.any') this.#read(holder, ANY, call);
-    else if (name === 'Promise.allSettled' && first) this.#add(holder, { node: call, path: [first, 'value', ...rest] });
-    else if (first || name === 'Promise.resolve') this.#add(holder, { node: call });
-    else this.#compute(holder, call);
+    else if (KEEPERS.includes(name)) this.#add(holder, { node: call });
+    else if (!first && !name.endsWith('Error')) this.#compute(holder, call);
+    else if (name === 'Promise.allSettled') this.#add(holder, { node: call, path: [first, 'value', ...rest] });
+    else if (name === 'Object.values') this.#add(holder, { node: call, path: [ITEM, ...rest] });
+    else if (name === 'Object.entries') this.#add(holder, { node: call, path: [ITEM, VALUE, ...rest] });
   }
 
   /** Continues with the callers of a function that returns a holder. @param {Holder} holder @param {Node} callee */

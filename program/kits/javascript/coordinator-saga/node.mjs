@@ -122,7 +122,9 @@ function unreached() {
 const read = (file) => sourceOf(file, fs.readFileSync(file, 'utf8'));
 
 function sources() {
+  // The frames of a stack name the sources of a compiled script.
   const own = [...scripts.values()]
+    .flatMap((url) => [url, ...(modules.findSourceMap(url)?.payload.sources ?? [])])
     .map(fileOf)
     .filter((file) => !/node_modules|coordinator-saga(\.mjs|[/\\][\w/\\-]+\.mjs)$/.test(file) && fs.existsSync(file));
   return new Map(own.sort().map((file) => [file, read(file)]));

@@ -1,5 +1,5 @@
 // Follows an expression backwards, to the functions that a call may run and to the other names of an object.
-import { append, parametersOf } from './program.mjs';
+import { append, isNull, isWritten, parametersOf } from './program.mjs';
 
 /** @import { Program } from './program.mjs' */
 /** @import { Node } from './syntax.mjs' */
@@ -26,7 +26,17 @@ export class Origins {
 
   /** @param {Node} node */
   functionsOf(node) {
-    return this.of(node).filter(({ type }) => type === 'function');
+    const constructorOf = (/** @type {Node} */ it) =>
+      it.parts[0].parts.find(({ text }) => text === 'constructor')?.parts;
+    return this.of(node)
+      .flatMap((it) => (it.type === 'class' ? (constructorOf(it) ?? []) : it))
+      .filter(({ type }) => type === 'function');
+  }
+
+  /** Returns whether an expression may be an object literal that gives a key a value other than null. @param {Node} node @param {string} key */
+  defines(node, key) {
+    const fields = this.of(node).flatMap((it) => (it.text === '{' ? it.parts : []));
+    return fields.some(({ text, parts }) => text === key && !parts.some(isNull));
   }
 
   /** Returns the `new Promise(…)` whose `resolve` an expression may be. @param {Node} node */
@@ -48,10 +58,21 @@ export class Origins {
     if (type === 'binary' && text === '=') return [parts[1]];
     if (type !== 'member') return [];
 
-    // A method is known only by its name, but that of `this` is usually in the same class.
-    const all = program.named('property', text);
-    const own = parts[0].text === 'this' ? program.classOf(node)?.parts[0].parts.filter((it) => it.text === text) : [];
-    return (own?.length ? own : all).flatMap((it) => it.parts);
+    // A field is known only by its name, but that of `this` is usually set in the same class.
+    const own = parts[0].text === 'this' ? this.#fieldOfThis(node) : [];
+    return own.length > 0 ? own : program.named('property', text).flatMap((it) => it.parts);
+  }
+
+  /** Returns the values that the class around `this.field` gives to that field. @param {Node} member */
+  #fieldOfThis(member) {
+    const { program } = this;
+    const definitions = program.classOf(member)?.parts[0].parts ?? [];
+    const targets = program
+      .mentionsOf(member.parts[0])
+      .flatMap(({ parent }) => (parent && isWritten(parent) ? parent : []));
+    return [...definitions, ...targets]
+      .filter(({ text }) => text === member.text)
+      .flatMap((it) => (it.type === 'property' ? it.parts : (it.parent?.parts.slice(1) ?? [])));
   }
 
   /** Returns the values that a variable receives at one of its mentions. @param {Node} name @param {Set<Node>} seen @returns {Node[]} */
@@ -75,10 +96,9 @@ export class Origins {
   /** @param {Node} callee */
   #callsOf(callee) {
     if (!this.#calls) {
-      // A function that is passed as an argument is known only once the direct calls are.
+      // The first pass finds the direct calls. From their arguments, the second finds the calls of parameters.
       this.#calls = new Map();
-      this.#calls = this.#findCalls();
-      this.#calls = this.#findCalls();
+      for (let pass = 0; pass < 2; pass += 1) this.#calls = this.#findCalls();
     }
     return this.#calls.get(callee) ?? [];
   }

@@ -36,6 +36,17 @@ export function enclosing({ parent }, test) {
   return parent;
 }
 
+/** @param {Node} node @returns {boolean} */
+export const isNull = ({ type, text, parts }) =>
+  type === 'group' && text === '(' ? parts.every(isNull) : type !== 'member' && /^(null|undefined|void)$/.test(text);
+
+/** Returns whether a node is a call's function. @param {Node} node */
+export const isCalled = (node) => node.parent?.type === 'call' && node.parent.parts[0] === node;
+
+/** Returns whether a node is assigned or deleted. @param {Node} node */
+export const isWritten = (node) =>
+  node.parent?.parts[0] === node && (ASSIGNMENT.test(node.parent.text) || node.parent.text === 'delete');
+
 /** Returns the patterns of a function's parameters. @param {Node} node */
 export const parametersOf = ({ parts: [head] }) => (head.type === 'group' ? head.parts : [head]);
 
@@ -95,6 +106,18 @@ export class Program {
   /** @param {Node} node */
   isBuiltIn(node) {
     return node.type === 'name' && node.text in globalThis && !this.#scopeOf(node);
+  }
+
+  /** Returns the literal, built-in class, symbol or member of an enum that an expression is or names. @param {Node} node */
+  constantOf(node) {
+    const writes = node.type === 'name' ? this.mentionsOf(node).filter(isWritten) : [];
+    const assignment = writes.length === 1 ? writes[0].parent : undefined;
+    const value = assignment?.parent?.text === 'const' ? assignment.parts[1] : node;
+
+    const { type, parts } = value;
+    const isEnum = type === 'member' && parts[0].type === 'name' && /^[A-Z]/.test(parts[0].text);
+    const isSymbol = type === 'call' && parts[0].text === 'Symbol';
+    return type === 'literal' || isEnum || isSymbol || this.isBuiltIn(value) ? value : undefined;
   }
 
   /** @param {Node['type']} type @param {string} text */

@@ -55,6 +55,8 @@ export class Samples {
   #parsed = new Map();
   /** @type {Set<string>} The parts that have been followed, each with the place from which. */
   #followed = new Set();
+  /** @type {Set<string>} The constants that the search has left to the replays. */
+  #constants = new Set();
   /** @type {unknown[]} The texts and numbers in the function's arguments. */
   #arguments = [];
 
@@ -63,8 +65,11 @@ export class Samples {
     this.recorder = recorder;
     this.sources = recorder.host.sources();
     this.code = `${recorder.declaration.succeeded ?? ''}\n${recorder.declaration.saga}`;
-    /** @type {unknown[]} */
-    this.compared = literalsIn(this.code, '==|!=|case');
+  }
+
+  /** Returns the values with which the function itself, or code that gets a placeholder, compares something. @returns {unknown[]} */
+  compared() {
+    return [...literalsIn(this.code, '==|!=|case'), ...[...this.#constants].flatMap((it) => literalsIn(it, '^'))];
   }
 
   /** @param {unknown[]} args The arguments of the function. */
@@ -168,6 +173,7 @@ export class Samples {
       const lineOf = (/** @type {Node} */ node) => (source === place ? flow.program.lineOf(node) : line);
       for (const node of flow.uses) part.reached.add(lineOf(node));
       for (const node of flow.compared) compared.push(lineOf(node));
+      for (const text of flow.constants) this.#constants.add(text);
       if (source.problem) this.recorder.problem(line, source.problem);
       if (flow.isCutOff)
         this.recorder.problem(
@@ -192,7 +198,10 @@ export class Samples {
     // The written text has the constants of enums and types, and the lines show those that follow an annotation.
     const all = [this.code, ...sources.flatMap(({ text, lines }) => [text, ...lines])].join('\n');
     const constants = literalsIn(all, String.raw`\b[A-Z]\w*\s*[=:]|= (?:new Set\s*\()?\[`);
-    const literals = [...new Set([...literalsIn(all, '==|!=|case'), ...constants])].slice(0, MAX_LITERALS);
+    const literals = [...new Set([...this.compared(), ...literalsIn(all, '==|!=|case'), ...constants])].slice(
+      0,
+      MAX_LITERALS,
+    );
     // A result that is spread into another object has no field that is read.
     const fields = [
       ...this.code.matchAll(new RegExp(String.raw`\.(?!then|to[A-Z])(\w+)\b(?!\()(?:\s*[=!]==?\s*(${LITERAL}))?`, 'g')),

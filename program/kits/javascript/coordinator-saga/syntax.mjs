@@ -22,10 +22,11 @@
 
 const SPACE = /(?:\s|\/\/.*|^#!.*|\/\*[^]*?\*\/)*/y;
 const NAME = /#?[\p{ID_Start}$_\\][\p{ID_Continue}$\\]*/uy;
-const LITERAL = /'(?:\\\r?[^]|[^'\\\n])*'|"(?:\\\r?[^]|[^"\\\n])*"|0[box]\w+|(?:\d[\d_]*\.?|\.\d)(?:e[+-]|\w)*/iy;
+const LITERAL =
+  /'[^'\\\n]*(?:\\\r?[^][^'\\\n]*)*'|"[^"\\\n]*(?:\\\r?[^][^"\\\n]*)*"|0[box]\w+|(?:\d[\d_]*\.?|\.\d)(?:e[+-]|\w)*/iy;
 const OPERATOR = /\.\.\.|=>|\?\.(?!\d)|\+\+|--|[=!]==?|(?:>>>|<<|>>|\*\*|&&|\|\||\?\?|[-+*/%&|^<>])=?|[^]/y;
 const REGULAR_EXPRESSION = /\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/[\\\n])+\/\w*/y;
-const TEMPLATE_TEXT = /(?:\\[^]|\$(?!\{)|[^`$\\])*/y;
+const TEMPLATE_TEXT = /(?:\\[^]|\$(?!\{)|[^`$\\]+)*/y;
 
 const CLOSERS = new Map(['()', '[]', '{}'].map(([open, close]) => [open, close]));
 export const ASSIGNMENT = /^(?:>>>|<<|>>|\*\*|&&|\|\||\?\?|[-+*/%&|^])?=$/;
@@ -137,10 +138,9 @@ class Parser {
     const isKey = this.#type && this.source[this.#after(this.#token)] === ':';
     const head = isKey ? this.#node('literal', this.#take(), [], start) : this.#expression();
     if (this.#accept(':')) {
-      // `case` and a computed key have an expression of their own.
-      return isKey
-        ? this.#node('property', unquoted(head.text), [this.#item()], start)
-        : this.#node('binary', ':', [head, this.#item()]);
+      if (isKey) return this.#node('property', unquoted(head.text), [this.#item()], start);
+      // The other kind of head is a computed key.
+      return head.text === 'case' ? head : this.#node('binary', ':', [head, this.#item()]);
     }
     if (this.#accept('of')) return this.#node('binary', 'of', [head, this.#expression()]);
     if (head.type !== 'call' || this.#token !== '{') return head;
@@ -202,7 +202,7 @@ class Parser {
     const operand = token === 'function' ? this.#function() : this.#primary();
     // A bracket after a block usually starts the next statement.
     const isAttached = this.#token === (token === 'function' ? '(' : '[') && !this.#isOnNewLine();
-    const endsStatement = endsWithBlock(operand) && this.#token !== '.' && !isAttached;
+    const endsStatement = endsWithBlock(operand) && !['.', '?.'].includes(this.#token) && !isAttached;
     return endsStatement || this.#start === start ? operand : this.#chain(operand);
   }
 

@@ -175,14 +175,14 @@ export class Variations {
       const { call, edge } = run.inputs[at];
       return call && edge.on === 'result' ? this.samples.partsOf(call).map((part) => ({ at, ...part })) : [];
     });
+    const compared = this.samples.compared();
     for (const value of parts.length > 0 ? values : []) {
       // One replay tries a value in all places, but `a && !b` needs one for each.
       const everywhere = await this.#replay(run, { value });
       const matters = run.difference(everywhere) >= 0;
       let isExplained = !matters;
       for (const { at, path, hasFields, seemsUnused } of parts) {
-        const isTried =
-          (value === false && !seemsUnused) || (hasFields ? this.samples.compared.includes(value) : matters);
+        const isTried = (value === false && !seemsUnused) || (hasFields ? compared.includes(value) : matters);
         const replay = isTried ? await this.#replay(run, { at, path, value }) : run;
         if (run.difference(replay) < 0) continue;
         if (await this.#isNew(run, replay, { at, path, value }, hasFields)) return this.samples.problem(path);

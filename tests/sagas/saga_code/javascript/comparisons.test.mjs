@@ -89,6 +89,20 @@ for (const [name, before, comparison] of [
   ['a resolved promise', `${PAID} const sum = await new Promise((done) => done(paid));`, `return sum === ${DUE};`],
   ['a rest parameter', `${PAID} isDue(1, 2, paid);`, `function isDue(_, ...all) { return all[1] === ${DUE}; }`],
   ['the rest of a result', 'const { id, ...rest } = await charge(order);', `return rest.total === ${DUE};`],
+  [
+    'a function that is called by call',
+    `${PAID} isDue.call(null, paid);`,
+    `function isDue(it) { return it === ${DUE}; }`,
+  ],
+  [
+    'a function that forwards its arguments',
+    `${PAID} const forward = (...all) => isDue(...all); forward(1, paid);`,
+    `function isDue(_, it) { return it === ${DUE}; }`,
+  ],
+  ['a constructor', `${PAID} class Box { constructor(it) { this.it = it; } }`, `return new Box(paid).it === ${DUE};`],
+  ['the values of an object', `${PAID} const all = Object.values({ paid });`, `return all.includes(${DUE});`],
+  ['a prefix', PAID, 'return String(paid).startsWith(order.id);'],
+  ['an inline table', PAID, 'return { 25001: 1 }?.[paid.total];'],
   ['a case', PAID, `switch (${DUE}) { case paid: }`],
   ['a search', PAID, `return [${DUE}].indexOf(paid) >= 0;`],
   ['a table', PAID, `return order[paid];`],
@@ -123,9 +137,27 @@ test('the comparison is found after another module has returned the result', () 
   }
 });
 
+test('a declared method does not hide the method of a collection with the same name', () => {
+  const main = program(`${PAID}\nreturn new Set([${DUE}]).has(paid);`, {
+    after: 'async function has() {}',
+    options: "calls: { reserve, release, charge, refund, alert, has }, noEffect: ['has']",
+  });
+  assert.deepEqual(
+    record(main).problems.map(({ line }) => line),
+    [3],
+  );
+});
+
 test('a result that goes to too many places is a problem', () => {
   const [problem] = record(program(`${PAID} ${'void paid;'.repeat(21_000)}`)).problems;
   assert.match(problem.message, /too many places.*`results`/);
+});
+
+test('a replay tries the constant of each comparison that is left to it', () => {
+  for (const test of ['due === it', "'held' === it"]) {
+    const body = `const due = 777, isDue = (it) => ${test}; ${PAID} void paid.id;\nif (isDue(paid)) await reserve(order);`;
+    assert.equal(linesOf(body).length, 1, test);
+  }
 });
 
 test('a replay finds a comparison with an argument that the source does not show', () => {
@@ -162,6 +194,24 @@ for (const [name, body] of [
     class Run { async pay() { this.paid = await charge(order); new Map().set(1, this.paid); } } await new Run().pay();`,
   ],
   ['a removal', `${PAID} const all = [paid]; all.splice(all.indexOf(paid), 1); delete order[paid];`],
+  [
+    'a field of a context that steps fill by name',
+    `const Phase = { Running: 1 }; const state = { due: 1 }; state[order.id] = await charge(order);
+    return state.due === ${DUE} || state.phase === Phase.Running;`,
+  ],
+  [
+    'a field of the context of a class',
+    `class Run { constructor() { this.state = { due: 1 }; }
+    async pay() { this.state[order.id] = await charge(order); return this.state.due > order.amount; } } await new Run().pay();`,
+  ],
+  ['a key of an object', `${PAID} const all = { paid }; for (const key of Object.keys(all)) void all[key];`],
+  ['a loop over fields', `${PAID} for (const key in paid) void key;`],
+  [
+    'a logger with a switch and a limit',
+    `const MAX = 2 * 1024; function log(it) { switch (typeof it) { default: return it.length > MAX; } }
+    ${PAID} log('paid ' + paid.id);`,
+  ],
+  ['the cause of an error', `${PAID} return new Error('after ' + paid.id).cause === order.error;`],
   ['a declared result', `${PAID} return (await reserve(paid)) === ${DUE};`],
   [
     'another call of a wrapper',
@@ -169,7 +219,7 @@ for (const [name, body] of [
   ],
   ['a recursive helper', `${PAID} const nest = (it, n) => (n > 0 ? nest([it], n - 1) : it); nest(paid, 2);`],
 ]) {
-  test(`${name} is no comparison of a placeholder`, () => {
+  test(`${name} does not compare a placeholder`, () => {
     for (const layout of [body, scattered(body)]) assert.deepEqual(linesOf(layout, 'results: { reserve: 1 }'), []);
   });
 }

@@ -76,3 +76,9 @@ test('the parser ends on text that is not JavaScript', () => {
     for (let end = 0; end <= source.length; end += 1)
       for (const text of [source.slice(0, end), source.slice(end)]) assert.equal(parse(text)[0].start, 0);
 });
+
+test('long lists and texts do not overflow the stack', () => {
+  const text = 'a'.repeat(12_000_000);
+  for (const start of [`switch (a) { ${'case 1: '.repeat(20_000)} }`, `'${text}'`, `\`${text}\``])
+    assert.ok(parse(`${start}; a === b`).some((it) => it.text === '==='));
+});

@@ -123,3 +123,15 @@ test('a source whose types cannot be removed is a problem', () => {
   const [problem] = compiledProblemsOf('const paid: number', 'namespace Shop { export const size = 1; }');
   assert.match(problem.message, /main\.ts.*namespace/);
 });
+
+test('the comparison is found in the source of a compiled helper', () => {
+  const helper =
+    'export async function pay(charge, order) {\nreturn (await charge(order)).total === order.amount * 100;\n}\n';
+  const map = btoa(JSON.stringify({ version: 3, sources: ['pay.mts'], names: [], mappings: 'AAAA;AACA;AACA' }));
+  const { stdout } = run(process.execPath, ['--enable-source-maps', 'main.mjs'], {
+    'pay.mts': helper.replace('.total', '.total!'),
+    'pay.mjs': `${helper}//# ${'sourceMappingURL'}=data:application/json;base64,${map}`,
+    'main.mjs': program('await pay(charge, order);', { after: "import { pay } from './pay.mjs';" }),
+  });
+  assert.match(String(JSON.parse(stdout).problems[0]?.message), /`total`/);
+});
