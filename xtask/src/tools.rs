@@ -81,7 +81,7 @@ pub(crate) const CARGO_DENY: Tool = Tool {
     package: "cargo-deny",
     programs: &["cargo-deny"],
     source: Source::Cargo { features: "" },
-    version: Version::Pinned("0.19.0"),
+    version: Version::Pinned("0.22.3"),
     minimum: Some("0.19"),
     prebuilt: Some("0.19.0"),
 };
@@ -89,7 +89,7 @@ pub(crate) const TRUNK: Tool = Tool {
     package: "trunk",
     programs: &["trunk"],
     source: Source::Cargo { features: "" },
-    version: Version::Pinned("0.21.14"),
+    version: Version::Pinned("0.22.1"),
     minimum: Some("0.21.14"),
     prebuilt: Some("0.21.14"),
 };

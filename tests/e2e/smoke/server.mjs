@@ -4,13 +4,15 @@ import { spawn } from 'node:child_process';
 export const ROOT = new URL('../../..', import.meta.url);
 
 /**
- * Starts a program in the checkout. `printed` resolves to the first match of a pattern in its output.
+ * Starts a program in the checkout. `printed` resolves to the first match of a pattern in its output, and `closed` resolves
+ * once the program and the processes that share its output have ended.
  * @param {string} program
  * @param {string[]} words
  */
 export function startServer(program, words) {
   const child = spawn(program, words, { cwd: ROOT });
   const streams = [child.stdout, child.stderr];
+  const closed = new Promise((resolve) => child.on('close', resolve));
   let output = '';
   for (const stream of streams) stream.on('data', (text) => (output += text));
 
@@ -27,5 +29,5 @@ export function startServer(program, words) {
       child.on('error', reject);
       child.on('close', (status) => reject(new Error(`${program} exited with status ${status}:\n${output}`)));
     });
-  return { printed, stop: () => child.kill() };
+  return { printed, closed, stop: () => child.kill() };
 }

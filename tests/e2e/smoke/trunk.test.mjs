@@ -12,6 +12,8 @@ const browser = sharedBrowser();
 test('trunk serve starts a site that shows a run', async (t) => {
   const server = startServer('trunk', ['serve', '--port', '18371']);
   t.after(server.stop);
+  // A hook outlives Trunk, and would write into the folder of the next test.
+  t.after(() => server.closed);
   await server.printed(/server listening at/);
 
   const page = await (await browser.newContext()).newPage();
@@ -24,7 +26,8 @@ test('trunk build --release writes the release site, and nothing else', () => {
   execFileSync('trunk', ['build', '--release'], { cwd: ROOT, stdio: 'pipe', maxBuffer: Infinity });
 
   const filesOf = (folder) => readdirSync(new URL(folder, ROOT), { recursive: true }).sort();
-  assert.deepEqual(filesOf('target/trunk'), filesOf('dist'));
+  const published = filesOf('target/trunk').filter((file) => file !== '.trunk-lock');
+  assert.deepEqual(published, filesOf('dist'));
 
   const page = readFileSync(new URL('target/trunk/index.html', ROOT), 'utf8');
   assert.match(page, /content-security-policy/);

@@ -65,4 +65,25 @@ mod tests {
         assert_eq!(inline_script(&format!("<p>{script}</p>")), Some(script));
         assert_eq!(inline_script(&source("index.html").unwrap()), None);
     }
+
+    /// Returns the strings in the TOML array that follows `key`.
+    fn array<'a>(text: &'a str, key: &str) -> Vec<&'a str> {
+        let (_, rest) = text.split_once(&format!("\n{key} = [")).unwrap();
+        rest.split(']').next().unwrap().split('"').skip(1).step_by(2).collect()
+    }
+
+    #[test]
+    fn trunk_watches_the_crates_but_not_what_a_build_writes() {
+        let (manifest, settings) = (source("Cargo.toml").unwrap(), source("Trunk.toml").unwrap());
+        let watched = array(&settings, "watch");
+        for member in array(&manifest, "members") {
+            let folder = member.split('/').next().unwrap();
+            let is_in_site = !["cli", "js", "tests"].contains(&folder);
+            assert_eq!(watched.contains(&folder), is_in_site, "{member}");
+        }
+        for path in watched {
+            assert!(files::root().join(path).exists(), "{path}");
+            assert!(![".", "dist", "target"].contains(&path), "{path}");
+        }
+    }
 }
