@@ -28,6 +28,23 @@ async function evaluate(visit, work, argument) {
   return value;
 }
 
+/** Returns a saga with a body that starts on line 2. */
+const saga = (body) => `async function pay(order) {
+${body}
+}
+import { Saga } from './coordinator-saga.mjs';
+async function charge() {}
+async function refund() {}
+await new Saga(pay, { args: [{ amount: 250 }], calls: { charge, refund }, steps: { charge: 'refund' } }).record();`;
+
+/** Runs in the page, and returns the problems of a saga. */
+async function problemsInPage(source) {
+  const { record } = await import(new URL('runner/client.js', location.href));
+  const request = { stepFailures: 1, compensationFailures: 0 };
+  const [output] = await record({ language: 'javascript', source, request });
+  return JSON.parse(output).problems;
+}
+
 for (const { name, start, isOldest } of ENGINES) {
   describe(`programs in ${name}`, () => {
     let visit;
@@ -85,5 +102,24 @@ for (const { name, start, isOldest } of ENGINES) {
       const { outcome } = await run(source, { check: { participants: 2, query: 'crashes=0&goal=violated' } });
       assert.match(JSON.stringify(outcome), new RegExp(`(main\\.mjs:|line )${line}\\b`));
     });
+
+    check(
+      'a saga that compares an undeclared result has a problem, in whatever line the engine sees it read',
+      async (context) => {
+        const server = await serve(DIST, '/');
+        context.after(() => server.close());
+        await browser.open(`${server.url}lab.html`);
+        for (const start of [
+          'const total = await\ncharge(\norder);',
+          'const paid = await charge(order);\nconst total = paid\n.receipt\n.total;',
+          'const {\ntotal,\n} =\nawait charge(order);',
+          'const paid = await charge(order);\nconst\n{ total }\n= paid;',
+        ]) {
+          const body = `${start}\nreturn total === order.amount * 100;`;
+          const lines = (await browser.evaluate(problemsInPage, saga(body))).map(({ line }) => line);
+          assert.deepEqual(lines, [body.split('\n').length + 1], body);
+        }
+      },
+    );
   });
 }
