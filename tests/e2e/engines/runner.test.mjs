@@ -113,7 +113,12 @@ for (const { name, start, isOldest } of ENGINES) {
           'const total = await\ncharge(\norder);',
           'const paid = await charge(order);\nconst total = paid\n.receipt\n.total;',
           'const {\ntotal,\n} =\nawait charge(order);',
-          'const paid = await charge(order);\nconst\n{ total }\n= paid;',
+          'const paid = await charge(order);\nconst { total } = paid;',
+          'let total;\n(\n{ total }\n= await charge(order));',
+          'void 0;\nfunction call() {\nreturn charge(order);\n}\nconst total = await call();',
+          'const paid = await charge(order);\nfor (\nconst\n{ total }\nof [paid])',
+          'function sumOf(\n{\nsum\n})\n{\nreturn sum;\n}\nconst total = sumOf(await charge(order));',
+          'const paid = await charge(order);\nconst total =\n1 +\npaid.total;',
         ]) {
           const body = `${start}\nreturn total === order.amount * 100;`;
           const lines = (await browser.evaluate(problemsInPage, saga(body))).map(({ line }) => line);

@@ -112,13 +112,15 @@ export class Flow {
   /** Starts where a line reads the field. @param {number} line */
   fromReads(line) {
     const { program, field } = this;
-    const bindings = program.bindingsOn(line).filter(({ keys }) => keys.at(-1) === field);
-    const members = program.named('member', field).filter((it) => program.spans(it, line));
-    const isNamed = bindings.length + members.length > 0;
-    const reads = isNamed ? members : program.named('index', '').filter((it) => program.spans(it, line));
+    const isOnLine = (/** @type {Node} */ it) => program.spans(it, line);
+    const targets = program.targetsOf(field);
+    const own = targets.filter(({ place }) => isOnLine(place));
+    const members = program.named('member', field).filter(isOnLine);
+    const isNamed = own.length + members.length > 0;
 
-    for (const node of reads) this.#add(holderAt(node));
-    for (const { target } of bindings) this.#store(target, holderAt(target));
+    for (const node of isNamed ? members : program.named('index', '').filter(isOnLine)) this.#add(holderAt(node));
+    // For a pattern, Safari names the line of whatever ran before it.
+    for (const { target } of isNamed ? own : targets) this.#store(target, holderAt(target));
     this.#follow();
   }
 

@@ -145,10 +145,14 @@ export class Program {
     return [...names].flatMap((it) => [...this.named('name', it), ...this.named('member', it)]);
   }
 
-  /** Returns the bindings in the patterns on a line. @param {number} line */
-  bindingsOn(line) {
-    const isOnLine = (/** @type {Node} */ it) => this.spans(it.type === 'binary' ? it : it.parts[0], line);
-    return this.nodes.flatMap((node) => patternsOf(node).flatMap((it) => (isOnLine(node) ? bindingsOf(it) : [])));
+  /** Returns the targets to which patterns assign a field, each with its assignment or its parameters. @param {string} field */
+  targetsOf(field) {
+    return this.nodes.flatMap((node) =>
+      patternsOf(node)
+        .flatMap((it) => bindingsOf(it))
+        .filter(({ keys }) => keys.at(-1) === field)
+        .map(({ target }) => ({ target, place: node.type === 'binary' ? node : node.parts[0] })),
+    );
   }
 
   /** @param {Node} node @param {number} line */
