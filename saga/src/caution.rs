@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 pub struct Caution {
     /// The line that the requirement is about, or 0 if it is unknown.
     pub line: u32,
+    /// The file of that line, relative to the saga's folder, unless it is the saga's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
     /// The reason, which the links of earlier releases lack.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<CautionKind>,
@@ -36,13 +39,29 @@ pub enum CautionKind {
     UnguardedAlert,
     /// The last step stays applied while the caller gets its error.
     LostReply,
-    /// An old kit has not recorded a fact on which the verdict depends.
+    /// No run takes one side of a branch, or a line reads the clock or a random number.
+    UntriedBranch,
+    /// An old kit has not recorded a fact on which the verdict depends. Only stored links have this.
     OutdatedKit,
+}
+
+/// Code that the user can paste into a declaration, and fill in.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Snippet {
+    /// Where the code goes and how to complete it, without a final full stop.
+    pub instruction: String,
+    /// Options of the declaration, with each entry on a line of its own.
+    pub code: String,
 }
 
 impl Caution {
     pub(crate) fn new(kind: CautionKind, line: u32, message: &str, fix: &str) -> Self {
-        Self { line, kind: Some(kind), message: message.into(), fix: fix.into(), tasks: Vec::new() }
+        let (message, fix) = (message.into(), fix.into());
+        Self { line, file: None, kind: Some(kind), message, fix, tasks: Vec::new() }
+    }
+
+    pub(crate) fn is_branch(&self) -> bool {
+        self.kind == Some(CautionKind::UntriedBranch)
     }
 
     /// Lets the user accept the caution by its kind and these names.

@@ -4,6 +4,7 @@
 mod accepted;
 mod account;
 pub(crate) mod advice;
+mod branches;
 mod cautions;
 mod duties;
 pub(crate) mod endings;
@@ -12,6 +13,7 @@ mod fold;
 pub(crate) mod gaps;
 mod matching;
 mod notes;
+mod outcomes;
 mod picture;
 mod recording;
 mod replies;
@@ -23,12 +25,12 @@ use coordinator_workflow::{Bounds, Finding, Reaction, StateId, TaskId, Workflow}
 use endings::Provenance;
 pub use recording::MAX_RECORDING;
 pub(crate) use recording::PREFIX;
-use recording::{Kit, Recording};
+use recording::{End, Kit, Recording};
 use serde::{Deserialize, Serialize};
 use tree::Tree;
 
 use crate::{
-    Acceptance, Assumptions, Caution, Error, Format, Machine, Model,
+    Acceptance, Assumptions, Caution, Error, Format, Machine, Model, Snippet,
     edit::{Case, Change},
     error::printable,
     importer::{Importer, requirement_fix},
@@ -60,8 +62,7 @@ pub(crate) struct Imported {
     pub(crate) machine: Machine,
     pub(crate) code: Code,
     pub(crate) provenance: Provenance,
-    pub(crate) gaps: Vec<Error>,
-    pub(crate) cautions: Vec<Caution>,
+    pub(crate) doubts: Doubts,
     pub(crate) accepted: Vec<Acceptance>,
     /// The problems with the acceptances of cautions.
     pub(crate) warnings: Vec<String>,
@@ -69,10 +70,32 @@ pub(crate) struct Imported {
     pub(crate) waivers: Option<String>,
 }
 
+/// The parts of a [review](crate::MachineReview) that say what a recording does not show.
+#[derive(Default)]
+pub(crate) struct Doubts {
+    pub(crate) gaps: Vec<Error>,
+    pub(crate) cautions: Vec<Caution>,
+    pub(crate) snippets: Vec<Snippet>,
+    pub(crate) assumed_outcomes: Vec<String>,
+}
+
 impl Code {
     /// Returns the origin of a workflow that was recorded from code, without its file.
     pub(crate) fn of(workflow: &Workflow) -> Option<Self> {
         Some(Self { kit: printable(&workflow.reactions()?.kit), file: String::new() })
+    }
+
+    /// Returns the path of a [caution's file](Caution::file), given that of the saga.
+    pub fn beside(saga: &str, file: &str) -> String {
+        let mut parts: Vec<&str> = saga.split(['/', '\\']).collect();
+        parts.pop();
+        for part in file.split('/') {
+            let is_folder = |last: &mut &str| !["", ".", ".."].contains(last);
+            if part != ".." || parts.pop_if(is_folder).is_none() {
+                parts.push(part);
+            }
+        }
+        parts.join("/")
     }
 
     /// Returns the display name of the language and engine.
@@ -94,28 +117,37 @@ impl CodeError {
 
 /// Imports the outputs of two processes that recorded the same function with these bounds.
 pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Imported, CodeError> {
-    let recording = Recording::parse(first)?;
+    let mut recording = Recording::parse(first)?;
     let difference = (first != second).then(|| Recording::parse(second)).transpose()?;
     let difference = difference.and_then(|second| gaps::difference(&recording, &second));
 
     let (accepted, accepted_cautions) = accepted::read(&recording.accepted)?;
+    let has_run = outcomes::has_run(&recording);
+    if !has_run {
+        // A tree needs an ending, which the kit's empty root lacks.
+        recording.nodes = vec![recording::Node { end: Some(End::Succeeded {}), ..<_>::default() }];
+    }
     let mut recording = matching::resolve(recording)?;
     returns::resolve(&mut recording)?;
     let tree = Tree::new(&recording).map_err(recording::malformed)?;
-    let mut gaps = gaps::find(&recording, &tree, bounds, difference);
-    gaps.truncate(gaps::MAX_GAPS);
+    let gaps = gaps::find(&recording, &tree, bounds, difference);
 
     let file = printable(&recording.file);
     let in_file = |error| CodeError { file: Some(file.clone()), error };
     let (definition, mut reactions) = fold::fold(&recording, &tree).map_err(in_file)?;
     reactions.is_partial = !gaps.is_empty();
-    if gaps::has_bad_sample(&tree) {
+    let is_sampled = has_run && !gaps::has_bad_sample(&tree);
+    if !is_sampled {
         // Every run would inherit the problem, and be reported as a defect.
         reactions.nodes = vec![Reaction::default()];
     }
 
     let mut cautions = cautions::all(&recording, &tree);
-    let (settled, warnings) = accepted::settle(&mut cautions, &accepted_cautions, recording.kit);
+    // Without a successful run, most branches are untried for that reason alone.
+    cautions.extend(branches::cautions(&recording).filter(|_| is_sampled));
+    let (settled, mut warnings) = accepted::settle(&mut cautions, &accepted_cautions, recording.kit);
+    warnings.retain(|_| is_sampled);
+    let snippets = [outcomes::snippet(&recording), branches::snippet(&recording, &cautions)];
     let mut notes = [settled, notes::all(&recording)].concat();
     let origin = |task: TaskId| {
         let mut origin = tree.tasks.all.get(usize::from(task.0))?.origin();
@@ -135,7 +167,13 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let code = Code { kit: recording.kit.id().into(), file };
     let provenance = Provenance::new(&recording, &tree);
     let waivers = notes::waivers(&recording);
-    Ok(Imported { machine, code, provenance, gaps, cautions, accepted, warnings, waivers })
+    let doubts = Doubts {
+        gaps,
+        cautions,
+        snippets: snippets.into_iter().flatten().collect(),
+        assumed_outcomes: if has_run { outcomes::assumed(&recording) } else { Vec::new() },
+    };
+    Ok(Imported { machine, code, provenance, doubts, accepted, warnings, waivers })
 }
 
 /// The importer of recorded code. Its input is two recordings rather than a document, so [`import`]
@@ -178,8 +216,8 @@ impl Importer for Recorded {
         vec![
             crash,
             "The inside of a step is not checked, nor whether its arguments are right",
-            "Only the recorded arguments, results and errors were tried",
-            "Some mistakes can pass, such as a request too many or a branch that the kit cannot see. For the list, see docs/saga-code.md#passing-by-mistake",
+            "Only the declared arguments, results and errors were tried",
+            "Some mistakes can pass, such as a result or an error that the declaration omits. For the list, see docs/saga-code.md#passing-by-mistake",
         ]
     }
 

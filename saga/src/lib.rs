@@ -65,7 +65,7 @@ mod words;
 mod yaml;
 
 pub use assumptions::{Acceptance, Assumption, AssumptionRow, Assumptions, TaskRole};
-pub use caution::{Caution, CautionKind};
+pub use caution::{Caution, CautionKind, Snippet};
 pub use caveat::Caveat;
 pub use caveat_kind::CaveatKind;
 pub use code::{Code, CodeError, MAX_RECORDING};

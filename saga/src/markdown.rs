@@ -7,7 +7,7 @@ use escape::{code_block, prose, text};
 
 use crate::{
     AcceptedFinding, AssumptionRow, Caveat, Error, FindingReport, Fix, MachineReview, Question,
-    Review, error::with_visible_direction, table::ManualCheck,
+    Review, Snippet, error::with_visible_direction, table::ManualCheck,
 };
 
 /// Formats a review as GitHub Flavored Markdown. `file` is the name of the definition, and may be
@@ -50,9 +50,13 @@ fn machine(file: &str, review: &MachineReview) -> Vec<String> {
     add("Warnings", list(warnings.chain(review.source_warnings.iter().map(located))));
     let gap = |gap: &Error| format!("Not checked{}: {}.", line(gap.line), prose(&gap.message));
     add("Gaps", list(review.gaps.iter().map(gap)));
+    let snippet = |it: &Snippet| [format!("{}:", prose(&it.instruction)), code_block("", &it.code)];
+    add("To add to the declaration", review.snippets.iter().flat_map(snippet).collect());
     add("Questions", list(review.questions.iter().map(question)));
     add("Requirements on the services", requirements(review));
     add("Assumptions", assumptions(&review.assumptions));
+    let outcomes = review.assumed_outcomes.iter().map(|it| format!("{}.", prose(it)));
+    add(MachineReview::OUTCOMES_HEADING, list(outcomes));
     let bounds = review.bounds.iter().map(|bound| format!("{}.", prose(bound)));
     add(if review.states == 0 { "Notes" } else { "Bounds" }, list(bounds));
 

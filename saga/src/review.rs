@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Acceptance, AssumptionRow, Assumptions, Caution, Caveat, Code, Document, Error, FindingReport,
-    Fix, Format, Question, Verdict,
+    Fix, Format, Question, Snippet, Verdict,
 };
 
 /// The failures that a check tries, and how it judges them.
@@ -99,6 +99,13 @@ pub struct MachineReview {
     /// of them prevents a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cautions: Vec<Caution>,
+    /// The code that completes the declaration, and the code that accepts its untried branches.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub snippets: Vec<Snippet>,
+    /// The declared results and errors of code, as sentences without a final full stop. They have
+    /// sample data, so no link may contain them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumed_outcomes: Vec<String>,
     /// The doubts about a definition and its data. Any of them prevents a pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub caveats: Vec<Caveat>,
@@ -161,6 +168,9 @@ pub struct MachineReview {
 }
 
 impl MachineReview {
+    /// The heading of [`Self::assumed_outcomes`].
+    pub const OUTCOMES_HEADING: &str = "Assumed results and errors";
+
     /// Returns whether the verdict is due to an open caveat, a caution or an outage that alerts
     /// nobody, and not to a defect, a question or a limit.
     pub const fn has_caveats(&self) -> bool {

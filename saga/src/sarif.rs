@@ -10,7 +10,7 @@ use rules::Rule;
 use serde_json::{Value, json};
 
 use crate::{
-    AcceptedFinding, Caveat, Error, FindingReport, MachineReview, Question, Review, Verdict,
+    AcceptedFinding, Caveat, Code, Snippet, Error, FindingReport, MachineReview, Question, Review, Verdict,
     edit::CRC, error::with_visible_direction,
 };
 
@@ -33,6 +33,7 @@ pub struct SarifLog {
     /// The number of results with each hash.
     hashes: BTreeMap<u32, usize>,
     is_incomplete: bool,
+    assumed_outcomes: Vec<String>,
 }
 
 /// A result, before it is located in its file.
@@ -56,7 +57,6 @@ impl SarifLog {
             name,
             questions,
             gaps,
-            cautions,
             caveats,
             stopped_early,
             accepted,
@@ -76,11 +76,7 @@ impl SarifLog {
                 let entry = Entry::new(rules::unchecked_code(), escape(message), *line);
                 self.add(&file, Entry { machine: name, subject: message, ..entry });
             }
-            for caution in cautions {
-                let text = escape(&format!("{}. {}", caution.message, caution.fix));
-                let entry = Entry::new(rules::unchecked_code(), text, caution.line);
-                self.add(&file, Entry { machine: name, subject: &caution.message, ..entry });
-            }
+            self.add_code(path, &file, machine);
 
             for caveat @ Caveat { line, message, .. } in caveats {
                 let text = escape(&format!("{message}. {}", caveat.remedies()));
@@ -134,12 +130,15 @@ impl SarifLog {
             "version": env!("CARGO_PKG_VERSION"),
             "rules": self.rules.values().map(Rule::to_json).collect::<Vec<_>>(),
         });
-        let run = json!({
+        let mut run = json!({
             "tool": { "driver": driver },
             "invocations": [{ "executionSuccessful": !self.is_incomplete }],
             "columnKind": "utf16CodeUnits",
             "results": self.results,
         });
+        if !self.assumed_outcomes.is_empty() {
+            run["properties"] = json!({ "assumedOutcomes": self.assumed_outcomes });
+        }
         format!("{:#}\n", json!({ "$schema": SCHEMA, "version": "2.1.0", "runs": [run] }))
     }
 
@@ -163,6 +162,25 @@ impl SarifLog {
         let text = escape(&format!("{}: {}", machine.name, machine.headline));
         let entry = Entry::new(rules::inconclusive(), text, machine.line);
         self.add(file, Entry { level, machine: &machine.name, ..entry });
+    }
+
+    /// Adds the cautions, the snippets and the assumed outcomes of code.
+    fn add_code(&mut self, path: &str, file: &File<'_>, review: &MachineReview) {
+        let machine = &review.name;
+        for caution in &review.cautions {
+            let other = caution.file.as_ref().map(|name| File::new(&Code::beside(path, name), None));
+            let text = escape(&format!("{}. {}", caution.message, caution.fix));
+            let entry = Entry::new(rules::unchecked_code(), text, caution.line);
+            let entry = Entry { machine, subject: &caution.message, ..entry };
+            self.add(other.as_ref().unwrap_or(file), entry);
+        }
+        for Snippet { instruction, code } in &review.snippets {
+            let text = escape(&format!("{instruction}:\n{code}"));
+            let entry = Entry::new(rules::unchecked_code(), text, review.line);
+            self.add(file, Entry { level: "note", machine, subject: instruction, ..entry });
+        }
+        // A result would be an alert, which a pass must not raise.
+        self.assumed_outcomes.extend_from_slice(&review.assumed_outcomes);
     }
 
     fn add_findings(&mut self, file: &File<'_>, machine: &MachineReview) {

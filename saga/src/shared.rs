@@ -24,6 +24,8 @@ use hiding::Hiding;
 const VERSION: char = '1';
 /// The maximum size of the JSON, in bytes.
 const MAX_JSON: usize = 256 << 10;
+/// The number of cautions that a link has room for. Any one of them prevents a pass.
+const MAX_CAUTIONS: usize = 100;
 /// The level of compression, out of 10.
 const LEVEL: u8 = 9;
 
@@ -70,6 +72,12 @@ struct Readings {
     certain: Vec<(FindingKind, u32)>,
 }
 
+/// Removes the place of a caution in another file, because a link names no file.
+fn without_file(caution: &Caution) -> Caution {
+    let line = if caution.file.is_some() { 0 } else { caution.line };
+    Caution { line, file: None, ..caution.clone() }
+}
+
 impl Attachment {
     /// The maximum length of an encoded attachment.
     pub const MAX_LENGTH: usize = 16 << 10;
@@ -102,7 +110,7 @@ impl Attachment {
             is_abridged: false,
             is_pasted: review.table.as_ref().is_some_and(|table| table.is_pasted),
             has_guessed_roles: review.has_guessed_roles,
-            cautions: review.cautions.clone(),
+            cautions: review.cautions.iter().take(MAX_CAUTIONS).map(without_file).collect(),
             caveats: review.caveats.iter().map(|it| (it.kind, it.line)).collect(),
             omitted_caveats: None,
             accepted: review
@@ -255,8 +263,8 @@ impl Attachment {
         {
             texts.extend([claim, text, reason].into_iter().chain(consequence).chain(defects));
         }
-        for Caution { message, fix, .. } in &mut self.cautions {
-            texts.extend([message, fix]);
+        for Caution { message, fix, file, .. } in &mut self.cautions {
+            texts.extend([message, fix].into_iter().chain(file));
         }
         for text in texts {
             *text = rewrite(text);

@@ -160,6 +160,9 @@ pub struct ManualCheck {
     pub harm: String,
     /// The line that the fact is about, or 0.
     pub line: u32,
+    /// The [file](crate::Caution::file) of that line, unless it is the saga's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
     /// The index of the report's requirement that this restates, if it restates one.
     pub requirement: Option<usize>,
 }

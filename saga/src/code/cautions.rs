@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
-    recording::{Kit, Recording, Role, To},
+    recording::{Recording, Role, To},
     tree::{Edge, Event, Node, Tree},
 };
 use crate::{Caution, CautionKind, error::quoted, words::listed};
@@ -50,48 +50,8 @@ pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
         failed_alert(line, alert, &group.iter().map(|(_, name)| *name).collect::<Vec<_>>())
     });
 
-    let renamed = tree.renamed_errors.iter().copied().map(renamed_error);
-    let found = reuses.chain(repeats).chain(alerts).chain(renamed).chain(untried(recording, tree));
+    let found = reuses.chain(repeats).chain(alerts);
     recording.cautions.iter().cloned().chain(found).collect()
-}
-
-/// Returns a caution if a Temporal kit has left out failures about which a current one would ask.
-fn untried(recording: &Recording, tree: &Tree<'_>) -> Option<Caution> {
-    if recording.kit != Kit::Temporal || recording.reports_untried {
-        return None;
-    }
-
-    let mut edges = tree.nodes.iter().flat_map(|it| &it.edges);
-    let is_cancelled = edges.any(|it| matches!(it.event, Event::Cancellation));
-
-    let is_forward = |name: &String| {
-        let mut declared = recording.declared.iter();
-        declared.any(|it| it.name == *name && matches!(it.role, Role::Step | Role::NoEffect))
-    };
-    // If the workflow starts with one call, no effect precedes that call.
-    let is_first = |index| recording.nodes.first().is_some_and(|root| root.starts == [index]);
-    let never_fails = recording.calls.iter().enumerate().any(|(index, call)| {
-        call.name.as_ref().is_some_and(is_forward)
-            && call.attempts.is_none()
-            && call.failures.iter().all(|it| it.retried)
-            && !is_first(index)
-    });
-
-    let failure = match (is_cancelled, never_fails && !recording.infallible) {
-        (true, false) => return None,
-        (true, true) => "an activity can fail for good",
-        (false, _) => "the workflow can be cancelled",
-    };
-    let message = format!("This kit is too old to ask whether {failure}, which was not tried");
-    let fix = "Update the kit with the files that `coordinator saga new temporal` writes";
-    Some(Caution::new(CautionKind::OutdatedKit, recording.line, &message, fix))
-}
-
-fn renamed_error(line: u32) -> Caution {
-    let message = "The caller gets an error whose `name` is not that of its class, and this kit is too old \
-                   to record whether it is the step's own";
-    let fix = "Update the kit with the files that `coordinator saga new javascript` writes";
-    Caution::new(CautionKind::OutdatedKit, line, message, fix)
 }
 
 fn reuse(line: u32, step: &str) -> Caution {

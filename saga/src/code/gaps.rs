@@ -6,6 +6,7 @@ use coordinator_workflow::{Bounds, Workflow};
 
 use super::{
     advice::Words,
+    outcomes,
     recording::{Declared, End, Kit, Recording, Role},
     tree::{Node, Tree},
 };
@@ -40,11 +41,29 @@ pub(super) fn find(
         "the saga makes more than {limit} different requests: check it with a smaller input"
     );
     gaps.extend(tree.overflow.map(|line| Error::new(line, 0, overflow)));
+    if outcomes::has_run(recording) {
+        add_gaps_of_runs(&mut gaps, recording, tree, bounds, difference);
+    }
+
+    // These come first, because every other result rests on the declaration.
+    let roles = recording.unconfirmed.then(guessed_roles);
+    gaps.splice(..0, roles.into_iter().chain(outcomes::gaps(recording)));
+    gaps.truncate(MAX_GAPS);
+    gaps
+}
+
+/// Adds the most basic gaps that the runs show. Each later gap is usually a consequence of an
+/// earlier one.
+fn add_gaps_of_runs(
+    gaps: &mut Vec<Error>,
+    recording: &Recording,
+    tree: &Tree<'_>,
+    bounds: Bounds,
+    difference: Option<Error>,
+) {
     if !gaps.is_empty() && has_bad_sample(tree) {
         gaps.extend(without_success(recording, tree));
     }
-
-    // Each later gap is usually a consequence of an earlier one.
     if gaps.is_empty() {
         gaps.extend(difference);
     }
@@ -55,8 +74,7 @@ pub(super) fn find(
         gaps.extend(further_request(tree));
     }
 
-    // The calls of pasted code are not the user's claims, and the bounds list the lines that no run
-    // reached.
+    // The calls of pasted code are not the user's claims.
     if gaps.is_empty() && !recording.pasted {
         let unreached = recording.declared.iter().filter(|it| !is_reached(it, tree, bounds));
         gaps.extend(unreached.map(|it| never_called(recording, it)));
@@ -64,12 +82,6 @@ pub(super) fn find(
     if gaps.is_empty() {
         gaps.extend(without_failure(recording, tree, bounds));
     }
-
-    // It comes first, because every other result rests on the roles.
-    if recording.unconfirmed {
-        gaps.insert(0, guessed_roles());
-    }
-    gaps
 }
 
 /// Returns the gap of a recording whose roles nobody has confirmed.

@@ -6,13 +6,10 @@ use crate::{
     words::listed,
 };
 
-/// The number of ranges of lines that a note lists.
-const MAX_RANGES: usize = 20;
-
 /// Returns the bounds of the recording, each without a final full stop.
 pub(super) fn all(recording: &Recording) -> Vec<String> {
-    let mut notes = Vec::from_iter(unreached(&recording.unreached));
-    notes.extend(recording.notes.iter().map(|it| printable(it.trim_end_matches('.'))));
+    let own = recording.notes.iter().map(|it| printable(it.trim_end_matches('.')));
+    let mut notes: Vec<String> = own.collect();
     notes.extend(waivers(recording).map(|it| format!("The declaration says that {it}")));
     let calls = if recording.pasted {
         "Everything that the source does not define was a stand-in, so nothing real was called. A stand-in accepts any call and has every field, which can hide a mistake"
@@ -35,20 +32,4 @@ pub(super) fn waivers(recording: &Recording) -> Option<String> {
         [only] => Some(format!("{only} never times out")),
         _ => Some(format!("{} never time out", listed(&names, "and"))),
     }
-}
-
-fn unreached(lines: &[u32]) -> Option<String> {
-    let mut lines = lines.to_vec();
-    lines.sort_unstable();
-    lines.dedup();
-
-    let range = |run: &[u32]| match run {
-        [first, .., last] => format!("{first}–{last}"),
-        _ => run.iter().map(u32::to_string).collect(),
-    };
-    let mut ranges: Vec<String> = lines.chunk_by(|one, next| next - one == 1).map(range).collect();
-    let more = if ranges.len() > MAX_RANGES { " and others" } else { "" };
-    ranges.truncate(MAX_RANGES);
-    let noun = if lines.len() == 1 { "line" } else { "lines" };
-    (!lines.is_empty()).then(|| format!("No run reached {noun} {}{more}", ranges.join(", ")))
 }

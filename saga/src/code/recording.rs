@@ -13,6 +13,8 @@ use super::CodeError;
 
 /// The maximum size of a kit's output, in bytes.
 pub const MAX_RECORDING: usize = 64 << 20;
+/// The version that today's kits print.
+pub(super) const VERSION: u64 = 3;
 /// The start of the line that holds a recording.
 pub(crate) const PREFIX: &str = "{\"saga-code\":";
 
@@ -33,9 +35,9 @@ pub(super) struct Recording {
     /// Whether the user has declared that no failure can reach the code.
     #[serde(default)]
     pub(super) infallible: bool,
-    /// Whether the Temporal kit reports untried cancellations and permanent errors as problems.
+    /// A flag of version 2, which no longer affects a verdict.
     #[serde(default)]
-    pub(super) reports_untried: bool,
+    reports_untried: bool,
     /// Whether everything that the source does not define was a stand-in.
     #[serde(default)]
     pub(super) pasted: bool,
@@ -45,9 +47,11 @@ pub(super) struct Recording {
     /// Whether the roles of pasted code were guesses that nobody confirmed.
     #[serde(default)]
     pub(super) unconfirmed: bool,
-    /// The lines of the function that no run reached.
+    /// The lines that no run reached, up to version 2.
     #[serde(default)]
-    pub(super) unreached: Vec<u32>,
+    unreached: Vec<u32>,
+    #[serde(default)]
+    pub(super) branches: Vec<Branch>,
     pub(super) declared: Vec<Declared>,
     pub(super) calls: Vec<Call>,
     pub(super) nodes: Vec<Node>,
@@ -98,6 +102,50 @@ pub(super) struct Declared {
     /// Whether the code drops the promise of the call.
     #[serde(default)]
     pub(super) unawaited: bool,
+    /// The source text that names the call in the declaration.
+    pub(super) key: Option<String>,
+    /// The declared results, as code.
+    #[serde(default)]
+    pub(super) results: Evidence<Vec<String>>,
+    #[serde(default)]
+    pub(super) refusals: Evidence<Vec<String>>,
+    #[serde(default)]
+    pub(super) errors: Evidence<Vec<String>>,
+    #[serde(default)]
+    pub(super) missing: Vec<Missing>,
+}
+
+/// An option in which a call needs an entry.
+#[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Missing {
+    Results,
+    Refusals,
+}
+
+/// A side of a branch that no run has taken.
+#[derive(Deserialize, PartialEq, Eq)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Branch {
+    /// The file, unless it is the saga's own.
+    pub(super) file: Option<String>,
+    pub(super) line: u32,
+    /// The source of the line.
+    pub(super) text: String,
+    /// The number of the line among the equal lines of its file, from 1.
+    pub(super) nth: Option<u32>,
+    pub(super) side: Side,
+}
+
+#[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Side {
+    True,
+    False,
+    Handler,
+    /// The line reads the clock, and the runs have had only one time.
+    Clock,
+    Random,
 }
 
 /// Behavior that looks like a mistake, but that the user has declared as intended.
@@ -348,6 +396,18 @@ impl Kit {
 
     pub(super) fn named(id: &str) -> Option<Self> {
         [Self::Python, Self::JavaScript, Self::Temporal].into_iter().find(|it| it.id() == id)
+    }
+
+    /// Returns an option of a declaration with one entry on each line, unless there are none.
+    pub(super) fn option(
+        self,
+        name: &str,
+        [open, close]: [char; 2],
+        entries: impl Iterator<Item = String>,
+    ) -> Option<String> {
+        let (sign, indent) = if self == Self::JavaScript { (": ", "  ") } else { ("=", "    ") };
+        let lines: Vec<_> = entries.map(|entry| format!("{indent}{entry},\n")).collect();
+        (!lines.is_empty()).then(|| format!("{name}{sign}{open}\n{}{close},", lines.concat()))
     }
 }
 

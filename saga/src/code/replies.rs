@@ -21,16 +21,8 @@ enum Course {
     Other,
 }
 
-/// The extent to which the error that ends a run resembles that of a step.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Likeness {
-    Same,
-    /// Only the name differs, which a JavaScript class may choose freely.
-    Renamed,
-}
-
 impl Tree<'_> {
-    /// Sets [`Node::lost_reply`] and [`Self::renamed_errors`]. Call this after [`Self::look_back`].
+    /// Sets [`Node::lost_reply`]. Call this after [`Self::look_back`].
     pub(super) fn find_lost_replies(&mut self, kit: Kit) {
         let mut courses = vec![Course::Usual; self.nodes.len()];
         // The line of the latest call of each task, on the way to each node.
@@ -47,9 +39,7 @@ impl Tree<'_> {
                 courses[child] = self.course(courses[index], node, edge, &calls);
                 lines[child].clone_from(&calls);
             }
-            let (step, renamed_at) = self.lost_reply(kit, courses[index], node).unzip();
-            self.nodes[index].lost_reply = step;
-            self.renamed_errors.extend(renamed_at.flatten());
+            self.nodes[index].lost_reply = self.lost_reply(kit, courses[index], node);
         }
     }
 
@@ -85,13 +75,13 @@ impl Tree<'_> {
     }
 
     /// Returns the step whose own error ends the run at a node, if the function has neither undone
-    /// nor added anything. Also returns the line of the call if the error has an unexpected name.
+    /// nor added anything.
     fn lost_reply(
         &self,
         kit: Kit,
         course: Course,
         node: &Node<'_>,
-    ) -> Option<(TaskId, Option<u32>)> {
+    ) -> Option<TaskId> {
         let Course::Uncertain { step, failure, line, called } = course else { return None };
         let End::Failed { line: origin, detail, own_error, .. } = node.end? else { return None };
         let request = self.tasks.get(step);
@@ -99,38 +89,28 @@ impl Tree<'_> {
 
         // No other step has failed in this run, so the error of a step is that of this one.
         let is_from_call = kit == Kit::Temporal || (*origin == line && line > 0);
-        let likeness = match own_error {
-            Some(true) => Likeness::Same,
-            None if is_from_call => likeness(kit, &detail.0, name, error)?,
-            Some(false) | None => return None,
-        };
+        let is_own =
+            own_error.unwrap_or_else(|| is_from_call && describes(kit, &detail.0, name, error));
 
         let duties = self.duties(node);
         let is_untouched = !node.has_undone
             && node.called == called
             && duties.replaced.is_empty()
             && duties.limits.is_empty();
-        is_untouched.then_some((step, (likeness == Likeness::Renamed).then_some(line)))
+        (is_own && is_untouched).then_some(step)
     }
 }
 
-/// Compares `detail` with the text with which a kit up to 0.1.6 describes this error of a call.
+/// Returns whether `detail` is the text with which a kit up to 0.1.6 describes this error of a call.
 ///
 /// Those recordings lack `own_error`. No other function may interpret a `detail`.
-fn likeness(kit: Kit, detail: &str, call: &str, error: &str) -> Option<Likeness> {
-    let is_same = match kit {
+fn describes(kit: Kit, detail: &str, call: &str, error: &str) -> bool {
+    match kit {
         // The message follows in parentheses, unless the code is pasted.
-        Kit::Python => detail.strip_prefix("raised ")?.split('(').next() == Some(error),
+        Kit::Python => detail.split('(').next() == Some(&format!("raised {error}")),
         Kit::JavaScript => {
-            let (name, message) = detail.strip_prefix("threw ")?.split_once(": ")?;
-            let has_message = message == format!("{call} failed");
-            // A class that sets no `name` is described as an `Error`.
-            if has_message && name != error && name != "Error" {
-                return Some(Likeness::Renamed);
-            }
-            has_message
+            detail.split_once(": ").is_some_and(|(_, message)| message == format!("{call} failed"))
         }
         Kit::Temporal => detail.starts_with(&format!("raised Exception('{call}: Activity task ")),
-    };
-    is_same.then_some(Likeness::Same)
+    }
 }

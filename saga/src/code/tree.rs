@@ -24,8 +24,6 @@ pub(super) struct Tree<'a> {
     pub(super) overflow: Option<u32>,
     /// The labels of the failed endings that no failure in the recovery and no handover has led to.
     pub(super) routine: BTreeSet<&'a str>,
-    /// The lines of the calls whose error an older kit cannot tell from a replacement.
-    pub(super) renamed_errors: BTreeSet<u32>,
 }
 
 #[derive(Default)]
@@ -111,7 +109,6 @@ impl<'a> Tree<'a> {
             groups: Vec::new(),
             overflow: None,
             routine,
-            renamed_errors: BTreeSet::new(),
         };
         let mut paths: Vec<Option<Box<Path<'_>>>> = vec![None; recording.nodes.len()];
         let mut has_parent = vec![false; paths.len()];

@@ -63,6 +63,10 @@ pub(super) fn manual_checks(checks: &[ManualCheck]) -> Vec<String> {
     list(checks.iter().map(|check| {
         let harm =
             if check.harm.is_empty() { String::new() } else { format!(" {}.", prose(&check.harm)) };
-        format!("{}{}.{harm}", prose(&check.fact), line(check.line))
+        let place = check.file.as_ref().map_or_else(
+            || line(check.line),
+            |file| format!(" ({}, line {})", text(file), check.line),
+        );
+        format!("{}{place}.{harm}", prose(&check.fact))
     }))
 }

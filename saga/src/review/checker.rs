@@ -4,7 +4,7 @@ use coordinator_workflow::{Search, SearchResult, Workflow};
 
 use super::{MachineReview, Review, Settings, conclusion, decisions::Decisions, premises, table};
 use crate::{
-    Acceptance, Assumptions, Caution, Code, CodeError, Document, Error, Format, Machine, Model,
+    Acceptance, Assumptions, Code, CodeError, Document, Error, Format, Machine, Model,
     code::{self, endings::Provenance},
 };
 
@@ -16,8 +16,7 @@ pub struct Checker {
     settings: Settings,
     code: Option<Code>,
     provenance: Provenance,
-    gaps: Vec<Error>,
-    cautions: Vec<Caution>,
+    doubts: code::Doubts,
     /// The results of the machines before the current one.
     reviews: Vec<MachineReview>,
     /// The results of the current machine's readings before the current one.
@@ -57,8 +56,7 @@ impl Checker {
             machine,
             code,
             provenance,
-            gaps,
-            cautions,
+            doubts,
             accepted,
             warnings,
             waivers,
@@ -68,8 +66,7 @@ impl Checker {
             decisions,
             code: Some(code),
             provenance,
-            gaps,
-            cautions,
+            doubts,
             ..Self::of_machine(machine, settings)
         }
         .accepting(&accepted))
@@ -90,8 +87,7 @@ impl Checker {
             settings,
             code: None,
             provenance: Provenance::default(),
-            gaps: Vec::new(),
-            cautions: Vec::new(),
+            doubts: code::Doubts::default(),
             reviews: Vec::new(),
             results: Vec::new(),
             search: None,
@@ -172,8 +168,8 @@ impl Checker {
                     &decisions.accepted,
                 );
                 // `select` can repeat a search.
-                lost.retain(|caution| !self.cautions.contains(caution));
-                self.cautions.extend(lost);
+                lost.retain(|caution| !self.doubts.cautions.contains(caution));
+                self.doubts.cautions.extend(lost);
                 result
             });
 
@@ -238,9 +234,11 @@ impl Checker {
             premises::ask_whether_saga(&mut review, machine, decisions);
             premises::ask(&mut review, decisions);
         }
-        review.cautions.extend_from_slice(&self.cautions);
+        review.cautions.extend_from_slice(&self.doubts.cautions);
+        review.snippets.clone_from(&self.doubts.snippets);
+        review.assumed_outcomes.clone_from(&self.doubts.assumed_outcomes);
         review.has_guessed_roles = self.provenance.is_unconfirmed;
-        conclusion::add_gaps(&mut review, &self.gaps);
+        conclusion::add_gaps(&mut review, &self.doubts.gaps);
 
         table::manual::add_cautions(&mut review);
         let is_searched_code = self.code.is_some() && !results.is_empty();

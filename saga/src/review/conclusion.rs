@@ -219,6 +219,8 @@ pub(super) fn unsearched(machine: &Machine, decisions: &Decisions) -> MachineRev
         questions: Vec::new(),
         gaps: Vec::new(),
         cautions: Vec::new(),
+        snippets: Vec::new(),
+        assumed_outcomes: Vec::new(),
         caveats: Vec::new(),
         accepted_caveats: Vec::new(),
         assumed_fields: None,

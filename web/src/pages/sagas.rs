@@ -21,6 +21,7 @@ mod opening;
 mod played;
 mod repair;
 mod run_pane;
+mod snippet;
 mod start;
 mod state;
 mod table;

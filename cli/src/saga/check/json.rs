@@ -2,7 +2,7 @@
 //! review.
 
 use coordinator_saga::{
-    AcceptedFinding, AssumptionRow, Caution, Caveat, Code, Error, FindingReport, Fix, Format,
+    AcceptedFinding, AssumptionRow, Caution, Caveat, Code, Error, FindingReport, Fix, Format, Snippet,
     MachineReview, Question, Review, ServiceRequirements, Verdict,
     table::{FailureTable, ManualCheck},
 };
@@ -74,6 +74,8 @@ struct Machine<'a> {
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     source_warnings: &'a [Error],
     cautions: &'a [Caution],
+    snippets: &'a [Snippet],
+    assumed_outcomes: &'a [String],
     caveats: &'a [Caveat],
     accepted_caveats: &'a [Caveat],
     assumed_fields: Option<&'a str>,
@@ -144,6 +146,8 @@ fn machine(review: &MachineReview) -> Machine<'_> {
         warnings: &review.warnings,
         source_warnings: &review.source_warnings,
         cautions: &review.cautions,
+        snippets: &review.snippets,
+        assumed_outcomes: &review.assumed_outcomes,
         caveats: &review.caveats,
         accepted_caveats: &review.accepted_caveats,
         assumed_fields: review.assumed_fields.as_deref(),

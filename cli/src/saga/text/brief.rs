@@ -3,7 +3,7 @@
 use coordinator_saga::{FindingReport, Fix, MachineReview, Verdict, workflow::FindingKind};
 
 use super::{
-    Paragraph, Text, accepted::acceptable, bounds, conditions, count, failures, links, section,
+    Paragraph, Text, accepted::acceptable, bounds, code, conditions, count, failures, links, section,
     shortened,
 };
 
@@ -36,12 +36,14 @@ impl Text<'_> {
         paragraphs.extend(review.has_caveats().then(|| self.how_to_accept(review)));
         paragraphs.extend(self.accepted_and_warnings(review));
         paragraphs.push(self.cautions(review));
+        paragraphs.extend(code::snippets(review));
         paragraphs.push(self.requirement_groups(review, &requirements));
         paragraphs.extend(review.table.as_ref().map(failures::totals));
 
         let shows_bounds = self.shows_bounds(review);
         let shows_roles = shows_bounds && review.assumptions.len() <= MAX_ASSUMPTIONS;
         paragraphs.extend(shows_roles.then(|| self.assumptions(&review.assumptions)));
+        paragraphs.extend(shows_bounds.then(|| code::outcomes(review)));
         paragraphs.extend(shows_bounds.then(|| bounds(review)));
 
         let shown = defects.iter().map(|group| (group[0] + 1, &review.defects[group[0]]));

@@ -1,6 +1,6 @@
 //! The parts of the text format that are particular to a saga that is written as code.
 
-use coordinator_saga::{Error, FindingReport, MachineReview, workflow::FindingKind};
+use coordinator_saga::{Error, FindingReport, MachineReview, Snippet, workflow::FindingKind};
 
 use super::{Paragraph, Text, bounds, conditions, failures, links, section, shortened};
 
@@ -22,11 +22,13 @@ impl<'a> Text<'a> {
         paragraphs.extend(self.gaps(review));
         paragraphs.extend(review.table.as_ref().map(failures::table));
         paragraphs.push(self.manual_checks(review));
+        paragraphs.extend(snippets(review));
         paragraphs.extend(self.accepted_and_warnings(review));
         let numbered = || (review.defects.len() + 1..).zip(&review.requirements);
         let requirements = numbered().flat_map(|(number, it)| self.requirement(number, it));
         let heading = "Requirements, which do not fail the check (--json has a link to each):";
         paragraphs.push(section(heading, requirements));
+        paragraphs.push(outcomes(review));
         paragraphs.push(bounds(review));
 
         // Links are long, and most sagas have many requirements on their services.
@@ -56,4 +58,16 @@ impl<'a> Text<'a> {
         let text = self.code?.lines().nth(line.checked_sub(1)? as usize)?.trim();
         (!text.is_empty()).then(|| format!("  Code: {}", shortened(text)))
     }
+}
+
+/// Returns the code to paste. No line of it is shortened.
+pub(super) fn snippets(review: &MachineReview) -> impl Iterator<Item = Paragraph> {
+    review.snippets.iter().map(|Snippet { instruction, code }| {
+        section(&format!("{instruction}:"), code.lines().map(|line| format!("    {line}")))
+    })
+}
+
+pub(super) fn outcomes(review: &MachineReview) -> Paragraph {
+    let lines = review.assumed_outcomes.iter().map(|sentence| format!("  {sentence}."));
+    section(&format!("{}:", MachineReview::OUTCOMES_HEADING), lines)
 }

@@ -1,7 +1,7 @@
 //! The text of the failure table, and of the points that only the user can check.
 
 use coordinator_saga::{
-    MachineReview,
+    Code, MachineReview,
     table::{FailureTable, FindingIndex, Harm, ManualCheck, Row},
 };
 
@@ -82,9 +82,13 @@ impl Text<'_> {
     }
 
     fn manual_check(&self, check: &ManualCheck) -> String {
-        let ManualCheck { fact, harm, line, requirement } = check;
+        let ManualCheck { fact, harm, line, file, requirement } = check;
         let harm = if harm.is_empty() { String::new() } else { format!(" {harm}.") };
         let label = if requirement.is_none() { "caution: " } else { "" };
-        format!("  {}: {label}{fact}.{harm}", self.place(*line))
+        let place = file.as_ref().map_or_else(
+            || self.place(*line),
+            |file| format!("{}:{line}", Code::beside(self.file, file)),
+        );
+        format!("  {place}: {label}{fact}.{harm}")
     }
 }

@@ -2,13 +2,12 @@
 
 use serde::Deserialize;
 
-use super::{MAX_RECORDING, Node, PREFIX, Recording, Role, Value, malformed};
-use crate::{CodeError, Error, code::tasks::MAX_FAILURES, error::printable};
+use super::{MAX_RECORDING, Node, PREFIX, Recording, Role, VERSION, Value, malformed};
+use crate::{CodeError, Error, assumptions::MAX_ACCEPTED, code::tasks::MAX_FAILURES, error::printable};
 
 const MAX_NODES: usize = 200_000;
 const MAX_DECLARED: usize = 1_000;
 const MAX_NOTES: usize = 100;
-const VERSION: u64 = 2;
 const MAX_VALUES: usize = 1_000_000;
 /// The maximum size of a text among the values, in bytes.
 const MAX_TEXT: usize = 8_192;
@@ -70,6 +69,12 @@ impl Recording {
         }
 
         let recording: Self = serde_json::from_str(json).map_err(malformed)?;
+        if recording.branches.len() > MAX_ACCEPTED {
+            return Err(CodeError::new(format!(
+                "the runs leave more than {MAX_ACCEPTED} branches untried: declare the calls that lead into \
+                 other code"
+            )));
+        }
         recording.validate().map_err(malformed)?;
         recording.validate_indices().map_err(malformed)?;
         Ok(recording)
@@ -110,7 +115,6 @@ impl Recording {
             (self.nodes.len(), MAX_NODES, "nodes"),
             (self.calls.len(), MAX_NODES, "calls"),
             (self.declared.len(), MAX_DECLARED, "declared calls"),
-            (self.unreached.len(), MAX_NODES, "unreached lines"),
             (self.values.0.len(), MAX_VALUES, "values"),
             (self.notes.len(), MAX_NOTES, "notes"),
             (self.replaced.len(), MAX_DECLARED, "replaced functions"),

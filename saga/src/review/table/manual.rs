@@ -21,7 +21,7 @@ enum Rank {
 pub(crate) fn list(workflow: &Workflow, requirements: &[Finding]) -> Vec<ManualCheck> {
     let check = |(index, finding): (usize, &Finding)| {
         let (rank, fact, harm) = describe(workflow, finding);
-        (rank, ManualCheck { fact, harm, line: finding.line, requirement: Some(index) })
+        (rank, ManualCheck { fact, harm, line: finding.line, file: None, requirement: Some(index) })
     };
     let mut checks: Vec<_> = requirements.iter().enumerate().map(check).collect();
     checks.sort_by(|(one, _), (other, _)| one.cmp(other));
@@ -38,10 +38,11 @@ pub(crate) fn add_cautions(review: &mut MachineReview) {
         requirement.is_some_and(|finding| finding.kind == FindingKind::MustBeIdempotent)
     };
     let place = checks.iter().take_while(is_repeat).count();
-    let check = |Caution { line, message, fix, .. }: &Caution| ManualCheck {
+    let check = |Caution { line, file, message, fix, .. }: &Caution| ManualCheck {
         fact: message.clone(),
         harm: fix.clone(),
         line: *line,
+        file: file.clone(),
         requirement: None,
     };
     checks.splice(place..place, review.cautions.iter().map(check));

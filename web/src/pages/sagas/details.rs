@@ -1,7 +1,7 @@
 //! The requirements on the services, and the assumptions and bounds of the check.
 
 use coordinator_protocols::num::bounded;
-use coordinator_saga::{ServiceRequirements, Settings, Verdict};
+use coordinator_saga::{MachineReview, ServiceRequirements, Settings, Verdict};
 use yew::prelude::*;
 
 use super::{
@@ -99,6 +99,23 @@ fn scope(props: &FindingsProps, machine: &Machine) -> Html {
                 <div class="saga-actions">{ props.button("Watch a run without failures", "", Action::Watch(None)) }</div>
             }
         </div>
+    }
+}
+
+/// Renders the results and errors on which the pass of code rests.
+pub(super) fn outcomes(review: &MachineReview) -> Html {
+    let heading = MachineReview::OUTCOMES_HEADING;
+    html! {
+        if !review.assumed_outcomes.is_empty() {
+            <div class="saga-card saga-manual" role="group" aria-label={heading}>
+                <h2>{ heading }</h2>
+                <ul class="saga-notes">
+                    for sentence in &review.assumed_outcomes {
+                        <li>{ prose(sentence) }</li>
+                    }
+                </ul>
+            </div>
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use super::{
     card::card,
     caveats,
     check::{Check, Machine, Problem},
-    code, details, emit, languages, manual_checks, played,
+    code, details, emit, languages, manual_checks, snippet, played,
     state::{Action, Detail, Pane},
     table,
 };
@@ -257,7 +257,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let crashed = if is_sound { machine.crash() } else { None };
     let checks = manual_checks::view(props, machine, crashed);
     // Without a defect, the verdict rests on these, so they come first.
-    let caveats = html! { <>{ gaps }{ caveats::view(props, &machine.review) }{ checks }</> };
+    let caveats = html! { <>{ gaps }{ caveats::view(props, review) }{ checks }{ snippet::all(props, review) }</> };
     let is_secondary = has_findings || !questions.is_empty();
     let (above, below) = if is_secondary { (None, Some(caveats)) } else { (Some(caveats), None) };
 
@@ -281,6 +281,7 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             { last }
             { below }
             { crashed.and_then(|index| Some(crash(props, index, machine.findings().nth(index)?))) }
+            { is_sound.then(|| details::outcomes(review)) }
             { acceptance::list(props, machine) }
             { acceptance::warnings(props, machine) }
         </>
