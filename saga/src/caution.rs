@@ -27,8 +27,16 @@ pub struct Caution {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CautionKind {
-    /// A compensation gets an argument that is always empty.
+    /// A compensation gets an empty argument or field, where it may need the result of its step.
     EmptyArgument,
+    /// A compensation and its step get different values for an id or a place.
+    OtherValue,
+    /// A compensation follows a refusal, and gets no key of its request.
+    ReversedRefusal,
+    /// A run without faults applies a step twice, with requests that differ at most in a key.
+    RepeatedRequest,
+    /// A request counts in place of a failed one, from which it differs in more than a key.
+    OtherPurpose,
     /// After a handover, the function returns a result that no successful run has.
     SpecialResult,
     /// A handler makes a further request of a step, and both stay in effect.

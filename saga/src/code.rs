@@ -145,7 +145,8 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
     let mut cautions = cautions::all(&recording, &tree);
     // Without a successful run, most branches are untried for that reason alone.
     cautions.extend(branches::cautions(&recording).filter(|_| is_sampled));
-    let (settled, mut warnings) = accepted::settle(&mut cautions, &accepted_cautions, recording.kit);
+    let (settled, mut warnings) =
+        accepted::settle(&mut cautions, &accepted_cautions, recording.kit);
     warnings.retain(|_| is_sampled);
     let snippets = [outcomes::snippet(&recording), branches::snippet(&recording, &cautions)];
     let mut notes = [settled, notes::all(&recording)].concat();

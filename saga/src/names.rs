@@ -3,8 +3,11 @@
 //! A name is only one piece of evidence. A name that these lists do not explain leads to a
 //! question, not to a guess.
 
+mod arguments;
 mod effect;
 mod opposites;
+
+pub(crate) use arguments::{is_direction_name, is_key_name, is_place_name};
 
 const NOTIFY: &str = "notify notifying notification notifier alert inform";
 const SEND: &str = "send sending publish";

@@ -10,8 +10,8 @@ use rules::Rule;
 use serde_json::{Value, json};
 
 use crate::{
-    AcceptedFinding, Caveat, Code, Snippet, Error, FindingReport, MachineReview, Question, Review, Verdict,
-    edit::CRC, error::with_visible_direction,
+    AcceptedFinding, Caveat, Code, Error, FindingReport, MachineReview, Question, Review, Snippet,
+    Verdict, edit::CRC, error::with_visible_direction,
 };
 
 const SCHEMA: &str =
@@ -168,7 +168,8 @@ impl SarifLog {
     fn add_code(&mut self, path: &str, file: &File<'_>, review: &MachineReview) {
         let machine = &review.name;
         for caution in &review.cautions {
-            let other = caution.file.as_ref().map(|name| File::new(&Code::beside(path, name), None));
+            let other =
+                caution.file.as_ref().map(|name| File::new(&Code::beside(path, name), None));
             let text = escape(&format!("{}. {}", caution.message, caution.fix));
             let entry = Entry::new(rules::unchecked_code(), text, caution.line);
             let entry = Entry { machine, subject: &caution.message, ..entry };

@@ -50,8 +50,25 @@ pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
         failed_alert(line, alert, &group.iter().map(|(_, name)| *name).collect::<Vec<_>>())
     });
 
-    let found = reuses.chain(repeats).chain(alerts);
+    let is_new = |caution: &Caution| {
+        recording
+            .cautions
+            .iter()
+            .all(|own| (own.kind, &own.tasks) != (caution.kind, &caution.tasks))
+    };
+    let doubled = runs.unmeasured().into_iter().map(|(line, step)| doubled(line, step));
+
+    let found = reuses.chain(repeats).chain(alerts).chain(doubled.filter(is_new));
     recording.cautions.iter().cloned().chain(found).collect()
+}
+
+fn doubled(line: u32, step: &str) -> Caution {
+    let message = format!(
+        "{} is skipped for one result, and applied several times for another",
+        quoted(step)
+    );
+    Caution::new(CautionKind::RepeatedRequest, line, &message, "Send the request once")
+        .about([step])
 }
 
 fn reuse(line: u32, step: &str) -> Caution {
@@ -139,6 +156,16 @@ impl<'a> Runs<'a> {
                 let reused = self.tree.reused(node, past.applied - past.withdrawn);
                 calls.extend(reused.iter().filter_map(|task| self.call(index, task)));
             }
+        }
+        calls
+    }
+
+    /// Returns the calls of the [unmeasured](Tree::unmeasured) requests.
+    fn unmeasured(&self) -> BTreeSet<(u32, &'a str)> {
+        let mut calls = BTreeSet::new();
+        for (index, node) in self.tree.nodes.iter().enumerate() {
+            let tasks = self.tree.unmeasured(node);
+            calls.extend(tasks.iter().filter_map(|task| self.call(index, task)));
         }
         calls
     }

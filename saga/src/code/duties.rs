@@ -255,6 +255,18 @@ impl Tree<'_> {
         ((group & node.held) - wanted).iter().next()
     }
 
+    /// Returns the last request of each step that a successful run without faults makes several times,
+    /// although the first result of each call leads to none.
+    pub(super) fn unmeasured(&self, node: &Node<'_>) -> TaskSet {
+        let is_usual = !node.has_fault && matches!(node.end, Some(End::Succeeded {}));
+        let groups = self.groups.iter().copied().filter(|&group| {
+            is_usual
+                && !intersects(group, self.nodes[0].tally.ordinary)
+                && self.count(group & node.held) > 1
+        });
+        groups.filter_map(|group| (group & node.held).iter().last()).collect()
+    }
+
     /// Returns the requests that reuse a step, and that an ending keeps together with another
     /// request of that step.
     pub(super) fn reused(&self, node: &Node<'_>, kept: TaskSet) -> TaskSet {

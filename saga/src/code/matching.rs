@@ -9,7 +9,9 @@ mod doubts;
 mod inputs;
 mod ledger;
 mod omissions;
+mod purposes;
 mod retries;
+mod targets;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +20,7 @@ use comparison::{Comparison, Selection};
 use doubts::Filled;
 use ledger::{Ledger, Progress};
 use retries::Retry;
-use values::{STORED, Values};
+use values::{STORED, Set, Values};
 
 use super::{
     CodeError,
@@ -28,9 +30,6 @@ use super::{
     },
 };
 use crate::{Caution, error::quoted};
-
-const EQUAL_CALLS: &str = "Equal calls of a step in a run without faults are separate requests, unless the step is \
-                           declared `idempotent`";
 
 /// A recorded call, with what the matcher has found out about it in some run.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,12 +71,13 @@ struct Changes {
     cautions: BTreeSet<Caution>,
     /// The endings of the runs in which a further request seems to replace another.
     replacements: Vec<usize>,
-    has_equal_calls: bool,
 }
 
 struct Matcher<'a> {
     recording: &'a Recording,
     values: Values<'a>,
+    /// The ids in the function's arguments and in the results of its calls.
+    known: Set,
     /// The declaration of each call.
     declared: Vec<Option<&'a Declared>>,
     filled: BTreeMap<&'a str, Filled<'a>>,
@@ -126,7 +126,6 @@ pub(super) fn resolve(mut recording: Recording) -> Result<Recording, CodeError> 
     recording.cautions = changes.cautions;
     let doubts = changes.doubts.into_iter();
     recording.problems.extend(doubts.map(|(line, text)| Problem { line, message: Text(text) }));
-    recording.notes.extend(changes.has_equal_calls.then(|| EQUAL_CALLS.into()));
     Ok(recording)
 }
 
@@ -141,9 +140,12 @@ impl Path<'_> {
 
 impl<'a> Matcher<'a> {
     fn new(recording: &'a Recording) -> Self {
+        let values = Values::new(recording);
+        let results = recording.nodes.iter().filter_map(Node::result);
         Self {
             recording,
-            values: Values::new(recording),
+            known: values.ids(results.chain(recording.inputs.0).collect::<Set>()),
+            values,
             declared: recording
                 .calls
                 .iter()
@@ -203,6 +205,9 @@ impl<'a> Matcher<'a> {
             {
                 self.doubt_retries(&path);
             }
+            if matches!(node.end, Some(End::Succeeded {})) {
+                self.changes.cautions.extend(self.substitutes(&path));
+            }
             if node.end.is_some() && self.has_replacement(&path) {
                 self.changes.replacements.push(index);
             }
@@ -241,9 +246,9 @@ impl<'a> Matcher<'a> {
                 }
 
                 matched.instance = path.ledger.number(place);
-                let mut earlier = path.ledger.requests[..place].iter();
-                self.changes.has_equal_calls |=
-                    earlier.any(|it| it.step == step.name && it.digest == call.arguments);
+                if place == known {
+                    self.changes.cautions.extend(self.duplicate(path, place, call.line));
+                }
                 if self.changes.doubts.len() < MAX_GAPS {
                     let doubt = doubts::reused_key(step, call, &path.ledger, place);
                     self.changes.doubts.extend(doubt.map(|it| (call.line, it)));
@@ -365,7 +370,10 @@ impl<'a> Matcher<'a> {
                         .extend(comparison.doubt(request, is_blind).map(|it| (call.line, it)));
                 }
                 if request.is_made() && !is_blind && declared.role == Role::Compensation {
-                    self.changes.cautions.extend(comparison.cautions(request, call.line));
+                    let cautions = &mut self.changes.cautions;
+                    cautions.extend(comparison.empty_arguments(request, filled, call.line));
+                    cautions.extend(comparison.other_values(request, call.line));
+                    cautions.extend(comparison.reversed_refusal(request, call.line));
                 }
             }
         }

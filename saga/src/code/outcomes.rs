@@ -35,7 +35,9 @@ pub(super) fn gaps(recording: &Recording) -> Vec<Error> {
         let message = match option {
             Missing::Results => format!("nothing was run, because `results` lacks {calls}"),
             Missing::Refusals => {
-                format!("one result does not show how a call is refused, and `refusals` lacks {calls}")
+                format!(
+                    "one result does not show how a call is refused, and `refusals` lacks {calls}"
+                )
             }
         };
         (!names.is_empty()).then(|| Error::new(recording.line, 0, message))
@@ -103,9 +105,10 @@ pub(super) fn assumed(recording: &Recording) -> Vec<String> {
 fn describe(call: &Declared) -> String {
     let kinds =
         [("return", &call.results), ("refuse with", &call.refusals), ("fail with", &call.errors)];
-    let clauses = kinds.into_iter().filter(|(_, texts)| !texts.0.is_empty()).map(|(verb, texts)| {
-        let texts: Vec<_> = texts.0.iter().map(|text| quoted(text)).collect();
-        format!("{verb} {}", listed(&texts, "or"))
-    });
+    let clauses =
+        kinds.into_iter().filter(|(_, texts)| !texts.0.is_empty()).map(|(verb, texts)| {
+            let texts: Vec<_> = texts.0.iter().map(|text| quoted(text)).collect();
+            format!("{verb} {}", listed(&texts, "or"))
+        });
     clauses.collect::<Vec<_>>().join(", or ")
 }

@@ -76,12 +76,7 @@ impl Tree<'_> {
 
     /// Returns the step whose own error ends the run at a node, if the function has neither undone
     /// nor added anything.
-    fn lost_reply(
-        &self,
-        kit: Kit,
-        course: Course,
-        node: &Node<'_>,
-    ) -> Option<TaskId> {
+    fn lost_reply(&self, kit: Kit, course: Course, node: &Node<'_>) -> Option<TaskId> {
         let Course::Uncertain { step, failure, line, called } = course else { return None };
         let End::Failed { line: origin, detail, own_error, .. } = node.end? else { return None };
         let request = self.tasks.get(step);

@@ -103,13 +103,7 @@ impl<'a> Tree<'a> {
     /// If an index is out of range, or the nodes are not a tree.
     pub(super) fn new(recording: &'a Recording) -> Result<Self, String> {
         let (tasks, nodes, routine) = (Tasks::default(), Vec::new(), BTreeSet::new());
-        let mut tree = Self {
-            tasks,
-            nodes,
-            groups: Vec::new(),
-            overflow: None,
-            routine,
-        };
+        let mut tree = Self { tasks, nodes, groups: Vec::new(), overflow: None, routine };
         let mut paths: Vec<Option<Box<Path<'_>>>> = vec![None; recording.nodes.len()];
         let mut has_parent = vec![false; paths.len()];
         *paths.first_mut().ok_or("it has no nodes")? = Some(Box::default());

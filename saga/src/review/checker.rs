@@ -52,15 +52,8 @@ impl Checker {
     /// # Errors
     /// If an output has no valid recording, or has the kit's own error instead.
     pub fn of_code(first: &str, second: &str, settings: Settings) -> Result<Self, CodeError> {
-        let code::Imported {
-            machine,
-            code,
-            provenance,
-            doubts,
-            accepted,
-            warnings,
-            waivers,
-        } = code::import(first, second, settings.bounds)?;
+        let code::Imported { machine, code, provenance, doubts, accepted, warnings, waivers } =
+            code::import(first, second, settings.bounds)?;
         let decisions = vec![Decisions { warnings, waivers, ..Decisions::of_model() }];
         Ok(Self {
             decisions,

@@ -2,8 +2,8 @@
 //! review.
 
 use coordinator_saga::{
-    AcceptedFinding, AssumptionRow, Caution, Caveat, Code, Error, FindingReport, Fix, Format, Snippet,
-    MachineReview, Question, Review, ServiceRequirements, Verdict,
+    AcceptedFinding, AssumptionRow, Caution, Caveat, Code, Error, FindingReport, Fix, Format,
+    MachineReview, Question, Review, ServiceRequirements, Snippet, Verdict,
     table::{FailureTable, ManualCheck},
 };
 use serde::Serialize;

@@ -3,8 +3,8 @@
 use coordinator_saga::{FindingReport, Fix, MachineReview, Verdict, workflow::FindingKind};
 
 use super::{
-    Paragraph, Text, accepted::acceptable, bounds, code, conditions, count, failures, links, section,
-    shortened,
+    Paragraph, Text, accepted::acceptable, bounds, code, conditions, count, failures, links,
+    section, shortened,
 };
 
 /// The width at which a list of findings is wrapped.

@@ -18,13 +18,6 @@ pub(super) type Filled<'a> = BTreeSet<&'a str>;
 
 /// The least length of a text that is taken for a generated key, in bytes.
 const MIN_KEY: usize = 16;
-/// The names of the values that identify a request rather than an account, without case and
-/// punctuation.
-const KEYS: &[&str] = &["key", "idempotencykey", "orderid", "requestid", "sagaid", "transactionid"];
-
-pub(super) fn is_key_name(name: &str) -> bool {
-    KEYS.contains(&&*name.replace(['_', '-'], "").to_lowercase())
-}
 
 /// Returns the message of a gap if a call repeats the request at `place`, which may have timed out
 /// and was undone.
@@ -67,7 +60,7 @@ fn is_longer_key(text: &str, part: &str) -> bool {
 }
 
 /// Returns whether a text has 32 hexadecimal digits, and otherwise only hyphens.
-fn is_uuid(text: &str) -> bool {
+pub(super) fn is_uuid(text: &str) -> bool {
     text.bytes().filter(|byte| *byte != b'-').map(|byte| byte.is_ascii_hexdigit()).eq([true; 32])
 }
 
@@ -136,7 +129,7 @@ impl<'a> Comparison<'a, '_> {
     pub(super) fn doubt(&self, request: &Request<'_>, is_blind: bool) -> Option<String> {
         let name = quoted(&self.declared.name);
         let step = quoted(request.step);
-        let is_intended = |intent| self.declared.intended.contains(&intent);
+        let may_differ = self.declared.intended.contains(&Intent::OtherAmount);
 
         if !is_blind
             && (self.has_other_id(request) || self.has_other_serial(request))
@@ -160,17 +153,11 @@ impl<'a> Comparison<'a, '_> {
                  result of {step}",
                 quoted(other)
             ))
-        } else if !is_intended(Intent::OtherAmount) && self.has_other_amount(request) {
+        } else if !may_differ && self.has_other_amount(request) {
             Some(format!(
                 "{name} gets another amount than {step}, so it may undo too little or too much: pass both the same \
                  amount, or {}",
-                self.declaration("other-amount")
-            ))
-        } else if !is_intended(Intent::AfterRefusal) && self.reverses_refusal(request) {
-            Some(format!(
-                "{name} gets an amount and at most one id after {step} was refused, so it may give back what was never \
-                 taken: skip it after a refusal or, if its service can tell that there is nothing to undo, {}",
-                self.declaration("after-refusal")
+                self.other_amount()
             ))
         } else if self.omissions(request).iter().any(|omission| !omission.is_extra) {
             Some(format!(
@@ -210,14 +197,13 @@ impl<'a> Comparison<'a, '_> {
         })
     }
 
-    fn declaration(&self, intent: &str) -> String {
+    fn other_amount(&self) -> String {
         let name = &self.declared.name;
         match self.recording.kit {
-            _ if self.recording.pasted => {
-                format!("allow that in the row “Must match its step” of `{name}`")
+            Kit::JavaScript => format!("declare `intended: {{ '{name}': ['other-amount'] }}`"),
+            Kit::Python | Kit::Temporal => {
+                format!("declare `intended={{{name}: [\"other-amount\"]}}`")
             }
-            Kit::JavaScript => format!("declare `intended: {{ '{name}': ['{intent}'] }}`"),
-            Kit::Python | Kit::Temporal => format!("declare `intended={{{name}: [\"{intent}\"]}}`"),
         }
     }
 
@@ -371,52 +357,5 @@ impl<'a> Comparison<'a, '_> {
         given.first().map(|amount| amount.depth) == sent.first().map(|amount| amount.depth)
             && given.iter().any(|amount| lacks(sent, amount) && !is_returned(amount))
             && sent.iter().any(|amount| lacks(given, amount))
-    }
-
-    /// Returns whether the compensation of a refused request gets only an amount and its
-    /// destination, and so cannot identify the request.
-    fn reverses_refusal(&self, request: &Request<'_>) -> bool {
-        let values = self.values;
-        // A service can only ignore a repeated request if it can identify requests.
-        if request.progress != Progress::Refused
-            || self.declared.idempotent == Some(true)
-            || self.has_result(request)
-        {
-            return false;
-        }
-
-        let amounts: Set = self.given.amounts.iter().map(|amount| amount.value).collect();
-        let is_record = |part: &Part<'_>| {
-            part.name == "id" || self.is_input(part.value) && values.text(part.value).is_none()
-        };
-        let has_amount = self.given.amounts.first().is_some_and(|amount| match amount.depth {
-            // A single number is more likely an id.
-            1 => !is_position(amount.name) || self.given.ids != amounts || amounts.len() > 1,
-            2 => !self.given.parts.iter().any(is_record),
-            _ => false,
-        });
-
-        let bare = self.given.amounts.iter().filter(|amount| is_position(amount.name));
-        let ids = &self.given.ids - &bare.map(|amount| amount.value).collect();
-        let shared = values.among(&ids, &request.ids(values));
-
-        // A UUID that the function has made cannot be that of an account.
-        let known = values.ids(self.ledger.queried.iter().copied().chain(self.recording.inputs.0));
-        let has_uuid = shared.difference(&known).any(|id| values.text(*id).is_some_and(is_uuid));
-
-        let others: Vec<_> =
-            self.ledger.requests.iter().filter(|other| other.step != request.step).collect();
-        // An id that every step gets identifies the saga, rather than an account.
-        let is_key = shared.iter().any(|id| values.is_named_id(*id))
-            && !others.is_empty()
-            && others.iter().all(|other| values.overlap(&shared, &other.ids(values)));
-
-        let is_named_key = |part: &Part<'_>| shared.contains(&part.value) && is_key_name(part.name);
-
-        has_amount
-            && shared.len() < 2
-            && !is_key
-            && !has_uuid
-            && !self.given.parts.iter().any(is_named_key)
     }
 }

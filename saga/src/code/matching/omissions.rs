@@ -1,13 +1,12 @@
-//! Finds the arguments of a compensation that are empty in every run, where it may need the result
-//! of its step.
+//! Finds the empty arguments of a compensation, where it may need the result of its step.
 
 use super::{
     comparison::Comparison,
-    doubts::is_key_name,
-    ledger::Request,
+    doubts::Filled,
+    ledger::{Progress, Request},
     values::{is_amount_name, is_id_name, is_position},
 };
-use crate::{Caution, CautionKind, code::recording::Kit, error::quoted};
+use crate::{Caution, CautionKind, code::recording::Kit, error::quoted, names::is_key_name};
 
 /// An argument, or a field of an object of options, that is always empty.
 pub(super) struct Omission<'a> {
@@ -84,19 +83,30 @@ impl<'a> Comparison<'a, '_> {
             .collect()
     }
 
-    /// Returns a caution for each empty extra argument of the call on a line.
-    pub(super) fn cautions(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
+    /// Returns a caution for each empty extra argument of the call on a line, and for each empty
+    /// field that other runs fill with the step's result.
+    pub(super) fn empty_arguments(
+        &self,
+        request: &Request<'_>,
+        filled: &Filled<'_>,
+        line: u32,
+    ) -> Vec<Caution> {
+        let extras = self.omissions(request).into_iter().filter(|it| it.is_extra);
+        let is_lost = request.progress > Progress::Refused && !self.has_result(request);
+        let lost = self.given.missing.iter().filter(|part| is_lost && filled.contains(part.name));
+
         let (name, step) = (quoted(&self.declared.name), quoted(request.step));
-        let caution = |omission: Omission<'_>| {
-            let argument = quoted(omission.name);
+        let caution = |argument: &str, when: &str, fix: &str| {
             let message = format!(
-                "{name} must find its request without {argument}, which is always empty. Otherwise {step} stays applied"
+                "{name} must find its request without {}, which is {when}. Otherwise {step} stays applied",
+                quoted(argument)
             );
-            let fix =
-                format!("Leave {argument} out or, if {name} needs it, pass the result of {step}");
-            Caution::new(CautionKind::EmptyArgument, line, &message, &fix)
-                .about([&self.declared.name, omission.name])
+            Caution::new(CautionKind::EmptyArgument, line, &message, fix)
+                .about([&self.declared.name, argument])
         };
-        self.omissions(request).into_iter().filter(|it| it.is_extra).map(caution).collect()
+        let leave_out = format!("Leave it out or, if {name} needs it, pass the result of {step}");
+        let use_key = "Undo the step by an id that exists before it";
+        let extras = extras.map(|it| caution(it.name, "always empty", &leave_out));
+        extras.chain(lost.map(|it| caution(it.name, "empty after a lost reply", use_key))).collect()
     }
 }

@@ -3,11 +3,10 @@
 
 use super::{
     Matcher, Path,
-    doubts::is_key_name,
     ledger::{Progress, Request},
     values::{Part, Set, is_id_name},
 };
-use crate::{code::gaps::MAX_GAPS, error::quoted};
+use crate::{code::gaps::MAX_GAPS, error::quoted, names::is_key_name};
 
 /// A request that the run would not have made without its fault. The indices refer to the ledger.
 #[derive(Clone)]

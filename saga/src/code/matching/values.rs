@@ -280,7 +280,7 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the texts that any of `texts` equals, or contains as a URL contains an id.
-    fn mentioned(&self, texts: &Set) -> Set {
+    pub(super) fn mentioned(&self, texts: &Set) -> Set {
         texts
             .iter()
             .flat_map(|text| self.words(*text))

@@ -3,7 +3,9 @@
 use serde::Deserialize;
 
 use super::{MAX_RECORDING, Node, PREFIX, Recording, Role, VERSION, Value, malformed};
-use crate::{CodeError, Error, assumptions::MAX_ACCEPTED, code::tasks::MAX_FAILURES, error::printable};
+use crate::{
+    CodeError, Error, assumptions::MAX_ACCEPTED, code::tasks::MAX_FAILURES, error::printable,
+};
 
 const MAX_NODES: usize = 200_000;
 const MAX_DECLARED: usize = 1_000;

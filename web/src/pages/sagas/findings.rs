@@ -10,7 +10,7 @@ use super::{
     card::card,
     caveats,
     check::{Check, Machine, Problem},
-    code, details, emit, languages, manual_checks, snippet, played,
+    code, details, emit, languages, manual_checks, played, snippet,
     state::{Action, Detail, Pane},
     table,
 };
