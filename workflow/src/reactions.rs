@@ -150,6 +150,27 @@ impl Reactions {
         repeatable
     }
 
+    /// Returns the tasks that a run without faults can call, and the other requests of their steps,
+    /// such as a retry with a new key.
+    pub(crate) fn faultless(&self) -> TaskSet {
+        let mut reached = Vec::<TaskSet>::new();
+        for node in &self.nodes {
+            let later = node.edges.iter().map(|edge| match *edge {
+                (Input::Success(_) | Input::Branch(_) | Input::Detour(_), Target::Node(next)) => {
+                    reached[usize::from(next)]
+                }
+                _ => TaskSet::EMPTY,
+            });
+            let own: TaskSet = node.calls.iter().map(|(task, _)| *task).collect();
+            reached.push(later.fold(own, |all, tasks| all | tasks));
+        }
+
+        let called = reached.pop().unwrap_or(TaskSet::EMPTY);
+        let steps = self.effects.iter().flat_map(|it| &it.requests);
+        let alike = steps.filter(|requests| requests.iter().any(|it| called.contains(*it)));
+        called | alike.flatten().copied().collect()
+    }
+
     /// Returns a copy with only the marked reactions. An input that leads to any other reaction is
     /// skipped.
     fn keep(&self, is_kept: &[bool]) -> Self {

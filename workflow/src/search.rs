@@ -41,7 +41,8 @@ const REDUCE_AFTER: u32 = 2_000;
 /// addition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bounds {
-    /// The number of forward tasks that may fail. Each may fail on every attempt.
+    /// The number of forward tasks that may fail. Each may fail on every attempt. Unless this is 0,
+    /// one [fallback](Workflow::fallbacks) may fail in addition.
     pub steps: u8,
     /// The number of attempts that may fail among compensations and the other tasks of the
     /// recovery. One of them may be the start of an [outage](Search::without_outage).
@@ -75,6 +76,8 @@ struct State {
     /// The forward tasks that have failed and may be called again.
     failing: TaskSet,
     failed_steps: u8,
+    /// Whether a fallback has failed, which `failed_steps` does not count the first time.
+    has_failed_fallback: bool,
     failed_compensations: u8,
     /// The compensation that has failed on every attempt, and may do so again.
     outage: Option<TaskId>,
@@ -193,6 +196,7 @@ impl Search {
             system,
             failing: TaskSet::EMPTY,
             failed_steps: 0,
+            has_failed_fallback: false,
             failed_compensations: 0,
             outage: None,
         };
@@ -262,11 +266,7 @@ impl Search {
             }
             next => {
                 if let Move::Finish { task, failure: Some(_) } = next {
-                    if self.workflow.is_forward(task) {
-                        state.failed_steps += u8::from(state.failing.insert(task));
-                    } else {
-                        state.failed_compensations += 1;
-                    }
+                    self.count_failure(&mut state, task);
                 }
                 state.system.apply(&self.workflow, next, &mut log);
             }

@@ -25,6 +25,7 @@ pub struct Workflow {
     opposites: Vec<TaskSet>,
     steps: TaskSet,
     forward: TaskSet,
+    fallbacks: TaskSet,
     pivots: TaskSet,
     optional: TaskSet,
     handovers: TaskSet,
@@ -87,6 +88,7 @@ impl Workflow {
         Ok(Self {
             steps,
             forward: steps | on_path,
+            fallbacks: steps - flow::faultless(&definition),
             pivots: with(|role| matches!(role, Role::Step { pivot: true, .. })),
             optional: with(|role| matches!(role, Role::Step { optional: true, .. })),
             handovers: with(|role| *role == Role::Handover),
@@ -126,6 +128,7 @@ impl Workflow {
             hosts,
             flow: self.flow.repeating(reactions.repeatable()),
             forward: self.task_ids().filter(|it| !reactions.recovery.contains(it)).collect(),
+            fallbacks: self.steps - reactions.faultless(),
             reactions: Some(Box::new(reactions)),
             ..self.clone()
         }
@@ -224,6 +227,12 @@ impl Workflow {
     /// Returns the tasks that have an effect to undo.
     pub const fn steps(&self) -> TaskSet {
         self.steps
+    }
+
+    /// Returns the steps that only a failure reaches. One of them may fail in addition to the
+    /// [bounds](crate::Bounds::steps).
+    pub const fn fallbacks(&self) -> TaskSet {
+        self.fallbacks
     }
 
     /// Returns the steps after which the saga must complete.

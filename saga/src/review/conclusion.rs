@@ -290,6 +290,9 @@ fn stated_bounds(
         },
     ];
 
+    if bounds.steps > 0 && !workflow.fallbacks().is_empty() {
+        stated.push("One step that only a failure reaches may fail in addition".into());
+    }
     if outage && bounds.compensations > 0 {
         stated.push("A failing compensation may instead fail on every attempt".into());
     }

@@ -134,7 +134,9 @@ fn the_simulator_reproduces_every_finding_of_code() {
     let mut kinds = std::collections::BTreeSet::new();
     for seed in seeds(60).chain([BOTH_ABANDONED]) {
         let (workflow, review) = check(seed, 3);
-        assert!(!review.stopped_early || !review.gaps.is_empty(), "seed {seed}");
+        // The generator records no further failure for a fallback.
+        let is_partial = !review.gaps.is_empty() || !workflow.fallbacks().is_empty();
+        assert!(!review.stopped_early || is_partial, "seed {seed}");
         for finding in review.defects.iter().chain(&review.requirements) {
             let violated = play(&workflow, &finding.run, seed);
             let property = match finding.kind {

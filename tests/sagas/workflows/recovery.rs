@@ -4,7 +4,9 @@ use coordinator_engine::{
     explore::{Budget, Query, QueryResult, explore},
     simulate::workflow_scenario,
 };
-use coordinator_workflow::{Branch, Catcher, Interrupt, Kind, Role, Script, Workflow};
+use coordinator_workflow::{
+    Bounds, Branch, Catcher, Interrupt, Kind, Role, Script, Search, StateId, Workflow,
+};
 
 use crate::{
     agreement::play,
@@ -27,15 +29,48 @@ fn an_abandoned_request_can_take_effect_after_the_end() {
     assert!(only_defect(&pair.builder.build(pair.calls[0])).starts_with("B stays applied"));
 }
 
+/// Lets a new step take the place of the one at `failed` after a refusal, and returns its state.
+fn add_fallback(pair: &mut Pair, name: &str, failed: StateId) -> StateId {
+    let task = pair.builder.task(name, STEP);
+    let undo = pair.builder.undo(task, 1, Some(pair.undos[0]));
+    let fallback = pair.builder.call(task, 0, catch_all(undo), None);
+    pair.rules(failed).1.insert(0, Catcher { errors: only("Refused"), next: fallback });
+    fallback
+}
+
 #[test]
 fn a_fallback_replaces_a_step_that_has_had_no_effect() {
     let mut pair = Pair::new();
-    let other = pair.builder.task("Other", STEP);
-    let fallback = pair.builder.call(other, 0, vec![], None);
-    pair.rules(pair.calls[1]).1.insert(0, Catcher { errors: only("Refused"), next: fallback });
+    let second = pair.calls[1];
+    add_fallback(&mut pair, "Other", second);
     assert_eq!(pair.defects(), [""; 0]);
-    pair.rules(pair.calls[1]).1[0].errors = only("Timeout");
+    pair.rules(second).1[0].errors = only("Timeout");
     assert!(only_defect(&pair.builder.build(pair.calls[0])).starts_with("B stays applied"));
+}
+
+#[test]
+fn a_fallback_fails_too() {
+    let mut pair = Pair::new();
+    let second = pair.calls[1];
+    let fallback = add_fallback(&mut pair, "Other", second);
+    pair.rules(fallback).1.clear();
+    let workflow = pair.builder.build(pair.calls[0]);
+    assert!(only_defect(&workflow).starts_with("A and Other stay applied"));
+    assert_eq!(findings(&workflow)[0].failures, 2);
+}
+
+#[test]
+fn only_one_fallback_fails_in_addition() {
+    let mut pair = Pair::new();
+    let second = pair.calls[1];
+    let fallback = add_fallback(&mut pair, "Other", second);
+    let last = add_fallback(&mut pair, "Last", fallback);
+    pair.rules(last).1.clear();
+    assert_eq!(pair.defects(), [""; 0]);
+
+    let bounds = Bounds { steps: 2, ..Bounds::default() };
+    let result = Search::new(pair.builder.build(pair.calls[0]), bounds).finish();
+    assert!(result.findings[0].message.starts_with("A and Last stay applied"));
 }
 
 #[test]

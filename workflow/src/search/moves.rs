@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{Attempts, Cost, Edge, Search, State};
-use crate::{Interruption, Move};
+use crate::{Interruption, Move, TaskId};
 
 impl Search {
     /// Adds the edges from a new node to the frontier.
@@ -31,6 +31,27 @@ impl Search {
         self.frontier.entry(cost).or_default().push_back(edge);
     }
 
+    /// Returns whether a task may fail in addition to the bounds. A fallback runs only once a
+    /// failure has been used up, so it could otherwise never fail under the default bounds.
+    fn is_further_failure(&self, state: &State, task: TaskId) -> bool {
+        self.bounds.steps > 0
+            && !state.has_failed_fallback
+            && self.workflow.fallbacks().contains(task)
+    }
+
+    /// Counts a failed attempt against the bounds.
+    pub(super) fn count_failure(&self, state: &mut State, task: TaskId) {
+        if !self.workflow.is_forward(task) {
+            state.failed_compensations += 1;
+        } else if state.failing.insert(task) {
+            if self.is_further_failure(state, task) {
+                state.has_failed_fallback = true;
+            } else {
+                state.failed_steps += 1;
+            }
+        }
+    }
+
     /// Returns the possible moves, and the cost of the run after each.
     fn moves(&self, state: &State, cost: Cost) -> Vec<(Move, Cost)> {
         let (workflow, system) = (&self.workflow, &state.system);
@@ -51,7 +72,7 @@ impl Search {
             moves.push((Move::Finish { task, failure: None }, cost));
 
             let is_allowed = if workflow.is_forward(task) {
-                state.failed_steps < self.bounds.steps
+                state.failed_steps < self.bounds.steps || self.is_further_failure(state, task)
             } else {
                 state.failed_compensations < self.bounds.compensations
             };

@@ -55,6 +55,23 @@ fn onward(kind: &Kind) -> impl Iterator<Item = StateId> {
     kind.successors().into_iter().chain(kind.lanes().iter().map(|lane| lane.start))
 }
 
+/// Returns the tasks that a run without failures can call. A branch for a step that has had no
+/// effect counts as the result of a failure.
+pub(super) fn faultless(definition: &Definition) -> TaskSet {
+    let reached = fixed_point(&definition.states, TaskSet::EMPTY, |reached, _, kind| {
+        let beyond = |all, id| all | at(reached, id);
+        match kind {
+            Kind::Task { task, .. } => onward(kind).fold(TaskSet::one(*task), beyond),
+            Kind::Choice { branches } => {
+                let usual = branches.iter().filter(|it| it.guard.is_none_or(|guard| guard.started));
+                usual.map(|it| it.next).fold(TaskSet::EMPTY, beyond)
+            }
+            _ => onward(kind).fold(TaskSet::EMPTY, beyond),
+        }
+    });
+    at(&reached, definition.start)
+}
+
 /// Returns, for each top-level forward state, whether a choice, a check or a catcher can still make
 /// the saga give up.
 fn undecided(

@@ -1,5 +1,5 @@
-//! Lists the runs of a failure table: each single failure, and each failure of the recovery that
-//! follows it.
+//! Lists the runs of a failure table: each single failure, and each failure of a fallback or of the
+//! recovery that follows it.
 
 use coordinator_workflow::{
     Execution, FailureKind, Injection, Interruption, Move, Run, Script, TaskId, Workflow,
@@ -20,6 +20,7 @@ struct Trial {
     cancellation: Option<(Interruption, TaskId)>,
     has_chosen: bool,
     has_failed: bool,
+    has_failed_fallback: bool,
 }
 
 struct Trials<'a> {
@@ -151,8 +152,9 @@ impl Trials<'_> {
     fn fail(&mut self, trial: &Trial, index: usize, task: TaskId) {
         let Settings { bounds, outage, .. } = self.settings;
         let is_forward = self.workflow.is_forward(task);
+        let is_further = self.workflow.fallbacks().contains(task) && !trial.has_failed_fallback;
         let is_allowed = if is_forward {
-            bounds.steps > 0 && !trial.has_failed
+            bounds.steps > 0 && (!trial.has_failed || is_further)
         } else {
             bounds.compensations > 0
         };
@@ -162,7 +164,9 @@ impl Trials<'_> {
 
         // Nothing else fails after a failure of the recovery.
         let from = if is_forward { index + 1 } else { usize::MAX };
-        let failed = Trial { run: Run::default(), from, has_failed: true, ..*trial };
+        let has_failed_fallback = trial.has_failed_fallback || is_further;
+        let failed =
+            Trial { run: Run::default(), from, has_failed: true, has_failed_fallback, ..*trial };
         let repeats: &[u16] = if is_forward || outage { &[1, MAX_ATTEMPTS] } else { &[1] };
         let failures = (0..=u8::MAX).zip(&self.workflow.task(task).failures);
         for (failure, _) in failures.filter(|(_, way)| is_forward || !reaches_service(way.kind)) {

@@ -102,7 +102,7 @@ pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings 
 }
 
 /// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count
-/// as one attempt.
+/// as one attempt, and one fallback may fail in addition.
 fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
     let program = scenario.program.as_ref()?;
     let workflow = program.workflow()?;
@@ -114,15 +114,17 @@ fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize
     let (steps, recovery): (Vec<_>, Vec<_>) = failures
         .chunk_by(|one, other| one.0 == other.0)
         .partition(|it| workflow.is_forward(it[0].0));
+    let has_fallback = steps.iter().any(|it| workflow.fallbacks().contains(it[0].0));
+    let steps = steps.len() - usize::from(has_fallback && steps.len() > 1);
 
     // A recording's bounds count requests, not attempts, and it cannot be searched beyond them.
     if workflow.reactions().is_some() {
-        return Some((steps.len(), recovery.len()));
+        return Some((steps, recovery.len()));
     }
 
     let outages = recovery.iter().filter(|it| has_outage && is_outage(workflow, it));
     let uncounted = outages.map(|it| it.len() - 1).max().unwrap_or(0);
-    Some((steps.len(), recovery.iter().map(|it| it.len()).sum::<usize>() - uncounted))
+    Some((steps, recovery.iter().map(|it| it.len()).sum::<usize>() - uncounted))
 }
 
 /// Returns whether the failures of one task are those of a compensation that is unavailable until
