@@ -74,8 +74,8 @@ fn lint_python(environment: &Environment) -> Result<()> {
     mypy(environment, &["tests/oracles/designs"])?;
     // Separate runs, because both folders have a module called `saga`.
     mypy(environment, &["program/tasks"])?;
-    mypy(environment, &["--exclude=temporal", "program/kits"])?;
-    // The Temporal SDK uses syntax that Python 3.9 lacks.
+    mypy(environment, &["--exclude=saga", "program/kits"])?;
+    // The saga kit needs Python 3.11.
     mypy(environment, &["--python-version=3.11", "program/kits"])?;
     // These run only in Pyodide, and need a newer Python than the kit does.
     mypy(environment, &["--python-version=3.12", BROWSER_HOST, BYTECODE])

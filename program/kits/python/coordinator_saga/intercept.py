@@ -4,13 +4,18 @@ from __future__ import annotations
 
 import functools
 import inspect
+import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from types import CodeType, FunctionType, MethodType
+from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from .declaration import DeclarationError, Declared, Where
+from .values import is_standard_library
+
+MAX_ATTRIBUTES = 3
+"""The length of the longest chain of attributes, as in `app.payments.client`, in which a call is sought."""
 
 _STUB = """
 def outer({cells}):
@@ -78,6 +83,47 @@ def name_of(value: Any, namespace: Mapping[str, Any]) -> str:
     return str(name)
 
 
+def signature(function: Any, follow_wrapped: bool = True) -> inspect.Signature:
+    """Returns the signature of a function, whose annotations may name types that only a type checker imports."""
+    if sys.version_info >= (3, 14):
+        from annotationlib import Format
+
+        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.FORWARDREF)
+    return inspect.signature(function, follow_wrapped=follow_wrapped)
+
+
+def returns_none(value: Any) -> bool:
+    """Returns whether a declared call has the annotation `-> None`."""
+    target = resolve(value)
+    return target is not None and signature(target.function).return_annotation in (None, "None")
+
+
+def spelling(value: Any, namespace: Mapping[str, Any]) -> str | None:
+    """Returns an expression for a declared call that is valid in `namespace`, if there is a short one."""
+    if isinstance(value, str):
+        return repr(value)
+    if isinstance(value, MethodType):
+        owner = spelling(value.__self__, namespace)
+        return owner and f"{owner}.{value.__name__}"
+    level = [(name, it) for name, it in namespace.items() if not name.startswith("__")]
+    for _ in range(MAX_ATTRIBUTES):
+        if path := next((path for path, it in level if it is value), None):
+            return path
+        level = [(f"{path}.{name}", it) for path, owner in level for name, it in _attributes(owner)]
+    return None
+
+
+def _attributes(owner: object) -> Iterator[tuple[str, object]]:
+    try:
+        # `vars` would evaluate a lazy object.
+        stored = object.__getattribute__(owner, "__dict__")
+    except (AttributeError, TypeError):
+        return
+    if type(owner) is not ModuleType or not is_standard_library(stored.get("__file__") or "<frozen>"):
+        for name, it in stored.items():
+            yield name, it.__func__ if type(it) is staticmethod else it
+
+
 def qualify(declared: list[Declared], namespace: Mapping[str, Any]) -> None:
     """Tells apart the calls that have the same name by their classes, or else their variables or modules."""
     schemes: list[Callable[[Declared], str]] = [
@@ -89,7 +135,7 @@ def qualify(declared: list[Declared], namespace: Mapping[str, Any]) -> None:
         calls = [it for it in declared if it.name == name]
         if len(calls) > 1:
             names = next((list(map(it, calls)) for it in schemes if len(set(map(it, calls))) == len(calls)), [])
-            for call, new in zip(calls, names):
+            for call, new in zip(calls, names, strict=False):
                 call.name = new
 
 
@@ -107,7 +153,7 @@ class Hook:
     def __init__(self, function: FunctionType, on_call: Callable[[Hook, tuple[Any, ...], dict[str, Any]], Any]) -> None:
         self.function = function
         self.targets: dict[Declared, Target] = {}
-        self.signature = inspect.signature(function, follow_wrapped=False)
+        self.signature = signature(function, follow_wrapped=False)
         self.is_async = inspect.iscoroutinefunction(inspect.unwrap(function, stop=inspect.iscoroutinefunction))
         self._on_call = on_call
         code = function.__code__
@@ -143,7 +189,7 @@ class Hook:
     def parameters(self, target: Target, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Names the arguments that `target` does not fix. Raises `TypeError` if the real function would."""
         if not kwargs and self._positional is not None and len(args) == len(self._positional):
-            return dict(list(zip(self._positional, args))[len(target.args):])
+            return dict(list(zip(self._positional, args, strict=False))[len(target.args):])
         named: dict[str, Any] = {}
         for name, value in self.signature.bind(*args, **kwargs).arguments.items():
             kind = self.signature.parameters[name].kind

@@ -37,7 +37,7 @@ def _names(file: str, line: int, name: str) -> bool:
 def of_exception(file: str, error: BaseException) -> int:
     """Returns the innermost line of `file` that an exception has passed through, or 0."""
     lines = [line for frame, line in traceback.walk_tb(error.__traceback__) if frame.f_code.co_filename == file]
-    return lines[-1] if lines else 0
+    return next(filter(None, reversed(lines)), 0)
 
 
 def of_coroutine(file: str, coroutine: Any) -> int:

@@ -77,9 +77,10 @@ def _in_this_thread(replacement: Callable[..., Any], original: Callable[..., Any
     """Uses the original in other threads, and after the recording, since a module may have saved the replacement."""
     thread = threading.get_ident()
 
-    @functools.wraps(original)
     def choose(*args: Any, **kwargs: Any) -> Any:
         is_recording = threading.get_ident() == thread and (Loop.is_hidden or type(asyncio._get_running_loop()) is Loop)
         return (replacement if is_recording else original)(*args, **kwargs)
 
-    return choose
+    # A profiler sees only the name of the code.
+    choose.__code__ = choose.__code__.replace(co_name=original.__name__)
+    return functools.wraps(original)(choose)

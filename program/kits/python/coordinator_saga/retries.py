@@ -59,7 +59,7 @@ def exhaust(run: Run, pending: Pending, edge: Edge, limit: int) -> Generator[Inp
         if not is_attempt(call):
             event = run.result_input(call, 0, 1)
         elif edge.on == "failure":
-            event = failure_input(call, first.failures[edge.index])
+            event = failure_input(call, first.failures[edge.index], pending.key.instance)
         else:
             event = run.result_input(call, edge.index, pending.key.instance)
         starts.remove(call)

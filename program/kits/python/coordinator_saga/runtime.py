@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Callable, NamedTuple, Optional
+from typing import Any, NamedTuple
 
 from .declaration import Declared
 from .values import Snapshot
@@ -45,6 +45,10 @@ class Call:
         self.arguments = {name: Snapshot(value) for name, value in named.items()}
         self.text = repr(sorted((name, it.text) for name, it in self.arguments.items()))
 
+    def final_failures(self) -> list[int]:
+        """Returns the indices of the failures that can reach the function, because no engine retries them forever."""
+        return [index for index, it in enumerate(self.failures) if not it.retried or self.attempts is not None]
+
 
 class Signal(NamedTuple):
     """A declared signal with a unique name, and the line of its handler."""
@@ -82,7 +86,7 @@ class Input(NamedTuple):
     signal: Signal | None = None
 
 
-Respond = Callable[[Reaction], Optional[Input]]
+Respond = Callable[[Reaction], Input | None]
 """Takes a reaction and returns the next input, or None if the execution is over. It never raises."""
 
 Runtime = Callable[[Respond], None]

@@ -18,7 +18,7 @@ from pathlib import Path
 from types import CellType, CodeType, FunctionType, ModuleType
 from typing import Any
 
-from .base import BaseSaga, code_of
+from .base import VERSION, BaseSaga, code_of
 
 FOLDER = "COORDINATOR_SAGA_FOLDER"
 """The variable that names the folder of a saved saga. It is set only in a recording process."""
@@ -68,7 +68,7 @@ def record(*, is_importing: bool) -> None:
     if replaced:
         message = f"the test replaced `{replaced[0]}`, but the check would call the original; declare the original"
         error = {"file": saga.declared_file, "line": saga.declared_line, "message": message}
-        recording = {"saga-code": 2, "error": error}
+        recording = {"saga-code": VERSION, "error": error}
     else:
         recording = saga.recording()
     line = json.dumps(recording, separators=(",", ":"))

@@ -5,17 +5,17 @@ from __future__ import annotations
 import ast
 import inspect
 import io
-import linecache
 import sys
 from collections.abc import Callable, Iterator
 from functools import cache, partial
 from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any
 
+from . import branches
 from .declaration import Declared, Where
 from .explorer import Explorer
 from .intercept import owners, resolve
-from .source import is_own, last_name, nodes
+from .source import is_own, syntax_tree
 
 _EVENTS = """
     open sqlite3.connect subprocess.Popen socket.bind socket.connect socket.sendto socket.sendmsg socket.getaddrinfo
@@ -31,7 +31,6 @@ _HARMLESS = {
     "logging", "loguru", "structlog", "warnings", "traceback", "linecache", "importlib", "_frozen_importlib",
     "zoneinfo", "gettext", "uuid",
 }
-_COMPUTATIONS = {"str", "int", "float", "round", "len", "sum", "min", "max", "abs", "lower", "upper", "strip"}
 _REMEDY = "so its failure is not tried; list it, or a function that calls it, in `steps` or `no_effect`"
 
 
@@ -48,6 +47,8 @@ class Undeclared:
         _install_audit_hook()
 
     def profile(self, frame: FrameType, event: str, argument: Any) -> None:
+        if (argument.__name__ if event.startswith("c_") else frame.f_code.co_name) in branches.NAMES:
+            self._explorer.branches.profile(frame, event, argument)
         if event == "c_call":
             if argument.__name__ in _METHODS and _is_connection(getattr(argument, "__self__", None)):
                 self.on_io(frame, argument.__qualname__)
@@ -82,7 +83,7 @@ class Undeclared:
         if frames and (lines := self._lines()):
             if len(frames) > 1:
                 # A nested function is usually a wrapper, whose name the user does not know.
-                names = [getattr(it.f_code, "co_qualname", it.f_code.co_name) for it in frames[-2::-1]]
+                names = [it.f_code.co_qualname for it in frames[-2::-1]]
                 name = next((it for it in names if "<" not in it), name)
             self._explorer.report(lines[0], f"`{name}` does I/O but is not declared, {_REMEDY}")
 
@@ -127,48 +128,35 @@ def _is_connection(value: Any) -> bool:
 
 
 def _siblings(call: Declared) -> Iterator[tuple[CodeType, type, str]]:
-    """Yields the public methods of the class that has a declared method, except for its helpers."""
+    """Yields the public methods of the class that has a declared method."""
     method = call.target.call if isinstance(call.target, Where) else call.target
     method = getattr(method, "func", method)
-    # If the declared method calls nothing either, the class is a mock, and each method stands for a real one.
-    is_real = _calls_out(_definition(getattr(method, "__code__", None)))
     for receiver in [method.__self__] if isinstance(method, MethodType) else owners(method):
         owner = receiver if isinstance(receiver, type) else type(receiver)
         for base in owner.__mro__:
             for name, member in vars(base).items():
                 function = member.__func__ if type(member) in (staticmethod, classmethod) else member
                 if type(function) is FunctionType and not name.startswith("_"):
-                    code = getattr(inspect.unwrap(function), "__code__", function.__code__)
-                    if not (is_real and code is function.__code__ and _only_computes(_definition(code))):
-                        yield code, base, name
+                    yield getattr(inspect.unwrap(function), "__code__", function.__code__), base, name
 
 
-def _definition(code: CodeType | None) -> Any:
-    return code and _definitions("".join(linecache.getlines(code.co_filename))).get(code.co_firstlineno)
+def _definition(code: CodeType) -> Any:
+    return _definitions(syntax_tree(code.co_filename)).get(code.co_firstlineno)
 
 
 @cache
-def _definitions(text: str) -> dict[int, ast.AST]:
-    return {[*it.decorator_list, it][0].lineno: it for it in nodes(text) if hasattr(it, "decorator_list")}
+def _definitions(tree: ast.Module | None) -> dict[int, ast.AST]:
+    nodes = _within(tree.body if tree else [])
+    return {[*it.decorator_list, it][0].lineno: it for it in nodes if hasattr(it, "decorator_list")}
+
+
+def _last_name(node: Any) -> str:
+    """Returns the name of a variable or an attribute, the text of a constant, or else an empty string."""
+    return str(node.value) if isinstance(node, ast.Constant) else getattr(node, "id", getattr(node, "attr", ""))
 
 
 def _within(block: list[Any]) -> list[Any]:
     return [it for statement in block for it in ast.walk(statement)]
-
-
-def _calls_out(function: Any) -> bool:
-    calls = [it.func for it in _within(function.body if function else []) if isinstance(it, ast.Call)]
-    return any(last_name(it) not in _COMPUTATIONS for it in calls)
-
-
-def _only_computes(function: Any) -> bool:
-    """Returns whether a function does nothing but compute a text or a number from its arguments."""
-    if not isinstance(function, ast.FunctionDef) or _calls_out(function):
-        return False
-    *body, last = function.body
-    is_local = all(isinstance(it, (ast.Expr, ast.Assign)) for it in body) and all(
-        isinstance(it, ast.Name) for own in body for it in getattr(own, "targets", ()))
-    return is_local and isinstance(last, ast.Return) and isinstance(last.value, (ast.JoinedStr, ast.BinOp, ast.Call))
 
 
 def report_decorators(explorer: Explorer, declared: list[Declared], main: str) -> None:
@@ -197,7 +185,7 @@ def _swallows(function: Any, main: str, seen: set[object], is_helper: bool = Fal
         numbers = {name: it for name, it in {**variables.globals, **variables.nonlocals}.items() if type(it) is int}
         for loop in node.body:
             if isinstance(loop, ast.For) and type(turns := _compute(loop.iter, numbers)) is range and turns:
-                numbers[last_name(loop.target)] = turns[-1]
+                numbers[_last_name(loop.target)] = turns[-1]
         if any(_hides(it, wrapped, node.body[-1], numbers) for it in ast.walk(node)):
             return True
     helpers = [inspect.unwrap(it) for it in variables.globals.values() if inspect.isfunction(it)]
@@ -230,10 +218,10 @@ def _hides(node: Any, wrapped: set[str], last: ast.stmt, numbers: dict[str, int]
     if not any(isinstance(it, ast.Yield) or getattr(it, "id", None) in wrapped for it in _within(node.body)):
         return False
     if hasattr(node, "items"):
-        return any(last_name(it) == "suppress" for it in _within(node.items))
+        return any(_last_name(it) == "suppress" for it in _within(node.items))
     if any(isinstance(it, (ast.Return, ast.Break)) for it in _within(node.handlers + node.finalbody)):
         return True
-    never_returns = isinstance(last, ast.Raise) or (isinstance(last, ast.While) and last_name(last.test) == "True")
+    never_returns = isinstance(last, ast.Raise) or (isinstance(last, ast.While) and _last_name(last.test) == "True")
     result = getattr(last.value, "value", last.value) if isinstance(last, ast.Return) else None
     tries_again = isinstance(result, ast.Call) and ast.dump(result) in map(ast.dump, _within(node.body))
     return not (never_returns or tries_again) and not all(_raises(it.body, numbers) for it in node.handlers)

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from types import CodeType, FrameType
 from typing import Any
 
+from .branches import Branches, Tracer
 from .values import is_standard_library
 
 # Counting lines, unlike measuring time, finds the same line in both recordings.
@@ -31,9 +32,9 @@ class Stop(BaseException):
 class Watchdog:
     """Calls `on_stall(message)` if the user's code runs for too long after `restart`, and then unwinds that code."""
 
-    def __init__(self, code: CodeType, on_stall: Callable[[str], None], trace: Any = None, profile: Any = None):
-        """`trace` also gets the trace events of the user's code, and `profile` is set as the profiler."""
-        self._trace, self._profile = trace, profile
+    def __init__(self, code: CodeType, on_stall: Callable[[str], None], branches: Branches, profile: Any) -> None:
+        """`branches` gets the instructions of the user's code, and `profile` is set as the profiler."""
+        self._branches, self._profile = branches, profile
         self.return_line = 0
         """The line at which `code` has last returned."""
         self._code = code
@@ -52,17 +53,20 @@ class Watchdog:
             self._lines_left, self._is_stopping = CLEANUP_LINES, True
 
     def untraced(self, function: Callable[..., Any], *args: object) -> Any:
-        """Calls a function of the kit. Before Python 3.12, tracing also slows the frames that are not traced."""
-        if sys.version_info >= (3, 12):
-            return function(*args)
-        profiler = sys.getprofile()
-        sys.settrace(None)
-        sys.setprofile(None)
+        """Calls a function of the kit. The user's code that it calls, such as `succeeded`, is no part of the saga."""
+        profiler, was_paused = sys.getprofile(), self._branches.is_paused
+        self._branches.is_paused = True
+        # Before Python 3.12, tracing also slows the frames that are not traced. Later, switching it is slow.
+        if sys.version_info < (3, 12):
+            sys.settrace(None)
+            sys.setprofile(None)
         try:
             return function(*args)
         finally:
-            sys.settrace(self._on_call)
-            sys.setprofile(profiler)
+            self._branches.is_paused = was_paused
+            if sys.version_info < (3, 12):
+                sys.settrace(self._on_call)
+                sys.setprofile(profiler)
 
     @contextmanager
     def watching(self) -> Iterator[None]:
@@ -73,6 +77,8 @@ class Watchdog:
             alarm = signal.setitimer(signal.ITIMER_REAL, MAX_SECONDS, MAX_SECONDS)
         tracer, profiler = sys.gettrace(), sys.getprofile()
         self._is_watching = True
+        # Python 3.12 reports instructions only if a frame has asked for them before `settrace`.
+        sys._getframe().f_trace_opcodes = True
         sys.settrace(self._on_call)
         sys.setprofile(self._profile)
         try:
@@ -95,14 +101,19 @@ class Watchdog:
     def _on_call(self, frame: FrameType, event: str, argument: object) -> Any:
         if not _is_users(frame.f_code.co_filename):
             return None
-        self._on_event(frame, event, argument)
-        return self._on_event
+        # A coroutine that resumes still has its trace function, which may be in the middle of a condition.
+        if frame.f_trace is None:
+            tracer = self._branches.tracer(frame)
+            frame.f_trace = functools.partial(self._on_event, tracer)
+            if tracer:
+                frame.f_trace_opcodes = True
+        return frame.f_trace
 
-    def _on_event(self, frame: FrameType, event: str, argument: object) -> None:
-        if self._trace and not self._is_stopping:
-            self._trace(frame, event, argument)
+    def _on_event(self, tracer: Tracer | None, frame: FrameType, event: str, argument: object) -> None:
+        if tracer and event in ("opcode", "exception") and not self._is_stopping:
+            tracer(frame, event)
         if event == "return" and frame.f_code is self._code:
-            self.return_line = frame.f_lineno
+            self.return_line = frame.f_lineno or 0
         if event != "line":
             return
         self._lines_left -= 1
@@ -111,14 +122,14 @@ class Watchdog:
                 self._on_stall(ENDLESS)
                 self.stop()
             # Python turns tracing off when a trace function raises, and then drops the frame's trace function.
-            frame.f_trace = functools.partial(self._on_event)
+            frame.f_trace = functools.partial(self._on_event, None)
             weakref.finalize(frame.f_trace, self._resume, frame)
             raise Stop
 
     def _resume(self, frame: FrameType) -> None:
         if self._is_watching:
             sys.settrace(self._on_call)
-            frame.f_trace = self._on_event
+            frame.f_trace = functools.partial(self._on_event, None)
 
 
 @functools.cache

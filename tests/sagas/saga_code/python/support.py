@@ -24,7 +24,7 @@ DECLARATION = "saga = Saga(checkout, args=['o-1'], steps={reserve: release, char
 def program(body: str, options: str = "", prefix: str = "") -> str:
     """Returns `body` from line 2 on, followed by the calls, which exit if they ever run, and a declaration."""
     imports = "import asyncio, contextlib, functools, os, time; from coordinator_saga import *"
-    calls = [f"{prefix}def {it}(key, extra=1): os._exit(70)" for it in CALLS]
+    calls = [f"{prefix}def {it}(key, extra=1) -> None: os._exit(70)" for it in CALLS]
     declaration = [] if "Saga(" in body else [DECLARATION % options]
     main = "if __name__ == '__main__': saga.record()"
     return "\n".join([imports, textwrap.dedent(body).strip(), *calls, *declaration, main, ""])

@@ -161,8 +161,7 @@ class Concurrency(unittest.TestCase):
 
     def test_a_timeout_abandons_its_call(self):
         bodies = [["await asyncio.wait_for(reserve(key), 5)"]]
-        if sys.version_info >= (3, 11):
-            bodies.append(["async with asyncio.timeout(5): await reserve(key)"])
+        bodies.append(["async with asyncio.timeout(5): await reserve(key)"])
         for body in bodies:
             recording = self.record(*body)
             self.assertEqual(names(recording, follow(recording, "timer"), "abandons"), ["reserve"])

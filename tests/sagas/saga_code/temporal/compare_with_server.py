@@ -99,7 +99,7 @@ class Replay:
             raise ApplicationError(f"{name} failed", type=failure.get("name", "Error"), non_retryable=is_refusal)
 
     async def drive(self, handle):
-        for node, edge in zip(self.nodes, self.path):
+        for node, edge in zip(self.nodes, self.path, strict=False):
             started = [self.plans[it] for it in node.get("starts", []) if it in self.plans]
             await until(lambda started=started: all(it.is_scheduled and (it.seen or not it.attempts) for it in started))
             plan = self.plans.get(edge.get("call"))
@@ -135,7 +135,7 @@ class Replay:
         handle = await client.start_workflow(self.saga.function.run, id=self.id, task_queue="sagas")
         try:
             end = await asyncio.wait_for(self.drive(handle), PATIENCE)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             end = {"kind": "stuck"}
         except RPCError as error:
             end = {"kind": "unknown", "error": str(error)}

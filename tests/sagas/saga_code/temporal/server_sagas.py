@@ -89,7 +89,7 @@ class Approval:
             if self.answer != "yes":
                 raise ApplicationError("rejected")
             await call("charge")
-        except (FailureError, asyncio.TimeoutError, asyncio.CancelledError) as error:
+        except (TimeoutError, FailureError, asyncio.CancelledError) as error:
             with suppress(ActivityError):
                 await asyncio.shield(call("release"))
             raise report(error) from None
@@ -112,7 +112,7 @@ class Careless:
     async def run(self):
         try:
             await asyncio.wait_for(call("reserve"), 12)
-        except (ActivityError, asyncio.TimeoutError):
+        except (TimeoutError, ActivityError):
             await call("release")
             await workflow.wait_condition(lambda: False)
         try:
