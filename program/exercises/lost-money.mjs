@@ -50,6 +50,15 @@ const saga = new Saga(checkout, {
     ship: 'recall',
   },
   handovers: ['openTicket'],
+  results: {
+    reserve: undefined,
+    release: undefined,
+    charge: undefined,
+    refund: undefined,
+    ship: undefined,
+    recall: undefined,
+    openTicket: undefined,
+  },
   succeeded: (status) => status === 'confirmed',
 });
 

@@ -31,6 +31,8 @@ const filled = (declaration) =>
     .replace('YOUR_FUNCTION', 'checkout')
     .replace('SAMPLE_ARGUMENT', '"order-1"')
     .replace('{STEP: COMPENSATION}', '{reserve: release, charge: None}')
+    .replace('{STEP: RESULT, COMPENSATION: RESULT}', '{reserve: new_id, release: None, charge: None}')
+    .replace('{ STEP: RESULT, COMPENSATION: RESULT }', '{ reserve: newId, release: undefined, charge: undefined }')
     .replace('{ STEP, COMPENSATION }', '{ reserve, release, charge }')
     .replace("{ STEP: 'COMPENSATION' }", "{ reserve: 'release', charge: null }");
 

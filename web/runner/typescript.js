@@ -1,6 +1,8 @@
-// Turns TypeScript into JavaScript with the same line numbers.
+// Turns TypeScript into JavaScript with the same line numbers, and gives the saga kit its parser.
 import { parse } from 'acorn';
 import { transform } from 'sucrase';
+
+export { parse };
 
 /**
  * Returns a program without its types. JavaScript, and text that is neither language, is unchanged.

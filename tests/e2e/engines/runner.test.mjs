@@ -1,9 +1,11 @@
 // The program runner in Firefox and WebKit, which differ from Chromium in their isolation and their stack traces.
 import assert from 'node:assert/strict';
 import { after, before, describe } from 'node:test';
+import { BOUNDS, SAGA, UNTRIED } from '../../sagas/saga_code/counters/constructs.mjs';
 import { assertIsolated, assertNeedsPolicy, assertPolicyHolds } from '../harness/isolation.mjs';
 import { eventually } from '../harness/patience.mjs';
 import { EXAMPLES, LOOP, RUN, executeInPage, insert } from '../harness/runner.mjs';
+import { sidesInPage } from '../harness/saga.mjs';
 import { serve } from '../harness/server.mjs';
 import { DIST } from '../harness/suite.mjs';
 import { ENGINES, stop } from './drivers.mjs';
@@ -26,23 +28,6 @@ async function evaluate(visit, work, argument) {
   const { value, error } = JSON.parse(settled);
   if (error) throw new Error(error);
   return value;
-}
-
-/** Returns a saga with a body that starts on line 2. */
-const saga = (body) => `async function pay(order) {
-${body}
-}
-import { Saga } from './coordinator-saga.mjs';
-async function charge() {}
-async function refund() {}
-await new Saga(pay, { args: [{ amount: 250 }], calls: { charge, refund }, steps: { charge: 'refund' } }).record();`;
-
-/** Runs in the page, and returns the problems of a saga. */
-async function problemsInPage(source) {
-  const { record } = await import(new URL('runner/client.js', location.href));
-  const request = { stepFailures: 1, compensationFailures: 0 };
-  const [output] = await record({ language: 'javascript', source, request });
-  return JSON.parse(output).problems;
 }
 
 for (const { name, start, isOldest } of ENGINES) {
@@ -103,28 +88,11 @@ for (const { name, start, isOldest } of ENGINES) {
       assert.match(JSON.stringify(outcome), new RegExp(`(main\\.mjs:|line )${line}\\b`));
     });
 
-    check(
-      'a saga that compares an undeclared result has a problem, in whatever line the engine sees it read',
-      async (context) => {
-        const server = await serve(DIST, '/');
-        context.after(() => server.close());
-        await browser.open(`${server.url}lab.html`);
-        for (const start of [
-          'const total = await\ncharge(\norder);',
-          'const paid = await charge(order);\nconst total = paid\n.receipt\n.total;',
-          'const {\ntotal,\n} =\nawait charge(order);',
-          'const paid = await charge(order);\nconst { total } = paid;',
-          'let total;\n(\n{ total }\n= await charge(order));',
-          'void 0;\nfunction call() {\nreturn charge(order);\n}\nconst total = await call();',
-          'const paid = await charge(order);\nfor (\nconst\n{ total }\nof [paid])',
-          'function sumOf(\n{\nsum\n})\n{\nreturn sum;\n}\nconst total = sumOf(await charge(order));',
-          'const paid = await charge(order);\nconst total =\n1 +\npaid.total;',
-        ]) {
-          const body = `${start}\nreturn total === order.amount * 100;`;
-          const lines = (await browser.evaluate(problemsInPage, saga(body))).map(({ line }) => line);
-          assert.deepEqual(lines, [body.split('\n').length + 1], body);
-        }
-      },
-    );
+    check('a saga has the same untried sides as under Node.js', async (context) => {
+      const server = await serve(DIST, '/');
+      context.after(() => server.close());
+      await browser.open(`${server.url}lab.html`);
+      assert.deepEqual(await browser.evaluate(sidesInPage, { source: SAGA, request: BOUNDS }), UNTRIED);
+    });
   });
 }

@@ -51,3 +51,15 @@ export const paste = (page, text) =>
     clipboardData.setData('text/plain', data);
     document.body.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
   }, text);
+
+/**
+ * Runs in the page, and returns the untried sides of a JavaScript saga as `LINE SIDE`.
+ * @param {{ source: string, request: { stepFailures: number, compensationFailures: number } }} options
+ */
+export async function sidesInPage(options) {
+  const { record } = await import(new URL('runner/client.js', location.href).href);
+  const [output] = await record({ language: 'javascript', ...options });
+  /** @type {{ branches: { line: number, side: string }[] }} */
+  const { branches } = JSON.parse(output);
+  return branches.map(({ line, side }) => `${line} ${side}`);
+}

@@ -121,8 +121,9 @@ async function importMain(source, kit, kitUrl) {
 }
 
 /** @type {Host['record']} */
-async function record({ source: given, kit, bounds, parser }) {
-  const source = parser ? (await import(namedModule('typescript.js', parser))).withoutTypes(given) : given;
+async function record({ source: written, kit, bounds, parser = '' }) {
+  const { parse, withoutTypes } = await import(namedModule('typescript.js', parser));
+  const source = withoutTypes(written);
   let hasStarted = false;
   const kitUrl = namedModule(SAGA_KIT, kit);
   /** @param {string} text */
@@ -130,7 +131,7 @@ async function record({ source: given, kit, bounds, parser }) {
   const started = () => void (hasStarted = true);
   // The program may be in an endless loop when the kit prints, so the result cannot wait for a promise.
   const print = (/** @type {string} */ value) => port.postMessage({ kind: 'result', value });
-  Reflect.set(globalThis, 'coordinatorSagaHost', { source, ...bounds, load, started, print });
+  Reflect.set(globalThis, 'coordinatorSagaHost', { source, written, parse, ...bounds, load, started, print });
   await load(source);
   return hasStarted ? new Promise(() => {}) : undefined;
 }

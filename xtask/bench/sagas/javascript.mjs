@@ -25,4 +25,11 @@ async function checkout(order) {
   }
 }
 
-await new Saga(checkout, { args: ['order-1'], calls: { shop }, steps, handovers: ['shop.openTicket'] }).record();
+const results = Object.fromEntries(Object.keys(shop).map((name) => [`shop.${name}`, undefined]));
+await new Saga(checkout, {
+  args: ['order-1'],
+  calls: { shop },
+  steps,
+  results,
+  handovers: ['shop.openTicket'],
+}).record();

@@ -16,7 +16,7 @@ use crate::{kits, python};
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
 const SUITES: &str = "tests/sagas/saga_code";
 /// The suites of the gate.
-const GATE: [&str; 2] = ["released", "cases"];
+const GATE: [&str; 3] = ["released", "cases", "counters"];
 
 pub(super) fn gate(environment: &Environment) -> Result<()> {
     run(environment, &GATE.map(|name| root().join(SUITES).join(name)))

@@ -17,11 +17,11 @@ const TOP_LEVEL =
 /** The saga that this process was started to record. */
 const wanted = process.env.COORDINATOR_SAGA;
 /** @type {Map<string, number>} The number of sagas that each place has created. */
-export const created = new Map();
+const created = new Map();
 
 if (wanted)
   process.once('beforeExit', () =>
-    globals.console.info(`\n${JSON.stringify({ 'saga-code': 1, error: { message: TOP_LEVEL } })}`),
+    globals.console.info(`\n${JSON.stringify({ 'saga-code': 3, error: { message: TOP_LEVEL } })}`),
   );
 
 /** @param {Flags} flags */

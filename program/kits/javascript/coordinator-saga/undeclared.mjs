@@ -7,8 +7,6 @@ import { globals } from './values.mjs';
 export const REAL_IO =
   'the function starts real I/O; declare the call that does it, in `noEffect` if it changes nothing';
 const HARMLESS = /^(constructor|toString|toJSON|valueOf|log|trace|debug|info|warn|error)$/;
-// The parameters and the body of a function that only returns a template or a product, without a call or an assignment.
-const FORMULA = /^\([^()]*\)\s*(=>|(=>\s*)?{\s*return)\s*(`[^`(=+]*`|(Math\.\w+\()?[\w.]+ ?[*/][\w.*/ ]+\)?)[;\s}]*$/;
 
 /** Lets a handler make each call of a method. @param {any} owner @param {string} key @param {(proceed: () => any, args: any[]) => unknown} handle */
 export function intercept(owner, key, handle) {
@@ -47,10 +45,7 @@ export function watchUndeclared(recorder) {
       const isPart =
         declared.some((it) => text.includes(`.${it.key}(`)) ||
         (isHome && (!isAsync(owner[key]) || /\bawait\b/.test(text)));
-      // Among synchronous methods, a formula may be the mock of a real call.
-      const isHelper =
-        !isAsync(owner[key]) && FORMULA.test(text) && declared.some((it) => it.owner === owner && isAsync(it.real));
-      if (isPart || isHelper) continue;
+      if (isPart) continue;
       intercept(owner, key, (proceed) => {
         if (host.isInExecution())
           recorder.problem(

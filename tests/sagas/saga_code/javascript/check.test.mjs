@@ -8,7 +8,7 @@ test('check() checks its own saga, and runs no test again', () => {
   const source = `import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { Saga } from './coordinator-saga.mjs';
+import { Saga } from './defaults.mjs';
 async function charge() {}
 async function refund() {}
 async function pay(id, undoes) { try { await charge(id); } catch (error) { if (undoes) await refund(id); throw error; } }
@@ -34,7 +34,7 @@ test('a source map gives the lines of the source, even after a function is wrapp
   const map = btoa(JSON.stringify({ version: 3, sources: ['pay.ts'], names: [], mappings: 'AAAA,gCACA,gCACA,gCACA;' }));
   const { stdout } = run(process.execPath, ['--enable-source-maps', 'pay.mjs'], {
     'pay.ts': lines.join('\n'),
-    'pay.mjs': `${lines.map((line) => line.padEnd(32)).join('')}\nimport { Saga } from './coordinator-saga.mjs';
+    'pay.mjs': `${lines.map((line) => line.padEnd(32)).join('')}\nimport { Saga } from './defaults.mjs';
 await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();\n//# ${'sourceMappingURL'}=data:application/json;base64,${map}`,
   });
   const recording = JSON.parse(stdout);
@@ -51,7 +51,7 @@ test('a call has its own line, however the declaration of its function is spaced
   for (const head of ['function charge(', 'function charge (', 'function\tcharge(']) {
     const recording = record(`async ${head}) {}
 async function pay() { await charge(); }
-import { Saga } from './coordinator-saga.mjs';
+import { Saga } from './defaults.mjs';
 await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();`);
     assert.equal(follow(recording).started[0].line, 2, head);
   }
@@ -60,7 +60,7 @@ await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();`);
 test('the name of a replaced function may have any letters', () => {
   const source = `async function zahlé() {}
 async function pay() { await zahlé(); }
-import { Saga } from './coordinator-saga.mjs';
+import { Saga } from './defaults.mjs';
 await new Saga(pay, { calls: { zahlé }, steps: { zahlé: null } }).record();`;
   const { names, started } = follow(record(source));
   assert.deepEqual([names, started[0].line], ['zahlé', 2]);

@@ -11,16 +11,29 @@ export const folder = mkdtempSync(join(tmpdir(), 'saga-code-'));
 cpSync(join(KITS, 'javascript'), folder, { recursive: true });
 process.on('exit', () => rmSync(folder, { recursive: true }));
 
+// Tests declare only the results that matter to them. By default, a step returns an id, and any other call nothing.
+writeFileSync(
+  join(folder, 'defaults.mjs'),
+  `import { Saga as Strict, newId } from './coordinator-saga.mjs';
+export * from './coordinator-saga.mjs';
+export function Saga(saga, options) {
+  const { steps, noEffect = [], handovers = [], results } = options;
+  const others = [...Object.values(steps), ...noEffect, ...handovers].filter((it) => typeof it === 'string');
+  const defaults = [...others.map((name) => [name]), ...Object.keys(steps).map((name) => [name, newId])];
+  return new Strict(saga, { ...options, results: { ...Object.fromEntries(defaults), ...results } });
+}`,
+);
+
 const NAMES = ['reserve', 'release', 'charge', 'refund', 'alert'];
 /** A statement that makes `run` fail if it is executed. */
 export const REAL = "process.getBuiltinModule('fs').writeSync(1, 'A real step ran')";
 
 /** Returns a program whose function starts on line 1, so that its body starts on line 2. */
-export function program(body, { options = '', prefix = 'async', after = '' } = {}) {
+export function program(body, { options = '', prefix = 'async', after = '', kit = 'defaults' } = {}) {
   return `${prefix} function checkout(order) {
 ${body}
 }
-import { Saga, lookup, oneOf, returns, where } from './coordinator-saga.mjs';
+import { Saga, lookup, newId, oneOf, returns, where } from './${kit}.mjs';
 ${NAMES.map((name) => `${prefix} function ${name}() { ${REAL}; }`).join('\n')}
 ${after}
 await new Saga(checkout, {
@@ -33,9 +46,10 @@ await new Saga(checkout, {
 `;
 }
 
-export function run(command, args, files) {
+export function run(command, args, files, variables = {}) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  const result = spawnSync(command, args, { cwd: folder, encoding: 'utf8', timeout: 120_000, maxBuffer: 2 ** 26 });
+  const env = { ...process.env, ...variables };
+  const result = spawnSync(command, args, { cwd: folder, env, encoding: 'utf8', timeout: 120_000, maxBuffer: 2 ** 26 });
   assert.ifError(result.error);
   assert.doesNotMatch(result.stdout, /A real step ran/);
   return result;
@@ -47,6 +61,9 @@ export function record(source, files = {}) {
   assert.equal(status, 0, stderr);
   return JSON.parse(stdout.trim().split('\n').at(-1));
 }
+
+/** Returns the untried sides of a recording, as `LINE SIDE`. */
+export const sidesOf = ({ branches }) => branches.map(({ line, side }) => `${line} ${side}`);
 
 /** Returns the calls and the ending of the run in which the named calls fail, in that order. */
 export function follow({ nodes, calls, error }, ...failing) {

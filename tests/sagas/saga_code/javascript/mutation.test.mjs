@@ -194,7 +194,7 @@ throw error;
     "'shop.screen': oneOf({ verdict: 'allow' }, { verdict: 'block' })",
     true,
   ],
-  'an undeclared result': [screened('!risk.verdict'), '', true],
+  'a missing field': [screened('!risk.verdict'), "'shop.screen': oneOf({ verdict: 'allow' }, {})", true],
 };
 
 const COUNTED_EDITS = [
@@ -264,7 +264,7 @@ test('the same saga has the same findings in Python', () => {
     try: charge(order)
     except Exception: release(order); raise
 from coordinator_saga import Saga
-${['reserve', 'release', 'charge'].map((name) => `def ${name}(order): pass`).join('\n')}
+${['reserve', 'release', 'charge'].map((name) => `def ${name}(order) -> None: pass`).join('\n')}
 Saga(checkout, args=["order-1"], steps={reserve: release, charge: None}).record()
 `;
   const body =

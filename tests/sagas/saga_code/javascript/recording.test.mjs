@@ -113,7 +113,7 @@ test('imported functions, CommonJS exports and methods are replaced, and open ha
   };
   const main = (
     declaration,
-  ) => `import { Saga } from './coordinator-saga.mjs'; import * as stock from './stock.mjs'; import { charge } from './bank.cjs';
+  ) => `import { Saga } from './defaults.mjs'; import * as stock from './stock.mjs'; import { charge } from './bank.cjs';
     import { checkout } from './flow.mjs';
     class Mail { async send() ${real} }
     const mail = new Mail();
@@ -174,6 +174,20 @@ test('equal handovers may overlap, but equal requests of a step may not', () => 
   assert.deepEqual([started.map(({ instance }) => instance), end.kind, end.line], [[1, 2, 1], 'unsupported', 3]);
 });
 
+test('a fallback may fail after the failure that reaches it, but no other call may', () => {
+  const namesOf = (body, options = '') => {
+    const recording = record(program(`try { await reserve(1); } catch {\n${body}\n}`, { options }));
+    return follow(recording, 'reserve', body.includes('charge') ? 'charge' : 'reserve').names;
+  };
+  assert.equal(namesOf('await charge(1).catch(() => alert());'), 'reserve charge alert');
+  assert.equal(namesOf('await reserve(2).catch(() => alert());'), 'reserve reserve');
+
+  // The run without faults that calls `charge` comes after the first failure in a depth-first search.
+  const body = 'if (await alert()) return charge(1);\nawait reserve(1).catch(() => charge(1)).catch(() => refund(1));';
+  const options = "handovers: [], noEffect: ['alert'], results: { alert: oneOf(false, true) }";
+  assert.equal(follow(record(program(body, { options })), 'reserve', 'charge').names, 'alert reserve charge');
+});
+
 test('a promise that never settles is stuck', () => {
   assert.equal(
     follow(record(program('await new Promise((resolve) => charge(order).then(resolve, () => {}));')), 'charge').end
@@ -192,7 +206,7 @@ test('a wrong declaration is an error with its line', () => {
     ['results: { ship: 1 }', /`ship` has no role/],
     ['calls: { alert, charge: charge.bind(null) }, steps: { charge: null }', /cannot be replaced/],
   ]) {
-    const { error } = record(program('', { options }));
+    const { error } = record(program('', { options, kit: 'coordinator-saga' }));
     assert.match(error.message, message);
     assert.deepEqual([error.file, error.line], ['main.mjs', 11]);
   }

@@ -1,7 +1,7 @@
-// Tests how the JavaScript kit follows results: polling and placeholders.
+// Tests how the JavaScript kit treats declared results, and asks for missing ones.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { program, record } from './harness.mjs';
+import { follow, program, record } from './harness.mjs';
 
 const endings = ({ nodes }) => nodes.flatMap(({ end }) => end ?? []);
 
@@ -18,36 +18,49 @@ test('polling reaches its limit, and is cut off only if it has none', () => {
   assert.ok(endings(poll('n < 60', 'await alert();')).some(({ message }) => /other calls in between/.test(message)));
 });
 
-test('reading the status of a placeholder is a problem, and reading another field is a note', () => {
-  const { problems } = record(
-    program("const payment = await charge(order);\nif (payment.status === 'rejected') throw new Error('no');"),
-  );
-  assert.deepEqual(
-    problems.map(({ line }) => line),
-    [3],
-  );
-  assert.match(problems[0].message, /`status`.*`charge`.*`results`/);
-  const other = record(program('await reserve((await charge(order)).reference);'));
-  assert.deepEqual(other.problems, []);
-  assert.match(String(other.notes), /assumed to have every field/);
+const missing = ({ declared }) => declared.flatMap(({ name, missing }) => (missing ? `${name} ${missing}` : []));
+
+test('nothing runs until every call has a result, and one recording lists all that is missing', () => {
+  const options = "results: { reserve: 'held', release: undefined }";
+  const recording = record(program('process.reallyExit(9);', { options, kit: 'coordinator-saga' }));
+  assert.deepEqual(missing(recording), ['reserve refusals', 'charge results', 'refund results', 'alert results']);
+  assert.deepEqual([recording['saga-code'], recording.calls, recording.nodes], [3, [], [{}]]);
 });
 
-test('the variable that holds a compared placeholder may have any letters', () => {
-  const { problems } = record(program('const 金额 = await charge(order);\nif (金额 === order.amount) return;'));
-  assert.deepEqual(
-    problems.map(({ line }) => line),
-    [3],
-  );
+for (const [result, text, isSample] of [
+  ['null', 'null', false],
+  ['{ data: { id: newId } }', '{ data: { id: newId } }', false],
+  ['oneOf(true, false)', 'true,false', false],
+  ['true', 'true', true],
+  ['[]', '[]', true],
+  ['{ id: newId, error: null }', '{ id: newId, error: null }', true],
+  ["oneOf({ status: 'paid' }, { status: 'paid' })", "{ status: 'paid' },{ status: 'paid' }", true],
+  ['new Response()', 'Response', true],
+  ['() => newId', 'a function of its arguments', true],
+  ["'a'.repeat(99)", `'${'a'.repeat(76)}...`, true],
+]) {
+  test(`${result} ${isSample ? 'needs' : 'does not need'} refusals`, () => {
+    const options = `results: { charge: ${result}, reserve: ${result} }, refusals: { reserve: [] }`;
+    const recording = record(program('await charge(order);', { options }));
+    assert.deepEqual(missing(recording), isSample ? ['charge refusals'] : []);
+    assert.deepEqual([String(recording.declared[2].results), follow(recording).names], [text, 'charge']);
+  });
+}
+
+test('newId differs for each request, also inside a result', () => {
+  const body = 'return [await charge(1), await charge(2)].map((it) => it.cards[0].id).join();';
+  const options = 'results: { charge: { cards: [{ id: newId }] } }, succeeded: () => false';
+  assert.equal(follow(record(program(body, { options }))).end.detail, 'returned "charge-1,charge-2"');
 });
 
-test('neither nested calls nor line breaks hide the comparison of a placeholder', () => {
-  for (const body of [
-    'const paid = await charge(String(Number(order.id)));\nif (paid === order.amount) return;',
-    'const paid = await charge(\n  order,\n);\nif (paid === order.amount) return;',
-    'const paid =\n  await charge(order);\nif (paid === order.amount) return;',
-    'if ((await charge(String(order.id))) === order.amount) return;',
-  ]) {
-    const lines = record(program(body)).problems.map(({ line }) => line);
-    assert.deepEqual(lines, [body.split('\n').length + 1], body);
-  }
+test('the errors and refusals in force are recorded', () => {
+  const options = 'errors: { charge: [RangeError] }, refusals: { charge: [returns({ ok: false }), TypeError] }';
+  const { errors, refusals } = record(program('await charge({ timeout: 5 });', { options })).declared[2];
+  assert.deepEqual(
+    [errors, refusals],
+    [
+      ['RangeError', 'TimeoutError'],
+      ['returns({ ok: false })', 'TypeError'],
+    ],
+  );
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withoutTypes } from '../../../../web/runner/typescript.js';
-import { REAL, follow, program, run } from './harness.mjs';
+import { REAL, follow, program, run, sidesOf } from './harness.mjs';
 
 test('TypeScript loses its types, and keeps its line numbers', () => {
   const typed = 'interface Order {\n  id: string;\n}\nasync function pay(order: Order): Promise<void> {}';
@@ -21,7 +21,7 @@ const refund = async (order: Order): Promise<void> => { ${REAL}; };
 async function pay(order: Order): Promise<void> {
   try { await charge(order); } catch (error) { await refund(order as Order); throw error; }
 }`;
-  const declaration = `import { Saga } from './coordinator-saga.mjs';
+  const declaration = `import { Saga } from './defaults.mjs';
 const { charge, pay, refund } = steps;
 await new Saga(pay, { args: [{ id: 'a' }], calls: { charge, refund }, steps: { charge: 'refund' } }).record();`;
 
@@ -41,97 +41,25 @@ await new Saga(pay, { args: [{ id: 'a' }], calls: { charge, refund }, steps: { c
   }
 });
 
-/** Returns the problems of a saga that Node.js runs as TypeScript. */
-function problemsOf(body, start = '') {
-  const { stdout } = run(process.execPath, ['main.mts'], { 'main.mts': start + program(body) });
-  return JSON.parse(stdout).problems;
-}
+test('a branch has the text and the line of its TypeScript', () => {
+  const body = 'const paid: {\r\n  id: string;\r\n} = await charge<string>(order);\nif (paid!.id as string) return;';
+  const { stdout } = run(process.execPath, ['main.mts'], { 'main.mts': `\ufeff${program(body)}` });
+  assert.deepEqual(JSON.parse(stdout).branches, [{ line: 5, text: 'if (paid!.id as string) return;', side: 'true' }]);
+});
 
-test('no type hides the comparison of an undeclared result', () => {
-  for (const [assignment, condition] of [
-    ['paid: number = await charge(order)', 'paid === order.amount'],
-    ['paid: Map<"€", "😀"> = await charge(order)', 'paid === order.amount'],
-    ['paid = await charge(order) as number', 'paid === order.amount'],
-    ['paid = await charge<A, B>(order)', 'paid === order.amount'],
-    ['paid = await charge(order)', 'paid! === order.amount'],
-    ['paid = await charge(order)', '(paid as number) === order.amount'],
-    ['paid = await charge(order)', 'order.amount === paid!.total'],
-    ['paid = await charge(order)', 'order.amount === (paid as Receipt).total'],
-  ]) {
-    const body = `const ${assignment};\nif (${condition}) return;`;
-    assert.deepEqual(
-      problemsOf(body).map(({ line }) => line),
-      [3],
-      body,
-    );
+test('a compiled saga has the branches of its source, without those of the compiler', () => {
+  // The first line is a helper of the compiler. In the second, each line of the source takes 32 columns.
+  const lines = ['async function pay() {', 'const paid = await charge();', 'if (paid) helper(paid);', 'paid ?? 0; }'];
+  const map = JSON.stringify({ version: 3, sources: ['pay.ts'], names: [], mappings: ';AAAA,gCACA,gCACA,gCACA;' });
+  for (const url of ['pay.map', `data:application/json;base64,${btoa(map)}`]) {
+    const { stdout } = run(process.execPath, ['--enable-source-maps', 'pay.mjs'], {
+      'pay.ts': `${lines.join('\n')}\nnamespace Shop { export const size = <number>1; }`,
+      'pay.map': map,
+      'pay.mjs': `const helper = (it) => it ?? 0;\n${lines.map((line) => line.padEnd(32)).join('')}
+import { Saga } from './defaults.mjs'; async function charge() {}
+await new Saga(pay, { calls: { charge }, steps: { charge: null } }).record();\n//# ${'sourceMappingURL'}=${url}`,
+    });
+    const recording = JSON.parse(stdout);
+    assert.deepEqual([recording.file, sidesOf(recording), recording.problems], ['pay.ts', ['3 false', '4 true'], []]);
   }
-  assert.deepEqual(problemsOf('const paid: Receipt<string> = await charge(order);\nawait reserve(paid!.id);'), []);
-});
-
-test('no parentheses, line break in a type or byte order mark hides a comparison', () => {
-  const paid = 'const paid = await charge(order);\n';
-  for (const [body, start] of [
-    [`${paid}return (paid as number) !== order.amount;`],
-    [`${paid}return ((paid as unknown) as number) !== order.amount;`],
-    [`${paid}return order.amount !== (paid?.total as number);`],
-    ['const 金额 = await charge(order);\nreturn (金额 as number) !== order.amount;'],
-    ['return order.amount !== ((await charge(order)) as Receipt).total;'],
-    ['const { total }: {\n  total: number;\n} = await charge(order);\nreturn total !== order.amount;'],
-    ['const paid = await charge<{\r\n  total: number;\r\n}>(order);\r\nreturn paid !== order.amount;'],
-    [`${paid}return paid !== order.amount;`, '\ufeff'],
-  ]) {
-    const lines = problemsOf(body, start).map(({ line }) => line);
-    assert.deepEqual(lines, [body.split('\n').length + 1], body);
-  }
-});
-
-/** Returns the problems of a compiled saga. Its source is `typed`, followed by `rest`, on the same lines. */
-function compiledProblemsOf(typed, rest) {
-  const compiled = program('const paid = await charge(order);\nif (paid === order.amount) return;');
-  const mappings = `AAAA${';AACA'.repeat(compiled.split('\n').length)}`;
-  const map = btoa(JSON.stringify({ version: 3, sources: ['main.ts'], names: [], mappings }));
-  const { stdout } = run(process.execPath, ['--enable-source-maps', 'main.mjs'], {
-    'main.ts': compiled.replace('const paid', typed) + rest,
-    'main.mjs': `${compiled}//# ${'sourceMappingURL'}=data:application/json;base64,${map}`,
-  });
-  return JSON.parse(stdout).problems;
-}
-
-test('the source of a compiled saga may have enums and parameter properties', () => {
-  const rest = `export const enum Kind { Card = 'card' }
-enum Size {
-  Small,
-}
-/** A comment. */ enum Colour {}
-declare global {
-  enum Shape { Round }
-}
-const isError = (override: unknown) => override instanceof Error;
-class Shop {
-  constructor(
-    // A comment.
-    private readonly 名: string,
-    @Inject protected size: Size,
-  ) {}
-}`;
-  const [problem, ...others] = compiledProblemsOf('const paid: number', rest);
-  assert.deepEqual([problem.line, others], [3, []]);
-  assert.match(problem.message, /the result of `charge`/);
-});
-
-test('a source whose types cannot be removed is a problem', () => {
-  const [problem] = compiledProblemsOf('const paid: number', 'namespace Shop { export const size = 1; }');
-  assert.match(problem.message, /main\.ts.*namespace/);
-});
-
-test('the comparison is found in the source of a compiled helper', () => {
-  const helper =
-    'export async function pay(charge, order) {\nreturn (await charge(order)).total === order.amount * 100;\n}\n';
-  const map = btoa(JSON.stringify({ version: 3, sources: ['pay.mts'], names: [], mappings: 'AAAA;AACA;AACA' }));
-  const { stdout } = run(process.execPath, ['--enable-source-maps', 'main.mjs'], {
-    'pay.mts': helper.replace('.total', '.total!'),
-    'pay.mjs': `${helper}//# ${'sourceMappingURL'}=data:application/json;base64,${map}`,
-    'main.mjs': program('await pay(charge, order);', { after: "import { pay } from './pay.mjs';" }),
-  });
-  assert.match(String(JSON.parse(stdout).problems[0]?.message), /`total`/);
 });
