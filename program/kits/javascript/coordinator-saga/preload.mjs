@@ -8,4 +8,6 @@ const { process } = globals;
 if (process.getBuiltinModule('node:worker_threads').isMainThread) {
   process.execArgv.pop();
   install(JSON.parse(process.getBuiltinModule('node:fs').readFileSync(0, 'utf8')));
+  // The kit replaces the clocks and the timers before a module of the program can keep a reference to one.
+  await import('../coordinator-saga.mjs');
 }

@@ -17,14 +17,14 @@ export function intercept(owner, key, handle) {
   Reflect.defineProperty(owner, key, { value, writable: true, configurable: true });
 }
 
-/** @param {object | null} object @returns {string[]} */
+/** Returns the names of the methods that may fail, without those of classes. @param {object | null} object @returns {string[]} */
 function methodsOf(object) {
   if (!object || [Object.prototype, Function.prototype, globalThis].includes(object)) return [];
   const own = Object.entries(Object.getOwnPropertyDescriptors(object)).filter(
-    ([, { value }]) => typeof value === 'function',
+    ([key, { value }]) => typeof value === 'function' && !(/^[A-Z]/.test(key) && value.prototype),
   );
   return [...new Set([...own.map(([key]) => key), ...methodsOf(Object.getPrototypeOf(object))])].filter(
-    (key) => !HARMLESS.test(key) && /^[^A-Z]/.test(key),
+    (key) => !HARMLESS.test(key),
   );
 }
 

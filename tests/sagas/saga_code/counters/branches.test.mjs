@@ -82,6 +82,12 @@ test('the clock and random numbers count through a package, but not through a lo
   assert.deepEqual(sidesOf(record(program(body, { after }), files)), ['2 clock', '5 random', '6 clock', '7 clock']);
 });
 
+test('the clock counts through a reference that was taken before the kit was imported', () => {
+  const files = { 'clock.mjs': 'export const clock = { now: Date.now, random: Math.random };' };
+  const main = `import { clock } from './clock.mjs'; ${program(`${PAID}clock.now();\nclock.random();\nDate();`)}`;
+  assert.deepEqual(sidesOf(record(main, files)), ['3 clock', '4 random', '5 clock']);
+});
+
 test('code that runs without counters is a problem', () => {
   const problemsOf = (body) => {
     const files = { 'main.mjs': program(body), 'early.mjs': 'globalThis.isPaid = (it) => (it ? 1 : 0);' };

@@ -15,7 +15,7 @@ ${body}
 }
 import { Saga, newId } from './defaults.mjs'; import { Verdict, isBad } from './rules.mjs';
 import { appendFileSync, writeFileSync } from 'node:fs'; import { randomBytes, randomUUID } from 'node:crypto';
-const shop = { async charge() {}, async refund() {}, async screen() {}, async save() {}, log() {}, key: (id) => \`pay-\${id}\`, async undo(id) { await this.refund(id); } };
+const shop = { async charge() {}, async refund() {}, async screen() {}, async save() {}, async Capture() {}, log() {}, key: (id) => \`pay-\${id}\`, async undo(id) { await this.refund(id); } };
 await new Saga(checkout, { args: ['o-1'], calls: { shop }, steps: { 'shop.charge': 'shop.refund' }, noEffect: ['shop.screen'],
   results: { 'shop.charge': { id: newId } }, ${options} }).record();`,
     FILES,
@@ -46,6 +46,7 @@ for (const [name, body, sides] of [
 
 for (const [name, body, message] of [
   ['an undeclared method', `${PAID}await shop.save(id);`, /`save` is a method of a declared object/],
+  ['a method with a capital, as in gRPC', `${PAID}await shop.Capture(id);`, /`Capture` is a method/],
   ['a method that looks like a formula', `${PAID}shop.key(id);`, /`key` is a method of a declared object/],
   ['synchronous I/O', `${PAID}writeFileSync('order.json', id);`, /real I\/O/],
 ]) {
