@@ -49,6 +49,18 @@ pub(crate) fn saga(release: &Release, input: &[&str]) -> Value {
     unless_refused(&report, || files.flat_map(|it| items(&it["machines"])).map(machine).collect())
 }
 
+/// Returns the content of a recording. One of an older kit must also ask for a new recording, which is not its content.
+pub(crate) fn recording(release: &Release, file: &str) -> Value {
+    let mut content = saga(release, &["--exec", "--", "cat", file]);
+    let text = release.text(file);
+    let is_older = ["1", "2"].iter().any(|it| text.contains(&format!(r#"{{"saga-code":{it},"#)));
+    if is_older && let Some(Value::Array(gaps)) = content.pointer_mut("/0/gaps") {
+        let request = gaps.iter().position(|line| line == 0);
+        gaps.remove(request.unwrap_or_else(|| panic!("{file} has no gap about its kit")));
+    }
+    content
+}
+
 /// Returns a report's error, if it has one. A recording may hold nothing but the error of its kit.
 fn unless_refused(report: &Value, content: impl FnOnce() -> Value) -> Value {
     report.get("error").map_or_else(content, |error| json!({ "error": error }))

@@ -69,7 +69,7 @@ impl Row {
                 let input: Vec<_> = [file].into_iter().chain(assumptions).collect();
                 contents::saga(release, &input)
             }
-            Kind::Recording => contents::saga(release, &["--exec", "--", "cat", file]),
+            Kind::Recording => contents::recording(release, file),
             Kind::Task => panic!("{file} is a task file, which needs no line in {CONTENTS}"),
         }
     }
@@ -156,17 +156,6 @@ fn the_definition_with_caveats_keeps_its_roles_and_findings_once_it_is_valid() {
 #[test]
 fn recordings_keep_their_findings_and_acceptances() {
     assert_contents_are_kept(&[Kind::Recording]);
-}
-
-#[test]
-fn a_recording_without_own_error_gets_advice_only_if_the_name_of_its_error_differs_from_the_class()
-{
-    for (name, has_advice) in [("renamed_error", true), ("own_error", false)] {
-        let file = format!("recordings/javascript/{name}.mjs.json");
-        let words = ["saga", "check", "--json", "--exec", "--", "cat", &file];
-        let report = contents::report(&Release::of("d49b9469"), &words);
-        assert_eq!(report.to_string().contains("Update the kit"), has_advice, "{name}");
-    }
 }
 
 #[test]

@@ -98,6 +98,7 @@ pub(crate) fn assert_verdicts(name: &str, expected: Expected, check: impl Fn(&st
 fn inputs() -> TempDir {
     let lab = command("lab new 2pc").out;
     let released = |path: &str| fs::read_to_string(format!("{RELEASES}/d49b9469/{path}")).unwrap();
+    let current = |path: &str| released(path).replace(r#""saga-code":2"#, r#""saga-code":3"#);
     let files: &[(&str, &str)] = &[
         ("violating-run.json", include_str!("sources/violating-run.json")),
         ("skipped-write.txt", &released("caveat.txt")),
@@ -120,7 +121,8 @@ fn inputs() -> TempDir {
         ),
         ("accepted-field.yaml", ACCEPTED_FIELD),
         ("starter.json", &released("recordings/python/main.py.json")),
-        ("cautions.json", &released("recordings/python/cautions.py.json")),
+        ("sound.json", &current("recordings/python/main.py.json")),
+        ("cautions.json", &current("recordings/python/cautions.py.json")),
         ("pasted.json", &released("recordings/javascript/pasted.mjs.json")),
     ];
 
@@ -185,9 +187,10 @@ fn strict_mode_fails_exactly_on_a_warning_or_a_sagas_caveat() {
         ("saga check", "broken.yaml", BROKEN),
         ("saga check", "broken.yaml --assumptions accepted.yaml", SOUND),
         ("saga check", "sound.yaml outage.yaml", SAGA_CAVEAT),
-        ("saga check", "--exec -- cat starter.json", SOUND),
+        ("saga check", "--exec -- cat starter.json", INCONCLUSIVE),
+        ("saga check", "--exec -- cat sound.json", SOUND),
         ("saga check", "--exec -- cat cautions.json", SAGA_CAVEAT),
-        ("saga check", "--exec -- cat pasted.json", SOUND),
+        ("saga check", "--exec -- cat pasted.json", INCONCLUSIVE),
     ];
 
     let folder = inputs();

@@ -7,7 +7,7 @@ use coordinator_workflow::{Bounds, Workflow};
 use super::{
     advice::Words,
     outcomes,
-    recording::{Declared, End, Kit, Recording, Role},
+    recording::{Declared, End, Kit, Recording, Role, VERSION},
     tree::{Node, Tree},
 };
 use crate::{Error, error::quoted};
@@ -49,6 +49,11 @@ pub(super) fn find(
     let roles = recording.unconfirmed.then(guessed_roles);
     gaps.splice(..0, roles.into_iter().chain(outcomes::gaps(recording)));
     gaps.truncate(MAX_GAPS);
+    if recording.version < VERSION {
+        let message = "an older kit made this recording, and it guessed results and errors: replace the kit \
+                       with the one that `coordinator saga new` writes, and check again";
+        gaps.push(Error::new(0, 0, message));
+    }
     gaps
 }
 

@@ -5,7 +5,7 @@ use coordinator_saga::{
 };
 
 /// `charge` is refunded after its error or timeout, and a person is alerted if the refund fails.
-const SOUND: &str = r#"{"saga-code":1,"kit":"python","name":"pay","file":"main.py","line":1,
+const SOUND: &str = r#"{"saga-code":3,"kit":"python","name":"pay","file":"main.py","line":1,
 "declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation","line":9},
 {"name":"alert","role":"handover"}],
 "calls":[{"name":"charge","line":2,"arguments":"secret","failures":[{"name":"Timeout","kind":"timeout"}]},
@@ -81,7 +81,7 @@ fn a_gap_prevents_a_pass_and_names_its_line() {
 }
 
 /// A signal makes the workflow return after `charge`, without calling `ship`.
-const EARLY: &str = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,"judged":false,"reports_untried":true,
+const EARLY: &str = r#"{"saga-code":3,"kit":"temporal","name":"pay","file":"main.py","line":1,"judged":false,
 "declared":[{"name":"charge","role":"step"},{"name":"ship","role":"step"}],"calls":[{"name":"charge"},{"name":"ship","line":5}],
 "nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1}]},
 {"edges":[{"on":"signal","name":"approve","line":3,"to":2},{"on":"signal","name":"reject","to":4}]},
@@ -111,7 +111,7 @@ fn a_plain_function_whose_calls_cannot_fail_does_not_pass() {
 
 #[test]
 fn a_cancellation_ends_the_wait_for_a_signal() {
-    let text = r#"{"saga-code":1,"kit":"temporal","name":"pay","file":"main.py","line":1,
+    let text = r#"{"saga-code":3,"kit":"temporal","name":"pay","file":"main.py","line":1,
 "declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation"}],
 "calls":[{"name":"charge"},{"name":"refund"}],
 "nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1}]},
@@ -148,13 +148,13 @@ fn the_model_has_no_digest_or_path_and_remembers_a_gap() {
 
 #[test]
 fn a_wrong_recording_is_an_error() {
-    let fatal = r#"{"saga-code":1,"error":{"line":3,"message":"wrong declaration"}}"#;
+    let fatal = r#"{"saga-code":3,"error":{"line":3,"message":"wrong declaration"}}"#;
     for (text, expected) in [
         (String::new(), "printed no recording"),
         (edited("", "").repeat(2), "several recordings"),
         (fatal.into(), "wrong declaration"),
         (fatal.replace("wrong declaration", " "), "without a message"),
-        (edited(r#""saga-code":1"#, r#""saga-code":3"#), "upgrade Coordinator"),
+        (edited(r#""saga-code":3"#, r#""saga-code":4"#), "upgrade Coordinator"),
         (edited(r#""line":6"#, r#""line":6,"pivot":true"#), "unknown field `pivot`"),
         (edited(r#""to":5"#, r#""to":0"#), "later node"),
         (edited(r#""to":3"#, r#""to":5"#), "later node"),

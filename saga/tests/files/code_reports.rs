@@ -1,13 +1,12 @@
 //! The sentences, advice and bounds in the report on recorded code.
 
 use coordinator_saga::{
-    Assumptions, Attachment, CautionKind, CheckVerdict, Checker, Format, MachineReview, Settings,
-    Verdict,
+    Assumptions, Attachment, CheckVerdict, Checker, Format, MachineReview, Settings, Verdict,
 };
 use serde_json::json;
 
 /// `commit` and then `publish`, without a handler.
-const DUAL_WRITE: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"main.py","line":1,
+const DUAL_WRITE: &str = r#"{"saga-code":3,"kit":"python","name":"f","file":"main.py","line":1,
 "declared":[{"name":"commit","role":"step"},{"name":"publish","role":"step"}],
 "calls":[{"name":"commit","line":2,"failures":[{"name":"E","kind":"error"}]},{"name":"publish","line":3,"failures":[{"name":"E","kind":"error"}]}],
 "nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"failure","call":0,"to":4}]},
@@ -15,7 +14,7 @@ const DUAL_WRITE: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"mai
 {"end":{"kind":"succeeded"}},{"end":{"kind":"failed","label":""}},{"end":{"kind":"failed","label":""}}]}"#;
 
 /// `charge` is retried until it succeeds.
-const RETRIED: &str = r#"{"saga-code":1,"kit":"python","name":"f","file":"main.py","line":1,
+const RETRIED: &str = r#"{"saga-code":3,"kit":"python","name":"f","file":"main.py","line":1,
 "declared":[{"name":"charge","role":"step"}],"calls":[{"name":"charge","line":2,"failures":[{"name":"E","kind":"error"}]}],
 "nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"failure","call":0,"to":"retry"}]},{"end":{"kind":"succeeded"}}]}"#;
 
@@ -110,10 +109,8 @@ fn a_caution_about_unconfirmed_roles_does_not_fail_a_strict_check() {
 fn a_pass_states_what_was_not_tried() {
     let report = review(RETRIED, r#""step""#, r#""step","timeout_removed":true"#);
     assert!(report.summary.contains("`charge` never times out"), "{}", report.summary);
-    let bounds = with(RETRIED, r#""unreached":[9,5,4,6,5],"notes":["A rule."]"#).bounds;
-    for note in ["No run reached lines 4–6, 9", "A rule"] {
-        assert!(bounds.contains(&note.into()), "{bounds:?}");
-    }
+    let bounds = with(RETRIED, r#""notes":["A rule."]"#).bounds;
+    assert!(bounds.contains(&"A rule".into()), "{bounds:?}");
 }
 
 #[test]
@@ -125,39 +122,8 @@ fn a_method_is_not_hidden_like_a_host() {
 }
 
 #[test]
-fn an_old_temporal_kit_passes_only_if_it_has_tried_cancellation_and_permanent_errors() {
-    let stored =
-        include_str!("../../../tests/stored_data/4eb60bd6/recordings/temporal/main.py.json");
-    assert_eq!(review(stored, "", "").verdict, Verdict::Passed);
-
-    let uncancelled = RETRIED.replace("python", "temporal");
-    let mut retried: serde_json::Value = serde_json::from_str(stored).unwrap();
-    for call in retried["calls"].as_array_mut().unwrap() {
-        if call["name"] == "charge" {
-            call["attempts"] = json!(null);
-            call["failures"]
-                .as_array_mut()
-                .unwrap()
-                .iter_mut()
-                .for_each(|it| it["retried"] = true.into());
-        }
-    }
-    retried.as_object_mut().unwrap().remove("saga-code");
-    let retried = retried.to_string().replacen('{', r#"{"saga-code":2,"#, 1);
-
-    for (recording, failure) in [(uncancelled, "can be cancelled"), (retried, "can fail for good")]
-    {
-        let old = review(&recording, "", "");
-        assert_eq!(old.verdict, Verdict::Inconclusive, "{failure}");
-        assert_eq!(old.cautions[0].kind, Some(CautionKind::OutdatedKit));
-        assert!(old.cautions[0].message.contains(failure), "{:?}", old.cautions);
-        assert_eq!(with(&recording, r#""reports_untried":true"#).cautions, []);
-    }
-}
-
-#[test]
 fn a_link_has_the_acceptance_of_an_outage() {
-    let recording = r#"{"saga-code":2,"kit":"python","name":"pay","file":"main.py","line":1,"accepted":[ENTRY],
+    let recording = r#"{"saga-code":3,"kit":"python","name":"pay","file":"main.py","line":1,"accepted":[ENTRY],
 "declared":[{"name":"charge","role":"step","compensation":"refund"},{"name":"refund","role":"compensation"}],
 "calls":[{"name":"charge","line":2,"failures":[{"name":"E","kind":"error"}]},
 {"name":"refund","line":4,"attempts":3,"failures":[{"name":"E","kind":"error","retried":true}]}],

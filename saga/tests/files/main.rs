@@ -4,6 +4,7 @@
 mod accepted;
 mod assumptions;
 mod code;
+mod code_declarations;
 mod code_reports;
 #[path = "../support/confirmed.rs"]
 mod confirmed;

@@ -46,7 +46,7 @@ fn damage(recording: &str, random: &mut Random) -> String {
             *part = new;
         }
     }
-    root.to_string().replacen('{', "{\"saga-code\":2,", 1)
+    root.to_string().replacen('{', "{\"saga-code\":3,", 1)
 }
 
 #[test]

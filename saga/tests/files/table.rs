@@ -50,7 +50,7 @@ fn checker(declared: &[Value], flow: &Flow) -> Checker {
     flatten(flow, &mut nodes);
     let fields = json!({"kit": "python", "name": "f", "file": "main.py", "line": 1, "pasted": true,
         "declared": declared, "calls": calls.collect::<Vec<_>>(), "nodes": nodes});
-    let text = fields.to_string().replacen('{', r#"{"saga-code":1,"#, 1);
+    let text = fields.to_string().replacen('{', r#"{"saga-code":3,"#, 1);
     Checker::of_code(&text, &text, Settings::default()).unwrap()
 }
 

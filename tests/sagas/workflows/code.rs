@@ -123,7 +123,7 @@ fn check(seed: u64, depth: usize) -> (Workflow, MachineReview) {
         ],
         "calls": calls, "nodes": nodes,
     });
-    let text = recording.to_string().replacen('{', "{\"saga-code\":1,", 1);
+    let text = recording.to_string().replacen('{', "{\"saga-code\":3,", 1);
     let checker = Checker::of_code(&text, &text, Settings::default()).unwrap();
     let workflow = checker.document().machines[0].workflow().unwrap().clone();
     (workflow, checker.finish().machines.remove(0))

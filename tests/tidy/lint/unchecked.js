@@ -50,6 +50,6 @@ const EXEMPT = [
 ];
 const GENERATED = ['target/', 'dist/', 'dist.*/', 'js/pkg/', 'js/pkg.*/'];
 /** Unmodified copies of released scripts. */
-const RELEASED_KITS = ['tests/kits/'];
+const RELEASED_PROGRAMS = ['tests/kits/'];
 
-export const UNCHECKED = [...EXEMPT, ...GENERATED, ...RELEASED_KITS];
+export const UNCHECKED = [...EXEMPT, ...GENERATED, ...RELEASED_PROGRAMS];

@@ -44,15 +44,10 @@ pub(super) const STEPS: [Step; 38] = [
         .needs(&[Purpose::Pages, Purpose::Interpreters])
         .after(&["site-quick", "js-quick"])
         .replaces(&["journeys"]),
-    step(Gate, "regression", "the released kits, and past false passes", native::regression)
+    step(Gate, "regression", "the released programs, and past false passes", native::regression)
         .needs(&[Purpose::Programs]),
-    step(
-        Gate,
-        "saga-gate",
-        "the released saga kits, and sagas with known verdicts",
-        saga_code::gate,
-    )
-    .needs(&[Purpose::SagaCode]),
+    step(Gate, "saga-gate", "the saga kits, and sagas with known verdicts", saga_code::gate)
+        .needs(&[Purpose::SagaCode]),
     step(Gate, "fixes", "the code of the common mistakes runs, in SQLite", fixes)
         .needs(&[Purpose::Interpreters]),
     step(Gate, "go", "the Go kit", native::go).needs(&[Purpose::Go, Purpose::Programs]),

@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::{Project, edited, folder};
 use crate::heard::{Heard, as_suggested, say};
 
-/// The folder that the tests of the released and the current kit also build in.
+/// The folder that the tests of the kit also build in.
 fn target() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("kit-rust-target")
 }

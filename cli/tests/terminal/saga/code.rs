@@ -40,7 +40,7 @@ fn recording(nodes: &[Value]) -> String {
         "calls": [{ "name": "charge", "line": 3, "failures": failures }, { "name": "refund", "line": 5 }],
         "nodes": ([&start[..], nodes].concat()),
     });
-    format!("{{\"saga-code\":1,{}\n", &fields.to_string()[1..])
+    format!("{{\"saga-code\":3,{}\n", &fields.to_string()[1..])
 }
 
 fn failed() -> Value {
@@ -116,7 +116,7 @@ fn unsupported_saga_code_is_reported_as_not_checked_in_text_json_and_sarif() {
 
 #[test]
 fn sarif_locates_defects_and_errors_at_their_line_of_saga_code() {
-    let error = r#"{"saga-code":1,"error":{"file":"shop.py","line":5,"message":"Two roles"}}"#;
+    let error = r#"{"saga-code":3,"error":{"file":"shop.py","line":5,"message":"Two roles"}}"#;
     check("sarif", "", error).is_refused("shop.py:5: Two roles.");
     for (recording, status, level, line) in
         [(&*recording(&[failed()]), 1, "error", 3), (error, 2, "warning", 5)]
@@ -146,7 +146,7 @@ fn quoted_saga_code_has_its_control_characters_escaped_and_is_omitted_if_missing
 
 #[test]
 fn a_damaged_recording_is_an_error() {
-    check("damaged", "", "{\"saga-code\":1,\"kit\":").is_refused_with(&["recording"]);
+    check("damaged", "", "{\"saga-code\":3,\"kit\":").is_refused_with(&["recording"]);
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub(super) const INTERPRETED: &List = &[
     ("saga --test=differential", &[""]),
 ];
 
-/// The long tests that the gate runs nevertheless: the released kits, and wrong inputs that must not pass.
+/// The long tests that the gate runs nevertheless: the released programs, and wrong inputs that must not pass.
 pub(super) const REGRESSION: &List = &[
     (
         "cli --test=terminal",
