@@ -1,0 +1,23 @@
+// It reserves in the northern warehouse, and releases in the southern one.
+import { Saga } from './coordinator-saga.mjs';
+
+async function reserve(orderId, warehouse) {}
+async function release(orderId, warehouse) {}
+async function alert(orderId) {}
+
+async function checkout(orderId) {
+  try {
+    await reserve(orderId, 'north');
+  } catch (error) {
+    await release(orderId, 'south').catch(() => alert(orderId));
+    throw error;
+  }
+}
+
+await new Saga(checkout, {
+  args: ['order-1'],
+  calls: { reserve, release, alert },
+  steps: { reserve: 'release' },
+  handovers: ['alert'],
+  results: { reserve: undefined, release: undefined, alert: undefined },
+}).record();

@@ -1,0 +1,193 @@
+"""Takes each broken saga in `programs` through its author's attempts, none of which may pass, and then corrects it."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+PROGRAMS = Path(__file__).resolve().parent / "programs"
+KITS = PROGRAMS.parents[4] / "program" / "kits"
+CLI = os.path.abspath(os.environ["COORDINATOR"])
+
+PASS, DEFECT, INCONCLUSIVE = 0, 1, 3
+Edit = tuple[str, str]
+# A status, a text in the report, and the edits since the previous attempt.
+Attempt = tuple[int, str, list[Edit]]
+
+
+def declare(options: str) -> Edit:
+    return ").record()", f", {options}).record()"
+
+
+def declare_js(options: str) -> Edit:
+    return "}).record()", f"  {options},\n}}).record()"
+
+
+RETURNS = ("import Saga", "import returns, Saga")
+RETURNS_JS = ("{ Saga }", "{ Saga, returns }")
+NOTHING = "reserve: undefined, release: undefined, refund: undefined, alert: undefined"
+UNDO = "await refund(orderId).catch(() => alert(orderId)); await release(orderId).catch(() => alert(orderId));"
+
+
+def check_inside(check: str, replacement: str = "") -> list[Edit]:
+    """Moves the check of a payment into the block that rolls back."""
+    return [(check, replacement), ("= await charge(orderId);", f"= await charge(orderId);\n{check}")]
+
+
+ATTEMPTS: dict[str, list[Attempt]] = {
+    "error-code.mjs": [
+        (INCONCLUSIVE, "untried-branch", []),
+        (DEFECT, "reserve", [declare_js("refusals: { charge: [Object.assign(new Error(), { code: 'card_declined' })] }")]),
+        (PASS, "", [("if (error.code === 'card_declined') throw new Error('Try another card');", "")]),
+    ],
+    "except-card-error.py": [
+        (INCONCLUSIVE, "never entered", []),
+        (DEFECT, "reserve", [declare("refusals={charge: [CardError()]}")]),
+        (PASS, "", [('    except CardError:\n        raise ValueError("Try another card")\n', "")]),
+    ],
+    "ignored-boolean.py": [
+        (INCONCLUSIVE, "reserve: RESULT", []),
+        (INCONCLUSIVE, "reserve: REFUSALS", [declare("results={reserve: True}")]),
+        (DEFECT, "ignored-failure", [RETURNS, declare("refusals={reserve: [returns(False)]}")]),
+        (PASS, "", [("        reserve(order_id)\n", "        if not reserve(order_id):\n            raise ValueError\n")]),
+    ],
+    "one-status.py": [
+        (INCONCLUSIVE, "charge: REFUSALS", []),
+        (INCONCLUSIVE, "never true", [declare("refusals={charge: []}")]),
+        (DEFECT, "reserve", [RETURNS, ("[]", '[returns({"status": "declined"})]')]),
+        (PASS, "", [
+            ('    if payment["status"] != "succeeded":\n        raise ValueError("declined")\n', ""),
+            ("payment = charge(order_id)", 'if charge(order_id)["status"] != "succeeded":\n            raise ValueError'),
+        ]),
+    ],
+    "one-status.mjs": [
+        (INCONCLUSIVE, "REFUSALS", []),
+        (INCONCLUSIVE, "never true", [declare_js("refusals: { charge: [] }")]),
+        (DEFECT, "reserve", [RETURNS_JS, ("[]", "[returns({ status: 'declined' })]")]),
+        (PASS, "", check_inside("if (payment.status !== 'succeeded') throw new Error('declined');")),
+    ],
+    "other-file.mjs": [
+        (INCONCLUSIVE, "RESULT", []),
+        (INCONCLUSIVE, "REFUSALS", [declare_js(f"results: {{ {NOTHING}, charge: {{ decision: 'approved' }} }}")]),
+        (INCONCLUSIVE, "in other-file-rules.mjs", [declare_js("refusals: { charge: [] }")]),
+        (DEFECT, "reserve", [RETURNS_JS, ("[]", "[returns({ decision: 'declined' })]")]),
+        (PASS, "", check_inside("ensurePaid(payment.decision);")),
+    ],
+    "conditional.mjs": [
+        (INCONCLUSIVE, "never false", []),
+        (DEFECT, "reserve", [RETURNS_JS, ("charge: []", "charge: [returns({ paid: false })]")]),
+        (PASS, "", [("Promise.reject(new Error('declined'))", f"(async () => {{ {UNDO} throw new Error(); }})()")]),
+    ],
+    "clock.mjs": [
+        (INCONCLUSIVE, "reads the clock", []),
+        (PASS, "", [("Date.now() < expiresAt", "true"), ("const expiresAt = Date.now() + 600_000;", "")]),
+    ],
+    "clock.py": [
+        (INCONCLUSIVE, "reads the clock", []),
+        (INCONCLUSIVE, "reads the clock", [("return time.time()", "assert time.time()"), (", succeeded=bool", "")]),
+        (INCONCLUSIVE, "reads a random number", [("time.time() <", "random.random() <"), ("time.time() + 600", "1")]),
+        (PASS, "", [("assert random.random() < expires_at", "")]),
+    ],
+    "formula-method.py": [
+        (INCONCLUSIVE, "ship", []),
+        (DEFECT, "charge", [("shop.refund}", "shop.refund, shop.ship: None}"),
+                            declare('results={shop.ship: "parcel-1"}, refusals={shop.ship: []}')]),
+    ],
+    "formula-method.mjs": [
+        (INCONCLUSIVE, "shop.ship", []),
+        (DEFECT, "charge", [("'shop.refund' }", "'shop.refund', 'shop.ship': null }"),
+                            ("results: {", "results: { 'shop.ship': undefined,")]),
+    ],
+    "wrong-value.py": [
+        (INCONCLUSIVE, "other-value", []),
+        (PASS, "", [('"south"', '"north"')]),
+    ],
+    "wrong-value.mjs": [
+        (INCONCLUSIVE, "other-value", []),
+        (PASS, "", [("'south'", "'north'")]),
+    ],
+    "empty-field.py": [
+        (INCONCLUSIVE, "empty-argument", []),
+        (PASS, "", [("def refund(order)", "def refund(order_id)"), ("compensate(order)", "compensate(order.id)")]),
+    ],
+    "id-of-no-request.py": [
+        (INCONCLUSIVE, "reversed-refusal", []),
+        (PASS, "", [("        take(sku)\n", "        take(sku)\n    except SoldOut:\n        raise\n")]),
+    ],
+    "charges-twice.py": [
+        (INCONCLUSIVE, "repeated-request", []),
+        (PASS, "", [("        pay(order_id, undo)\n" * 2, "        pay(order_id, undo)\n")]),
+    ],
+    "another-purpose.py": [
+        (INCONCLUSIVE, "other-purpose", []),
+        # A retry with a new key has the same purpose.
+        (PASS, "", [('"customer"', '"try-1"'), ('"admin"', '"try-2"')]),
+    ],
+    "skipped-or-twice.py": [
+        (INCONCLUSIVE, "repeated-request", []),
+        (INCONCLUSIVE, "skipped for one result", [('"try-1", "try-2"', '"visa", "amex"'), ("key", "card")]),
+        (PASS, "", [('"visa", "amex"', '"visa",')]),
+    ],
+    # No check can know of a status that neither the code nor the declaration names.
+    "omitted-status.py": [
+        (PASS, "'declined'", []),
+        (DEFECT, "ignored-failure", [('returns("declined")', 'returns("declined"), returns("requires_action")')]),
+    ],
+}
+
+
+class Attempts(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+        for source in (KITS / "python", KITS / "javascript", PROGRAMS):
+            shutil.copytree(source, self.folder, dirs_exist_ok=True)
+
+    def check(self, name: str, edits: list[Edit], *flags: str) -> subprocess.CompletedProcess[str]:
+        path = self.folder / name
+        for old, new in edits:
+            source = path.read_text(encoding="utf-8")
+            self.assertIn(old, source)
+            path.write_text(source.replace(old, new), encoding="utf-8")
+
+        command = [CLI, "saga", "check", *flags, "--exec", "--", sys.executable if path.suffix == ".py" else "node", name]
+        # The programs share the compiled kit in the temporary folder.
+        environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": ""}
+        return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True)
+
+    def test_every_program_is_in_the_table(self) -> None:
+        self.assertEqual({it.name for it in PROGRAMS.glob("*.*")}, {*ATTEMPTS, "other-file-rules.mjs"})
+
+    def test_a_saga_passes_only_once_it_is_corrected(self) -> None:
+        for name, attempts in ATTEMPTS.items():
+            for number, (status, text, edits) in enumerate(attempts, 1):
+                with self.subTest(name, attempt=number):
+                    done = self.check(name, edits, "--json")
+                    self.assertIn(done.returncode, (PASS, DEFECT, INCONCLUSIVE), done.stdout + done.stderr)
+                    (machine,) = json.loads(done.stdout)["machines"]
+                    keys = {PASS: ["assumed_outcomes"], DEFECT: ["defects"]}.get(status, ["gaps", "cautions", "snippets"])
+                    self.assertEqual(done.returncode, status, [machine[key] for key in ("summary", "gaps", "cautions")])
+                    self.assertIn(text, str([machine[key] for key in keys]))
+
+    def test_the_blocks_in_the_terminal_can_be_pasted(self) -> None:
+        for name, start, answers in [
+            ("ignored-boolean.py", "Saga(checkout,", {"RESULT": "None"}),
+            ("except-card-error.py", "Saga(checkout,", {'reason=""': 'reason="Known"'}),
+            ("error-code.mjs", "Saga(checkout, {", {'reason: ""': 'reason: "Known"'}),
+        ]:
+            with self.subTest(name):
+                paragraphs = self.check(name, []).stdout.split("\n\n")
+                (block,) = (it.partition("\n")[2] for it in paragraphs if "this to the declaration" in it)
+                imports = [("import Saga", "import Saga, finding")] if name.endswith(".py") else []
+                blank = self.check(name, [*imports, (start, f"{start}\n{block}\n")])
+                self.assertEqual(blank.returncode, 2, blank.stdout)
+
+                done = self.check(name, list(answers.items()))
+                self.assertEqual(done.returncode, PASS, done.stdout + done.stderr)
+                self.assertIn("Assumed results and errors:", done.stdout)
