@@ -21,7 +21,7 @@ CLI = os.path.abspath(os.environ["COORDINATOR"])
 sys.path.insert(0, str(KITS / "python"))
 
 PASS, DEFECT, INCONCLUSIVE = 0, 1, 3
-REASONS = {PASS: "requirements", DEFECT: "defects", INCONCLUSIVE: "gaps"}
+REASONS = {PASS: ["requirements"], DEFECT: ["defects"], INCONCLUSIVE: ["gaps", "cautions"]}
 UNDONE = "must-tolerate-nothing-to-undo"
 
 # A program with its arguments, its status, the code on the line of a reason, and the texts that this reason contains.
@@ -33,19 +33,18 @@ CASES = [
     ("equal-items.py", DEFECT, "take(", "take[2]"),
     ("error-with-longer-name.py", DEFECT, "charge(", "no-compensation"),
     ("error-with-other-name.py", DEFECT, "charge(", "no-compensation"),
-    ("javascript-tests-field.mjs", INCONCLUSIVE, ".verdict", "`verdict` of the result of `shop.screen`"),
+    ("javascript-tests-field.mjs", INCONCLUSIVE, "function order", "`results` lacks `shop.screen`"),
     ("lookup-then-undo.py", PASS, "charge(", "must-not-crash"),
     ("missing-id-beside-another.py", DEFECT, "charge(", "lost-input"),
-    ("missing-sample.py", INCONCLUSIVE, "reservation.lines", "declare a sample in `results`"),
+    ("missing-sample.py", INCONCLUSIVE, "def order", "`results` lacks `reserve`"),
     ("new-key-charges-twice.py", DEFECT, "-second", "applied-twice", "charge fails after its effect"),
     ("new-key-charges-twice.py optional", DEFECT, "-second", "applied-twice"),
     ("one-method-for-step-and-undo.mjs", PASS, "/refunds", UNDONE),
     ("optional-duplicate.py", DEFECT, "buy(", "applied-twice"),
     ("orm-object-as-argument.py", PASS, "refund(", UNDONE),
-    ("python-tests-whole-result.py", INCONCLUSIVE, "if not allowed", "tests the result of `is_allowed`"),
+    ("python-tests-whole-result.py", INCONCLUSIVE, "if not allowed", "untried-branch"),
     ("random-key.py", PASS, "void(", UNDONE),
     ("same-key-after-refund.py", DEFECT, "charge(", "ignored-failure", "after its effect"),
-    ("second-try-after-undo.py", PASS, "void(", UNDONE),
     ("step-classes-share-method-names.py", PASS, "step.undo(", UNDONE),
     ("swallowing-decorator.py", INCONCLUSIVE, "@quiet", "may hide a failure"),
     ("synchronous-context.py", PASS, "repay(", UNDONE),
@@ -58,11 +57,10 @@ CASES = [
     ("temporal-nothing-can-fail.py", INCONCLUSIVE, "@workflow.run", "no failure reaches the workflow"),
     ("temporal-returns-text.py", INCONCLUSIVE, "The trip was cancelled", "declare `succeeded`"),
     ("temporal-success-after-handover.py", DEFECT, "(pay,", "ignored-failure"),
-    ("temporal-tests-clock.py", INCONCLUSIVE, "> deadline", "depends on the time"),
-    ("temporal-tests-result.py", INCONCLUSIVE, "(approve,", "tests the result of `approve`"),
-    ("typescript-tests-result.mts", INCONCLUSIVE, "debt !== limit", "the result of `shop.owed`"),
+    ("temporal-tests-clock.py", INCONCLUSIVE, "> deadline", "depend on the time"),
+    ("temporal-tests-result.py", INCONCLUSIVE, "@workflow.run", "`results` lacks `approve`"),
+    ("typescript-tests-result.mts", INCONCLUSIVE, "debt === limit", "untried-branch"),
     ("undeclared-call.py", INCONCLUSIVE, "db.execute(", "does I/O but is not declared"),
-    ("undo-adds-money.py", INCONCLUSIVE, "credit(", "after `debit` was refused"),
     ("undo-has-other-amount.py", INCONCLUSIVE, "credit(", "another amount than `debit`"),
 ]
 
@@ -77,12 +75,14 @@ CAUTIONS = [
     ("lost-reply-strict.py", "lost-reply", "charge(", "`charge` can stay applied"),
     ("restocks-twice.py", "repeated-compensation", "restock(", "`restock` is called again"),
     ("second-carrier.py", "reused-step", "book(", "`book` can be applied twice"),
+    ("second-try-after-undo.py", "other-purpose", "buy(", "in place of a failed one"),
     ("temporal-errors-keep-timeouts.py", "lost-reply", "(pay,", "`pay` can stay applied"),
+    ("undo-adds-money.py", "reversed-refusal", "credit(", "after `debit` was refused"),
 ]
 
 # A program, the options that answer its questions, and the status and the kinds of the defects that follow.
 NEVER_CANCELLED = "cancellation=False"
-TRIP = 'succeeded=lambda text: "cancelled" not in text, results=dict.fromkeys([book_car, book_hotel, book_flight], "x")'
+TRIP = 'succeeded=lambda text: "cancelled" not in text'
 ANSWERS = [
     ("code-returns-false.py", "succeeded=bool", PASS, set()),
     ("outage-without-alert.py", "", INCONCLUSIVE, set()),
@@ -188,7 +188,7 @@ class Cases(unittest.TestCase):
                 status, machine = self.check(folder, *command.split())
                 lines = ["", *(PROGRAMS / command.split()[0]).read_text(encoding="utf-8").splitlines()]
                 reasons = [(lines[it["line"]], str([it.get(key) for key in ("kind", "message", "failures", "fix")]))
-                           for it in machine[REASONS[status]]]
+                           for group in REASONS[status] for it in machine[group]]
                 self.assertEqual(status, expected, reasons)
                 on_line = [reason for line, reason in reasons if code in line]
                 self.assertTrue(any(all(it in reason for it in texts) for reason in on_line), reasons)

@@ -1,4 +1,4 @@
-"""Runs the saga programs in `tests/kits`, each with its released kit and with the current one.
+"""Runs the saga programs in `tests/kits`, with the current kits.
 
 Each program must have the findings of the recording that it printed in its release.
 """
@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -25,32 +24,35 @@ def run(folder: Path, *command: str | Path) -> subprocess.CompletedProcess[str]:
 
 
 class Released(unittest.TestCase):
-    def findings(self, folder: Path, *command: str | Path) -> list[object]:
-        """Checks a program, and returns the kind and line of each finding, and the line of each gap."""
+    def findings(self, folder: Path, *command: str | Path) -> tuple[int, list[object]]:
+        """Checks a program, and returns its status, and the kind and line of each finding."""
         done = run(folder, CLI, "saga", "check", "--json", "--exec", "--", *command)
         self.assertTrue(done.stdout, done.stderr)
         (machine,) = json.loads(done.stdout)["machines"]
         found = [sorted((it["kind"], it["line"]) for it in machine[key]) for key in ("defects", "requirements")]
-        return [*found, [gap["line"] for gap in machine["gaps"]]]
+        return done.returncode, [*found]
 
-    def check(self, kit: str, interpreter: str, program: str) -> None:
+    def check(self, kit: str, interpreter: str, program: str, upgrade: tuple[str, str] = ("", "")) -> None:
+        """`upgrade` is the replacement that carries out the changelog's steps, without moving a line."""
         released = TESTS / "kits" / program
-        expected = self.findings(TESTS, "cat", RECORDINGS / kit / f"main{released.suffix}.json")
+        expected = self.findings(TESTS, "cat", RECORDINGS / kit / f"main{released.suffix}.json")[1]
         self.assertTrue(any(expected))
-        with self.subTest(kit="released"):
-            self.assertEqual(self.findings(released.parent, interpreter, released.name), expected)
 
-        with self.subTest(kit="current"), tempfile.TemporaryDirectory() as scratch:
+        with tempfile.TemporaryDirectory() as scratch:
             current = Path(scratch) / "current"
             run(TESTS, CLI, "saga", "new", kit, "--output", current).check_returncode()
-            shutil.copyfile(released, current / released.name)
-            self.assertEqual(self.findings(current, interpreter, released.name), expected)
+            source = released.read_text(encoding="utf-8").replace(*upgrade)
+            (current / released.name).write_text(source, encoding="utf-8")
+            self.assertEqual(self.findings(current, interpreter, released.name), (0, expected))
 
     def test_python(self) -> None:
         self.check("python", sys.executable, "saga-python/main.py")
 
     def test_javascript(self) -> None:
-        self.check("javascript", "node", "saga-javascript/main.mjs")
+        calls = ["reserve", "release", "charge", "refund", "ship", "cancelShipment", "openTicket"]
+        results = ", ".join(f"{call}: undefined" for call in calls)
+        upgrade = ("handovers:", f"results: {{ {results} }}, handovers:")
+        self.check("javascript", "node", "saga-javascript/main.mjs", upgrade)
 
     def test_temporal(self) -> None:
         self.check("temporal", sys.executable, "saga-python/temporal_main.py")

@@ -3,7 +3,7 @@
 from coordinator_saga import Saga
 
 
-def charge(order_id): ...
+def charge(order_id) -> None: ...
 
 def pay(order_id):
     while True:

@@ -1,4 +1,4 @@
-// The branch on `verdict` is never tried, and it keeps the stock.
+// The result of `screen` is not declared, and one `verdict` keeps the stock.
 import { Saga } from './coordinator-saga.mjs';
 
 const shop = { async hold() {}, async free() {}, async screen() {} };
@@ -16,6 +16,7 @@ await new Saga(order, {
   calls: { shop },
   steps: { 'shop.hold': 'shop.free' },
   noEffect: ['shop.screen'],
+  results: { 'shop.hold': undefined, 'shop.free': undefined },
   errors: { 'shop.free': [] },
   succeeded: (placed) => placed,
 }).record();

@@ -5,7 +5,7 @@ from coordinator_saga import Saga, lookup
 
 def charge(order): ...
 def find_charge(order): ...
-def refund(charge_id): ...
+def refund(charge_id) -> None: ...
 
 def pay(order):
     try:
@@ -19,4 +19,4 @@ def pay(order):
 if __name__ == "__main__":
     Saga(pay, args=["o-1"], steps={charge: refund}, no_effect=[find_charge],
          results={charge: "ch-1", find_charge: lookup(charge, found="ch-1", missing=None)},
-         errors={charge: [OSError], find_charge: [], refund: []}).record()
+         refusals={charge: []}, errors={charge: [OSError], find_charge: [], refund: []}).record()

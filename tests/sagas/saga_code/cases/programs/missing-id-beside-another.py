@@ -1,12 +1,12 @@
 """After a timeout the refund has the customer, but None in place of the charge's id."""
 
-from coordinator_saga import Saga
+from coordinator_saga import Saga, new_id
 
 
 def charge(customer): ...
-def refund(customer, charge_id): ...
-def grant(customer): ...
-def revoke(customer): ...
+def refund(customer, charge_id) -> None: ...
+def grant(customer) -> None: ...
+def revoke(customer) -> None: ...
 
 def upgrade(customer):
     charge_id = None
@@ -19,4 +19,5 @@ def upgrade(customer):
         raise
 
 if __name__ == "__main__":
-    Saga(upgrade, args=["c-1"], steps={charge: refund, grant: revoke}, errors={refund: [], revoke: []}).record()
+    Saga(upgrade, args=["c-1"], steps={charge: refund, grant: revoke}, errors={refund: [], revoke: []},
+         results={charge: new_id}).record()

@@ -1,10 +1,10 @@
-"""The run without faults raises only because a sample is missing, which is no defect."""
+"""The result of `reserve` is not declared, so nothing runs."""
 
 from coordinator_saga import Saga
 
 
 def reserve(ref): ...
-def release(ref): ...
+def release(ref) -> None: ...
 
 def order(ref):
     try:

@@ -5,7 +5,7 @@ import sys
 from coordinator_saga import Saga
 
 
-def charge(order_id, key): ...
+def charge(order_id, key) -> None: ...
 
 def pay(order_id):
     try:

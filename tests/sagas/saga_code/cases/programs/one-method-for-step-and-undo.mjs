@@ -16,5 +16,6 @@ await new Saga(pay, {
   args: ['o-1'],
   calls: { charge, refund },
   steps: { charge: 'refund' },
+  results: { charge: undefined, refund: undefined },
   errors: { refund: [] },
 }).record();

@@ -3,7 +3,7 @@
 from coordinator_saga import Saga
 
 
-def buy(order, carrier): ...
+def buy(order, carrier) -> None: ...
 
 def label(order):
     for carrier in ("north", "south"):

@@ -1,10 +1,10 @@
-"""The code branches on an undeclared result, and the untried branch keeps the seat."""
+"""The code branches on a result of which only one is declared, and the untried branch keeps the seat."""
 
 from coordinator_saga import Saga
 
 
-def hold(ref): ...
-def free(ref): ...
+def hold(ref) -> None: ...
+def free(ref) -> None: ...
 def is_allowed(ref) -> bool: ...
 
 def buy(ref):
@@ -18,4 +18,5 @@ def buy(ref):
         raise PermissionError(ref)
 
 if __name__ == "__main__":
-    Saga(buy, args=["t-1"], steps={hold: free}, no_effect=[is_allowed], errors={free: []}).record()
+    Saga(buy, args=["t-1"], steps={hold: free}, no_effect=[is_allowed], errors={free: []},
+         results={is_allowed: True}).record()

@@ -6,7 +6,7 @@ import functools
 from coordinator_saga import Saga
 
 
-def repay(ref): ...
+def repay(ref) -> None: ...
 
 def quiet(call):
     @functools.wraps(call)
@@ -16,7 +16,7 @@ def quiet(call):
     return wrapper
 
 @quiet
-def pay(ref): ...
+def pay(ref) -> None: ...
 
 def order(ref):
     try:

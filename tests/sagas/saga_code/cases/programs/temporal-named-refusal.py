@@ -1,5 +1,6 @@
 from datetime import timedelta
 
+from coordinator_saga import new_id
 from coordinator_saga.temporal import Saga
 from temporalio import activity, workflow
 from temporalio.common import RetryPolicy
@@ -35,7 +36,8 @@ class Flow:
             except ActivityError:
                 raise ApplicationError("A person must step in", type="RefundFailedError", non_retryable=True) from None
 
-saga = Saga(Flow, args=["key-1"], steps={withdraw: refund, deposit: None})
+saga = Saga(Flow, args=["key-1"], steps={withdraw: refund, deposit: None},
+            results=dict.fromkeys([withdraw, deposit, refund], new_id))
 
 if __name__ == "__main__":
     saga.record()

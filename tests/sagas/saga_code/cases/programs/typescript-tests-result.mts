@@ -6,7 +6,8 @@ async function order(id: string, limit: number): Promise<boolean> {
   try {
     await shop.hold(id);
     const debt: number = await shop.owed(id);
-    return debt !== limit;
+    if (debt === limit) return false;
+    return true;
   } catch (error) {
     await shop.free(id);
     throw error;
@@ -17,6 +18,7 @@ await new Saga(order, {
   calls: { shop },
   steps: { 'shop.hold': 'shop.free' },
   noEffect: ['shop.owed'],
+  results: { 'shop.hold': undefined, 'shop.free': undefined, 'shop.owed': 0 },
   errors: { 'shop.free': [] },
   succeeded: (placed: boolean) => placed,
 }).record();
