@@ -100,7 +100,7 @@ ATTEMPTS: dict[str, list[Attempt]] = {
                             declare('results={shop.ship: "parcel-1"}, refusals={shop.ship: []}')]),
     ],
     "formula-method.mjs": [
-        (INCONCLUSIVE, "shop.ship", []),
+        (INCONCLUSIVE, "has no role", []),
         (DEFECT, "charge", [("'shop.refund' }", "'shop.refund', 'shop.ship': null }"),
                             ("results: {", "results: { 'shop.ship': undefined,")]),
     ],
