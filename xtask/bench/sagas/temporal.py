@@ -28,4 +28,5 @@ class Checkout:
 
 
 if __name__ == "__main__":
-    Saga(Checkout, args=["order-1"], steps=STEPS, cancellation=False).record()
+    results = dict.fromkeys([*STEPS, *STEPS.values()])
+    Saga(Checkout, args=["order-1"], steps=STEPS, results=results, cancellation=False).record()

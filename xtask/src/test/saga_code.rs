@@ -15,23 +15,23 @@ use crate::{kits, python};
 
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
 const SUITES: &str = "tests/sagas/saga_code";
-/// The suites of the gate.
-const GATE: [&str; 3] = ["released", "cases", "counters"];
+/// The files that check mutants, which the gate leaves out.
+const LONG: [&str; 2] = ["test_verdicts.py", "mutation.test.mjs"];
 
 pub(super) fn gate(environment: &Environment) -> Result<()> {
-    run(environment, &GATE.map(|name| root().join(SUITES).join(name)))
+    run(environment, &LONG)
 }
 
 pub(super) fn all(environment: &Environment) -> Result<()> {
-    let folders: Vec<_> =
-        entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
-    run(environment, &folders)
+    run(environment, &[])
 }
 
-fn run(environment: &Environment, folders: &[PathBuf]) -> Result<()> {
+fn run(environment: &Environment, skipped: &[&str]) -> Result<()> {
+    let folders: Vec<_> =
+        entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
     build_cli(environment)?;
     // One suite at a time keeps the log readable. Each check already starts two processes.
-    in_parallel(1, folders, |folder| run_suite(environment, folder))
+    in_parallel(1, &folders, |folder| run_suite(environment, folder, skipped))
 }
 
 /// Builds the CLI with its tests, so that it compiles nothing after the step `native`, and returns its path.
@@ -46,10 +46,11 @@ fn cli() -> PathBuf {
     Build::Optimised.program("coordinator")
 }
 
-fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {
+fn run_suite(environment: &Environment, folder: &Path, skipped: &[&str]) -> Result<()> {
     let files = entries(folder)?;
     let named = |start: &str, end: &str| -> Vec<&PathBuf> {
-        let matches = |name: &str| name.starts_with(start) && name.ends_with(end);
+        let matches =
+            |name: &str| name.starts_with(start) && name.ends_with(end) && !skipped.contains(&name);
         files
             .iter()
             .filter(|file| file.file_name().and_then(|name| name.to_str()).is_some_and(matches))
@@ -63,8 +64,8 @@ fn run_suite(environment: &Environment, folder: &Path) -> Result<()> {
     );
     if !python_tests.is_empty() {
         let mut python = with_cli(environment.own(python::TESTS.program("python")?)?)?;
-        python.args(["-m", "unittest", "discover", "--verbose", "--start-directory"]);
-        time_limit::run(python.arg(folder))?;
+        python.args(["-m", "unittest", "--verbose"]).current_dir(folder);
+        time_limit::run(python.args(python_tests.iter().filter_map(|file| file.file_stem())))?;
     }
     if !node_tests.is_empty() {
         let mut node = with_cli(environment.command("node")?)?;
