@@ -14,9 +14,9 @@ KITS = Path(__file__).resolve().parents[4] / "program" / "kits" / "python"
 SHOP = """\
 from coordinator_saga import Saga
 REFUNDS = True
-def charge(key): raise SystemExit(70)
-def refund(key): raise SystemExit(70)
-def ticket(key): raise SystemExit(70)
+def charge(key) -> None: raise SystemExit(70)
+def refund(key) -> None: raise SystemExit(70)
+def ticket(key) -> None: raise SystemExit(70)
 def audit(): pass
 def checkout(key):
     audit()
@@ -24,8 +24,7 @@ def checkout(key):
         charge(key)
     except Exception:
         try:
-            if REFUNDS:
-                refund(key)
+            {True: refund, False: str}[REFUNDS](key)
         except Exception:
             ticket(key)
         raise
@@ -34,7 +33,7 @@ good = Saga(checkout, args=["1"], **ROLES)
 def twice(key):
     checkout(key)
     raise_late(key)
-def raise_late(key): pass
+def raise_late(key) -> None: pass
 late = Saga(twice, args=["1"], no_effect=[raise_late], **ROLES)
 """
 

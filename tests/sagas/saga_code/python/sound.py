@@ -241,16 +241,25 @@ class Sound(NamedTuple):
 
 
 KEYS = "errors={ticket: []}, idempotent=[charge]"
-FINDS = "errors={ticket: []}, no_effect=[status], results={charge: 'ch-1', status: lookup(charge, found='ch-1')}"
+FINDS = (
+    "errors={ticket: []}, no_effect=[status], refusals={charge: []},"
+    "results={charge: 'ch-1', status: lookup(charge, found='ch-1')}"
+)
 REFUSES = "errors={ticket: []}, no_effect=[status], refusals={charge: [returns(False)]}"
+EQUAL_ITEMS = "accepted=[finding('repeated-request', reserve, reason='The items are equal')]"
+LAST_ATTEMPT = """accepted=[finding(
+    "untried-branch", "if not isinstance(error, RuntimeError):", "never false", reason="It takes two failures",
+)]"""
 VERDICTS = Behaviour(refuses=True, answers=("clear", "block", "review"))
 
 SOUND = [
     *(Sound("rollbacks", it) for it in (STACK, RETRIES, EXIT_STACK, ASYNC_EXIT_STACK, GATHER)),
     *(Sound("loops", it) for it in (ITEMS, BRANCHES)),
-    Sound("loops", ITEMS.replace('"b"', '"a"'), behaviour=Behaviour(alert_fails=True, counts=True)),
-    *(Sound("keys", it, CHECKOUT, KEYS, Behaviour(remembers_keys=True)) for it in (SAME_KEY, NEW_KEY)),
-    *(Sound("lookups", it, CHECKOUT, FINDS, Behaviour()) for it in (LOOKUP, LOOKUP_THEN_RETRY)),
+    Sound("loops", ITEMS.replace('"b"', '"a"'), "", EQUAL_ITEMS, Behaviour(alert_fails=True, counts=True)),
+    Sound("keys", SAME_KEY, CHECKOUT, KEYS, Behaviour(remembers_keys=True)),
+    Sound("keys", NEW_KEY, CHECKOUT, f"{KEYS}, {LAST_ATTEMPT}", Behaviour(remembers_keys=True)),
+    Sound("lookups", LOOKUP, CHECKOUT, FINDS, Behaviour()),
+    Sound("lookups", LOOKUP_THEN_RETRY, CHECKOUT, f"{FINDS}, {LAST_ATTEMPT}", Behaviour()),
     Sound("results", ANSWERS, CHECKOUT, f"{REFUSES}, results={{status: one_of{VERDICTS.answers}}}", VERDICTS),
 ]
 UNDECLARED = Sound("undeclared results", SCREENING, CHECKOUT, REFUSES, VERDICTS)

@@ -15,6 +15,7 @@ from typing import Any
 
 KITS = Path(__file__).resolve().parents[4] / "program" / "kits" / "python"
 sys.path.insert(0, str(KITS))
+PATH = os.pathsep.join([str(KITS), str(Path(__file__).resolve().parent)])
 
 PASS, DEFECT, ERROR, INCONCLUSIVE = range(4)
 CALLS = ("reserve", "release", "charge", "refund", "ticket", "status")
@@ -23,8 +24,8 @@ DECLARATION = "saga = Saga(checkout, args=['o-1'], steps={reserve: release, char
 
 def program(body: str, options: str = "", prefix: str = "") -> str:
     """Returns `body` from line 2 on, followed by the calls, which exit if they ever run, and a declaration."""
-    imports = "import asyncio, contextlib, functools, os, time; from coordinator_saga import *"
-    calls = [f"{prefix}def {it}(key, extra=1) -> None: os._exit(70)" for it in CALLS]
+    imports = "import asyncio, contextlib, functools, os, time; from support_kit import *"
+    calls = [f"{prefix}def {it}(item, extra=1): os._exit(70)" for it in CALLS]
     declaration = [] if "Saga(" in body else [DECLARATION % options]
     main = "if __name__ == '__main__': saga.record()"
     return "\n".join([imports, textwrap.dedent(body).strip(), *calls, *declaration, main, ""])
@@ -36,7 +37,7 @@ def load(source: str) -> types.ModuleType:
     sys.modules["sample"] = module
     name = f"sample{abs(hash(source))}.py"
     linecache.cache[name] = (len(source), None, source.splitlines(keepends=True), name)
-    exec(compile(source, name, "exec"), vars(module))
+    exec(compile(source, name, "exec", dont_inherit=True), vars(module))
     return module
 
 
@@ -52,7 +53,7 @@ def check(source: str) -> tuple[int, str]:
         program = os.path.abspath(os.environ["COORDINATOR"])
         done = subprocess.run(
             [program, "saga", "check", "--json", "--exec", "--", sys.executable, "main.py"],
-            cwd=folder, env={**os.environ, "PYTHONPATH": str(KITS)}, capture_output=True, text=True, check=False,
+            cwd=folder, env={**os.environ, "PYTHONPATH": PATH}, capture_output=True, text=True, check=False,
         )
     return done.returncode, done.stdout + done.stderr
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from support import load
 
-PROGRAM = """from coordinator_saga import *
+PROGRAM = """from support_kit import *
 def checkout(order):
     paid = None
     %s
@@ -97,7 +97,8 @@ class ReusedSteps(unittest.TestCase):
     def test_a_reuse_that_is_undone_needs_no_caution(self):
         handler = "note(order, 'no receipt'); refund(order, 'paid'); refund(order, 'no receipt'); raise"
         roles = "steps={note: refund}, no_effect=[confirm], errors={note: [], refund: []}"
-        self.assertEqual(outcome(self.HANDLER % handler, roles), "pass")
+        body = self.HANDLER.replace("try: note(order, 'paid')\nexcept Exception: return", "note(order, 'paid')")
+        self.assertEqual(outcome(body % handler, roles), "pass")
 
     def test_the_reuse_may_come_from_the_same_line(self):
         body = "def add(text):\n    try: note(order, text)\n    except Exception: pass\nadd('paid')\n"
@@ -165,9 +166,10 @@ class RepeatedCompensations(unittest.TestCase):
         self.assertEqual(outcome(retry, "steps={charge: refund}, no_effect=[confirm]"), "pass")
 
     def test_each_request_may_be_undone_once(self):
-        body = "try: charge('a'); charge('b'); confirm(order)\nexcept Exception: refund('b'); refund('a'); %s raise"
+        body = "try: charge(order, 'a'); charge(order, 'b'); confirm(order)\n"
+        body += "except Exception: refund(order, 'b'); refund(order, 'a'); %s raise"
         self.assertEqual(outcome(body % "", UNDO), "pass")
-        self.assertEqual(outcome(body % "refund('b');", UNDO), "caution line 5")
+        self.assertEqual(outcome(body % "refund(order, 'b');", UNDO), "caution line 5")
 
 
 class ResultsWithoutAlerts(unittest.TestCase):

@@ -4,7 +4,7 @@ import json
 import unittest
 from typing import Any
 
-from support import DEFECT, PASS, check, program
+from support import DEFECT, INCONCLUSIVE, PASS, check, program
 
 Node = dict[str, Any]
 Finding = dict[str, Any]
@@ -12,7 +12,7 @@ Finding = dict[str, Any]
 NEW_KEY = """
 def checkout(key):
     for item in ["mug", "pen"]:
-        for attempt in ["first", "second"]:
+        for attempt in ["try-1", "try-2"]:
             try:
                 charge(item + attempt)
                 break
@@ -21,7 +21,7 @@ def checkout(key):
 """
 WHOLE_RETRY = """
 def checkout(key):
-    for attempt in ["first", "second"]:
+    for attempt in ["try-1", "try-2"]:
         charge(attempt)
         try:
             return status(attempt)
@@ -66,7 +66,7 @@ def choice(line: int, sides: dict[int, Node]) -> Node:
     return {"edges": [{"on": "choice", "line": line, "value": value, "to": it} for value, it in sides.items()]}
 
 
-def printing(root: Node, step: Node, declared: Node, version: int = 2) -> str:
+def printing(root: Node, step: Node, declared: Node, version: int = 3) -> str:
     """Returns a program that prints a recording. A query that can fail, call 0, precedes the step, call 1."""
     nodes = [dict(root)]
     for node in nodes:
@@ -76,7 +76,6 @@ def printing(root: Node, step: Node, declared: Node, version: int = 2) -> str:
             edge["to"] = len(nodes) - 1
     recording = {
         "saga-code": version, "kit": "temporal", "name": "pay", "file": "main.py", "line": 1, "judged": True,
-        "reports_untried": True,
         "declared": [{"name": "query", "role": "no-effect"}, {"name": "charge", "role": "step", **declared}],
         "calls": [{"name": "query", "failures": [ERROR]}, {"name": "charge", **step}], "nodes": nodes,
     }
@@ -142,7 +141,8 @@ class Attempts(unittest.TestCase):
         root, step = call(0, call(1, SUCCEEDED, FAILED), FAILED), {"attempts": None, "failures": failures}
         self.assertTrue(findings(printing(root, step, {"idempotent": True})))
         self.assertFalse(findings(printing(root, step, {"intended": ["remembers-refusal"]})))
-        self.assertFalse(findings(printing(root, step, {"idempotent": True}, version=1)))
+        status, output = check(printing(root, step, {"idempotent": True}, version=1))
+        self.assertEqual((status, json.loads(output)["machines"][0]["defects"]), (INCONCLUSIVE, []))
 
     def test_a_call_that_the_engine_repeats_must_be_idempotent(self):
         source = printing(call(0, call(1, SUCCEEDED), FAILED), {"repeats": True}, {})

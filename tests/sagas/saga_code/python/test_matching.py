@@ -14,6 +14,7 @@ ITEMS = "steps={reserve: release}, errors={release: []}"
 SHARED = "steps={reserve: release, charge: release}, errors={release: []}"
 WALLET = "steps={debit: credit}, errors={credit: []}"
 ALERTS = "steps={charge: None}, handovers=[ticket], errors={ticket: []}"
+REPEATS = "accepted=[finding('repeated-request', reserve, reason='The items are equal')]"
 BODY = """
 def debit(wallet, amount, key=None): ...
 def credit(wallet, amount, key=None): ...
@@ -35,7 +36,7 @@ def recording(forward: str, rollback: str, options: str) -> str:
 
 
 def outcome(forward: str, rollback: str, options: str) -> str:
-    """Returns "pass", or the kinds of the defects and the messages of the gaps."""
+    """Returns "pass", or the kinds of the defects and cautions and the messages of the gaps."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "recording")
         file.write_text(recording(forward, rollback, options), encoding="utf-8")
@@ -44,7 +45,10 @@ def outcome(forward: str, rollback: str, options: str) -> str:
     if done.returncode in (0, 2):
         return done.stderr if done.returncode else "pass"
     (machine,) = json.loads(done.stdout)["machines"]
-    return str([f"defect {it['kind']}" for it in machine["defects"]] + [it["message"] for it in machine["gaps"]])
+    # These sagas have a rollback whether or not a failure can reach it.
+    cautions = [f"caution {it['kind']}" for it in machine["cautions"] if it["kind"] != "untried-branch"]
+    found = [f"defect {it['kind']}" for it in machine["defects"]] + [it["message"] for it in machine["gaps"]]
+    return str(found + cautions) if found or cautions else "pass"
 
 
 class Matching(unittest.TestCase):
@@ -76,7 +80,8 @@ class Matching(unittest.TestCase):
             "release(held)": "pass", "release(key)": "pass", "release(str(uuid.uuid4()))": "gets another id",
         })
         self.expect("reserve({'order_id': key + ':do'})", ITEMS, {
-            "release({'order_id': key + ':undo'})": "pass", "release({'order_id': 'ann'})": "gets another id",
+            "release({'order_id': key + ':undo'})": r"^\['caution other-value'\]$",
+            "release({'order_id': 'ann'})": "gets another id",
         })
 
     def test_the_key_of_another_attempt_is_a_gap(self):
@@ -85,7 +90,7 @@ class Matching(unittest.TestCase):
         })
 
     def test_a_named_key_identifies_a_refused_request(self):
-        for name, expected in {"key": "pass", "orderId": "pass", "account_key": "after-refusal"}.items():
+        for name, expected in {"key": "pass", "orderId": "pass", "account_key": "reversed-refusal"}.items():
             body = {name: "x-9", "amount": 5}
             self.expect(f"reserve({body})", ITEMS + ", refusals={reserve: [KeyError]}", {f"release({body})": expected})
 
@@ -93,14 +98,15 @@ class Matching(unittest.TestCase):
         forward = "try: reserve(key)\nexcept Exception: release(key); reserve(key)"
         self.expect(forward, ITEMS, {"release(key)": "its own key"})
         forward = "for it in 'aa':\n try: reserve(it)\n except Exception: release(it)"
-        self.expect(forward, ITEMS + ", optional=[reserve]", {"pass": "pass"})
+        self.expect(forward, ITEMS + f", optional=[reserve], {REPEATS}", {"pass": "pass"})
 
     def test_equal_items_are_separate_requests(self):
         forward = "for it in 'aa': done.append(it); reserve(it)"
-        self.expect(forward, ITEMS, {"for it in done: release(it)": "pass", "release('a')": "defect"})
+        self.expect(forward, ITEMS, {"for it in done: release(it)": "repeated-request"})
+        self.expect(forward, f"{ITEMS}, {REPEATS}", {"for it in done: release(it)": "pass", "release('a')": "defect"})
         self.expect(forward, ITEMS + ", idempotent=[reserve]", {"release('a')": "pass"})
         refused = "steps={reserve: release}, errors={release: [], reserve: []}, refusals={reserve: [KeyError]}"
-        self.expect("for it in 'aaa': done.append(reserve(it))", refused, {
+        self.expect("for it in 'aaa': done.append(reserve(it))", f"{refused}, {REPEATS}", {
             "for it in done: release(it)": "pass",
             "for it in done: release(done[0])": "defect",
         })
@@ -129,7 +135,9 @@ class Matching(unittest.TestCase):
 
     def test_an_amount_after_a_refusal_needs_a_key(self):
         options = WALLET + ", refusals={debit: [KeyError]}"
-        self.expect("debit('w', 5, key)", options, {"credit('w', 5)": "after-refusal", "credit('w', 5, key)": "pass"})
+        self.expect("debit('w', 5, key)", options, {
+            "credit('w', 5)": "reversed-refusal", "credit('w', 5, key)": "pass",
+        })
         self.expect("debit('w', 50)", options + ", intended={credit: ['after-refusal']}", {"credit('w', 50)": "pass"})
         for arguments in ("'w', 1, 1", "'0f' * 16, 5"):
             self.expect(f"debit({arguments})", options, {f"credit({arguments})": "pass"})
@@ -180,7 +188,8 @@ class Matching(unittest.TestCase):
             self.expect(forward + "break", options, {"ticket(key)": "may apply twice"})
             self.expect(forward + "continue", options, {"ticket(key)": "pass"})
         options = ALERTS + ", no_effect=[status], results={status: one_of(False, True)}"
-        self.expect("for it in 'ab':\n if status(it): charge(it)", options, {"ticket(key)": "pass"})
+        only_asks = r"^\['caution repeated-request'\]$"
+        self.expect("for it in 'ab':\n if status(it): charge(it)", options, {"ticket(key)": only_asks})
 
     def test_doubt_about_a_new_key_before_the_later_items(self):
         forward = "for it in 'ab':\n try: charge(it, 'one')\n except Exception:\n  if it == 'a': %s\n  raise"

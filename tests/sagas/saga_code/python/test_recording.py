@@ -152,7 +152,6 @@ class Concurrency(unittest.TestCase):
         self.assertNotIn("end", follow(recording, "reserve!"))
         self.assertEqual(follow(recording, "reserve!", "charge")["end"]["kind"], "failed")
 
-    @unittest.skipIf(sys.version_info < (3, 11), "needs TaskGroup")
     def test_a_task_group_abandons_the_other_call(self):
         recording = self.record(
             "async with asyncio.TaskGroup() as group:", " for it in (reserve, charge): group.create_task(it(key))"
@@ -160,10 +159,8 @@ class Concurrency(unittest.TestCase):
         self.assertEqual(names(recording, follow(recording, "reserve!"), "abandons"), ["charge"])
 
     def test_a_timeout_abandons_its_call(self):
-        bodies = [["await asyncio.wait_for(reserve(key), 5)"]]
-        bodies.append(["async with asyncio.timeout(5): await reserve(key)"])
-        for body in bodies:
-            recording = self.record(*body)
+        for body in ("await asyncio.wait_for(reserve(key), 5)", "async with asyncio.timeout(5): await reserve(key)"):
+            recording = self.record(body)
             self.assertEqual(names(recording, follow(recording, "timer"), "abandons"), ["reserve"])
             self.assertEqual(follow(recording, "reserve")["end"]["kind"], "succeeded")
 

@@ -53,14 +53,14 @@ class Declarations(unittest.TestCase):
         """)
         self.assertEqual(follow(recording, "Hold.run", "Pay.run")["end"], {"kind": "succeeded"})
 
-    def test_a_declared_exit_suppresses_nothing(self):
+    def test_an_exit_that_returns_nothing_suppresses_nothing(self):
         recording = record("""
             class Atomic:
                 def __enter__(self): pass
                 def __exit__(self, *error): os._exit(70)
             def checkout():
                 with Atomic(): raise OSError
-            saga = Saga(checkout, steps={Atomic.__exit__: None})
+            saga = Saga(checkout, steps={Atomic.__exit__: None}, results={Atomic.__exit__: None})
         """)
         self.assertEqual(follow(recording, "__exit__")["end"]["kind"], "failed")
 

@@ -1,17 +1,14 @@
-"""Tests that a branch or a failure which no run tries is a problem, and that its sound counterpart is not."""
+"""Tests that a result or a failure which no run tries prevents a pass, and that its sound counterpart does not."""
 
-import sys
 import textwrap
 import unittest
 
-from support import load, program, record
+from support import follow, load, names, program, record
 
 HELPERS = """
-import dataclasses, datetime, inspect, io, json, logging, random, re, socket, sqlite3, tempfile, types
+import io, logging, socket, sqlite3, tempfile
 def same(value): return value
 def pay(key): return charge(key)
-async def pay_later(key): return await charge(key)
-def age(start): return int(time.time() - start)
 """
 
 
@@ -32,146 +29,97 @@ class Case(unittest.TestCase):
                 self.assertTrue(all(text in it["message"] for it in problems), problems)
 
 
-class Results(Case):
-    def test_each_kind_of_test(self):
-        tests = (
-            "not it", "it is None", "it is False", "not it.id", "it.error is not None", "not it.ok", "it != 0",
-            "it['status'] == 'paid'", "it.get('error')", "'error' in it", "isinstance(it, dict)", "type(it) is int",
-            "it.status in {'a', 'b'}", "it.status.lower() == 'no'", "it.startswith('err')", "len(it) > 50",
-            "it < 'a'", "not hasattr(it, 'id')", "re.match('err', it)", "same(it) is None", "not all([it])",
-            "any(x is None for x in [it])", "[x for x in [it] if x is None]", "{'no': 1}.get(it.status)",
-            "f'{it.status}' == 'no'",
-        )
-        self.expect("`charge`", *(f"it = charge(key)\nif {it}: raise OSError #!" for it in tests))
-
-    def test_each_way_to_the_test(self):
-        self.expect(
-            "tests the result",
-            "if charge(key) is None: return #!",
-            "if (it := pay(key)) is None: return #!",
-            "if await pay_later(key) is None: return #!",
-            "if await asyncio.wait_for(charge(key), 5) is None: return #!",
-            "task = asyncio.create_task(charge(key))\nif await task is None: return #!",
-            "both = await asyncio.gather(charge(key), reserve(key))\nif None in both: return #!",
-            "state = {'a': [types.SimpleNamespace(it=charge(key))]}\nif state['a'][-1].it is None: return #!",
-            "try:\n it = charge(key)\nexcept Exception: raise\nit.raise_for_status() #!",
-            "class Pay:\n def __call__(self): return charge(key)\nrun = Pay()\nif run() is None: return #!",
-            "class Pay:\n @property\n def id(self): return charge(key)\nif Pay().id is None: return #!",
-            "run = lambda: charge(key)\nif run() is None: return #!",
-            "run = functools.wraps(same)(lambda: charge(key))\nif run() is None: return #!",
-            "bad = charge(key) is None #!\nif bad: return",
-            "size = len(status(key))\nother = size\nif other == 0: return #!",
-            "kind, _ = status(key).split('-')\nif kind == 'no': return #!",
-            "def need(size):\n assert size < 50 #!\nneed(len(status(key)))",
-            "def need(it):\n if it is None: raise OSError #!\nneed(charge(key))",
-            "try: charge(key)\nexcept Exception:\n if status(key): refund(key) #!",
-            "try: charge(key)\nexcept Exception:\n if not refund(key): ticket(key) #!",
-            "it = None\ntry: it = charge(key)\nexcept Exception: release(key)\nif not it: raise OSError #!",
-            "if charge(key): #!\n try: reserve(key)\n except Exception: refund(key)",
-        )
-
-    def test_a_computed_value_in_a_container(self):
-        self.expect(
-            "`charge`",
-            "it = {'a': [{'size': len(charge(key))}]}\nif it['a'][0]['size'] > 50: return #!",
-            "it = Box(state=charge(key).upper())\nif it.state == 'NO': return #!",
-            "it = Box(charge(key).upper())\nif it.state == 'NO': return #!",
-            "size, _ = len(charge(key)), 1\nif size > 50: return #!",
-            "def run(): return dict(state=charge(key).upper())\nit = run()\nif it['state'] == 'NO': return #!",
-            "it = []\nit.append(charge(key).upper())\nif it.count('NO'): return #!",
-            "it = {}\nit.update({'state': charge(key).upper()})\nif it.get('state') == 'NO': return #!",
-            "it = [charge(x).upper() for x in 'ab']\nif 'NO' in it: return #!",
-            "it = {'size': len(charge(key)), 'gift': 0}\nif it['gift'] or not it: return",
-            setup="Box = dataclasses.make_dataclass('Box', ['state'])",
-        )
-        self.expect("the time", "it = {'now': time.time()}\nif it['now'] < 5: return #!")
-
-    @unittest.skipIf(sys.version_info < (3, 10), "needs match")
-    def test_match(self):
-        self.expect(
-            "`charge`",
-            "match charge(key): #!\n case None: return",
-            "it = charge(key)\nmatch key:\n case str() if it is None: return #!",
-            "match charge(key):\n case Exception() as error: raise error\n case _: pass",
-        )
-
-    def test_a_result_that_is_returned_to_succeeded(self):
-        for test in ("bool", "lambda it: it", "lambda it: it.ok", "lambda it: it is not None"):
-            self.assertEqual(len(record("def checkout(key): return charge(key)", f"succeeded={test}")["problems"]), 1)
-        self.expect("", "return {'ok': True, 'id': charge(key)}", options="succeeded=lambda it: it['ok']")
-
-    def test_asking_whether_a_step_has_returned(self):
-        start = "it = done = None\ntry:\n it = charge(key)\n reserve(key)\n done = True\n"
-        self.expect(
-            "",
-            start + "except Exception:\n if it: refund(it)",
-            start + "except Exception:\n if it is None: raise\n refund(it)",
-            start + "except Exception:\n if it and it.id: refund(it.id)",
-            start + "finally:\n if not done: release(key)\n if it and not done: refund(it)",
-            "it = None\nwhile it is None:\n with contextlib.suppress(Exception): it = charge(key)",
-            "try: it = charge(key)\nexcept Exception: it = None\nif not it: refund(key)",
-            "def attempt():\n try: return charge(key)\n except Exception: return None\nif not attempt(): refund(key)",
-        )
-
-    def test_other_uses(self):
-        self.expect(
-            "",
-            "undo = [(refund, charge(key))]\nwhile undo: undo.pop()",
-            "it = charge(key)\nit.raise_for_status()",
-            "ids = []\nids.append(charge(key))\nif len(ids) != 1: return",
-            "it = charge(key)\nif isinstance(it, (OSError, KeyError)) or inspect.isawaitable(it): return",
-            "it = charge(key)\nif it is None:\n logging.warning('no id')",
-            "order = types.SimpleNamespace(id=charge(key), gift=False)\nif order.gift: return",
-            "if not status(charge(key)): return",
-            "it = charge(key)\nif not status(key):\n if it: refund(it)",
-            "a, b = await asyncio.gather(charge(key), status(key))\nif b: return",
-            options="results={status: one_of(True, False)}",
-        )
-
-    def test_unreached_lines(self):
-        recording = record("""
-            def checkout(key):
-                "A docstring."
-                try: charge(key)
-                except KeyError:
-                    refund(
-                        key)
-                if key == "gift":
-                    reserve(key)
+class Results(unittest.TestCase):
+    def declared(self, options, annotation="", test="True"):
+        """Returns a recording by the kit itself, and its entry for the step."""
+        recording = record(f"""
+            import dataclasses, coordinator_saga
+            Receipt = dataclasses.make_dataclass("Receipt", ["id"], frozen=True)
+            class Bank:
+                def pay(self, key){annotation}: os._exit(70)
+            shop = type("Shop", (), dict(bank=Bank()))
+            def checkout():
+                first, second = shop.bank.pay("a"), shop.bank.pay("b")
+                assert {test}
+            pay = Bank.pay if "Bank.pay" in {options!r} else None
+            saga = coordinator_saga.Saga(checkout, steps={{pay or shop.bank.pay: None}}, {options})
         """)
-        self.assertEqual(recording["unreached"], [6, 9])
+        return recording, recording.get("declared", [None])[0]
+
+    def test_nothing_runs_without_a_result(self):
+        for annotation in ("", " -> bool", " -> 'str | None'", " -> 'Undefined'"):
+            recording, step = self.declared("", annotation)
+            self.assertEqual((recording["calls"], recording["nodes"]), ([], [{}]))
+            self.assertEqual((step["missing"], step["key"]), (["results"], "shop.bank.pay"))
+        for annotation in (" -> None", " -> 'None'"):
+            recording, step = self.declared("", annotation, "first is None")
+            self.assertEqual((step.get("missing"), step["results"]), (None, ["None"]))
+            self.assertEqual(follow(recording, "Bank.pay", "Bank.pay")["end"]["kind"], "succeeded")
+
+    def test_one_sample_needs_refusals(self):
+        enough = "None", "new_id", "{'id': new_id}", "Receipt(new_id)", "one_of('paid', 'held')"
+        single = "True", "'paid'", "{}", "{'id': new_id, 'error': None}", "lambda *_: 1", "one_of(1)", "one_of(1, 1)"
+        for result in enough + single:
+            with self.subTest(result):
+                options = f"results={{Bank.pay: {result}}}, errors={{Bank.pay: [OSError]}}"
+                self.assertEqual(self.declared(options)[1].get("missing"), ["refusals"] if result in single else None)
+                self.assertNotIn("missing", self.declared(options + ", refusals={Bank.pay: []}")[1])
+
+    def test_each_request_gets_a_new_id(self):
+        for result, part in (
+            ("new_id", ""), ("[{'id': new_id}]", "[0]['id']"), ("Receipt(new_id)", ".id"),
+            ("lambda *_: [new_id]", "[0]"),
+        ):
+            test = f"(first{part}, second{part}) == ('pay-1', 'pay-2')"
+            recording, _ = self.declared(f"results={{Bank.pay: {result}}}", test=test)
+            self.assertEqual(follow(recording, "pay", "pay")["end"]["kind"], "succeeded", result)
+        recording, _ = self.declared("results={Bank.pay: f'ch-{new_id}'}")
+        self.assertIn("cannot be replaced", recording["error"]["message"])
+
+    def test_the_recording_states_the_outcomes(self):
+        results = "results={Bank.pay: one_of({'id': new_id}, 'x' * 99)}"
+        _, step = self.declared(results + ", refusals={Bank.pay: [returns(False), KeyError('a')]}")
+        self.assertEqual(step["results"], ["{'id': new_id}", "'" + "x" * 78 + "…"])
+        self.assertEqual(step["refusals"], ["returns(False)", "KeyError"])
+        self.assertEqual(step["errors"], ["Exception", "TimeoutError"])
+
+    def test_a_test_of_an_id_has_an_untried_side(self):
+        for body in (
+            "it = charge(key)\nif not it: raise OSError",
+            "if (it := pay(key)) is None: return",
+            "if await asyncio.wait_for(charge(key), 5) is None: return",
+            "both = await asyncio.gather(charge(key), reserve(key))\nif None in both: return",
+            "bad = charge(key) is None\nif bad: return",
+            "it = {'a': [{'size': len(charge(key))}]}\nif it['a'][0]['size'] > 50: return",
+            "sizes = [len(charge(key))]\nif sum(sizes) > 50: return",
+            "if {'no': 1}.get(charge(key)): return",
+            "try: charge(key)\nexcept Exception:\n if status(key): refund(key)",
+            "match charge(key):\n case None: return",
+        ):
+            with self.subTest(body):
+                prefix = "async " if "await " in body else ""
+                function = f"{prefix}def checkout(key):\n{textwrap.indent(body, ' ')}"
+                self.assertTrue(record(function + HELPERS, "no_effect=[status]", prefix)["branches"])
 
 
-class TimeAndChance(Case):
-    def test_a_branch_on_the_clock(self):
-        self.expect(
-            "the time",
-            "end = time.monotonic() + 5\ncharge(key)\nif time.monotonic() > end: return #!",
-            "from time import time as read\nif read() < 5: return #!",
-            "start = time.time()\ncharge(key)\nif age(start) > 5: return #!",
-            "hour = datetime.datetime.now().hour\nif hour > 24: return #!",
-            "late = datetime.date.today() > datetime.date.max #!",
-            "await charge(key)\nif asyncio.get_running_loop().time() > 5: return #!",
-            "try: charge(key)\nexcept Exception: time.sleep(9)\nif time.monotonic() > 1005: return #!",
-        )
+class Fallbacks(unittest.TestCase):
+    BODY = "def checkout(key):\n %s\n try: charge(key)\n except Exception: %s"
 
-    def test_other_uses_of_the_clock(self):
-        self.expect(
-            "",
-            "start = time.time()\ncharge(key)\nif age(start) > 5:\n print('slow')\nreturn age(start)",
-            "at = None or datetime.datetime.now()\nif at is None: return",
-            "start = time.time()\ncharge(key)\nif start is not None: return",
-            "end = time.time() + 3\nwhile time.time() < end:\n try: return charge(key)\n except OSError: time.sleep(1)",
-        )
+    def fails_again(self, handler, start="pass"):
+        options = "no_effect=[status], results={status: one_of(False, True)}"
+        recording = record(self.BODY % (start, handler), options)
+        node = follow(recording, *["status"] * ("status" in start), "charge!")
+        self.assertEqual(names(recording, node), [handler.partition("(")[0]])
+        return any(it["on"] == "failure" for it in node["edges"])
 
-    def test_a_seed_hides_no_branch(self):
-        self.expect(
-            "random",
-            "if random.random() < 0.01: return #!",
-            "random.choice([charge, reserve])(key) #!",
-            "for _ in range(random.randint(1, 2)): charge(key) #!",
-            "time.sleep(random.uniform(0, 1))\ncharge(''.join(random.choices('abc', k=9)))",
-        )
+    def test_only_a_step_that_needs_a_failure_fails_too(self):
+        self.assertTrue(self.fails_again("reserve(key)"))
+        self.assertFalse(self.fails_again("charge(key, 'again')"))
+        self.assertFalse(self.fails_again("reserve(key)", "if status(key): return reserve(key)"))
+
+    def test_a_run_has_one_further_failure(self):
+        recording = record(self.BODY % ("pass", "\n  try: reserve(key)\n  except Exception: reserve(key, 'again')"))
+        self.assertEqual([it["on"] for it in follow(recording, "charge!", "reserve!")["edges"]], ["result"])
 
 
 class Failures(Case):
@@ -203,8 +151,7 @@ class Failures(Case):
             saga = Saga(checkout, args=["o-1"], steps={%s.post: None})
         """
         bodies = "bank.pay(key)", "bank.pay(key)\nbank.capture(key) #!", "await asyncio.gather(bank.settle(key)) #!"
-        self.expect("other methods", "bank.pay(bank.key_for(key))", "bank.confirm(key) #!", setup=setup % "bank")
-        self.expect("other methods", "bank.key_for(key) #!", setup=setup.replace("os._exit(70)", "return key") % "bank")
+        self.expect("other methods", "bank.pay(bank.key_for(key)) #!", "bank.confirm(key) #!", setup=setup % "bank")
         for owner in ("bank", "Bank"):
             self.expect("other methods", *bodies, setup=setup % owner)
 

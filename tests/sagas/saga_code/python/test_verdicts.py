@@ -14,7 +14,7 @@ from support import DEFECT, INCONCLUSIVE, KITS, PASS, check, check_once, program
 # A harmful mutant may be inconclusive instead of defective for one of these reasons.
 EXCUSES = (
     "the run without faults does not succeed", "the same request is still in progress", "could undo several requests",
-    "may undo the wrong thing", "gets another id", "its own key", "tests the result of `status`",
+    "may undo the wrong thing", "gets another id", "its own key", '"untried-branch"',
     "always gets an empty", "an incomplete run returns another result",
 )
 

@@ -125,13 +125,14 @@ class Careless:
 # These workflows wait between events, so a short timeout of an activity would race with the replay.
 WITHOUT_TIMEOUTS = (Approval, Concurrent, Careless)
 ACTIVITIES = [*STEPS, *STEPS.values()]
+RESULTS = dict.fromkeys(ACTIVITIES)
 DECLINED = {"charge": ["Declined"]}
 ANSWERS = [("decide", "yes"), ("decide", "no")]
 SAGAS = [
-    Saga(Retries, steps=STEPS, refusals=DECLINED),
-    Saga(Deadlines, steps=STEPS, refusals=DECLINED),
-    Saga(Local, steps=STEPS, refusals=DECLINED),
-    Saga(Approval, steps=STEPS, refusals=DECLINED, signals=ANSWERS, cancellation=True),
-    Saga(Concurrent, steps=STEPS, cancellation=True),
-    Saga(Careless, steps=STEPS, refusals=DECLINED, cancellation=True),
+    Saga(Retries, steps=STEPS, results=RESULTS, refusals=DECLINED),
+    Saga(Deadlines, steps=STEPS, results=RESULTS, refusals=DECLINED),
+    Saga(Local, steps=STEPS, results=RESULTS, refusals=DECLINED),
+    Saga(Approval, steps=STEPS, results=RESULTS, refusals=DECLINED, signals=ANSWERS, cancellation=True),
+    Saga(Concurrent, steps=STEPS, results=RESULTS, cancellation=True),
+    Saga(Careless, steps=STEPS, results=RESULTS, refusals=DECLINED, cancellation=True),
 ]

@@ -13,7 +13,7 @@ KITS = HERE.parents[3] / "program/kits/python"
 sys.path[:0] = [str(KITS), str(HERE)]
 
 import workflows  # noqa: E402
-from coordinator_saga.temporal import Saga, finding  # noqa: E402
+from coordinator_saga.temporal import Saga, finding, new_id  # noqa: E402
 from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION, Instance, Worker  # noqa: E402
 from temporalio import workflow  # noqa: E402
 from temporalio.worker import UnsandboxedWorkflowRunner  # noqa: E402
@@ -21,7 +21,7 @@ from workflows import Cases, Counting, Handlers, Options, Receipt, charge  # noq
 
 
 def record(function, *args, **options):
-    options = {"cancellation": False, **options}
+    options = {"cancellation": False, "results": {charge: Receipt(new_id, [1])}, "refusals": {charge: []}, **options}
     return Saga(function, args=args, steps={charge: None}, **options).recording(1, 1)
 
 
@@ -85,7 +85,7 @@ class Recordings(unittest.TestCase):
         self.assertIn("raised Exception('charge: Activity task failed, caused by Error: charge failed')", details)
         self.assertIn("raised Exception('Error: charge failed')", details)
 
-    def test_a_sample_follows_the_annotation(self):
+    def test_a_result_passes_through_the_converter(self):
         # Without an annotation, the workflow's result arrives as plain data.
         recording = record(Cases, "", succeeded=lambda it: Receipt(**it) == Receipt("charge-1", [1]))
         self.assertEqual(first_ending(recording), {"kind": "succeeded"})

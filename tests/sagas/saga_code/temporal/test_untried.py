@@ -14,14 +14,13 @@ from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION  # no
 from support import DEFECT, PASS, check_once, load  # noqa: E402
 
 PROGRAM = """\
-import asyncio, dataclasses, datetime, enum, os, typing
+import asyncio, datetime, os
 from coordinator_saga.temporal import *
 from temporalio import activity, common, workflow
 FOREVER = dict(start_to_close_timeout=datetime.timedelta(seconds=5))
 ONCE = dict(FOREVER, retry_policy=common.RetryPolicy(maximum_attempts=1))
-State = enum.Enum("State", dict(OPEN="open", SHUT="shut"), type=str)
-Part = dataclasses.make_dataclass("Part", [("ok", bool), ("count", int)])
-Reply = dataclasses.make_dataclass("Reply", [("id", str), ("status", str), ("part", Part)])
+@activity.defn
+async def post(path: str, key: str) -> None: ...
 @activity.defn
 async def pay(key: str) -> {annotation}: ...
 def call(name, *args, options=ONCE):
@@ -31,8 +30,12 @@ class Flow:
     @workflow.run
     async def run(self):
 {body}
-charge, refund = (where("post", lambda path, key, it=it: path == it, name=it) for it in ("charge", "refund"))
-saga = Saga(Flow, {options})
+charge, refund = (where(post, lambda path, key, it=it: path == it, name=it) for it in ("charge", "refund"))
+def declare(steps, results={{}}, no_effect=(), **options):
+    calls = [*steps, *filter(None, steps.values()), *no_effect]
+    results = dict.fromkeys(it for it in calls if it is not pay) | results
+    return Saga(Flow, steps=steps, results=results, no_effect=no_effect, **options)
+saga = declare({options})
 """
 FIRST_LINE = PROGRAM.splitlines().index("{body}") + 1
 PAY = "workflow.execute_activity(pay, 'o-1', **ONCE)"
@@ -50,26 +53,45 @@ def record(*parts: str) -> Any:
 
 
 class Untried(unittest.TestCase):
-    def assert_problem(self, recording: Any, offset: int, text: str = "tests the result of `pay`") -> None:
+    def assert_problem(self, recording: Any, offset: int, text: str) -> None:
         self.assertEqual([it["line"] - FIRST_LINE for it in recording["problems"]], [offset], recording["problems"])
         self.assertIn(text, recording["problems"][0]["message"])
 
-    def test_a_branch_on_a_sample_is_a_problem(self) -> None:
+    def assert_branches(self, recording: Any, *expected: tuple[int, str]) -> None:
+        self.assertEqual([(it["line"] - FIRST_LINE, it["side"]) for it in recording["branches"]], [*expected])
+
+    def test_no_result_is_derived_from_an_annotation(self) -> None:
+        for annotation in ("bool", "str", "dict", "str | None"):
+            recording = record(f"await {PAY}", annotation)
+            self.assertEqual((recording["calls"], recording["declared"][0]["missing"]), ([], ["results"]))
+
+    def test_a_branch_on_a_single_result_has_an_untried_side(self) -> None:
         forms = [
             (f"it = await {PAY}", "it"), ("pass", f"(await {PAY})"), (f"it, = await asyncio.gather({PAY})", "it"),
             ("self.it = await call(pay, 'a')", "self.it"), (f"it = {PAY.replace('execute', 'start')}", "(await it)"),
         ]
-        for annotation, test in [
-            ("bool", "not X"), ("str", "X == 'no'"), ("str", "X.startswith('no')"), ("int", "X > 5"),
-            ("float", "X > 5"), ("State", "X is State.SHUT"), ("typing.Literal['yes', 'no']", "X == 'no'"),
-            ("typing.Optional[str]", "X is None"), ("typing.Optional[Reply]", "not X"), ("Reply", "X.status == 'no'"),
-            ("Reply", "not X.part.ok"), ("Reply", "X.part.count > 5"), ("dict", "X.get('error')"),
-            ("list[str]", "len(X) > 1"),
-        ]:
-            for before, value in forms[:3] if annotation == "bool" else forms:
-                body = f"{before}\nif {test.replace('X', value)}:\n    return 1"
-                with self.subTest(body, annotation=annotation):
-                    self.assert_problem(record(body, annotation), 1)
+        for before, value in forms:
+            for results, expected in (("True", [(1, "true")]), ("one_of(True, False)", [])):
+                with self.subTest(before, results=results):
+                    body = f"{before}\nif not {value}:\n    return 1"
+                    self.assert_branches(record(body, "bool", f"{STEPS}, results={{pay: {results}}}"), *expected)
+
+    def test_a_branch_counts_once_the_first_step_is_launched(self) -> None:
+        guard = "if not self: return"
+        body = f"{guard}\nit = {PAY.replace('execute', 'start')}\n{guard}\nawait it"
+        self.assert_branches(record(body), (2, "true"))
+
+    def test_a_handler_must_be_entered_unless_the_bounds_prevent_it(self) -> None:
+        body = f"""
+            try: await {PAY}
+            except asyncio.CancelledError: return
+            except Exception:
+                try: await call('repay', 'o-1')
+                except Exception:
+                    try: await call('alert', 'o-1')
+                    except Exception: pass
+        """
+        self.assert_branches(record(body, "None", f"{STEPS}, no_effect=['alert']"), (1, "handler"))
 
     def test_a_request_can_be_repeated_with_another_policy(self) -> None:
         body = f"try: await {PAY}\nexcept Exception:\n %s\n await call(pay, 'o-1', options=FOREVER)"
@@ -78,41 +100,14 @@ class Untried(unittest.TestCase):
         body %= "await call('repay', 'o-1', options=FOREVER)"
         self.assertEqual(check_once(program(body, options=STEPS + ", idempotent=[pay]"))[0], DEFECT)
 
-    def test_a_boolean_that_tracing_loses_is_also_tried_as_false(self) -> None:
-        body = f"calls = [{PAY}]\nit = await asyncio.gather(*calls)\nif False in set(it):\n    raise KeyError"
-        self.assert_problem(record(body, "bool"), 1)
-
-    def test_succeeded_may_test_a_sample(self) -> None:
-        for annotation, test in [("bool", "bool"), ("str", "lambda it: it != 'no'"), ("int", "lambda it: it < 5")]:
-            with self.subTest(annotation):
-                (problem,) = record(f"return await {PAY}", annotation, f"{STEPS}, succeeded={test}")["problems"]
-                self.assertIn("tests the result of `pay`", problem["message"])
-
-    def test_a_sample_may_be_passed_on(self) -> None:
-        body = """
-            it = None
-            try:
-                it = await call(pay, 'o-1')
-                workflow.logger.info(it)
-                await call('ship', it, workflow.time())
-            except Exception:
-                if it:
-                    await call('repay', it)
-                raise
-            return True
-        """
-        options = "steps={pay: 'repay', 'ship': None}, succeeded=bool"
-        for annotation in ("str", "int", "Reply", "typing.Optional[Reply]"):
-            with self.subTest(annotation):
-                self.assertEqual(record(body, annotation, options)["problems"], [])
-        self.assertEqual(record(f"await {PAY}\nreturn True", "bool", options)["problems"], [])
-
-    def test_a_branch_on_the_clock_is_a_problem(self) -> None:
-        for clock in ("workflow.now().timestamp()", "workflow.time()", "workflow.time_ns() / 1e9"):
-            with self.subTest(clock):
-                recording = record(f"start = {clock}\nawait {PAY}\nif {clock} - start > 3:\n    return 1")
-                self.assert_problem(recording, 2, "depends on the time")
-                self.assertEqual(recording["unreached"], [FIRST_LINE + 3])
+    def test_each_read_of_the_clock_or_of_chance_is_reported(self) -> None:
+        for read, side in (
+            ("workflow.now().timestamp()", "clock"), ("workflow.time()", "clock"), ("workflow.time_ns()", "clock"),
+            ("workflow.random().random()", "random"), ("workflow.random().randint(0, 5)", "random"),
+        ):
+            with self.subTest(read):
+                self.assert_branches(record(f"start = {read}\nawait {PAY}\nreturn start > 3"), (0, side))
+        self.assert_branches(record(f"workflow.uuid4()\nawait asyncio.sleep(1)\nawait {PAY}\nworkflow.logger.info('')"))
 
     @unittest.skipUnless(RAISES_ON_LATE_CANCELLATION, "this SDK drops such a cancellation")
     def test_both_forms_of_a_cancellation_must_undo_the_same_request(self) -> None:
