@@ -74,11 +74,15 @@ const now = () => Date.now(); //: clock
 void new Date(); now(); //: clock
 void new Date(0); crypto.randomUUID();
 void Math.random(); //: random
+crypto.getRandomValues(new Uint32Array(1)); //: random
+crypto.getRandomValues(new Uint8Array(16));
 return JSON.stringify([early, log]);`;
 
 const RESULTS = `{ ok: true, yes: true, note: 'a', items: [1], check() { return this.note; } }, { ok: false, yes: true, items: [] }`;
 
 export const SAGA = `async function pay(order) { ${BODY} }
+const year = new Date().getFullYear(); //: clock
+const key = crypto.randomUUID();
 import { Saga, oneOf } from './coordinator-saga.mjs';
 async function charge() {}
 async function notify() {}
@@ -98,7 +102,7 @@ await new Saga(async function checkout(order) { await report(await pay(order)); 
 export const BOUNDS = { stepFailures: 1, compensationFailures: 0 };
 
 /** The untried sides, as `LINE SIDE`. */
-export const UNTRIED = BODY.split('\n').flatMap((text, index) =>
+export const UNTRIED = SAGA.split('\n').flatMap((text, index) =>
   (text.split('//: ')[1]?.split(' ') ?? []).map((side) => `${index + 1} ${side}`),
 );
 
