@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { Saga } from './defaults.mjs';
 async function charge() {}
 async function refund() {}
-async function pay(id, undoes) { try { await charge(id); } catch (error) { if (undoes) await refund(id); throw error; } }
+async function pay(id, undoes) { const undo = undoes ? refund : String; try { await charge(id); } catch (error) { await undo(id); throw error; } }
 const create = (args) => new Saga(pay, { args, calls: { charge, refund }, steps: { charge: 'refund' }, errors: { refund: [] } });
 const inputs = [['o-1', true], ['o-1', false]];
 const [sound, broken] = inputs.map(create);

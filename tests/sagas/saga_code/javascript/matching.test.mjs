@@ -7,7 +7,7 @@ const ITEMS = "steps: { reserve: 'release' }, errors: { release: [] }";
 const PAYMENT =
   "steps: { charge: 'refund', reserve: null }, errors: { refund: [], reserve: [] }, refusals: { reserve: [Error] }";
 
-/** Returns 'pass', or the kinds of the defects and the messages of the gaps. */
+/** Returns 'pass', or the kinds of the defects and the messages of the gaps and cautions. */
 function outcome(forward, rollback, options) {
   const body = `let paid;\ntry { ${forward} } catch (error) { ${rollback}; throw error; }`;
   const recording = JSON.stringify(record(program(body, { options: `handovers: [], ${options}` })));
@@ -17,10 +17,14 @@ function outcome(forward, rollback, options) {
     { recording },
   );
   assert.notEqual(status, 2, stderr);
-  const [{ defects, gaps }] = JSON.parse(stdout).machines;
+  const [{ defects, gaps, cautions = [] }] = JSON.parse(stdout).machines;
   return status === 0
     ? 'pass'
-    : String([...defects.map(({ kind }) => `defect ${kind}`), ...gaps.map(({ message }) => message)]);
+    : String([
+        ...defects.map(({ kind }) => `defect ${kind}`),
+        ...gaps.map(({ message }) => message),
+        ...cautions.map(({ fix }) => fix),
+      ]);
 }
 
 const PASS = /^pass$/;
@@ -36,7 +40,7 @@ for (const [forward, rollback, options, expected] of [
   ['await reserve(1); await reserve(2)', 'await release(order)', ITEMS, /several requests/],
   ["await reserve('a'); await reserve('a')", "await release('a')", ITEMS, /defect/],
   ['await reserve(order.id, 130)', 'await release(order.id, 100)', ITEMS, /other-amount/],
-  ["await reserve('w', 50)", "await release('w', 50)", `${ITEMS}, refusals: { reserve: [Error] }`, /after-refusal/],
+  ["await reserve('w', 50)", "await release('w', 50)", `${ITEMS}, refusals: { reserve: [Error] }`, /reversed-refusal/],
   [
     "await reserve(order, '\\ud800'); await charge(1)",
     'await release()',

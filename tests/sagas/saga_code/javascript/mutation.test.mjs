@@ -227,7 +227,8 @@ function countedVerdict(body, [original, results, mayBeLate]) {
   const noEffect = ['shop.find', 'shop.screen'].filter((name) => original.includes(name));
   const options = `args: [${JSON.stringify(ORDER)}], calls: { shop }, steps: { '${step}': '${undo}' }, noEffect: ${JSON.stringify(noEffect)}, handovers: [],
     errors: { '${undo}': [], ${mayBeLate ? '' : `'${step}': [Error], ${noEffect.map((name) => `'${name}': []`)}`} }, results: { ${results} },
-    idempotent: [${step === 'shop.charge' ? `'${step}'` : ''}], succeeded: (result) => result !== false`;
+    idempotent: [${step === 'shop.charge' ? `'${step}'` : ''}], succeeded: (result) => result !== false,
+    accepted: [${step === 'shop.hold' ? "{ kind: 'repeated-request', tasks: ['shop.hold'], reason: 'Two items are equal' }" : ''}]`;
   const after = `const shop = { ${['charge', 'refund', 'find', 'screen', 'hold', 'free'].map((name) => `async ${name}() {}`)} };`;
   // Two attempts with different keys are two requests, and both must fail for the loop to end.
   return check([process.execPath, 'main.mjs'], { 'main.mjs': program(body, { options, after }) }, [
