@@ -15,6 +15,11 @@ use crate::{
     names::{is_direction_name, is_key_name, is_place_name},
 };
 
+/// Returns whether a text is a URL or its path, which names the operation and so always differs.
+fn is_url(text: &str) -> bool {
+    text.starts_with('/') || text.contains("://")
+}
+
 impl<'a> Comparison<'a, '_> {
     /// Returns a caution for each id or place in which the call and its request disagree.
     pub(super) fn other_values(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
@@ -35,7 +40,8 @@ impl<'a> Comparison<'a, '_> {
             if is_position(part.name) {
                 // An argument without a name may be a place, and the calls may order theirs freely.
                 let mut both = named(sent, part.name).into_iter().chain([part.value]);
-                !both.any(|value| values.is_number(value)) && !is_moved()
+                !both.any(|value| values.is_number(value) || values.text(value).is_some_and(is_url))
+                    && !is_moved()
             } else if is_direction_name(part.name) {
                 !sent.ids.contains(&part.value)
             } else {
