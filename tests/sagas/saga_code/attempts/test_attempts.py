@@ -98,11 +98,15 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (INCONCLUSIVE, "ship", []),
         (DEFECT, "charge", [("shop.refund}", "shop.refund, shop.ship: None}"),
                             declare('results={shop.ship: "parcel-1"}, refusals={shop.ship: []}')]),
+        (PASS, "", [("    return shop.ship(order_id)\n", ""), ("shop.ship: None", "shop.ship: shop.refund"),
+                    ("shop.charge(order_id)\n", "shop.charge(order_id)\n        shop.ship(order_id)\n")]),
     ],
     "formula-method.mjs": [
         (INCONCLUSIVE, "has no role", []),
         (DEFECT, "charge", [("'shop.refund' }", "'shop.refund', 'shop.ship': null }"),
                             ("results: {", "results: { 'shop.ship': undefined,")]),
+        (PASS, "", [("return await shop.ship(orderId);", ""), ("'shop.ship': null", "'shop.ship': 'shop.refund'"),
+                    ("await shop.charge(orderId);", "await shop.charge(orderId); await shop.ship(orderId);")]),
     ],
     "wrong-value.py": [
         (INCONCLUSIVE, "other-value", []),
