@@ -92,7 +92,15 @@ impl Reliance {
     /// Returns the open caveats, and those that have an acceptance.
     pub(crate) fn settle(&self, accepted: &[Acceptance]) -> (Vec<Caveat>, Vec<Caveat>) {
         let (mut open, mut settled) = (Vec::new(), Vec::new());
-        for caveat in &self.caveats {
+        // A misspelt id is also another id, but the user needs to settle each read only once.
+        let is_comparison = |caveat: &Caveat| caveat.kind == CaveatKind::OtherValue;
+        let read = |caveat: &Caveat| caveat.acceptance.clone().map(|it| (it.tasks, it.field));
+        let doubted: BTreeSet<_> =
+            self.caveats.iter().filter(|it| !is_comparison(it)).map(read).collect();
+
+        for caveat in
+            self.caveats.iter().filter(|it| !is_comparison(it) || !doubted.contains(&read(it)))
+        {
             let own = caveat.acceptance.as_ref();
             match accepted.iter().find(|it| own.is_some_and(|own| own.is_like(it))) {
                 Some(it) => settled.push(Caveat { acceptance: Some(it.clone()), ..caveat.clone() }),

@@ -19,6 +19,10 @@ pub enum CaveatKind {
     Unevaluated,
     /// Only the rollback reads a field of the execution's input.
     RollbackInput,
+    /// A compensation gets another id or place than its step.
+    OtherValue,
+    /// An operation gets a value that it may reject.
+    InvalidValue,
     /// An alert goes to the placeholder that a fix has written.
     PlaceholderTopic,
     /// A report or a link has no room for further caveats.
@@ -60,6 +64,14 @@ impl CaveatKind {
             Self::RollbackInput => [
                 "Only the rollback reads a field of the execution's input",
                 "Pass it an id that the steps read too, or confirm that every input has this field",
+            ],
+            Self::OtherValue => [
+                "A compensation gets another id or place than its step",
+                "Pass it the same value as the step, or confirm that it finds the step's effect with this one",
+            ],
+            Self::InvalidValue => [
+                "A state can fail on a value that it does not expect",
+                "Correct the value, compute it before the first step, or confirm that it is always valid",
             ],
             Self::PlaceholderTopic => [
                 "An alert goes to a placeholder, so it reaches nobody",

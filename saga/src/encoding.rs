@@ -28,8 +28,9 @@ pub(crate) const GAVE_UP: &str = "Saga failed";
 pub(crate) const NO_STATUS: &str = "NoMatchedStatus";
 /// The start of the error of [`StatusError::Broken`].
 pub(crate) const BROKEN_STATUS: &str = "SpelEvaluationException";
-/// The error of [`StatusError::Unknown`].
+/// The errors of [`StatusError::Returned`].
 pub(crate) const UNKNOWN_STATUS: &str = "status UN";
+pub(crate) const FAILED_STATUS: &str = "status FA";
 
 /// An ending that the Step Functions importer adds.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -108,8 +109,8 @@ pub(crate) enum StatusError {
     Unmatched,
     /// An entry of `Status` throws. The error bypasses `Catch`.
     Broken,
-    /// The result has the status `UN`, and the error leads it to its branch of a choice.
-    Unknown,
+    /// The result has the status `UN` or `FA`, and the error leads it to its branch of a choice.
+    Returned,
     /// The task itself throws.
     Thrown,
 }
@@ -118,7 +119,7 @@ impl StatusError {
     pub(crate) fn of(failure: &Failure) -> Option<Self> {
         Some(match failure.error.as_deref()? {
             NO_STATUS => Self::Unmatched,
-            UNKNOWN_STATUS => Self::Unknown,
+            UNKNOWN_STATUS | FAILED_STATUS => Self::Returned,
             error if error.starts_with(BROKEN_STATUS) => Self::Broken,
             _ => Self::Thrown,
         })

@@ -25,6 +25,7 @@
 //! # Ok::<(), coordinator_saga::Error>(())
 //! ```
 
+mod arguments;
 mod assumptions;
 mod caution;
 mod caveat;

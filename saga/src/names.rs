@@ -47,6 +47,17 @@ const FILLERS: &str = "task step state status lambda function invoke call sns sq
 /// Words that start a clause, as in `CancelHotelOnFailure`.
 const CONNECTIVES: &str = "on upon after when if due because for";
 
+/// The words that stand for a task that does not exist, or not yet.
+const PLACEHOLDERS: &str = "none no yes true false na nil null nothing noop todo tbd tba tbc fixme \
+    wip xxx later unknown missing placeholder notimplemented notyet";
+
+/// Returns whether a name only keeps the place of a task, as `TODO`, `TODO: refund` or `-` do.
+pub(crate) fn is_placeholder(name: &str) -> bool {
+    let letters = name.replace(|it: char| !it.is_alphanumeric(), "").to_lowercase();
+    let first = name.split(|it: char| !it.is_alphanumeric()).find(|word| !word.is_empty());
+    is_in(PLACEHOLDERS, &letters) || first.is_none_or(|word| is_in("TODO TBD FIXME", word))
+}
+
 fn is_in(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|it| it == word)
 }
@@ -133,6 +144,11 @@ impl Name {
 
     pub(crate) fn has(&self, list: &str) -> bool {
         self.words.iter().any(|word| is_in(list, word))
+    }
+
+    /// Returns whether the last word is in a list.
+    pub(crate) fn ends_in(&self, list: &str) -> bool {
+        self.words.last().is_some_and(|word| is_in(list, word))
     }
 
     fn verb_in(&self, list: &str) -> bool {

@@ -13,6 +13,7 @@ mod inputs;
 mod lower;
 mod parse;
 mod roles;
+mod validate;
 
 use std::collections::BTreeSet;
 
@@ -23,6 +24,7 @@ use coordinator_workflow::{Finding, Workflow};
 
 use crate::{
     Assumptions, Error, Format, Machine, Model, TaskRole,
+    arguments::Argument,
     edit::{Case, Change},
     import::{self, Imported},
     importer::{Importer, requirement_fix},
@@ -77,6 +79,8 @@ struct Task {
     input: Option<String>,
     /// The arguments that the engine evaluates.
     expressions: Vec<String>,
+    /// The scalars in the arguments.
+    arguments: Vec<Argument>,
     compensation: Option<usize>,
     is_for_update: bool,
     is_loop: bool,
@@ -229,7 +233,9 @@ fn model(
     }
 
     let abandoned = doubts::abandoning(chart, &rows, reading);
-    let definition = lower::definition(&machine.name, chart, &rows, (&abandoned, blind))?;
+    let replacing = doubts::replacing(chart, &rows, reading);
+    let definition =
+        lower::definition(&machine.name, chart, &rows, (&abandoned, &replacing), blind)?;
     let workflow = privacy::workflow(definition, &mut machine.notes)?;
 
     machine.notes.extend(roles::early_endings(chart, &rows, &abandoned));

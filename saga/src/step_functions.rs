@@ -24,6 +24,7 @@ mod specification;
 mod syntax;
 mod template;
 mod timing;
+mod types;
 mod updates;
 mod waits;
 
@@ -153,7 +154,7 @@ fn readings(root: &Node, source: &Source<'_>, saved: &Assumptions) -> Result<Imp
         result.facts = facts.iter().cloned().chain(of_replies).chain(of_reads).collect();
         notes.push(
             "Any task can time out, or fail with an error that the definition does not list. Errors in \
-             expressions and payload sizes are checked only where a rule names them".into(),
+             the sizes and types of payloads are checked only where a rule names them".into(),
         );
 
         let workflow = privacy::workflow(definition, &mut notes);

@@ -7,7 +7,7 @@ const STAGES: [(&str, &str); 7] = [
     ("text", "words error yaml names flow encoding privacy templates unsupported"),
     (
         "model",
-        "data_fact caution caveat_kind table assumptions question premise caveat model readings skips lasting single_write import edit importer",
+        "data_fact caution caveat_kind table assumptions question premise caveat arguments model readings skips lasting single_write import edit importer",
     ),
     ("import", "native step_functions seata code formats discovery"),
     ("search and conclusion", "report review verdict"),

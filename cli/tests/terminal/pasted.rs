@@ -17,12 +17,12 @@ StartAt: ChargeCard
 States:
   ChargeCard:
     Type: Task
-    Resource: arn:aws:states:::lambda:invoke
+    Resource: arn:aws:lambda:eu-west-1:1:function:shop
     Catch: [{ ErrorEquals: [States.ALL], Next: RefundCard }]
     Next: ShipOrder
-  RefundCard: { Type: Task, Resource: 'arn:aws:states:::lambda:invoke', Next: Failed }
+  RefundCard: { Type: Task, Resource: 'arn:aws:lambda:eu-west-1:1:function:shop', Next: Failed }
   Failed: { Type: Fail }
-  ShipOrder: { Type: Task, Resource: 'arn:aws:states:::lambda:invoke', End: true }
+  ShipOrder: { Type: Task, Resource: 'arn:aws:lambda:eu-west-1:1:function:shop', End: true }
 ";
 
 /// Adds a fence, a zero-width space, and non-breaking spaces in the indentation.

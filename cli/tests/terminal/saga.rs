@@ -56,7 +56,7 @@ States:
 const REPORT: &str = "\
 StartAt: GetReport
 States:
-  GetReport: { Type: Task, Resource: 'arn:aws:states:::lambda:invoke', End: true }
+  GetReport: { Type: Task, Resource: '${Function}', End: true }
 ";
 
 /// Returns the saga without its defect. If a compensation keeps failing, it alerts nobody.

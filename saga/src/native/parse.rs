@@ -190,14 +190,15 @@ fn step<'a>(entry: &'a Entry, inherited: &Inherited<'a>) -> Result<Step<'a>, Err
 
 /// Returns the name of a call that is written as a name or as a mapping.
 fn call_name<'a>(node: &'a Node, subject: &str, keys: &[&str]) -> Result<&'a str, Error> {
-    if node.as_mapping().is_some() {
+    let name = if node.as_mapping().is_some() {
         check_keys(node, subject, keys)?;
-        return node.require("name", subject)?.name("`name`");
-    }
+        node.require("name", subject)?.name("`name`")?
+    } else {
+        node.name(subject)?
+    };
 
     // Read as a name, `compensation: none` would declare a compensation that does not exist.
-    let name = node.name(subject)?;
-    if ["none", "no", "yes", "true", "false", "n/a", "nil"].contains(&&*name.to_lowercase()) {
+    if crate::names::is_placeholder(name) {
         let name = quoted(name);
         return Err(node.error(format!(
             "{subject} must be a name, but is {name}: if there is none, remove the key"

@@ -117,6 +117,39 @@ pub(super) fn settle_roles(chart: &Chart, rows: &mut Rows, reading: &Reading<'_>
     }
 }
 
+/// Returns the choices that lead the refusal of the step before them to a fallback. That is another
+/// step which only the refusal reaches, and which does the same work.
+pub(super) fn replacing(chart: &Chart, rows: &Rows, reading: &Reading<'_>) -> BTreeSet<usize> {
+    let routed = chart.routed();
+    let forward = roles::forward(chart, &routed);
+    let is_step = |id: &usize| rows.get(id).is_some_and(|row| row.assumption.role.is_step());
+    let verb = |id: usize| Name::new(chart.states[id].task().map_or("", |task| &task.method));
+
+    let mut choices = BTreeSet::new();
+    for (choice, correlation) in choices::correlations(chart, &routed) {
+        let (step, targets) = (correlation.task, chart.states[choice].successors());
+        let [succeeded, failed] = [correlation.succeeded, correlation.failed].map(|branches| {
+            let starts = branches.iter().filter_map(|it| targets.get(*it)).copied();
+            &chart.reach(starts, State::successors) & &forward
+        });
+        let is_new = |id: &&usize| is_step(id) && failed.contains(id) && !succeeded.contains(id);
+        let Some(&fallback) = routed.iter().find(is_new) else { continue };
+
+        let (state, own) = (&chart.states[fallback], &chart.states[step]);
+        let doubt = Doubt::replaces((&state.name, state.line), &own.name)
+            .because("It runs after that step is refused, and the saga can then succeed");
+        if is_step(&step)
+            && own.next == Some(choice)
+            && !succeeded.is_empty()
+            && !failed.contains(&step)
+            && (verb(fallback).has_verb_of(&verb(step)) || reading.ask(doubt))
+        {
+            choices.insert(choice);
+        }
+    }
+    choices
+}
+
 /// Returns each choice and target that gives up, although it leads to a successful ending.
 pub(super) fn abandoning(
     chart: &Chart,

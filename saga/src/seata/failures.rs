@@ -6,7 +6,7 @@ use coordinator_workflow::{Errors, Failure, FailureKind, Retrier};
 
 use super::{Status, Task, TaskType, Test, expression::Truth};
 use crate::{
-    encoding::{BROKEN_STATUS, NO_STATUS, StatusError, UNKNOWN_STATUS},
+    encoding::{BROKEN_STATUS, FAILED_STATUS, NO_STATUS, StatusError, UNKNOWN_STATUS},
     names::Name,
 };
 
@@ -289,7 +289,7 @@ pub(super) fn of_compensation(task: &Task, is_persistent: bool) -> Behaviour {
     if task.kind != TaskType::Async {
         for failure in &mut behaviour.failures {
             failure.error.get_or_insert_with(|| {
-                if failure.clears { "status FA" } else { UNKNOWN_STATUS }.into()
+                if failure.clears { FAILED_STATUS } else { UNKNOWN_STATUS }.into()
             });
         }
     }

@@ -208,13 +208,15 @@ impl<'a> Diagnosis<'a> {
                 "Add a `CompensateState` to {}, because Seata may skip the states after a trigger",
                 self.workflow.names(self.finding.applied)
             )),
-            None | Some(StatusError::Unknown) if let Some(remedy) = self.branch(state) => remedy,
-            None | Some(StatusError::Unknown) if !origin(self.workflow, state).items.is_empty() => {
+            None | Some(StatusError::Returned) if let Some(remedy) = self.branch(state) => remedy,
+            None | Some(StatusError::Returned)
+                if !origin(self.workflow, state).items.is_empty() =>
+            {
                 Remedy::Manual(format!(
                     "Make {name} throw an exception for a failed item, and remove the other failures from its `Status`"
                 ))
             }
-            None | Some(StatusError::Unknown) => Remedy::TestResult(task),
+            None | Some(StatusError::Returned) => Remedy::TestResult(task),
             Some(StatusError::Thrown) => {
                 Remedy::Catch(self.finding.handler.map(|it| self.name(it)))
             }

@@ -3,7 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Chart, State};
-use crate::{Acceptance, Caveat, CaveatKind, caveat::Reliance, error::quoted, yaml::Node};
+use crate::{
+    Acceptance, Caveat, CaveatKind,
+    arguments::{self, Argument},
+    caveat::Reliance,
+    error::quoted,
+    yaml::{Entry, Node},
+};
 
 /// The names of the states that read or set each variable.
 type Users<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
@@ -18,6 +24,35 @@ pub(super) fn expressions(input: &Node) -> Vec<String> {
     };
     let own = input.as_str().filter(|it| it.starts_with('$') || lacks_prefix(it)).map(String::from);
     own.into_iter().chain(input.children().flat_map(expressions)).collect()
+}
+
+/// Returns the scalars of an `Input`. One in a list is named after the variable that it reads.
+pub(super) fn arguments(input: &Node) -> Vec<Argument> {
+    fn add(node: &Node, path: &[String], key: Option<&str>, all: &mut Vec<Argument>) {
+        for (index, item) in node.as_sequence().unwrap_or_default().iter().enumerate() {
+            add(item, &[path, &[index.to_string()]].concat(), None, all);
+        }
+        for Entry { key, value, .. } in node.entries() {
+            add(value, &[path, std::slice::from_ref(key)].concat(), Some(key), all);
+        }
+
+        let Some(text) = node.as_str() else { return };
+        let plain = text.replace(['\'', '"', ' '], "");
+        let variable = plain.split(['.', '[', ']']).rfind(|it| !it.is_empty());
+        let name =
+            key.or_else(|| variable.filter(|_| is_variable(text))).unwrap_or_default().into();
+        let (path, text, line) = (path.to_vec(), text.into(), node.line);
+        all.push(Argument { path, name, text, identity: Some(plain), line });
+    }
+
+    let mut all = Vec::new();
+    add(input, &[], None, &mut all);
+    all
+}
+
+/// Returns the name of a task with its arguments.
+fn call(state: &State) -> (&str, Vec<&Argument>) {
+    (&state.name, state.task().into_iter().flat_map(|task| &task.arguments).collect())
 }
 
 /// Returns whether an expression only reads one variable or a part of it, as `$.[order].id` does.
@@ -102,6 +137,13 @@ pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
         let Some(undo) = step.task().and_then(|task| task.compensation) else { continue };
         let undo = &chart.states[undo];
         all.caveats.extend(unevaluated(undo));
+        // The step's own result may identify its effect as well as its arguments do.
+        let mut passed = call(undo);
+        let results = step.task().into_iter().flat_map(|task| &task.output);
+        passed
+            .1
+            .retain(|it| results.clone().all(|(name, _)| !it.text.contains(&format!("[{name}]"))));
+        all.caveats.extend(arguments::disagreements(&call(step), &passed));
         for name in read_by(undo).filter(|name| !has(&readers, name, step)) {
             if !setters.contains_key(name) && !readers.contains_key(name) {
                 all.caveats.insert(caveat(

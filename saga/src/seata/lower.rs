@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     Error, TaskRole,
-    encoding::{SeataEnding, UNKNOWN_STATUS, starved_name},
+    encoding::{FAILED_STATUS, SeataEnding, UNKNOWN_STATUS, starved_name},
     names::Name,
     privacy::Lowered,
 };
@@ -27,6 +27,8 @@ struct Builder<'a> {
     rows: &'a Rows,
     /// The choices and targets that give up.
     abandoned: &'a BTreeSet<(usize, usize)>,
+    /// The choices that lead a refusal to a fallback.
+    replacing: &'a BTreeSet<usize>,
     /// The steps that cannot be compensated after an exception, which leaves no `Output`.
     blind: &'a BTreeSet<usize>,
     /// The states that routing can reach, and the ids that enter them.
@@ -48,7 +50,8 @@ pub(super) fn definition(
     name: &str,
     chart: &Chart,
     rows: &Rows,
-    (abandoned, blind): (&BTreeSet<(usize, usize)>, &BTreeSet<usize>),
+    (abandoned, replacing): (&BTreeSet<(usize, usize)>, &BTreeSet<usize>),
+    blind: &BTreeSet<usize>,
 ) -> Result<Lowered, Error> {
     let routed = chart.routed();
     let placeholder = |it: &usize| {
@@ -69,6 +72,7 @@ pub(super) fn definition(
         chart,
         rows,
         abandoned,
+        replacing,
         blind,
     };
 
@@ -147,9 +151,7 @@ impl<'a> Builder<'a> {
         let state = &self.chart.states[index];
         let (name, kind) = match &state.body {
             Body::Task(task) => self.task(index, task)?,
-            Body::Choice { default, .. } => {
-                (state.name.clone(), self.choice(index, default.is_some())?)
-            }
+            Body::Choice { .. } => (state.name.clone(), self.choice(index, false)?),
             Body::Trigger => self.trigger(state)?,
             Body::Succeed => (state.name.clone(), Kind::Pass { next: None }),
             Body::Fail => (state.name.clone(), Kind::Fail { error: state.name.clone() }),
@@ -247,6 +249,16 @@ impl<'a> Builder<'a> {
             unknown.for_each(|it| it.error = Some(UNKNOWN_STATUS.into()));
             let errors = Errors::Only(vec![UNKNOWN_STATUS.into()]);
             catch.push(Catcher { errors, next: self.entries[&next] });
+        }
+
+        // A step is a fallback only if no path without an error leads to it.
+        if let Some(choice) = self.chart.states[index].next.filter(|it| self.replacing.contains(it))
+        {
+            let refusals = failures.iter_mut().filter(|it| it.error.is_none() && it.clears);
+            refusals.for_each(|it| it.error = Some(FAILED_STATUS.into()));
+            let (state, kind) = (&self.chart.states[choice], self.choice(choice, true)?);
+            let next = self.add(&state.name, state.line, kind)?;
+            catch.push(Catcher { errors: Errors::Only(vec![FAILED_STATUS.into()]), next });
         }
         Ok(catch)
     }
@@ -355,7 +367,11 @@ impl<'a> Builder<'a> {
         self.chart.states[choice].successors().get(*branch).copied()
     }
 
-    fn choice(&mut self, index: usize, has_default: bool) -> Result<Kind, Error> {
+    /// Translates a choice. One that leads to a fallback has a copy for the refusal of its step,
+    /// which `is_refused` selects.
+    fn choice(&mut self, index: usize, is_refused: bool) -> Result<Kind, Error> {
+        let has_default =
+            matches!(self.chart.states[index].body, Body::Choice { default: Some(_), .. });
         let targets = self.chart.states[index].successors().into_iter().map(Some);
         let is_routed = self.unknown_route(index).is_some();
 
@@ -368,6 +384,12 @@ impl<'a> Builder<'a> {
                 let started =
                     succeeded.contains(&branch) || (!is_routed && unknown.contains(&branch));
                 match (started, failed.contains(&branch)) {
+                    (started, failed) if self.replacing.contains(&index) => {
+                        let is_possible = if is_refused { failed } else { started };
+                        if !is_possible {
+                            continue;
+                        }
+                    }
                     (false, false) => continue,
                     (true, true) => {}
                     _ => guard = Some(Guard { task: self.calls[task][0], started }),

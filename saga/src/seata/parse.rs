@@ -3,7 +3,9 @@
 
 use coordinator_workflow::Workflow;
 
-use super::{Body, Chart, State, Status, Task, TaskType, Test, expression::Condition, failures};
+use super::{
+    Body, Chart, State, Status, Task, TaskType, Test, expression::Condition, failures, validate,
+};
 use crate::{
     Error,
     error::{quoted, suggestion},
@@ -98,8 +100,17 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
 
     let mut nodes = entries.iter().map(|it| &it.value).chain([root]);
     let is_persistent = nodes.all(|it| flag(it, "IsPersist") != Some(false));
-    let recovers_forward = is_persistent && root.str("RecoverStrategy") == Some("Forward");
-    Ok(Chart { states, start, is_persistent, recovers_forward, notes: parser.notes })
+    let recovers_forward = match field(root, "RecoverStrategy") {
+        Some(node) if node.as_str() == Some("Forward") => is_persistent,
+        Some(node) if node.as_str() != Some("Compensate") => {
+            return Err(node.expected("`RecoverStrategy`", "`Compensate` or `Forward`"));
+        }
+        _ => false,
+    };
+
+    let chart = Chart { states, start, is_persistent, recovers_forward, notes: parser.notes };
+    validate::machine(root, &chart)?;
+    Ok(chart)
 }
 
 /// Returns a Boolean without quotes. Seata ignores any other value.
@@ -112,7 +123,7 @@ fn flag(node: &Node, key: &str) -> Option<bool> {
 }
 
 /// Returns a value unless it is null or blank, as the designer writes the fields that are not set.
-fn field<'a>(node: &'a Node, key: &str) -> Option<&'a Node> {
+pub(super) fn field<'a>(node: &'a Node, key: &str) -> Option<&'a Node> {
     let value = node.get(key)?;
     let is_blank = value.as_str().is_some_and(|text| text.trim().is_empty());
     if value.is_null() || is_blank { None } else { Some(value) }
@@ -125,23 +136,12 @@ fn limited<'a, T>(node: &Node, key: &str, items: &'a [T]) -> Result<&'a [T], Err
     Ok(items)
 }
 
-fn items<'a>(node: &'a Node, key: &str) -> Result<&'a [Node], Error> {
+pub(super) fn items<'a>(node: &'a Node, key: &str) -> Result<&'a [Node], Error> {
     field(node, key).map_or(Ok(&[]), |it| limited(it, key, it.sequence(&quoted(key))?))
 }
 
 fn entries<'a>(node: &'a Node, key: &str) -> Result<&'a [Entry], Error> {
     field(node, key).map_or(Ok(&[]), |it| limited(it, key, it.mapping(&quoted(key))?))
-}
-
-/// Refuses a `Loop` on which `AbstractTaskStateParser` throws.
-fn check_loop(task: &Node) -> Result<(), Error> {
-    match field(task, "Loop") {
-        Some(repeat) if repeat.get("Parallel").is_none_or(Node::is_null) => {
-            Err(repeat
-                .error("Seata cannot load a `Loop` without `Parallel`: add `\"Parallel\": 1`"))
-        }
-        _ => Ok(()),
-    }
 }
 
 fn check_classes<'a>(
@@ -252,7 +252,7 @@ impl Parser<'_> {
         };
 
         self.note_unknown_keys(node, keys);
-        let next = if keys.contains(&"Next") { self.reference(node, "Next")? } else { None };
+        let next = self.reference(node, "Next")?.filter(|_| keys.contains(&"Next"));
         Ok(State { name: entry.key.clone(), line: entry.line, next, body })
     }
 
@@ -263,6 +263,7 @@ impl Parser<'_> {
             )));
         }
 
+        node.require("Choices", subject)?.sequence("`Choices`")?;
         let branch = |it: &Node| {
             let expression = it.require("Expression", "a choice")?.text("`Expression`")?;
             Ok((expression.into(), self.resolve(it.require("Next", "a choice")?, "Next")?))
@@ -286,6 +287,7 @@ impl Parser<'_> {
             method: text("ServiceMethod").unwrap_or_default().into(),
             input: entry.value.get("Input").map(crate::step_functions::canonical),
             expressions: entry.value.get("Input").map_or_default(super::inputs::expressions),
+            arguments: entry.value.get("Input").map_or_default(super::inputs::arguments),
             output: output
                 .map(|it| (it.key.clone(), it.value.as_str().unwrap_or_default().into()))
                 .collect(),
@@ -298,8 +300,6 @@ impl Parser<'_> {
             task.catch.push((self.classes(rule)?, next));
         }
         check_classes(entry, task.catch.iter().map(|(classes, _)| classes))?;
-
-        check_loop(node)?;
 
         // The engine keeps no record of a script, so it has no status and is never compensated.
         if kind == TaskType::Script {

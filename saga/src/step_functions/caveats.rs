@@ -12,7 +12,13 @@ use super::{
     roles::Roles,
     syntax::{State, StateMachine, States},
 };
-use crate::{Caveat, CaveatKind, TaskRole, caveat::Reliance, error::quoted, names::Name};
+use crate::{
+    Caveat, CaveatKind, TaskRole,
+    arguments::{self, Argument},
+    caveat::Reliance,
+    error::quoted,
+    names::Name,
+};
 
 /// The documented fields of the context object. `RedriveTime` exists only after a redrive.
 const CONTEXT: &str = ".Execution.Id .Execution.Input .Execution.Name .Execution.RoleArn \
@@ -30,6 +36,7 @@ pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, a
     let exposed = LazyCell::new(|| exposed(machine, roles));
     let required = LazyCell::new(|| judge.required_input(uses, &exposed));
 
+    all.caveats.extend(disagreements(machine, roles, uses));
     for read in uses {
         let name = &machine.states[read.state].name;
         let doubt = judge.doubt(read);
@@ -59,6 +66,23 @@ pub(super) fn add(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>, a
     }
 }
 
+/// Returns a caveat for each id or place in which a compensation differs from a step that it
+/// undoes.
+fn disagreements(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>) -> Vec<Caveat> {
+    let mut passed = BTreeMap::<&str, Vec<&Argument>>::new();
+    for read in uses {
+        if let Outcome::Passed(argument) = &read.outcome {
+            passed.entry(&machine.states[read.state].name).or_default().push(argument);
+        }
+    }
+
+    let call = |name: &str| passed.get_key_value(name).map(|(name, all)| (*name, all.clone()));
+    let pairs = roles.rows.values().flat_map(|row| {
+        row.assumption.undoes.iter().filter_map(|step| call(step).zip(call(&row.task)))
+    });
+    pairs.flat_map(|(step, undo)| arguments::disagreements(&step, &undo)).collect()
+}
+
 /// Returns a caveat for each task that alerts the placeholder of a fix. `inputs` has the text of
 /// each state's input fields.
 pub(super) fn placeholders(machine: &StateMachine, inputs: &[String]) -> Vec<Caveat> {
@@ -75,6 +99,12 @@ fn describe(kind: CaveatKind, state: &str, read: &Use) -> String {
     let (state, field) = (quoted(state), quoted(&read.text));
     let clause = match kind {
         _ if read.outcome == Outcome::ObjectItems => " from an object, not from an array",
+        _ if let Outcome::WrongType(expected) = &read.outcome => {
+            return format!("{state} needs {expected} at {field}, but gets another value");
+        }
+        CaveatKind::InvalidValue => {
+            return format!("{state} computes {field}, which raises an error for some values");
+        }
         CaveatKind::ConstantPath => {
             return format!("{state} passes on the text {field}, not the value at that path");
         }
@@ -212,6 +242,7 @@ impl<'a> Judge<'a> {
         };
         Some(match &read.outcome {
             Outcome::PossiblyMissing => CaveatKind::PossiblyMissing,
+            Outcome::WrongType(_) | Outcome::MayRaise => CaveatKind::InvalidValue,
             Outcome::Constant => CaveatKind::ConstantPath,
             Outcome::Owed(Source::Limit, _) => CaveatKind::Limit,
             Outcome::Owed(Source::Expression, _) | Outcome::ObjectItems => CaveatKind::Unevaluated,

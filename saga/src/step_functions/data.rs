@@ -12,6 +12,7 @@ mod conditions;
 mod evaluator;
 mod groups;
 mod missing;
+mod operands;
 mod paths;
 mod program;
 mod routes;

@@ -4,10 +4,12 @@ use super::{
     fields::is_computed,
     resource::{canonical, text},
     syntax::StateMachine,
+    types::Type,
 };
 use crate::{
     Error,
     error::{nearest, quoted},
+    names::is_placeholder,
     yaml::Node,
 };
 
@@ -39,6 +41,25 @@ const FUNCTIONS: &str = "Format StringToJson JsonToString Array ArrayPartition A
     ArrayGetItem ArrayLength ArrayUnique Base64Encode Base64Decode Hash JsonMerge MathRandom MathAdd \
     StringSplit UUID";
 
+/// The objects and lists of a state whose fields have a [`Type`] too.
+const NESTED: &str = "Retry Catch Choices And Or Not ItemProcessor Iterator ProcessorConfig \
+    ItemReader ReaderConfig ItemBatcher ResultWriter WriterConfig Credentials";
+/// The fields of which an object needs at least one, by its key or by one of its values.
+const REQUIRED: [(&str, &str); 8] = [
+    ("Wait", WAITS),
+    ("DISTRIBUTED", "ExecutionType"),
+    ("GIVEN", "CSVHeaders"),
+    ("ItemReader", "Resource"),
+    ("ItemReader", "Parameters Arguments"),
+    (
+        "ItemBatcher",
+        "MaxItemsPerBatch MaxItemsPerBatchPath MaxInputBytesPerBatch MaxInputBytesPerBatchPath",
+    ),
+    ("ResultWriter", "Resource WriterConfig"),
+    ("Credentials", "RoleArn RoleArn.$"),
+];
+const WAITS: &str = "Seconds SecondsPath Timestamp TimestampPath";
+
 fn has(words: &str, word: &str) -> bool {
     words.split_whitespace().any(|it| it == word)
 }
@@ -66,10 +87,17 @@ pub(super) fn is_operator(key: &str) -> bool {
 
 /// Refuses a definition at its first breach. `nodes` has the source of each state.
 pub(super) fn validate(machine: &StateMachine, root: &Node, nodes: &[&Node]) -> Result<(), Error> {
+    let mut found = Vec::new();
+    check_fields("", root, &mut found);
+    if let Some((line, problem)) = found.pop() {
+        return Err(Error::new(line, 0, problem));
+    }
+
     for (state, node) in machine.states.iter().zip(nodes) {
-        let mut found = Vec::new();
         check_state(node, root, &mut found);
+        check_fields("", node, &mut found);
         check_pattern(node, &mut found);
+        check_target(node, &mut found);
         check_output(node, nodes, &mut found);
         if let Some((line, problem)) = found.first() {
             let message = format!("{} breaks the specification: {problem}", quoted(&state.name));
@@ -113,6 +141,67 @@ fn check_state(state: &Node, root: &Node, found: &mut Vec<(u32, String)>) {
             .filter(|it| !has(ERRORS, it))
             .and_then(|it| nearest(it, ERRORS.split_whitespace()));
         found.extend(meant.map(|it| (error.line, format!("the error is spelt `States.{it}`"))));
+    }
+}
+
+/// Checks the types of an object's fields, and that it has the required ones and no two that
+/// exclude each other. `owner` is its key.
+fn check_fields(owner: &str, node: &Node, found: &mut Vec<(u32, String)>) {
+    if is_computed(node) {
+        return;
+    }
+
+    let kind = ["Type", "Mode", "CSVHeaderLocation"].into_iter().find_map(|key| node.str(key));
+    for (subject, keys) in REQUIRED.into_iter().filter(|it| it.0 == owner || Some(it.0) == kind) {
+        if node.entries().iter().all(|entry| !has(keys, &entry.key)) {
+            let keys = keys.replace(' ', "` or `");
+            found.push((node.line, format!("`{subject}` needs `{keys}`")));
+        }
+    }
+
+    for entry in node.entries() {
+        let (key, value) = (&*entry.key, &entry.value);
+        if let Some(expected) = Type::of(owner, key).filter(|it| !it.fits(value)) {
+            found.push((entry.line, format!("{} must be {}", quoted(key), expected.describe())));
+        }
+
+        let excludes = |other: &&str| {
+            (other.strip_suffix("Path") == Some(key) && key != "Result")
+                || (*other != key && has(WAITS, key) && has(WAITS, other))
+                || (key, *other) == ("ItemSelector", "Parameters")
+        };
+        if let Some(other) = node.entries().iter().map(|it| &*it.key).find(excludes) {
+            found.push((entry.line, format!("`{key}` and `{other}` exclude each other")));
+        }
+        if key == "Next" && has("And Or Not", owner) {
+            found.push((entry.line, "only the outermost rule has a `Next`".into()));
+        }
+
+        if has(NESTED, key) {
+            value.one_or_many().iter().for_each(|part| check_fields(key, part, found));
+        }
+    }
+}
+
+/// Checks that a task names the function that it calls.
+fn check_target(state: &Node, found: &mut Vec<(u32, String)>) {
+    let Some(resource) = state.get("Resource") else { return };
+    let arguments = state.get("Parameters").or_else(|| state.get("Arguments"));
+    let function =
+        arguments.and_then(|it| it.get("FunctionName").or_else(|| it.get("FunctionName.$")));
+    if text(resource).contains(":lambda:invoke")
+        && function.is_none()
+        && !arguments.is_some_and(is_computed)
+    {
+        found.push((resource.line, "`lambda:invoke` needs the parameter `FunctionName`".into()));
+    }
+
+    let literals = [resource].into_iter().chain(arguments.and_then(|it| it.get("FunctionName")));
+    for node in literals.filter(|it| !is_computed(it)) {
+        let name = text(node);
+        if is_placeholder(name.rsplit(":function:").next().unwrap_or_default()) {
+            found.push((node.line, format!("{} is a placeholder, not a resource", quoted(&name))));
+        }
     }
 }
 

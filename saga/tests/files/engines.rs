@@ -104,8 +104,7 @@ fn a_callback_may_send_its_token_inside_the_context() {
 fn an_output_may_read_the_old_value_of_a_variable() {
     let mut definition: Value = serde_json::from_str(&source("assign-same-state.asl")).unwrap();
     definition["StartAt"] = json!("Begin");
-    definition["States"]["Begin"] =
-        json!({ "Type": "Pass", "Assign": { "ref": "none" }, "Next": "ReserveStock" });
+    definition["States"]["Begin"] = json!({ "Type": "Pass", "Assign": { "ref": "{% $states.input.orderId %}" }, "Next": "ReserveStock" });
     assert_eq!(defects(&definition.to_string()), []);
 }
 
@@ -253,7 +252,8 @@ fn a_variable_without_its_prefix_in_a_compensation_prevents_a_pass() {
     for (text, is_open) in
         [("[orderId]", true), (".[order].id", true), ("[]", false), ("undo", false)]
     {
-        let source = edited("seata-sound", "RefundCard", &json!({ "Input": [text] }));
+        let source =
+            edited("seata-sound", "RefundCard", &json!({ "Input": ["$.[orderId]", text] }));
         let machine = reviewed(&source, &Assumptions::default());
         assert_eq!(machine.verdict != Verdict::Passed, is_open, "{text}");
         assert_eq!(machine.caveats.iter().any(|it| it.fix.contains("`$.[name]`")), is_open);

@@ -29,6 +29,7 @@ mod seata_endings;
 mod seata_errors;
 mod shared;
 mod table;
+mod verdicts;
 
 use coordinator_saga::{
     Assumptions, MachineReview, Model, Settings, TEMPLATES, read, workflow::FindingKind,

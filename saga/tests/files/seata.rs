@@ -36,6 +36,18 @@ pub(crate) fn machine(patch: &Value, status: &str) -> String {
     for (name, keys) in patch.as_object().unwrap() {
         keys.as_object().unwrap().iter().for_each(|(key, value)| all[name][key] = value.clone());
     }
+    for (name, state) in all.as_object_mut().unwrap() {
+        let keys: &[&str] = match state["Type"].as_str().unwrap() {
+            "ServiceTask" => &["ServiceName", "ServiceMethod"],
+            "ScriptTask" => &["ScriptContent"],
+            "SubStateMachine" => &["StateMachineName"],
+            _ => &[],
+        };
+        for key in keys {
+            let value = if *key == "ServiceName" { "shop" } else { name };
+            state.as_object_mut().unwrap().entry(*key).or_insert_with(|| value.into());
+        }
+    }
     let text = format!("{:#}", json!({ "Name": "M", "StartState": "Reserve", "States": all }));
     text.replace("\"STATUS\": 0", status)
 }
@@ -249,7 +261,7 @@ fn an_asynchronous_failure_goes_unnoticed() {
 
 #[test]
 fn a_script_can_fail_but_is_not_retried() {
-    let script = json!({ "Type": "ScriptTask", "Next": "Pay", "Retry": [{}] });
+    let script = json!({ "Type": "ScriptTask", "Next": "Pay", "Retry": [{ "MaxAttempts": 1 }] });
     assert_kinds(
         &json!({ "Reserve": { "Next": "Price" }, "Price": script }),
         BOOLEAN,

@@ -44,7 +44,7 @@ fn routes(state: &Value) -> Vec<(&str, &str)> {
 fn the_fixes_remove_the_defects() {
     let callback = json!({
         "Resource": "arn:aws:states:::lambda:invoke.waitForTaskToken",
-        "Parameters": { "Payload": { "token.$": "$$.Task.Token" } },
+        "Parameters": { "FunctionName": "${Function}", "Payload": { "token.$": "$$.Task.Token" } },
         "Catch": [catch("States.TaskFailed", "RefundCard")],
     });
     let job = json!({ "Resource": "arn:aws:states:::states:startExecution", "Catch": [catch("States.ALL", "RefundCard")] });
@@ -115,6 +115,7 @@ fn a_compensation_passes_its_input_on() {
     let mut definition = order(json!({}));
     let states = &mut definition["States"];
     states["RefundCard"]["Resource"] = json!("arn:aws:states:::lambda:invoke");
+    states["RefundCard"]["Parameters"] = json!({ "FunctionName": "RefundCard" });
     states["ReleaseStock"]["Parameters"] = json!({ "id.$": "$.id" });
     let entry = "{ kind: rollback-input, tasks: [ReleaseStock], field: $.id, reason: Always set }";
     let saved = format!("{{ version: 1, accepted: {{ StateMachine: [{entry}] }} }}");

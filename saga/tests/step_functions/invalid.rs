@@ -1,6 +1,6 @@
 //! Definitions that are rejected, and the lines of their errors.
 
-use coordinator_saga::Model;
+use coordinator_saga::{Assumptions, Model, read};
 use serde_json::{Value, json};
 
 use crate::{branch, error, machine, task};
@@ -55,6 +55,111 @@ fn an_error_in_a_state_has_its_line() {
         );
         let (line, message) = error(&source);
         assert!(line == 4 && message.contains(expected), "{fields}: {line}: {message}");
+    }
+}
+
+#[test]
+fn every_field_has_its_type_and_none_that_is_required_is_missing() {
+    let task = |fields: &str| format!("Type: Task, Resource: f, End: true, {fields}");
+    let retrier = |fields: &str| task(&format!("Retry: [{{ ErrorEquals: [A], {fields} }}]"));
+    let wait = |fields: &str| format!("Type: Wait, End: true, {fields}");
+    let rule = |fields: &str| format!("Type: Choice, Choices: [{{ Next: First, {fields} }}]");
+    let test = |fields: &str| rule(&format!("Variable: $.a, {fields}"));
+    let processor = |config: &str| {
+        let states = "StartAt: In, States: { In: { Type: Succeed } }";
+        format!(
+            "Type: Map, End: true, ItemProcessor: {{ {states}, ProcessorConfig: {{ {config} }} }}"
+        )
+    };
+    let map = |fields: &str| {
+        format!("{}, {fields}", processor("Mode: DISTRIBUTED, ExecutionType: STANDARD"))
+    };
+    let reader = |config: &str| {
+        map(&format!(
+            "ItemReader: {{ Resource: r, Parameters: {{}}, ReaderConfig: {{ {config} }} }}"
+        ))
+    };
+    let writer = |config: &str| map(&format!("ResultWriter: {{ WriterConfig: {{ {config} }} }}"));
+    let lambda = |fields: &str| {
+        format!("Type: Task, End: true, Resource: 'arn:aws:states:::lambda:invoke', {fields}")
+    };
+
+    for (fields, expected) in [
+        (task("TimeoutSeconds: 0"), "`TimeoutSeconds` must be a whole number from 1"),
+        (task("HeartbeatSeconds: 1.5"), "`HeartbeatSeconds` must be a whole number"),
+        (task("TimeoutSeconds: 1, TimeoutSecondsPath: $.a"), "exclude each other"),
+        (task("HeartbeatSecondsPath: a"), "`HeartbeatSecondsPath` must be a path"),
+        (task("InputPath: a"), "`InputPath` must be a path"),
+        (task("OutputPath: [a]"), "`OutputPath` must be a path"),
+        (task("Catch: [{ ErrorEquals: [A], Next: First, ResultPath: a }]"), "must be a path"),
+        (task("Credentials: admin"), "`Credentials`"),
+        (task("Credentials: {}"), "needs `RoleArn`"),
+        ("Type: Task, End: true, Resource: TODO".into(), "`TODO` is a placeholder"),
+        (
+            "Type: Task, End: true, Resource: 'arn:aws:lambda:r:1:function:tbd'".into(),
+            "placeholder",
+        ),
+        (lambda("Parameters: { FunctionName: '-' }"), "`-` is a placeholder"),
+        (lambda("Parameters: { Payload: {} }"), "needs the parameter `FunctionName`"),
+        (retrier("IntervalSeconds: 0"), "`IntervalSeconds` must be"),
+        (retrier("MaxDelaySeconds: 0"), "`MaxDelaySeconds` must be"),
+        (retrier("BackoffRate: 0.5"), "a number of at least 1"),
+        (retrier("JitterStrategy: full"), "one of `FULL`, `NONE`"),
+        (wait(""), "`Wait` needs `Seconds` or"),
+        (wait("Seconds: 0.5"), "`Seconds` must be a whole number"),
+        (wait("Timestamp: soon"), "must be a timestamp"),
+        (wait("Timestamp: '2030-01-31 12:00:00'"), "must be a timestamp"),
+        (wait("Seconds: 1, TimestampPath: $.a"), "exclude each other"),
+        ("Type: Fail, Error: A, ErrorPath: $.a".into(), "exclude each other"),
+        ("Type: Fail, Cause: { a: b }".into(), "`Cause` must be a string"),
+        (rule("Variable: a, IsNull: true"), "`Variable` must be a path"),
+        (rule("And: []"), "`And` must be a list"),
+        (rule("Not: [{ Variable: $.a, IsNull: true }]"), "`Not` must be an object"),
+        (rule("Not: { Variable: $.a, IsNull: true, Next: First }"), "only the outermost rule"),
+        (test("IsPresent: maybe"), "must be a Boolean"),
+        (test("BooleanEquals: 1"), "must be a Boolean"),
+        (test("NumericLessThan: few"), "must be a number"),
+        (test("StringEquals: [a]"), "must be a string"),
+        (test("TimestampEquals: today"), "must be a timestamp"),
+        (test("StringEqualsPath: b"), "must be a path"),
+        (processor("Mode: inline"), "`INLINE` or `DISTRIBUTED`"),
+        (processor("Mode: DISTRIBUTED"), "needs `ExecutionType`"),
+        (processor("Mode: DISTRIBUTED, ExecutionType: Express"), "`STANDARD`, `EXPRESS`"),
+        (map("MaxConcurrency: 1.5"), "`MaxConcurrency` must be"),
+        (map("ToleratedFailureCount: 0.5"), "`ToleratedFailureCount` must be"),
+        (map("ToleratedFailurePercentage: 101"), "from 0 to 100"),
+        (map("ItemSelector: {}, Parameters: {}"), "exclude each other"),
+        (map("ItemBatcher: {}"), "needs `MaxItemsPerBatch`"),
+        (map("ItemBatcher: { MaxItemsPerBatch: 0 }"), "`MaxItemsPerBatch` must be"),
+        (map("ItemReader: { Parameters: {} }"), "needs `Resource`"),
+        (map("ItemReader: { Resource: r }"), "needs `Parameters`"),
+        (map("ResultWriter: {}"), "needs `Resource` or `WriterConfig`"),
+        (reader("InputType: XML"), "`InputType` must be one of"),
+        (reader("ManifestType: S3"), "`ManifestType` must be one of"),
+        (reader("CSVDelimiter: ','"), "`CSVDelimiter` must be one of"),
+        (reader("CSVHeaderLocation: TOP"), "`CSVHeaderLocation` must be one of"),
+        (reader("CSVHeaderLocation: GIVEN"), "needs `CSVHeaders`"),
+        (reader("Transformation: FLATTEN"), "`LOAD_AND_FLATTEN`"),
+        (reader("MaxItems: all"), "`MaxItems` must be"),
+        (writer("Transformation: LOAD_AND_FLATTEN"), "`COMPACT`"),
+        (writer("OutputType: CSV"), "`OutputType` must be one of"),
+    ] {
+        let (line, message) = error(&format!("StartAt: First\nStates:\n  First: {{ {fields} }}\n"));
+        assert!(line == 3 && message.contains(expected), "{fields}: {line}: {message}");
+    }
+    assert_eq!(error("StartAt: A\nTimeoutSeconds: 0\nStates: { A: { Type: Succeed } }").0, 2);
+
+    for fields in [
+        wait("Seconds: 0"),
+        wait("Timestamp: '2030-01-31T12:00:00.25+01:00'"),
+        task("TimeoutSeconds: '${Timeout}', InputPath: null, Credentials: { RoleArn.$: $.a }"),
+        retrier("JitterStrategy: !Ref Jitter, BackoffRate: 1"),
+        reader("InputType: CSV, CSVHeaderLocation: GIVEN, CSVHeaders: [a]"),
+        "Type: Pass, End: true, Result: 1, ResultPath: $.a".into(),
+    ] {
+        let source = format!("StartAt: First\nStates:\n  First: {{ {fields} }}\n");
+        let model = read(&source, &Assumptions::default()).unwrap().machines.remove(0).model;
+        assert!(!matches!(model, Model::Invalid(_)), "{fields}: {model:?}");
     }
 }
 

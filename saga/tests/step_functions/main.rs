@@ -23,6 +23,7 @@ mod safe_fixes;
 mod samples;
 mod semantics;
 mod templates;
+mod values;
 
 use coordinator_saga::{
     Assumptions, CaveatKind, Machine, MachineReview, Model, Settings, Verdict, read,

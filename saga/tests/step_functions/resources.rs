@@ -84,6 +84,7 @@ fn a_call_that_only_starts_its_work_is_not_awaited() {
             let state = &mut definition["States"][name];
             (state["Resource"], state["Parameters"]) =
                 (json!(format!("arn:aws:states:::{resource}")), arguments.clone());
+            state["Parameters"]["FunctionName"] = json!("${Function}");
             state["TimeoutSeconds"] = json!(60);
             assert_eq!(
                 defects(&definition),

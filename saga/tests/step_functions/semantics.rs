@@ -213,9 +213,9 @@ fn items(fields: Value) -> Value {
 
 #[test]
 fn a_map_has_two_items() {
-    for fields in
-        [json!({}), json!({ "MaxConcurrency": 1 }), json!({ "ItemReader": {}, "ResultWriter": {} })]
-    {
+    let bucket = json!({ "Resource": "${Action}", "Parameters": {} });
+    let stored = json!({ "ItemReader": bucket, "ResultWriter": bucket });
+    for fields in [json!({}), json!({ "MaxConcurrency": 1 }), stored] {
         assert_eq!(defects(&items(fields)), []);
     }
     let mut definition = items(json!({}));
@@ -240,9 +240,9 @@ fn a_distributed_map_hides_the_error_of_its_item() {
         items(json!({ "Catch": [catch("States.ExceedToleratedFailureThreshold", "UndoAll")] }));
     assert_eq!(defects(&definition), [UncaughtError; 2]);
     definition["States"]["All"]["ItemProcessor"]["ProcessorConfig"] =
-        json!({ "Mode": "DISTRIBUTED" });
+        json!({ "Mode": "DISTRIBUTED", "ExecutionType": "STANDARD" });
     assert_eq!(defects(&definition), []);
-    definition["States"]["All"]["ResultWriter"] = json!({});
+    definition["States"]["All"]["ResultWriter"] = json!({ "Resource": "${Action}" });
     definition["States"]["All"]["Catch"] = json!([catch("States.ALL", "UndoAll")]);
     assert_eq!(defects(&definition), []);
 }

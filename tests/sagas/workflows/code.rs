@@ -5,7 +5,9 @@ use coordinator_engine::{
     simulate::workflow_scenario,
 };
 use coordinator_saga::{Checker, MachineReview, Settings, Verdict};
-use coordinator_workflow::{FindingKind, Injection, Move, Run, Script, Workflow};
+use coordinator_workflow::{
+    Bounds, FindingKind, Injection, Move, Reactions, Run, Script, Search, Workflow,
+};
 use serde_json::{Value, json};
 
 use crate::{
@@ -263,4 +265,49 @@ fn reactions_that_loop_or_refer_to_nothing_are_rejected() {
     ] {
         assert!(open(wrong.clone()).is_err(), "{wrong}");
     }
+}
+
+/// Returns the model of code that calls the request `second` if the step `a` is refused.
+fn after_refusal(second: &Value, has_failure: bool) -> Workflow {
+    let failures = json!([{ "name": "Declined", "kind": "refusal" }]);
+    let edges = |call: usize, [result, failure]: [usize; 2]| {
+        vec![
+            json!({ "on": "result", "call": call, "to": result }),
+            json!({ "on": "failure", "call": call, "index": 0, "to": failure }),
+        ]
+    };
+    let mut calls = json!([{ "name": "a" }, second]);
+    for call in calls.as_array_mut().unwrap() {
+        (call["line"], call["failures"]) = (json!(1), failures.clone());
+    }
+
+    let success = json!({ "end": { "kind": "succeeded" } });
+    let mut nodes = vec![
+        json!({ "starts": [0], "edges": edges(0, [1, 2]) }),
+        success.clone(),
+        json!({ "starts": [1], "edges": edges(1, [3, 4])[..=usize::from(has_failure)] }),
+        success,
+    ];
+    nodes.extend(has_failure.then(|| json!({ "end": { "kind": "failed", "label": "Declined" } })));
+    let recording = json!({
+        "kit": "python", "name": "saga", "file": "main.py", "line": 1, "calls": calls, "nodes": nodes,
+        "declared": [{ "name": "a", "role": "step", "fallback": "b" }, { "name": "b", "role": "step" }],
+    });
+    let text = recording.to_string().replacen('{', "{\"saga-code\":2,", 1);
+    let checker = Checker::of_code(&text, &text, Settings::default()).unwrap();
+    checker.document().machines[0].workflow().unwrap().clone()
+}
+
+#[test]
+fn a_recording_needs_the_failure_of_a_fallback_but_not_that_of_a_retry() {
+    let (fallback, retry) = (json!({ "name": "b" }), json!({ "name": "a", "instance": 2 }));
+    let is_complete = |second, has_failure| {
+        let workflow = after_refusal(second, has_failure);
+        // The model of an old recording is partial in any case.
+        let reactions = Reactions { is_partial: false, ..workflow.reactions().unwrap().clone() };
+        let workflow = Workflow::with_reactions(workflow.definition().clone(), reactions).unwrap();
+        Search::new(workflow, Bounds::default()).finish().is_complete
+    };
+    assert!(is_complete(&fallback, true) && !is_complete(&fallback, false));
+    assert!(is_complete(&retry, false));
 }

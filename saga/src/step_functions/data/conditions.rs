@@ -6,7 +6,7 @@ use super::{
     value::{Key, Value},
 };
 use crate::{
-    step_functions::{fields::is_computed, specification::is_operator},
+    step_functions::{fields::is_computed, specification::is_operator, types::Type},
     yaml::{Entry, Node},
 };
 
@@ -159,7 +159,9 @@ impl Evaluator {
             decided(equals(&value, &constant).map(|it| it == wanted), scope)
         } else {
             let need = if reference(text).is_some() && !is_negated { need } else { Need::Guarded };
-            decided(equals(&self.expression(text, scope, need, 0), &flag(true)), scope)
+            let value = self.expression(text, scope, need, 0);
+            self.expect(text, &value, (!is_negated).then_some(Type::Boolean));
+            decided(equals(&value, &flag(true)), scope)
         };
 
         if is_negated {

@@ -3,10 +3,12 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use super::{
+    operands::{self, PARTIAL},
     paths::{self, MAX_LENGTH, Reference, Root},
     value::{Key, Known, MAX_DEPTH, Shape, Source, Value},
 };
 use crate::{
+    arguments::Argument,
     step_functions::{canonical, fields::is_computed},
     yaml::Node,
 };
@@ -90,6 +92,12 @@ pub(in super::super) enum Outcome {
     Set,
     /// A Map state gets an object as its items.
     ObjectItems,
+    /// The value lacks the type that this phrase describes.
+    WrongType(String),
+    /// The expression raises an error for some values.
+    MayRaise,
+    /// A task passes the value on.
+    Passed(Argument),
 }
 
 #[derive(Clone)]
@@ -194,11 +202,24 @@ impl Evaluator {
             return value;
         }
 
+        if depth == 0 && has_any(text, &PARTIAL) {
+            self.record(text, None, Need::Certain, Outcome::MayRaise);
+        }
+        self.operation(text, scope, need, depth)
+    }
+
+    /// Evaluates an expression that is neither a reference nor a constant.
+    fn operation(&mut self, text: &str, scope: &Scope, need: Need, depth: usize) -> Value {
         let is_guarded = has_any(text, &GUARDS) || has_any(text, &BINDINGS);
         let operand = need.max(if is_guarded { Need::Guarded } else { Need::Operand });
-        let mut inner = |text: &str, need: Need| self.expression(text, scope, need, depth + 1);
-
         let (head, items) = paths::call(text).unwrap_or_default();
+        let mut inner = |text: &str, need: Need| {
+            let value = self.expression(text, scope, need, depth + 1);
+            let index = items.iter().position(|item| std::ptr::eq(*item, text));
+            self.expect(text.trim(), &value, index.and_then(|it| operands::parameter(head, it)));
+            value
+        };
+
         match (head, &items[..]) {
             ("$string(" | "$number(", [only]) => {
                 inner(only, need);
@@ -223,7 +244,8 @@ impl Evaluator {
             }
             _ if head.starts_with("States.") => {
                 // A string literal with an escape or a placeholder reads nothing.
-                for item in items.iter().filter(|it| !it.starts_with('\'')) {
+                let is_plain = |it: &str| paths::constant(it).is_some() && !it.contains("${");
+                for item in items.iter().filter(|it| !it.starts_with('\'') || is_plain(it)) {
                     inner(item, need);
                 }
                 Source::Expression.into()
@@ -255,7 +277,8 @@ impl Evaluator {
             let covers =
                 |it: &&Reference| it.root == reference.root && reference.path.starts_with(&it.path);
             if !is_own && !tested.iter().any(covers) {
-                self.read(written, reference, scope, need);
+                let value = self.read(written, reference, scope, need);
+                self.expect(written, &value, operands::operand(before, rest));
             }
         }
 

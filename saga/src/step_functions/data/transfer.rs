@@ -8,8 +8,10 @@ use super::{
 };
 use crate::{
     step_functions::{
+        canonical,
         errors::{self, TIMEOUT},
         syntax::{Body, Catcher, Loss, Map, State, Task, Tolerance},
+        types::Type,
     },
     yaml::Node,
 };
@@ -119,7 +121,9 @@ impl Transfer<'_> {
             let is_template =
                 ["Credentials", "Parameters", "Arguments", "BatchInput"].contains(&key);
             if is_template || key.ends_with("Path") || paths::expression(&entry.value).is_some() {
-                self.evaluator.field(node, key, effective);
+                let value = self.evaluator.field(node, key, effective).unwrap_or(Value::Absent);
+                let expected = Type::of("", key.trim_end_matches("Path"));
+                self.evaluator.expect(&canonical(&entry.value), &value, expected);
             } else {
                 self.settings(&entry.value, effective);
             }
@@ -151,7 +155,10 @@ impl Transfer<'_> {
         let mut result = match &state.body {
             Body::Map(map) => self.map(map, effective, run),
             Body::Task(task) => {
-                self.payload(effective);
+                let payload = self.payload(effective);
+                if let Some(template) = node.get("Parameters").or_else(|| node.get("Arguments")) {
+                    self.evaluator.pass(&payload, template, &[]);
+                }
                 reply(self.id, task)
             }
             Body::Parallel { branches } => {
@@ -235,8 +242,7 @@ impl Transfer<'_> {
     /// expects an object.
     fn iterable(&mut self, items: &Value, effective: &Scope) -> Value {
         let selector = self.node.get("ItemSelector").or_else(|| self.node.get("Parameters"));
-        let reads_key = selector
-            .is_some_and(|it| crate::step_functions::canonical(it).contains("Map.Item.Key"));
+        let reads_key = selector.is_some_and(|it| canonical(it).contains("Map.Item.Key"));
         if self.evaluator.is_jsonata || reads_key {
             return items.clone();
         }

@@ -78,8 +78,9 @@ impl Inference<'_> {
     pub(super) fn ask_about_steps(&mut self, asked: &States) {
         let (machine, steps) = (self.machine, self.steps());
         let rollbacks: Vec<States> = steps.ids().map(|step| self.rollback(step)).collect();
-        let unpaired: States =
-            self.open().into_iter().filter(|it| self.may_compensate(*it)).collect();
+        let recovering = self.after_one_failure();
+        let is_unpaired = |id: &usize| recovering.contains(id) && self.may_compensate(*id);
+        let unpaired: States = self.open().into_iter().filter(is_unpaired).collect();
         let paired = self.roles.with(&[TaskRole::Compensation]);
 
         for &step in asked {
@@ -141,6 +142,18 @@ impl Inference<'_> {
         let machine = self.machine;
         let handlers = machine.scopes(step).flat_map(|it| machine.states[it].handlers());
         machine.reach(handlers, |_, state| state.onward().collect())
+    }
+
+    /// Returns the states that can run although no task of the recovery has failed. Any other task
+    /// is more likely an alert than a compensation, whatever its name.
+    fn after_one_failure(&self) -> States {
+        let machine = self.machine;
+        let steps = self.roles.with(&[TaskRole::Step, TaskRole::Pivot, TaskRole::Optional]);
+        let mut working: States = steps.iter().flat_map(|id| machine.scopes(*id)).collect();
+        working.extend(&self.roles.forward);
+        machine.reach([machine.start], |id, state| {
+            state.onward().chain(state.handlers().filter(|_| working.contains(&id))).collect()
+        })
     }
 
     /// Returns whether a task without a role may undo something.
