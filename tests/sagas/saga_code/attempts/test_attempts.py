@@ -16,6 +16,7 @@ KITS = PROGRAMS.parents[4] / "program" / "kits"
 CLI = os.path.abspath(os.environ["COORDINATOR"])
 
 PASS, DEFECT, INCONCLUSIVE = 0, 1, 3
+REASONS = {PASS: ["assumed_outcomes"], DEFECT: ["defects"], INCONCLUSIVE: ["gaps", "cautions", "snippets"]}
 Edit = tuple[str, str]
 # A status, a text in the report, and the edits since the previous attempt.
 Attempt = tuple[int, str, list[Edit]]
@@ -32,6 +33,7 @@ def declare_js(options: str) -> Edit:
 RETURNS = ("import Saga", "import returns, Saga")
 RETURNS_JS = ("{ Saga }", "{ Saga, returns }")
 NOTHING = "reserve: undefined, release: undefined, refund: undefined, alert: undefined"
+DECLINED = "Object.assign(new Error(), { code: 'card_declined' })"
 UNDO = "await refund(orderId).catch(() => alert(orderId)); await release(orderId).catch(() => alert(orderId));"
 
 
@@ -43,19 +45,19 @@ def check_inside(check: str, replacement: str = "") -> list[Edit]:
 ATTEMPTS: dict[str, list[Attempt]] = {
     "error-code.mjs": [
         (INCONCLUSIVE, "untried-branch", []),
-        (DEFECT, "reserve", [declare_js("refusals: { charge: [Object.assign(new Error(), { code: 'card_declined' })] }")]),
+        (DEFECT, "reserve", [declare_js(f"refusals: {{ charge: [{DECLINED}] }}")]),
         (PASS, "", [("if (error.code === 'card_declined') throw new Error('Try another card');", "")]),
     ],
     "except-card-error.py": [
         (INCONCLUSIVE, "never entered", []),
         (DEFECT, "reserve", [declare("refusals={charge: [CardError()]}")]),
-        (PASS, "", [('    except CardError:\n        raise ValueError("Try another card")\n', "")]),
+        (PASS, "", [('    except CardError:\n        raise ValueError("Try another card") from None\n', "")]),
     ],
     "ignored-boolean.py": [
         (INCONCLUSIVE, "reserve: RESULT", []),
         (INCONCLUSIVE, "reserve: REFUSALS", [declare("results={reserve: True}")]),
         (DEFECT, "ignored-failure", [RETURNS, declare("refusals={reserve: [returns(False)]}")]),
-        (PASS, "", [("        reserve(order_id)\n", "        if not reserve(order_id):\n            raise ValueError\n")]),
+        (PASS, "", [("        reserve(order_id)\n", "        if not reserve(order_id): raise ValueError\n")]),
     ],
     "one-status.py": [
         (INCONCLUSIVE, "charge: REFUSALS", []),
@@ -63,7 +65,7 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (DEFECT, "reserve", [RETURNS, ("[]", '[returns({"status": "declined"})]')]),
         (PASS, "", [
             ('    if payment["status"] != "succeeded":\n        raise ValueError("declined")\n', ""),
-            ("payment = charge(order_id)", 'if charge(order_id)["status"] != "succeeded":\n            raise ValueError'),
+            ("payment = charge(order_id)", 'if charge(order_id)["status"] != "succeeded": raise ValueError'),
         ]),
     ],
     "one-status.mjs": [
@@ -91,7 +93,9 @@ ATTEMPTS: dict[str, list[Attempt]] = {
     "clock.py": [
         (INCONCLUSIVE, "reads the clock", []),
         (INCONCLUSIVE, "reads the clock", [("return time.time()", "assert time.time()"), (", succeeded=bool", "")]),
-        (INCONCLUSIVE, "reads a random number", [("time.time() <", "random.random() <"), ("time.time() + 600", "1")]),
+        (INCONCLUSIVE, "reads a random number", [
+            ("import time", "import random"), ("time.time() <", "random.random() <"), ("time.time() + 600", "1"),
+        ]),
         (PASS, "", [("assert random.random() < expires_at", "")]),
     ],
     "formula-method.py": [
@@ -160,7 +164,8 @@ class Attempts(unittest.TestCase):
             self.assertIn(old, source)
             path.write_text(source.replace(old, new), encoding="utf-8")
 
-        command = [CLI, "saga", "check", *flags, "--exec", "--", sys.executable if path.suffix == ".py" else "node", name]
+        interpreter = sys.executable if path.suffix == ".py" else "node"
+        command = [CLI, "saga", "check", *flags, "--exec", "--", interpreter, name]
         # The programs share the compiled kit in the temporary folder.
         environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": ""}
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True)
@@ -173,11 +178,10 @@ class Attempts(unittest.TestCase):
             for number, (status, text, edits) in enumerate(attempts, 1):
                 with self.subTest(name, attempt=number):
                     done = self.check(name, edits, "--json")
-                    self.assertIn(done.returncode, (PASS, DEFECT, INCONCLUSIVE), done.stdout + done.stderr)
+                    self.assertIn(done.returncode, REASONS, done.stdout + done.stderr)
                     (machine,) = json.loads(done.stdout)["machines"]
-                    keys = {PASS: ["assumed_outcomes"], DEFECT: ["defects"]}.get(status, ["gaps", "cautions", "snippets"])
                     self.assertEqual(done.returncode, status, [machine[key] for key in ("summary", "gaps", "cautions")])
-                    self.assertIn(text, str([machine[key] for key in keys]))
+                    self.assertIn(text, str([machine[key] for key in REASONS[status]]))
 
     def test_the_blocks_in_the_terminal_can_be_pasted(self) -> None:
         for name, start, answers in [

@@ -1,6 +1,5 @@
 """If the offer expires while the step runs, the function reports a failure, and undoes nothing."""
 
-import random
 import time
 
 from coordinator_saga import Saga
