@@ -39,7 +39,7 @@ class Watchdog:
         """The line at which `code` has last returned."""
         self._code = code
         self._on_stall = on_stall
-        self._lines_left = MAX_LINES
+        self._lines_left = self._lines_at_alarm = MAX_LINES
         self._is_stopping = False
         self._is_watching = False
         self._has_progressed = False
@@ -93,10 +93,14 @@ class Watchdog:
 
     def _on_alarm(self, number: int, frame: FrameType | None) -> None:
         has_progressed, self._has_progressed = self._has_progressed, False
-        if not has_progressed:
+        if not has_progressed and self._lines_left != self._lines_at_alarm:
+            # Raising here could end a trace function, and tracing with it. The next line stops the code instead.
+            self._lines_left = 0
+        elif not has_progressed:
             self._on_stall(BLOCKED)
             self.stop()
             raise Stop
+        self._lines_at_alarm = self._lines_left
 
     def _on_call(self, frame: FrameType, event: str, argument: object) -> Any:
         if not _is_users(frame.f_code.co_filename):

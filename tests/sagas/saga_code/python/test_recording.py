@@ -3,6 +3,7 @@
 import sys
 import time
 import unittest
+from unittest import mock
 
 from support import follow, load, names, program, record, targets
 
@@ -129,6 +130,12 @@ class Loops(unittest.TestCase):
         for statement in ("status(key)", "while True: key += ''"):
             body = f"def checkout(key):\n while 1:\n  try:\n   try:\n    {statement}\n   except: pass\n  except: pass"
             self.assertEqual([it["line"] for it in record(body, "no_effect=[status]")["problems"]], [6])
+
+    def test_an_endless_loop_ends_if_its_time_runs_out_before_its_lines(self):
+        loop = "while key: key += ''"
+        body = f"def checkout(key):\n while 1:\n  try:\n   try:\n    {loop}\n   except: pass\n  except: pass"
+        with mock.patch.multiple("coordinator_saga.watchdog", MAX_SECONDS=0.5, MAX_LINES=10**12):
+            self.assertIn("limit", record(body)["problems"][0]["message"])
 
     def test_an_endless_asynchronous_wait(self):
         recording = record("async def checkout(key):\n while True: await asyncio.sleep(0)")

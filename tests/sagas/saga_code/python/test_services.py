@@ -1,10 +1,12 @@
 """Tests the declarations and the environment that ordinary services need."""
 
 import random
+import subprocess
+import sys
 import unittest
 import uuid
 
-from support import INCONCLUSIVE, PASS, check, follow, load, program, record
+from support import INCONCLUSIVE, KITS, PASS, check, follow, load, program, record
 
 POST = """
     def post(path, key): os._exit(70)
@@ -72,6 +74,11 @@ class Declarations(unittest.TestCase):
 
 
 class Environment(unittest.TestCase):
+    def test_an_old_python_is_explained(self):
+        code = "import sys; sys.version_info = (3, 10, 9); import coordinator_saga"
+        done = subprocess.run([sys.executable, "-Bc", code], cwd=KITS, capture_output=True, text=True, check=False)
+        self.assertIn("needs Python 3.11 or later", done.stderr)
+
     def test_synchronous_code_sees_no_loop(self):
         recording = record("def checkout(key): charge(key); time.sleep(3600); asyncio.get_running_loop()")
         self.assertIn("no running event loop", follow(recording, "charge")["end"]["detail"])

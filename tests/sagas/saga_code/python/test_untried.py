@@ -1,5 +1,6 @@
 """Tests that a result or a failure which no run tries prevents a pass, and that its sound counterpart does not."""
 
+import sys
 import textwrap
 import unittest
 
@@ -47,7 +48,9 @@ class Results(unittest.TestCase):
         return recording, recording.get("declared", [None])[0]
 
     def test_nothing_runs_without_a_result(self):
-        for annotation in ("", " -> bool", " -> 'str | None'", " -> 'Undefined'"):
+        # From Python 3.14, an annotation without quotes can name a type that only a type checker imports.
+        undefined = " -> Undefined" if sys.version_info >= (3, 14) else " -> 'Undefined'"
+        for annotation in ("", " -> bool", " -> 'str | None'", undefined):
             recording, step = self.declared("", annotation)
             self.assertEqual((recording["calls"], recording["nodes"]), ([], [{}]))
             self.assertEqual((step["missing"], step["key"]), (["results"], "shop.bank.pay"))
