@@ -16,7 +16,8 @@ const DIRECTIONS: &str = "from to source target destination src dst sender recip
 pub(crate) fn is_key_name(name: &str) -> bool {
     match &Name::new(name).words[..] {
         [thing] => is_in(REQUESTS, thing),
-        [thing, last] => (is_in(REQUESTS, thing) && is_in(IDS, last)) || last == "key",
+        [thing, last] if last == "key" => is_in(REQUESTS, thing) || thing == "idempotency",
+        [thing, last] => is_in(REQUESTS, thing) && is_in(IDS, last),
         _ => false,
     }
 }
