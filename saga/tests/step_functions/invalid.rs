@@ -58,33 +58,35 @@ fn an_error_in_a_state_has_its_line() {
     }
 }
 
+/// Returns a definition whose only state, on line 3, has these fields.
+fn only_state(fields: &str) -> String {
+    format!("StartAt: First\nStates:\n  First: {{ {fields} }}\n")
+}
+
+#[track_caller]
+fn assert_refused(cases: &[(String, &str)]) {
+    for (fields, expected) in cases {
+        let (line, message) = error(&only_state(fields));
+        assert!(line == 3 && message.contains(expected), "{fields}: {line}: {message}");
+    }
+}
+
+#[track_caller]
+fn assert_valid(fields: &str) {
+    let model =
+        read(&only_state(fields), &Assumptions::default()).unwrap().machines.remove(0).model;
+    assert!(!matches!(model, Model::Invalid(_)), "{fields}: {model:?}");
+}
+
 #[test]
-fn every_field_has_its_type_and_none_that_is_required_is_missing() {
+fn the_fields_of_a_task_are_validated() {
     let task = |fields: &str| format!("Type: Task, Resource: f, End: true, {fields}");
     let retrier = |fields: &str| task(&format!("Retry: [{{ ErrorEquals: [A], {fields} }}]"));
-    let wait = |fields: &str| format!("Type: Wait, End: true, {fields}");
-    let rule = |fields: &str| format!("Type: Choice, Choices: [{{ Next: First, {fields} }}]");
-    let test = |fields: &str| rule(&format!("Variable: $.a, {fields}"));
-    let processor = |config: &str| {
-        let states = "StartAt: In, States: { In: { Type: Succeed } }";
-        format!(
-            "Type: Map, End: true, ItemProcessor: {{ {states}, ProcessorConfig: {{ {config} }} }}"
-        )
-    };
-    let map = |fields: &str| {
-        format!("{}, {fields}", processor("Mode: DISTRIBUTED, ExecutionType: STANDARD"))
-    };
-    let reader = |config: &str| {
-        map(&format!(
-            "ItemReader: {{ Resource: r, Parameters: {{}}, ReaderConfig: {{ {config} }} }}"
-        ))
-    };
-    let writer = |config: &str| map(&format!("ResultWriter: {{ WriterConfig: {{ {config} }} }}"));
     let lambda = |fields: &str| {
         format!("Type: Task, End: true, Resource: 'arn:aws:states:::lambda:invoke', {fields}")
     };
 
-    for (fields, expected) in [
+    assert_refused(&[
         (task("TimeoutSeconds: 0"), "`TimeoutSeconds` must be a whole number from 1"),
         (task("HeartbeatSeconds: 1.5"), "`HeartbeatSeconds` must be a whole number"),
         (task("TimeoutSeconds: 1, TimeoutSecondsPath: $.a"), "exclude each other"),
@@ -105,6 +107,20 @@ fn every_field_has_its_type_and_none_that_is_required_is_missing() {
         (retrier("MaxDelaySeconds: 0"), "`MaxDelaySeconds` must be"),
         (retrier("BackoffRate: 0.5"), "a number of at least 1"),
         (retrier("JitterStrategy: full"), "one of `FULL`, `NONE`"),
+    ]);
+    assert_valid(&task(
+        "TimeoutSeconds: '${Timeout}', InputPath: null, Credentials: { RoleArn.$: $.a }",
+    ));
+    assert_valid(&retrier("JitterStrategy: !Ref Jitter, BackoffRate: 1"));
+}
+
+#[test]
+fn the_fields_of_the_control_flow_are_validated() {
+    let wait = |fields: &str| format!("Type: Wait, End: true, {fields}");
+    let rule = |fields: &str| format!("Type: Choice, Choices: [{{ Next: First, {fields} }}]");
+    let test = |fields: &str| rule(&format!("Variable: $.a, {fields}"));
+
+    assert_refused(&[
         (wait(""), "`Wait` needs `Seconds` or"),
         (wait("Seconds: 0.5"), "`Seconds` must be a whole number"),
         (wait("Timestamp: soon"), "must be a timestamp"),
@@ -122,6 +138,32 @@ fn every_field_has_its_type_and_none_that_is_required_is_missing() {
         (test("StringEquals: [a]"), "must be a string"),
         (test("TimestampEquals: today"), "must be a timestamp"),
         (test("StringEqualsPath: b"), "must be a path"),
+    ]);
+    assert_eq!(error("StartAt: A\nTimeoutSeconds: 0\nStates: { A: { Type: Succeed } }").0, 2);
+    assert_valid(&wait("Seconds: 0"));
+    assert_valid(&wait("Timestamp: '2030-01-31T12:00:00.25+01:00'"));
+    assert_valid("Type: Pass, End: true, Result: 1, ResultPath: $.a");
+}
+
+#[test]
+fn the_fields_of_a_map_are_validated() {
+    let processor = |config: &str| {
+        let states = "StartAt: In, States: { In: { Type: Succeed } }";
+        format!(
+            "Type: Map, End: true, ItemProcessor: {{ {states}, ProcessorConfig: {{ {config} }} }}"
+        )
+    };
+    let map = |fields: &str| {
+        format!("{}, {fields}", processor("Mode: DISTRIBUTED, ExecutionType: STANDARD"))
+    };
+    let reader = |config: &str| {
+        map(&format!(
+            "ItemReader: {{ Resource: r, Parameters: {{}}, ReaderConfig: {{ {config} }} }}"
+        ))
+    };
+    let writer = |config: &str| map(&format!("ResultWriter: {{ WriterConfig: {{ {config} }} }}"));
+
+    assert_refused(&[
         (processor("Mode: inline"), "`INLINE` or `DISTRIBUTED`"),
         (processor("Mode: DISTRIBUTED"), "needs `ExecutionType`"),
         (processor("Mode: DISTRIBUTED, ExecutionType: Express"), "`STANDARD`, `EXPRESS`"),
@@ -143,24 +185,8 @@ fn every_field_has_its_type_and_none_that_is_required_is_missing() {
         (reader("MaxItems: all"), "`MaxItems` must be"),
         (writer("Transformation: LOAD_AND_FLATTEN"), "`COMPACT`"),
         (writer("OutputType: CSV"), "`OutputType` must be one of"),
-    ] {
-        let (line, message) = error(&format!("StartAt: First\nStates:\n  First: {{ {fields} }}\n"));
-        assert!(line == 3 && message.contains(expected), "{fields}: {line}: {message}");
-    }
-    assert_eq!(error("StartAt: A\nTimeoutSeconds: 0\nStates: { A: { Type: Succeed } }").0, 2);
-
-    for fields in [
-        wait("Seconds: 0"),
-        wait("Timestamp: '2030-01-31T12:00:00.25+01:00'"),
-        task("TimeoutSeconds: '${Timeout}', InputPath: null, Credentials: { RoleArn.$: $.a }"),
-        retrier("JitterStrategy: !Ref Jitter, BackoffRate: 1"),
-        reader("InputType: CSV, CSVHeaderLocation: GIVEN, CSVHeaders: [a]"),
-        "Type: Pass, End: true, Result: 1, ResultPath: $.a".into(),
-    ] {
-        let source = format!("StartAt: First\nStates:\n  First: {{ {fields} }}\n");
-        let model = read(&source, &Assumptions::default()).unwrap().machines.remove(0).model;
-        assert!(!matches!(model, Model::Invalid(_)), "{fields}: {model:?}");
-    }
+    ]);
+    assert_valid(&reader("InputType: CSV, CSVHeaderLocation: GIVEN, CSVHeaders: [a]"));
 }
 
 #[test]
