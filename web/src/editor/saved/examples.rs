@@ -51,7 +51,7 @@ if __name__ == "__main__":
         id: "javascript",
         name: "A checkout function in JavaScript",
         file_name: "checkout.mjs",
-        source: "import { Saga } from './coordinator-saga.mjs';
+        source: "import { Saga, newId } from './coordinator-saga.mjs';
 
 async function checkout(orderId) {
   let payment;
@@ -85,6 +85,14 @@ const saga = new Saga(checkout, {
     reserve: 'release',
     charge: 'refund',
     ship: 'recall',
+  },
+  results: {
+    reserve: undefined,
+    release: undefined,
+    charge: newId,
+    refund: undefined,
+    ship: undefined,
+    recall: undefined,
   },
 });
 
