@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import process from 'node:process';
 import { inflateRawSync } from 'node:zlib';
 import { launch } from '../../e2e/harness/browser.mjs';
+import { searchInLab } from '../../e2e/harness/check.mjs';
 import { setSource, source } from '../../e2e/harness/editor.mjs';
 import { sharedLink } from '../../e2e/harness/header.mjs';
 import { block, live, predict } from '../../e2e/harness/learn.mjs';
@@ -24,11 +25,7 @@ const SCRIPT = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >
 const [dist, fixtures] = process.argv.slice(2).map((path) => resolve(path));
 const server = await serve(dist, '/');
 const browser = await launch();
-const context = await browser.newContext({ ...STILL, reducedMotion: 'reduce' });
-context.setDefaultTimeout(PATIENCE_MS);
-await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
-await context.addInitScript(setTimeLimits, { record: 600 });
-const page = await context.newPage();
+const page = await (await newContext()).newPage();
 /** @type {Record<string, string>} */
 const links = {};
 /**
@@ -36,6 +33,11 @@ const links = {};
  * @type {Record<string, string>}
  */
 const sources = {};
+/**
+ * The text that each link to a source opens, by the name of the link.
+ * @type {Record<string, string>}
+ */
+const linkedSources = {};
 /**
  * Each side-by-side link, with the link in Play of the run that owns its faults.
  * @type {{ link: string, owner: string }[]}
@@ -49,6 +51,15 @@ const input = (/** @type {string} */ name) => file(name, beside(`inputs/${name}`
 const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
 const relative = (/** @type {string} */ url) => url.replace(server.url, '');
 const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
+
+/** Returns a new profile of the browser. */
+async function newContext() {
+  const context = await browser.newContext({ ...STILL, reducedMotion: 'reduce' });
+  context.setDefaultTimeout(PATIENCE_MS);
+  await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
+  await context.addInitScript(setTimeLimits, { record: 600 });
+  return context;
+}
 
 /** @param {string} path */
 async function open(path) {
@@ -67,6 +78,34 @@ async function write(path, text) {
   const isSaved = (/** @type {string} */ line) => Object.values(localStorage).some((value) => value.includes(line));
   await page.waitForFunction(isSaved, text.trimEnd().split('\n').at(-1) ?? '');
   sources[path] = text;
+}
+
+/** Shares a source without a run in each language. Leaves the setups of a protocol's and a program's check. */
+async function sourceLinks() {
+  for (const [language, path, text] of [
+    ['protocol', 'lab.html#/lab/own', read('lab/last-resource.lab')],
+    ['javascript', 'lab.html#/program/javascript', beside('../../kits/javascript/main.mjs')],
+  ]) {
+    await open(path);
+    await write(path, `${text}// Checked: ${language}\n`);
+    await button(page, 'Remove a participant').click();
+    await searchInLab(page, { Crashes: '1', Recoveries: '1' });
+    await check(page).locator('.verdict .answer').waitFor();
+    await share(`${language}Setup`);
+    linkedSources[`${language}Setup`] = sources[path];
+  }
+
+  for (const [language, path] of [
+    ['protocol', 'lab.html#/lab/own'],
+    ['design', 'lab.html#/design'],
+    ['python', 'lab.html#/program/python'],
+    ['javascript', 'lab.html#/program/javascript'],
+  ]) {
+    await open(path);
+    await write(path, `unfinished “naïve” 版 in ${language}\n`);
+    await share(`${language}Source`);
+    linkedSources[`${language}Source`] = sources[path];
+  }
 }
 
 /** Leaves a source that belongs to no stage, and a solution of two stages. */
@@ -128,7 +167,38 @@ async function customTask() {
   );
 }
 
-/** Answers a question in task 4 and then in task 1, and exports the progress with the programs. */
+/**
+ * Returns the export of all work.
+ * @param {import('playwright-core').Page} user
+ */
+async function exported(user) {
+  await user.goto(`${server.url}learn/index.html`);
+  await user.getByText('Export, import or reset your progress').click();
+  return (await download(user, button(user, 'Save as a file'))).text;
+}
+
+/** Imports another profile's solution, task draft and answer. The last two are set aside behind those of `customTask`. */
+async function imports() {
+  const other = await (await newContext()).newPage();
+  const path = 'lab.html#/program/task/3/javascript';
+  sources[path] = '// An imported solution\n';
+  await other.goto(server.url + path);
+  await setSource(other, sources[path]);
+
+  await other.goto(`${server.url}learn/task-builder.html`);
+  await other.getByLabel('Title', { exact: true }).fill('An imported draft');
+  await other.goto(server.url + links.task);
+  await choose(other, other.getByRole('button', { name: /^Process C, / }), 'Crash here');
+  await other.waitForURL(/~/);
+
+  const text = await exported(other);
+  await open('learn/index.html');
+  await page.getByText('Export, import or reset your progress').click();
+  await page.getByLabel('Import a file').setInputFiles(file('work.json', text));
+  await page.getByText(/Switch to another answer/).waitFor();
+}
+
+/** Answers a question in task 4 and then in task 1. */
 async function progress() {
   await open('learn/tasks/saga.html');
   await live(page);
@@ -137,12 +207,6 @@ async function progress() {
   await block(page, 'predict-1').getByRole('textbox').fill('12');
   await page.keyboard.press('Enter');
   await page.waitForFunction(() => localStorage.getItem('coordinator-learn')?.includes('two-phase-commit#predict-1'));
-  await open('learn/index.html');
-  await page.getByText('Export, import or reset your progress').click();
-  writeFileSync(
-    join(fixtures, 'coordinator-progress.json'),
-    (await download(page, button(page, 'Save as a file'))).text,
-  );
 }
 
 /** Leaves the rules open in Play, and the sequence diagram in a lesson. */
@@ -448,10 +512,12 @@ try {
   const steps = [
     omittedCaveats,
     fastTrack,
+    sourceLinks,
     stages,
     reactions,
     programs,
     customTask,
+    imports,
     challenges,
     markedTask,
     progress,
@@ -473,6 +539,7 @@ try {
   ];
   for (const step of steps) await step();
   const storage = await page.evaluate(() => ({ local: { ...localStorage }, session: { ...sessionStorage } }));
+  writeFileSync(join(fixtures, 'coordinator-progress.json'), await exported(page));
   const pages = readdirSync(dist, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.html'))
     .sort();
@@ -481,6 +548,7 @@ try {
     comparisons,
     attachments: attachments(),
     sources,
+    linkedSources,
     ...storage,
     pages,
     exercises: exercises(dist),
