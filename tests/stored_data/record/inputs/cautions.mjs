@@ -41,4 +41,5 @@ await new Saga(checkout, {
   steps: { 'shop.charge': 'shop.refund' },
   noEffect: ['shop.confirm'],
   handovers: ['shop.ticket'],
+  results: { 'shop.charge': undefined, 'shop.refund': undefined, 'shop.confirm': undefined, 'shop.ticket': undefined },
 }).record();

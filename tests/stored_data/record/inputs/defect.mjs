@@ -30,4 +30,5 @@ await new Saga(checkout, {
   args: ['order-1'],
   calls: { shop },
   steps: { 'shop.reserve': 'shop.release', 'shop.charge': null },
+  results: { 'shop.reserve': undefined, 'shop.release': undefined, 'shop.charge': undefined },
 }).record();
