@@ -45,12 +45,11 @@ const FUNCTIONS: &str = "Format StringToJson JsonToString Array ArrayPartition A
 const NESTED: &str = "Retry Catch Choices And Or Not ItemProcessor Iterator ProcessorConfig \
     ItemReader ReaderConfig ItemBatcher ResultWriter WriterConfig Credentials";
 /// The fields of which an object needs at least one, by its key or by one of its values.
-const REQUIRED: [(&str, &str); 8] = [
+const REQUIRED: [(&str, &str); 7] = [
     ("Wait", WAITS),
     ("DISTRIBUTED", "ExecutionType"),
     ("GIVEN", "CSVHeaders"),
     ("ItemReader", "Resource"),
-    ("ItemReader", "Parameters Arguments"),
     (
         "ItemBatcher",
         "MaxItemsPerBatch MaxItemsPerBatchPath MaxInputBytesPerBatch MaxInputBytesPerBatchPath",

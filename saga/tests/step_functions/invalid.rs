@@ -156,11 +156,8 @@ fn the_fields_of_a_map_are_validated() {
     let map = |fields: &str| {
         format!("{}, {fields}", processor("Mode: DISTRIBUTED, ExecutionType: STANDARD"))
     };
-    let reader = |config: &str| {
-        map(&format!(
-            "ItemReader: {{ Resource: r, Parameters: {{}}, ReaderConfig: {{ {config} }} }}"
-        ))
-    };
+    let reader =
+        |config: &str| map(&format!("ItemReader: {{ Resource: r, ReaderConfig: {{ {config} }} }}"));
     let writer = |config: &str| map(&format!("ResultWriter: {{ WriterConfig: {{ {config} }} }}"));
 
     assert_refused(&[
@@ -174,7 +171,6 @@ fn the_fields_of_a_map_are_validated() {
         (map("ItemBatcher: {}"), "needs `MaxItemsPerBatch`"),
         (map("ItemBatcher: { MaxItemsPerBatch: 0 }"), "`MaxItemsPerBatch` must be"),
         (map("ItemReader: { Parameters: {} }"), "needs `Resource`"),
-        (map("ItemReader: { Resource: r }"), "needs `Parameters`"),
         (map("ResultWriter: {}"), "needs `Resource` or `WriterConfig`"),
         (reader("InputType: XML"), "`InputType` must be one of"),
         (reader("ManifestType: S3"), "`ManifestType` must be one of"),
