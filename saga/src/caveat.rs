@@ -92,21 +92,19 @@ impl Reliance {
     /// Returns the open caveats, and those that have an acceptance.
     pub(crate) fn settle(&self, accepted: &[Acceptance]) -> (Vec<Caveat>, Vec<Caveat>) {
         let (mut open, mut settled) = (Vec::new(), Vec::new());
-        // A misspelt id is also another id, but the user needs to settle each read only once.
-        let is_comparison = |caveat: &Caveat| caveat.kind == CaveatKind::OtherValue;
-        let read = |caveat: &Caveat| caveat.acceptance.clone().map(|it| (it.tasks, it.field));
-        let doubted: BTreeSet<_> =
-            self.caveats.iter().filter(|it| !is_comparison(it)).map(read).collect();
-
-        for caveat in
-            self.caveats.iter().filter(|it| !is_comparison(it) || !doubted.contains(&read(it)))
-        {
+        for caveat in &self.caveats {
             let own = caveat.acceptance.as_ref();
             match accepted.iter().find(|it| own.is_some_and(|own| own.is_like(it))) {
                 Some(it) => settled.push(Caveat { acceptance: Some(it.clone()), ..caveat.clone() }),
                 None => open.push(caveat.clone()),
             }
         }
+
+        // A misspelt id is also another id, so the comparison waits until its read is settled.
+        let is_comparison = |caveat: &Caveat| caveat.kind == CaveatKind::OtherValue;
+        let read = |caveat: &Caveat| caveat.acceptance.clone().map(|it| (it.tasks, it.field));
+        let doubted: BTreeSet<_> = open.iter().filter(|it| !is_comparison(it)).map(read).collect();
+        open.retain(|it| !is_comparison(it) || !doubted.contains(&read(it)));
 
         let omitted = open.len().saturating_sub(MAX_CAVEATS);
         open.truncate(MAX_CAVEATS);

@@ -126,7 +126,9 @@ suite('accepted defects', (test) => {
     async ({ page, open }) => {
       const caveats = page.getByRole('list', { name: 'Caveats' });
       await open(SAGA);
-      await pick(page, file('seat.json', MISSPELT));
+      // Under another name, the field is not also compared with that of the step.
+      const source = MISSPELT.replace('"ticketId.$": "$.ticketID"', '"id.$": "$.ticketID"');
+      await pick(page, file('seat.json', source));
       await verdict(page, /^The verdict depends on /);
       await caveats.getByText('$.ticketID').waitFor();
       await page.getByText('These fields are assumed to exist').waitFor();

@@ -56,7 +56,12 @@ fn accepting(state: &str, field: &str) -> Assumptions {
 #[test]
 fn an_acceptance_covers_one_field_of_one_state() {
     let mut definition = parsed("misspelt-input");
-    let saved = accepting("RefundCard", "$.ticketID");
+    let mut saved = accepting("RefundCard", "$.ticketID");
+    let comparison = reviewed(&definition, &saved).caveats.remove(0);
+    assert_eq!(comparison.kind, CaveatKind::OtherValue);
+    let mut acceptance = comparison.acceptance.unwrap();
+    acceptance.reason = "Checked".into();
+    saved.accept("StateMachine", acceptance);
     let own = reviewed(&definition, &saved);
     assert!(!own.has_caveats() && own.warnings.is_empty(), "{own:?}");
     assert_eq!(own.accepted_caveats[0].acceptance.as_ref().unwrap().reason, "Checked");
@@ -389,8 +394,12 @@ fn an_open_caveat_gives_every_report_the_same_verdict_and_names_its_remedy() {
         let mut saved = Assumptions::default();
         assert_eq!(received(&definition, &saved, |_| ()).1.headline, checked(&definition).headline);
 
-        for acceptance in checked(&definition).caveats.into_iter().filter_map(|it| it.acceptance) {
-            saved.accept("StateMachine", Acceptance { reason: "Checked".into(), ..acceptance });
+        // The second round settles the comparisons of the reads that the first has accepted.
+        for _ in 0..2 {
+            let open = reviewed(&definition, &saved).caveats;
+            for acceptance in open.into_iter().filter_map(|it| it.acceptance) {
+                saved.accept("StateMachine", Acceptance { reason: "Checked".into(), ..acceptance });
+            }
         }
         let own = reviewed(&definition, &Assumptions::parse(&saved.to_yaml()).unwrap());
         assert_eq!(own.caveats.is_empty(), kind != CaveatKind::PlaceholderTopic, "{name}");
