@@ -180,8 +180,7 @@ impl Chart {
 
 pub(crate) fn detect(root: &Node) -> bool {
     let states = root.get("States").and_then(Node::as_mapping).unwrap_or_default();
-    let is_service_task =
-        |state: &Node| state.get("Type").and_then(Node::as_str) == Some("ServiceTask");
+    let is_service_task = |state: &Node| parse::state_type(state) == Some("ServiceTask");
     root.get("StartState").is_some()
         || designer::detect(root)
         || states.iter().any(|state| is_service_task(&state.value))

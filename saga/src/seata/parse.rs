@@ -10,9 +10,20 @@ use crate::{
     Error,
     error::{quoted, suggestion},
     native::MAX_RETRIES,
+    words::listed,
     yaml::{Entry, Node, Value},
 };
 
+const TYPES: [&str; 8] = [
+    "ServiceTask",
+    "ScriptTask",
+    "SubStateMachine",
+    "CompensateSubMachine",
+    "Choice",
+    "CompensationTrigger",
+    "Succeed",
+    "Fail",
+];
 /// The maximum number of entries in a task's `Status`, `Retry`, `Catch` or `Output`, and of classes
 /// in its rules.
 const MAX_ENTRIES: usize = 64;
@@ -111,6 +122,12 @@ pub(super) fn chart(root: &Node) -> Result<Chart, Error> {
     let chart = Chart { states, start, is_persistent, recovers_forward, notes: parser.notes };
     validate::machine(root, &chart)?;
     Ok(chart)
+}
+
+/// Returns the `Type` of a state as [`TYPES`] spells it, because Seata ignores its case.
+pub(super) fn state_type(state: &Node) -> Option<&'static str> {
+    let written = state.str("Type")?;
+    TYPES.into_iter().find(|kind| kind.eq_ignore_ascii_case(written))
 }
 
 /// Returns a Boolean without quotes. Seata ignores any other value.
@@ -230,7 +247,7 @@ impl Parser<'_> {
         let (node, subject) = (&entry.value, format!("the state {}", quoted(&entry.key)));
         let kind = node.require("Type", &subject)?;
         let is_async = flag(node, "IsAsync") == Some(true);
-        let (body, keys): (_, &[&str]) = match kind.name("`Type`")? {
+        let (body, keys): (_, &[&str]) = match state_type(node).unwrap_or(kind.name("`Type`")?) {
             "ServiceTask" if is_async => (self.task(entry, TaskType::Async)?, TASK_KEYS),
             "ServiceTask" | "CompensateSubMachine" => {
                 (self.task(entry, TaskType::Service)?, TASK_KEYS)
@@ -242,8 +259,7 @@ impl Parser<'_> {
             "Succeed" => (Body::Succeed, &["Type"]),
             "Fail" => (Body::Fail, &["Type", "ErrorCode", "Message"]),
             other => {
-                let types = "`ServiceTask`, `ScriptTask`, `SubStateMachine`, `CompensateSubMachine`, `Choice`, \
-                             `CompensationTrigger`, `Succeed` and `Fail`";
+                let types = listed(&TYPES.map(quoted), "and");
                 return Err(kind.error(format!(
                     "the state type {} is not supported; the types are {types}",
                     quoted(other)

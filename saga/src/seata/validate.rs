@@ -2,7 +2,7 @@
 
 use super::{
     Chart, inputs,
-    parse::{field, items},
+    parse::{field, items, state_type},
 };
 use crate::{
     Error,
@@ -73,7 +73,7 @@ fn check_call(entry: &Entry, root: &Node) -> Result<(), Error> {
     let (state, name) = (&entry.value, quoted(&entry.key));
     // Another `ServiceType` has an invoker of the user's own, which may need other keys.
     let is_bean = field(state, "ServiceType").is_none_or(|it| it.as_str() == Some("SpringBean"));
-    let required: &[&str] = match state.str("Type").unwrap_or_default() {
+    let required: &[&str] = match state_type(state).unwrap_or_default() {
         "ServiceTask" if is_bean => &["ServiceName", "ServiceMethod"],
         "ScriptTask" => &["ScriptContent"],
         "SubStateMachine" => &["StateMachineName"],

@@ -7,6 +7,7 @@ use crate::{
     edit::{Case, Change},
     encoding::source_name,
     seata::failures::{EXCEPTION, RUNTIME, THROWABLE, is_transport},
+    seata::parse::state_type,
     yaml::{
         Entry, Node,
         tree::{list, literal, map, string},
@@ -75,7 +76,7 @@ pub(crate) fn edit(root: &mut Node, case: &Case<'_>) -> Option<Change> {
 }
 
 fn of_type<'a>(states: &'a Node, kind: &'a str) -> impl Iterator<Item = &'a Entry> {
-    states.entries().iter().filter(move |entry| entry.value.str("Type") == Some(kind))
+    states.entries().iter().filter(move |entry| state_type(&entry.value) == Some(kind))
 }
 
 /// Returns `stem`, with a number if a mapping has that key.
