@@ -22,9 +22,9 @@ const UNCLEAR_ROLLBACK: &str = "StartAt: BookRoom
 States:
   BookRoom: { Type: Task, Resource: '${Rooms}', Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: Failed }], Next: ChargeGuest }
   ChargeGuest: { Type: Task, Resource: '${Cards}', Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: Tidy }], Next: IssueKey }
-  IssueKey: { Type: Task, Resource: '...', Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: Sweep }], End: true }
-  Tidy: { Type: Task, Resource: '...', Next: Failed }
-  Sweep: { Type: Task, Resource: '...', Next: Failed }
+  IssueKey: { Type: Task, Resource: '${X}', Catch: [{ ErrorEquals: [States.ALL], ResultPath: null, Next: Sweep }], End: true }
+  Tidy: { Type: Task, Resource: '${Y}', Next: Failed }
+  Sweep: { Type: Task, Resource: '${Z}', Next: Failed }
   Failed: { Type: Fail }
 ";
 
