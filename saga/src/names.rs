@@ -7,7 +7,9 @@ mod arguments;
 mod effect;
 mod opposites;
 
-pub(crate) use arguments::{is_direction_name, is_key_name, is_place_name};
+pub(crate) use arguments::{
+    is_direction_name, is_key_name, is_place_name, is_reason, may_be_place,
+};
 
 const NOTIFY: &str = "notify notifying notification notifier alert inform";
 const SEND: &str = "send sending publish";
@@ -144,11 +146,6 @@ impl Name {
 
     pub(crate) fn has(&self, list: &str) -> bool {
         self.words.iter().any(|word| is_in(list, word))
-    }
-
-    /// Returns whether the last word is in a list.
-    pub(crate) fn ends_in(&self, list: &str) -> bool {
-        self.words.last().is_some_and(|word| is_in(list, word))
     }
 
     fn verb_in(&self, list: &str) -> bool {

@@ -26,6 +26,7 @@ fn a_guarded_fallback_passes() {
         let report = check(&source(&format!("fallback-{name}.json")));
         assert_eq!(report.verdict, Verdict::Passed, "{name}: {}", report.summary);
         assert!(report.bounds.iter().any(|it| it.contains("only a failure reaches")), "{name}");
+        assert!(report.bounds.iter().any(|it| it.contains("after a fallback")), "{name}");
     }
 }
 
@@ -88,6 +89,66 @@ fn a_doubtful_value_is_a_caveat_that_can_be_accepted() {
             "{name}"
         );
     }
+}
+
+/// Returns a Seata saga with this `Input` of a step and of its compensation.
+fn passing(step: &str, undo: &str) -> String {
+    source("swapped-ids.seata.json")
+        .replace(r#""$.[orderId]", "$.[customerId]""#, step)
+        .replace(r#""$.[customerId]", "$.[orderId]""#, undo)
+}
+
+#[test]
+fn a_constant_without_a_name_is_compared_if_it_may_be_a_place() {
+    for (step, undo, differs) in [
+        (r#""north""#, r#""south""#, true),
+        (r#""north""#, r#""$.[orderId]""#, true),
+        (r#""$.[warehouse]""#, r#""south""#, true),
+        (r#""north""#, r#""north""#, false),
+        (r#""north", "south""#, r#""south", "north""#, false),
+        (r#""PENDING""#, r#""CANCELLED""#, false),
+        (r#""$.[accountId]""#, r#""The payment failed""#, false),
+        ("1, true", "-1, false", false),
+    ] {
+        let [step, undo] = [step, undo].map(|rest| format!(r#""$.[orderId]", {rest}"#));
+        let caveats = check(&passing(&step, &undo)).caveats;
+        assert_eq!(caveats.iter().any(|it| it.kind == CaveatKind::OtherValue), differs, "{undo}");
+    }
+}
+
+#[test]
+fn an_acceptance_covers_no_other_doubt_about_its_read() {
+    let source = passing(r#""$.[orderId]""#, r#""$.[userId]""#);
+    let report = check(&source);
+    let input = report.caveats.into_iter().find(|it| it.kind == CaveatKind::RollbackInput);
+    let mut acceptance = input.unwrap().acceptance.unwrap();
+    acceptance.reason = "Every caller passes it".into();
+    let mut saved = Assumptions::default();
+    saved.accept(&report.name, acceptance);
+
+    let report = review(&source, &saved, Settings::default()).unwrap().machines.remove(0);
+    let open: Vec<_> = report.caveats.iter().map(|it| it.kind).collect();
+    assert_eq!((report.verdict, open), (Verdict::Inconclusive, vec![CaveatKind::OtherValue]));
+}
+
+#[test]
+fn the_type_of_a_seata_state_may_have_any_case() {
+    let lower = |name: &str| {
+        let kinds = ["ServiceTask", "CompensationTrigger", "Choice", "Succeed", "Fail"];
+        kinds.into_iter().fold(source(name), |text, kind| {
+            let field = format!(r#""Type": "{kind}""#);
+            text.replace(&field, &field.replace(kind, &kind.to_lowercase()))
+        })
+    };
+    assert_eq!(check(&lower("fallback-choice.seata.json")).verdict, Verdict::Passed);
+    assert!(error(&lower("no-service-method.seata.json")).contains("without `ServiceMethod`"));
+
+    // The fix reuses the trigger.
+    let broken = lower("fallback-no-catch.seata.json");
+    let (saved, settings) = (Assumptions::default(), Settings::default());
+    let checker = Checker::new(&broken, &saved, settings).unwrap();
+    let fixed = fix_all(&broken, &saved, settings, checker).unwrap().source;
+    assert!(fixed != broken && !fixed.contains("CompensationTrigger"), "{fixed}");
 }
 
 #[test]

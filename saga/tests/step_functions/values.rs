@@ -18,6 +18,10 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
     for (step, undo, differs) in [
         (json!({ "warehouse": "north" }), json!({ "warehouse": "south" }), true),
         (json!({ "orderId.$": "$.a" }), json!({ "orderId": "a" }), true),
+        (json!({ "bookingRef": "a" }), json!({ "bookingRef": "b" }), true),
+        (json!({ "warehouseCode": "a" }), json!({ "warehouseCode": "b" }), true),
+        (json!({ "warehouseStatus": "a" }), json!({ "warehouseStatus": "b" }), false),
+        (json!({ "attemptNumber": 1 }), json!({ "attemptNumber": 2 }), false),
         (key("Item", "$.a"), key("Key", "$.b"), true),
         (ids("$.a", "$.b"), ids("$.b", "$.a"), true),
         (transfer("$.a", "$.b"), transfer("$.c", "$.a"), true),

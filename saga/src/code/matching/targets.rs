@@ -12,13 +12,8 @@ use crate::{
     Caution, CautionKind,
     code::recording::Intent,
     error::quoted,
-    names::{is_direction_name, is_key_name, is_place_name},
+    names::{is_direction_name, is_key_name, is_place_name, is_reason, may_be_place},
 };
-
-/// Returns whether a text is a URL or its path, which names the operation and so always differs.
-fn is_url(text: &str) -> bool {
-    text.starts_with('/') || text.contains("://")
-}
 
 impl<'a> Comparison<'a, '_> {
     /// Returns a caution for each id or place in which the call and its request disagree.
@@ -37,15 +32,20 @@ impl<'a> Comparison<'a, '_> {
                 values.overlap(&Set::from([part.value]), &sent.ids)
                     || values.overlap(&named(sent, part.name), &given.ids)
             };
+            let text = values.text(part.value).unwrap_or_default();
+            values.spend(text.len());
             if is_position(part.name) {
                 // An argument without a name may be a place, and the calls may order theirs freely.
+                // One that names the call has selected it.
                 let mut both = named(sent, part.name).into_iter().chain([part.value]);
-                !both.any(|value| values.is_number(value) || values.text(value).is_some_and(is_url))
+                both.all(|value| values.text(value).is_none_or(may_be_place))
+                    && text != self.declared.name
                     && !is_moved()
             } else if is_direction_name(part.name) {
-                !sent.ids.contains(&part.value)
+                !sent.ids.contains(&part.value) && !is_reason(text)
             } else {
-                is_place_name(part.name)
+                // A part has no path, so a bare `id` may belong to anything.
+                is_place_name(part.name) && part.name != "id"
             }
         };
         let results = values.ids(request.outputs());

@@ -6,7 +6,8 @@ use super::{
     value::{Key, Shape, Source, Value},
 };
 use crate::{
-    arguments::{Argument, identifies},
+    arguments::Argument,
+    names::is_place_name,
     step_functions::{canonical, types::Type},
     yaml::Node,
 };
@@ -121,7 +122,7 @@ impl Evaluator {
 
         // DynamoDB wraps each value in the name of its type.
         let is_wrapper = |key: &str| ["S", "N"].contains(&key) || key.starts_with('[');
-        let name = path.iter().rfind(|key| !is_wrapper(key)).filter(|name| identifies(name));
+        let name = path.iter().rfind(|key| !is_wrapper(key)).filter(|name| is_place_name(name));
         let Some(name) = name.filter(|_| value.exists() != Some(false)) else { return };
         let argument = Argument {
             path: path.to_vec(),

@@ -18,6 +18,7 @@ REPEATS = "accepted=[finding('repeated-request', reserve, reason='The items are 
 BODY = """
 def debit(wallet, amount, key=None): ...
 def credit(wallet, amount, key=None): ...
+def send(*args, **options) -> None: ...
 def checkout(key):
     held = paid = None; done = []; order = {"items": ["a", "b"]}
     try:
@@ -83,6 +84,20 @@ class Matching(unittest.TestCase):
             "release({'order_id': key + ':undo'})": r"^\['caution other-value'\]$",
             "release({'order_id': 'ann'})": "gets another id",
         })
+
+    def test_only_ids_and_places_must_agree(self):
+        select = "where(send, lambda action, *_, **__: action == {0!r}, name={0!r})"
+        step, undo = select.format("hold"), select.format("free")
+        options = f"steps={{{step}: (undo := {undo})}}, errors={{undo: []}}"
+        for given, cases in {
+            "'north'": {"'north'": "pass", "'south'": "other-value", "'south wing'": "other-value"},
+            "'PENDING'": {"'CANCELLED'": "pass", "f'order {key} timed out'": "pass", "'payment_failed'": "pass"},
+            "to='paid'": {"to='refunded'": "pass", "to='bob'": "other-value"},
+            "seat='a'": {"seat='b'": "other-value"},
+            "account_status='on'": {"account_status='off'": "pass"},
+        }.items():
+            rollbacks = {f"send('free', key, {it})": expected for it, expected in cases.items()}
+            self.expect(f"send('hold', key, {given})", options, rollbacks)
 
     def test_the_key_of_another_attempt_is_a_gap(self):
         self.expect("reserve(key, 'try-1')", ITEMS, {
