@@ -37,6 +37,8 @@ pub enum CautionKind {
     RepeatedRequest,
     /// A request counts in place of a failed one, from which it differs in more than a key.
     OtherPurpose,
+    /// A step runs only after an optional one has failed, and both can stay in effect.
+    UndeclaredFallback,
     /// After a handover, the function returns a result that no successful run has.
     SpecialResult,
     /// A handler makes a further request of a step, and both stay in effect.

@@ -296,6 +296,8 @@ fn false_success(workflow: &Workflow, finding: &Finding) -> String {
             attempts.iter().skip_while(|it| !workflow.opposites(step).contains(it.task));
         later.any(|it| it.task == step && it.failure.is_none())
     };
+    let is_fallback =
+        |it: &&Attempt| it.failure.is_none() && workflow.fallbacks().contains(it.task);
 
     if finding.missing.iter().any(is_repeated_after_undo) {
         format!(
@@ -307,6 +309,11 @@ fn false_success(workflow: &Workflow, finding: &Finding) -> String {
         )
     } else if finding.run.outcome(workflow).is_handed_over {
         "Report a failure after the alert. If the result already does, declare `succeeded`".into()
+    } else if let Some(fallback) = attempts.iter().find(is_fallback) {
+        format!(
+            "If {} takes the place of {missing}, declare that in `fallbacks`. Otherwise roll back and report a failure",
+            declared_name(workflow, fallback.task)
+        )
     } else {
         format!(
             "Roll back and report a failure. If the function already reports it in its result, declare `succeeded`. \

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use coordinator_workflow::{TaskId, TaskSet};
 
 use super::{
-    recording::{Recording, Role, To},
+    recording::{End, Recording, Role, To},
     tree::{Edge, Event, Node, Tree},
 };
 use crate::{Caution, CautionKind, error::quoted, words::listed};
@@ -21,6 +21,8 @@ struct Past {
     withdrawn: TaskSet,
     /// The requests whose compensation has succeeded since they were made.
     undone: TaskSet,
+    /// The requests that have failed.
+    failed: TaskSet,
 }
 
 /// The requests that may stay applied if a run continues without faults.
@@ -57,8 +59,9 @@ pub(super) fn all(recording: &Recording, tree: &Tree<'_>) -> Vec<Caution> {
             .all(|own| (own.kind, &own.tasks) != (caution.kind, &caution.tasks))
     };
     let doubled = runs.unmeasured().into_iter().map(|(line, step)| doubled(line, step));
+    let fallbacks = runs.undeclared_fallbacks().into_iter().map(undeclared_fallback);
 
-    let found = reuses.chain(repeats).chain(alerts).chain(doubled.filter(is_new));
+    let found = reuses.chain(repeats).chain(alerts).chain(doubled.filter(is_new)).chain(fallbacks);
     recording.cautions.iter().cloned().chain(found).collect()
 }
 
@@ -69,6 +72,15 @@ fn doubled(line: u32, step: &str) -> Caution {
     );
     Caution::new(CautionKind::RepeatedRequest, line, &message, "Send the request once")
         .about([step])
+}
+
+fn undeclared_fallback(((line, fallback), step): ((u32, &str), &str)) -> Caution {
+    let (name, failed) = (quoted(fallback), quoted(step));
+    let message = format!(
+        "{name} runs only after a failure, such as that of {failed}, and both can stay applied"
+    );
+    let fix = format!("If {name} takes the place of {failed}, declare that in `fallbacks`");
+    Caution::new(CautionKind::UndeclaredFallback, line, &message, &fix).about([step, fallback])
 }
 
 fn reuse(line: u32, step: &str) -> Caution {
@@ -133,7 +145,11 @@ impl<'a> Runs<'a> {
                     }
                     _ => past.undone,
                 };
-                pasts[child] = Past { parent: Some(index), applied, undone, ..past };
+                let failed = match edge.event {
+                    Event::Failure(task, _) => past.failed | TaskSet::one(task),
+                    _ => past.failed,
+                };
+                pasts[child] = Past { parent: Some(index), applied, undone, failed, ..past };
             }
         }
         Self { tree, pasts, links }
@@ -168,6 +184,34 @@ impl<'a> Runs<'a> {
             calls.extend(tasks.iter().filter_map(|task| self.call(index, task)));
         }
         calls
+    }
+
+    /// Returns the calls of steps that only a failure reaches, each with an optional step that has
+    /// failed, and that a successful run may leave applied beside it.
+    fn undeclared_fallbacks(&self) -> BTreeSet<((u32, &'a str), &'a str)> {
+        let step =
+            |task: TaskId| self.tree.tasks.get(task).declared.filter(|it| it.role == Role::Step);
+        let faultless = self.tree.nodes.iter().filter(|node| !node.has_fault);
+        let called = faultless.fold(TaskSet::EMPTY, |all, node| all | node.called);
+        let usual: BTreeSet<&str> = called.iter().filter_map(step).map(|it| &*it.name).collect();
+        let is_fallback = |task: &TaskId| step(*task).is_some_and(|it| !usual.contains(&*it.name));
+
+        let mut found = BTreeSet::new();
+        for (index, (node, past)) in self.tree.nodes.iter().zip(&self.pasts).enumerate() {
+            if !matches!(node.end, Some(End::Succeeded {})) {
+                continue;
+            }
+            let failed = (past.applied & past.failed).iter().filter_map(step);
+            for failed in failed.filter(|it| it.optional) {
+                let is_other = |(_, name): &(u32, &str)| {
+                    *name != failed.name && failed.fallback.as_deref() != Some(name)
+                };
+                let calls =
+                    node.held.iter().filter(is_fallback).filter_map(|it| self.call(index, it));
+                found.extend(calls.filter(is_other).map(|call| (call, &*failed.name)));
+            }
+        }
+        found
     }
 
     /// Returns the calls of compensations whose request is already undone, unless the user has

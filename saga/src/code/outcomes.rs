@@ -35,9 +35,7 @@ pub(super) fn gaps(recording: &Recording) -> Vec<Error> {
         let message = match option {
             Missing::Results => format!("nothing was run, because `results` lacks {calls}"),
             Missing::Refusals => {
-                format!(
-                    "one result does not show how a call is refused, and `refusals` lacks {calls}"
-                )
+                format!("results do not show how a call is refused, and `refusals` lacks {calls}")
             }
         };
         (!names.is_empty()).then(|| Error::new(recording.line, 0, message))
@@ -48,16 +46,19 @@ pub(super) fn gaps(recording: &Recording) -> Vec<Error> {
 /// Returns the options that close the [`gaps`], with blanks that cannot run.
 pub(super) fn snippet(recording: &Recording) -> Option<Snippet> {
     let kit = recording.kit;
-    let (nothing, new_id, one_of, no) = match kit {
-        Kit::JavaScript => ("undefined", "newId", "oneOf", "false"),
-        Kit::Python | Kit::Temporal => ("None", "new_id", "one_of", "False"),
+    let (nothing, new_id, one_of, no_effect) = match kit {
+        Kit::JavaScript => ("undefined", "newId", "oneOf", "noEffect"),
+        Kit::Python | Kit::Temporal => ("None", "new_id", "one_of", "no_effect"),
     };
+    let failures = "a list of the call's failures that have no effect, which are errors or `returns(value)`, or `[]`";
     let results = format!(
-        "what the call returns: `{nothing}`, `{new_id}`, a value, or `{one_of}(a, b)` with the successful one first"
+        "what the call returns when it succeeds: `{nothing}`, `{new_id}`, a value, or `{one_of}(a, b)`. Import these \
+         helpers from the kit. A call with an effect that returns a value also needs an entry in `refusals`: \
+         {failures}. Declare the function's other calls too, in `handovers` if they alert a person or else in \
+         `{no_effect}`, each with its result. Declare `succeeded` if the function's own result can report a failure"
     );
     let refusals = format!(
-        "a list of the call's failures that have no effect: errors, or results such as `returns({no})`. \
-         `[]` says that it has none"
+        "{failures}. Every value in `results` counts as applied, so move any that reports a failure"
     );
 
     let mut instruction =

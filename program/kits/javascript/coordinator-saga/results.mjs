@@ -31,12 +31,16 @@ const isId = (value, depth = MAX_DEPTH) =>
     Object.keys(value).length > 0 &&
     Object.values(value).every((part) => isId(part, depth - 1)));
 
-/** Returns whether the results of a call are one example of something that can differ, such as a status. @param {unknown[]} results */
-export function isSample(results) {
-  const [first] = results;
-  const isSingle = results.every((it) => it === first || (isPlain(it) && literal(it) === literal(first)));
-  return isSingle && first !== undefined && first !== null && !isId(first);
-}
+/** Returns whether a result is more than nothing or ids, and so can report a failure. @param {unknown} result */
+export const hasContent = (result) => result !== undefined && result !== null && !isId(result);
+
+/** Returns whether two results are certainly equal. @param {any} one @param {any} other @returns {boolean} */
+export const isSameResult = (one, other, depth = MAX_DEPTH) =>
+  one === other ||
+  (depth > 0 &&
+    isPlain(one) &&
+    isPlain(other) &&
+    Object.keys({ ...one, ...other }).every((key) => isSameResult(one[key], other[key], depth - 1)));
 
 /** Returns a value much as it is written in code. @param {any} value @returns {string} */
 function literal(value, depth = MAX_DEPTH) {

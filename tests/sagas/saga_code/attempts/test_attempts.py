@@ -142,6 +142,14 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (INCONCLUSIVE, "skipped for one result", [('"try-1", "try-2"', '"visa", "amex"'), ("key", "card")]),
         (PASS, "", [('"visa", "amex"', '"visa",')]),
     ],
+    "both-carriers.py": [
+        (DEFECT, "`fallbacks`", []),
+        (INCONCLUSIVE, "undeclared-fallback", [declare("optional=[book_air]")]),
+        (DEFECT, "book_air", [("optional=[book_air]", "fallbacks={book_air: book_rail}")]),
+        (PASS, "", [("        try:\n            book_rail",
+                     "        cancel(order_id, cancel_air)\n        try:\n            book_rail"),
+                    ("cancel_air, cancel_rail)", "cancel_rail)")]),
+    ],
     # No check can know of a status that neither the code nor the declaration names.
     "omitted-status.py": [
         (PASS, "'declined'", []),
@@ -182,6 +190,22 @@ class Attempts(unittest.TestCase):
                     (machine,) = json.loads(done.stdout)["machines"]
                     self.assertEqual(done.returncode, status, [machine[key] for key in ("summary", "gaps", "cautions")])
                     self.assertIn(text, str([machine[key] for key in REASONS[status]]))
+
+    def test_a_refusal_among_the_results_does_not_pass(self) -> None:
+        for name, helper, results, refusals in [
+            ("ignored-boolean.py", ("import Saga", "import one_of, returns, Saga"),
+             declare("results={reserve: one_of(True, False)}"), declare("refusals={reserve: [returns(False)]}")),
+            ("other-file.mjs", ("{ Saga }", "{ Saga, oneOf, returns }"),
+             declare_js(f"results: {{ {NOTHING}, charge: oneOf({{ decision: 'approved' }}, false) }}"),
+             declare_js("refusals: { charge: [returns(false)] }")),
+        ]:
+            with self.subTest(name):
+                asked = self.check(name, [helper, results])
+                self.assertIn(": REFUSALS", asked.stdout)
+                self.assertNotEqual(asked.returncode, PASS)
+
+                contradicted = self.check(name, [refusals])
+                self.assertIn("both a result and a refusal", contradicted.stderr)
 
     def test_the_blocks_in_the_terminal_can_be_pasted(self) -> None:
         for name, start, answers in [

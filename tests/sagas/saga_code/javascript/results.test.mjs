@@ -30,7 +30,8 @@ test('nothing runs until every call has a result, and one recording lists all th
 for (const [result, text, isSample] of [
   ['null', 'null', false],
   ['{ data: { id: newId } }', '{ data: { id: newId } }', false],
-  ['oneOf(true, false)', 'true,false', false],
+  ['oneOf(true, false)', 'true,false', true],
+  ['oneOf(newId, null)', 'newId,null', true],
   ['true', 'true', true],
   ['[]', '[]', true],
   ['{ id: newId, error: null }', '{ id: newId, error: null }', true],

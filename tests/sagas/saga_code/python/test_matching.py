@@ -198,7 +198,7 @@ class Matching(unittest.TestCase):
     def test_doubt_about_a_further_request_after_another_result(self):
         for call, test in (("charge", "charge(it)"), ("status", "(charge(it), status(it))[1]")):
             options = f"{ALERTS}, results={{{call}: one_of('paid', 'pending')}}"
-            options += ", no_effect=[status]" * (call == "status")
+            options += ", no_effect=[status]" if call == "status" else ", refusals={charge: []}"
             forward = f"for it in 'ab':\n if {test} == 'paid': "
             self.expect(forward + "break", options, {"ticket(key)": "may apply twice"})
             self.expect(forward + "continue", options, {"ticket(key)": "pass"})

@@ -59,13 +59,14 @@ class Results(unittest.TestCase):
             self.assertEqual((step.get("missing"), step["results"]), (None, ["None"]))
             self.assertEqual(follow(recording, "Bank.pay", "Bank.pay")["end"]["kind"], "succeeded")
 
-    def test_one_sample_needs_refusals(self):
-        enough = "None", "new_id", "{'id': new_id}", "Receipt(new_id)", "one_of('paid', 'held')"
-        single = "True", "'paid'", "{}", "{'id': new_id, 'error': None}", "lambda *_: 1", "one_of(1)", "one_of(1, 1)"
-        for result in enough + single:
+    def test_samples_need_refusals(self):
+        enough = "None", "new_id", "{'id': new_id}", "Receipt(new_id)"
+        samples = "True", "'paid'", "{}", "{'id': new_id, 'error': None}", "lambda *_: 1", "one_of(1)", "one_of(1, 1)"
+        samples += "one_of('paid', 'held')", "one_of(new_id, None)"
+        for result in enough + samples:
             with self.subTest(result):
                 options = f"results={{Bank.pay: {result}}}, errors={{Bank.pay: [OSError]}}"
-                self.assertEqual(self.declared(options)[1].get("missing"), ["refusals"] if result in single else None)
+                self.assertEqual(self.declared(options)[1].get("missing"), ["refusals"] if result in samples else None)
                 self.assertNotIn("missing", self.declared(options + ", refusals={Bank.pay: []}")[1])
 
     def test_each_request_gets_a_new_id(self):
