@@ -15,8 +15,15 @@ use crate::{kits, python};
 
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
 const SUITES: &str = "tests/sagas/saga_code";
-/// The files that check mutants, which the gate leaves out.
-const LONG: [&str; 2] = ["test_verdicts.py", "mutation.test.mjs"];
+/// The files that check mutants or large tables of sagas, which the gate leaves out.
+const LONG: [&str; 6] = [
+    "test_advice.py",
+    "test_effects.py",
+    "test_matching.py",
+    "test_verdicts.py",
+    "matching.test.mjs",
+    "mutation.test.mjs",
+];
 
 pub(super) fn gate(environment: &Environment) -> Result<()> {
     run(environment, &LONG)
