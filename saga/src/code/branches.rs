@@ -25,8 +25,12 @@ const fn describe(side: Side) -> (&'static str, &'static str, &'static str) {
     const DECLARE: &str = "Declare the argument, result or error that leads there, or accept it";
     const MOVE: &str = "Make the decision in a declared call with `one_of` results, or accept it";
     match side {
-        Side::True => ("never true", "No run takes a branch on this line", DECLARE),
-        Side::False => ("never false", "No run skips a branch on this line", DECLARE),
+        Side::True => {
+            ("never true", "No run reaches the code that a test on this line guards", DECLARE)
+        }
+        Side::False => {
+            ("never false", "No run skips the code that a test on this line guards", DECLARE)
+        }
         Side::Handler => ("never entered", "No run enters this handler", DECLARE),
         Side::Clock => {
             ("reads the clock", "The outcome may depend on the time that this line reads", MOVE)

@@ -1,6 +1,6 @@
 //! Describes the cases that a recording covers, and those that it does not.
 
-use super::recording::Recording;
+use super::{outcomes::has_run, recording::Recording};
 use crate::{
     error::{printable, quoted},
     words::listed,
@@ -16,7 +16,7 @@ pub(super) fn all(recording: &Recording) -> Vec<String> {
     } else {
         "The function was run, and so was every call in it that is not declared. Only the declared calls were made to fail"
     };
-    notes.push(calls.into());
+    notes.extend(has_run(recording).then(|| calls.into()));
     notes
 }
 

@@ -53,7 +53,7 @@ pub(super) fn snippet(recording: &Recording) -> Option<Snippet> {
     let failures = "a list of the call's failures that have no effect, which are errors or `returns(value)`, or `[]`";
     let results = format!(
         "what the call returns when it succeeds: `{nothing}`, `{new_id}`, a value, or `{one_of}(a, b)`. Import these \
-         helpers from the kit. A call with an effect that returns a value also needs an entry in `refusals`: \
+         helpers from the kit. A call with an effect that returns more than ids also needs `refusals`: \
          {failures}. Declare the function's other calls too, in `handovers` if they alert a person or else in \
          `{no_effect}`, each with its result. Declare `succeeded` if the function's own result can report a failure"
     );
