@@ -1,84 +1,38 @@
 // Records the links, files and storage that a released site writes. Usage: node site.mjs DIST FIXTURES
 // The steps use the controls of the newest release, so extend them for each kind of data that it adds. Run files.mjs first.
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Buffer } from 'node:buffer';
-import { createHash } from 'node:crypto';
-import process from 'node:process';
 import { inflateRawSync } from 'node:zlib';
-import { launch } from '../../e2e/harness/browser.mjs';
 import { searchInLab } from '../../e2e/harness/check.mjs';
 import { setSource, source } from '../../e2e/harness/editor.mjs';
-import { sharedLink } from '../../e2e/harness/header.mjs';
 import { block, live, predict } from '../../e2e/harness/learn.mjs';
-import { PATIENCE_MS, setTimeLimits } from '../../e2e/harness/patience.mjs';
 import { addressAfter, button, choose, faultButton, fragment, link, seek, showPanel } from '../../e2e/harness/play.mjs';
-import { STILL, check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
-import { DEFECTS, PASSED, SAGA, findings, pick, verdict } from '../../e2e/harness/saga.mjs';
-import { serve } from '../../e2e/harness/server.mjs';
+import { check, download, file, run, showsSource } from '../../e2e/harness/programs.mjs';
 import { exercises } from '../exercises.mjs';
 import { paneRun } from '../panes.mjs';
 import { releasesWith } from '../releases.mjs';
+import { acceptances, cautions, caveats, omittedCaveats, saga, typing } from './sagas.mjs';
+import {
+  beside,
+  browser,
+  comparisons,
+  dist,
+  fixtures,
+  linkedSources,
+  links,
+  newContext,
+  open,
+  page,
+  read,
+  relative,
+  server,
+  share,
+  sources,
+  write,
+} from './visitor.mjs';
 
 const SCRIPT = 'cash = $100\nT1: r(cash for update) w(cash = cash - 80 if cash >= 80)\nT2: r(cash)\norder: T2 T1';
-
-const [dist, fixtures] = process.argv.slice(2).map((path) => resolve(path));
-const server = await serve(dist, '/');
-const browser = await launch();
-const page = await (await newContext()).newPage();
-/** @type {Record<string, string>} */
-const links = {};
-/**
- * The text that each URL of the Lab shows in its editor, so that tests need not know how it is stored.
- * @type {Record<string, string>}
- */
-const sources = {};
-/**
- * The text that each link to a source opens, by the name of the link.
- * @type {Record<string, string>}
- */
-const linkedSources = {};
-/**
- * Each side-by-side link, with the link in Play of the run that owns its faults.
- * @type {{ link: string, owner: string }[]}
- */
-const comparisons = [];
-
-/** Returns the text of a file that a release has stored. */
-const read = (/** @type {string} */ name) => releasesWith(name)[0].read(name);
-const beside = (/** @type {string} */ path) => readFileSync(new URL(path, import.meta.url), 'utf8');
-const input = (/** @type {string} */ name) => file(name, beside(`inputs/${name}`));
-const fixture = (/** @type {string} */ path) => file(basename(path), read(path));
-const relative = (/** @type {string} */ url) => url.replace(server.url, '');
-const share = async (/** @type {string} */ name) => (links[name] = relative(await sharedLink(page)));
-
-/** Returns a new profile of the browser. */
-async function newContext() {
-  const context = await browser.newContext({ ...STILL, reducedMotion: 'reduce' });
-  context.setDefaultTimeout(PATIENCE_MS);
-  await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'serviceWorker'));
-  await context.addInitScript(setTimeLimits, { record: 600 });
-  return context;
-}
-
-/** @param {string} path */
-async function open(path) {
-  await page.goto('about:blank');
-  await page.goto(server.url + path);
-  await page.waitForLoadState('networkidle');
-}
-
-/**
- * Replaces the text in the editor, and waits until it is saved.
- * @param {string} path The URL that opens the text again.
- * @param {string} text A text that ends with a unique line.
- */
-async function write(path, text) {
-  await setSource(page, text);
-  const isSaved = (/** @type {string} */ line) => Object.values(localStorage).some((value) => value.includes(line));
-  await page.waitForFunction(isSaved, text.trimEnd().split('\n').at(-1) ?? '');
-  sources[path] = text;
-}
 
 /** Shares a source without a run in each language. Leaves the setups of a protocol's and a program's check. */
 async function sourceLinks() {
@@ -220,62 +174,6 @@ async function details() {
   await page.waitForFunction(() => localStorage.getItem('coordinator-learn-details'));
 }
 
-/** Shares a finding in code and an open question. Leaves the code and a definition with answers as earlier versions. */
-async function saga() {
-  await open(SAGA);
-  await pick(page, input('defect.mjs'));
-  await verdict(page, DEFECTS);
-  await share('code');
-
-  await pick(page, fixture('sagas/open.asl.json'));
-  await verdict(page, 'The verdict depends on 2 questions');
-  await share('questions');
-  const answer = (/** @type {string} */ name) =>
-    button(page.getByRole('group', { name: 'Question' }).first(), name).click();
-  await answer('No');
-  await verdict(page, 'The verdict depends on 1 question');
-  await answer('Yes');
-  await verdict(page, DEFECTS);
-  await button(page, 'What was checked').click();
-  await page.getByLabel('Failing compensations').selectOption('2');
-  await page.getByLabel(/^Strict/).check();
-  await page.getByLabel(/^Outage/).uncheck();
-  await page.waitForFunction(() => localStorage.getItem('coordinator-saga')?.includes('"outage":false'));
-  await page.locator('.is-stale').first().waitFor({ state: 'detached' });
-  await share('saga');
-}
-
-/**
- * Accepts the selected defect or caveat, which must be the only one.
- * @param {string} reason
- * @param {string} headline The verdict that follows.
- */
-async function accept(reason, headline = 'This saga has 1 accepted defect') {
-  await button(page, 'Accept this risk…').click();
-  await page.getByLabel('Why is this risk acceptable?').fill(reason);
-  await button(page, 'Accept').click();
-  await verdict(page, headline);
-}
-
-/** Shares an accepted defect of a definition, and leaves that definition open. */
-async function acceptances() {
-  await open(SAGA);
-  await button(page, 'What was checked').click();
-  // The settings that `saga` leaves would find further defects.
-  await page.getByLabel('Failing compensations').selectOption('1');
-  await page.getByLabel(/^Strict/).uncheck();
-  await page.getByLabel(/^Outage/).check();
-  await page.waitForFunction(() => !/"(strict|outage)"/.test(localStorage.getItem('coordinator-saga') ?? ''));
-
-  await open(SAGA);
-  await pick(page, fixture('sagas/invoice.asl.json'));
-  await showsSource(page, read('sagas/invoice.asl.json'));
-  await page.locator('.is-stale').first().waitFor({ state: 'detached' });
-  await accept('Finance voids invoices by hand', 'The verdict depends on 1 question');
-  await share('accepted');
-  sources[SAGA] = read('sagas/invoice.asl.json');
-}
-
 /** Leaves the user's design and their version of a pattern, each with a backup, and shares a broken rule. */
 async function designs() {
   for (const [path, id] of [
@@ -396,52 +294,6 @@ async function fastTrack() {
   await page.locator('html[data-live]').waitFor();
   await page.getByRole('region', { name: 'Next step' }).getByRole('link', { name: /^Next/ }).click();
   await page.waitForFunction(() => localStorage.getItem('coordinator-learn-path') === 'fast-track');
-}
-
-/** Shares a pass with cautions. */
-async function cautions() {
-  await open(SAGA);
-  await pick(page, input('cautions.mjs'));
-  await findings(page).getByRole('group', { name: 'Only you can check these' }).waitFor();
-  await share('cautions');
-}
-
-/** Shares a check whose link has room only for the number of its caveats. Clears the storage, which would hold the padding. */
-async function omittedCaveats() {
-  // Hashes do not compress, so these answers exceed the limit of an attachment.
-  const tasks = Array.from({ length: 500 }, (_, index) => createHash('sha256').update(String(index)).digest('hex'));
-  const answers = `version: 1\nanswers:\n  StateMachine:\n${tasks.map((task) => `    ${task} has an effect: no\n`).join('')}`;
-
-  await open(SAGA);
-  await pick(page, fixture('sagas/ticket.asl.json'), file('ticket.asl.json.assumptions.yaml', answers));
-  await verdict(page, /^The verdict depends on /);
-  await share('omittedCaveats');
-
-  await open('learn/index.html');
-  await page.evaluate(() => [localStorage, sessionStorage].forEach((storage) => storage.clear()));
-}
-
-/** Shares a check with caveats of several kinds. Leaves a definition with an accepted caveat as an earlier version. */
-async function caveats() {
-  const placeholder = page.getByRole('list', { name: 'Caveats' }).getByText('REPLACE_WITH_YOUR_TOPIC_ARN').first();
-  await open(SAGA);
-  // The stored definition also breaks the specification, which is an error.
-  await pick(page, file('caveats.asl.json', read('sagas/caveats.asl.json').replace(', "Output": {}', '')));
-  await placeholder.waitFor();
-  await share('caveats');
-
-  await pick(page, fixture('sagas/ticket.asl.json'));
-  await placeholder.waitFor({ state: 'detached' });
-  await accept('The API always sets it', PASSED);
-}
-
-/** Leaves text in the paste box. */
-async function typing() {
-  await open(SAGA);
-  await button(page, 'Files').click();
-  await button(page, 'Paste another definition').click();
-  await page.getByPlaceholder(/^Paste JSON/).fill('def unfinished(order):');
-  await page.waitForFunction(() => sessionStorage.getItem('coordinator-tab-memory-1')?.includes('def unfinished'));
 }
 
 /** Leaves each kind of mark on a challenge, and the challenges hidden. */
