@@ -46,7 +46,9 @@ ATTEMPTS: dict[str, list[Attempt]] = {
     "error-code.mjs": [
         (INCONCLUSIVE, "untried-branch", []),
         (DEFECT, "reserve", [declare_js(f"refusals: {{ charge: [{DECLINED}] }}")]),
-        (PASS, "", [("if (error.code === 'card_declined') throw new Error('Try another card');", "")]),
+        (PASS, "", [
+            ("if (error.code === 'card_declined') throw new Error('Try another card', { cause: error });", ""),
+        ]),
     ],
     "except-card-error.py": [
         (INCONCLUSIVE, "never entered", []),

@@ -1,9 +1,9 @@
 // It reserves in the northern warehouse, and releases in the southern one.
 import { Saga } from './coordinator-saga.mjs';
 
-async function reserve(orderId, warehouse) {}
-async function release(orderId, warehouse) {}
-async function alert(orderId) {}
+async function reserve() {}
+async function release() {}
+async function alert() {}
 
 async function checkout(orderId) {
   try {
