@@ -5,6 +5,7 @@ import { source } from '../harness/editor.mjs';
 import { eventually } from '../harness/patience.mjs';
 import { button, card } from '../harness/play.mjs';
 import { file, showsSource } from '../harness/programs.mjs';
+import { SAGA } from '../harness/saga.mjs';
 import { STILL, becomes, read, restoreStorage, shows, stored } from '../harness/stored-data.mjs';
 import { suite } from '../harness/suite.mjs';
 
@@ -72,6 +73,12 @@ suite('data saved by 0.2.0', (test) => {
       assert.equal(await stored(page, 'coordinator-imported'), local['coordinator-imported']);
       await page.goto(`${url}lab.html#/program/javascript`);
       await showsSetup(page);
+
+      await page.goto(url + SAGA);
+      const box = page.getByPlaceholder(/^Paste JSON/);
+      await becomes(() => box.inputValue(), 'def unfinished(order):');
+      await box.fill('');
+      await page.reload();
       await showsWork(page, url);
     },
     STILL,
