@@ -23,6 +23,8 @@ pub struct Design {
     pub(crate) assumed: Vec<Assumed>,
     /// The number of identical calls that a search lets be late at once.
     pub(crate) late_copies: usize,
+    /// The number of copies of one event that can be handled at once.
+    pub(crate) event_copies: usize,
     pub(crate) engine: &'static Engine,
 }
 
@@ -45,6 +47,16 @@ impl Design {
     /// Returns the handlers and jobs of all roles in source order.
     pub fn handlers(&self) -> &[Handler] {
         &self.handlers
+    }
+
+    /// Returns the number of copies of one event that can be handled at once.
+    pub fn event_copies(&self) -> usize {
+        self.event_copies
+    }
+
+    /// Sets that number, for a run that a weakening with more copies has found.
+    pub fn set_event_copies(&mut self, copies: usize) {
+        self.event_copies = copies;
     }
 
     /// Returns the rules in source order.

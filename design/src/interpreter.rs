@@ -74,6 +74,7 @@ pub struct Advance {
     pub stop: Stop,
     /// The line of the effect.
     pub line: u32,
+    /// The blocks that ran, and the [`Design::skip_of`] each that a test skipped.
     pub(crate) blocks: Vec<usize>,
     pub(crate) operations: usize,
 }
@@ -98,6 +99,13 @@ impl Design {
 
     pub(crate) fn next_op(&self, frame: &Frame) -> &Op {
         &self.handler_of(&frame.message).code[frame.next]
+    }
+
+    /// Returns the index that records that a test skipped the block which starts with `op`. Such
+    /// indices follow those of the blocks.
+    pub(crate) fn skip_of(&self, op: &Op) -> Option<usize> {
+        let OpKind::Block(index) = op.kind else { return None };
+        Some(self.blocks.len() + index)
     }
 
     /// Returns a message as it is shown, such as `PLACED(A)`.
@@ -171,11 +179,14 @@ impl Design {
         while let Some(mut path) = open.pop() {
             path.scope.operations = total;
             let (stop, line) = loop {
-                let op = &handler.code[path.next];
+                let at = path.next;
+                let op = &handler.code[at];
                 if !has_turn && needs_turn(&op.kind, handler, role) {
                     break (Stop::Pause, op.span.at.line);
                 } else if let Some(stop) = path.execute(op, &mut open)? {
                     break (stop, op.span.at.line);
+                } else if matches!(op.kind, OpKind::If { .. }) && path.next != at + 1 {
+                    path.blocks.extend(self.skip_of(&handler.code[at + 1]));
                 }
             };
             if found.len() + open.len() >= MAX_BRANCHES {

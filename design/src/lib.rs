@@ -35,7 +35,7 @@ pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Varia
 pub use compile::classes;
 pub use flow::{IdleAssumption, Vacuity, VacuityKind};
 pub use interpreter::{Advance, Frame, Message, Stop};
-pub use limit::{Halt, Limit};
+pub use limit::{COPIES, Halt, Limit};
 pub use moves::Origin;
 pub use patterns::{Bug, PATTERNS, Pattern, find_pattern, pattern_source};
 pub use report::{Cutoffs, Doubt, Note, Report, Ruling, Witness};

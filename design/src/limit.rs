@@ -5,8 +5,9 @@ use core::fmt;
 
 use coordinator_lab::{Diagnostic, Severity, Span};
 
-/// The number of copies of one event that can be handled at once.
-pub(crate) const COPIES: usize = 2;
+/// The number of copies of one event that can be handled at once, unless a weakening raises it.
+/// Links depend on it.
+pub const COPIES: usize = 2;
 /// The number of identical calls that can be late at once.
 pub(crate) const LATE_COPIES: usize = 2;
 pub(crate) const MAX_STATES: usize = 500_000;

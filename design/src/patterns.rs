@@ -113,8 +113,8 @@ pub static PATTERNS: &[Pattern] = &[
         "Both sagas start from an open order, so change its state as soon as one begins.",
         "Each saga starts only `when` the order is open. Give `state` another value in the `transaction` that \
          starts it.",
-        "Start one saga with `transaction { sagas += \"cancel\"; state = \"cancelling\" }`, and the other with \
-         `transaction { sagas += \"ship\"; state = \"shipping\" }`."
+        "End the transaction of “cancel” with `state = \"cancelling\"`, and that of “ship” with \
+         `state = \"shipping\"`."
     }, {
         "semantic-lock-released-on-timeout",
         "A shipped order could still be cancelled",

@@ -26,6 +26,11 @@ pub struct Report {
     pub notes: Vec<Note>,
     /// The bounds that cut off a run.
     pub cutoffs: Cutoffs,
+    /// The lines of the `if` and `when` tests that were never true or never false.
+    pub one_sided: Vec<u32>,
+    /// The distance between the lowest and the highest value of each number that is read, and
+    /// between the sizes of each such set, in total. It grows if a search reaches further values.
+    pub spread: u64,
 }
 
 /// Whether each bound of a search has cut off a run.
@@ -116,7 +121,8 @@ pub enum Note {
     NoEventually,
     /// The `every` jobs with these labels may repair what a bug leaves.
     Repairs(Vec<String>),
-    /// The jobs with these labels test their role's values atomically with their first step.
+    /// The jobs with these labels test their role's values atomically with their first step,
+    /// even in a weakened design.
     AtomicGuards(Vec<String>),
     /// The transaction at this line increments the number with this name, and uses it.
     Sequence(String, u32),

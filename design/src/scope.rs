@@ -176,19 +176,18 @@ impl Design {
 
     /// Returns the usual ways to pass by mistake that apply to this design.
     pub(crate) fn reminders(&self) -> Vec<Note> {
-        let labels = |test: fn(&Handler) -> bool| {
-            let handlers = self.handlers.iter().filter(|handler| test(handler));
-            let labels: Vec<_> = handlers.map(|handler| handler.name.clone()).collect();
-            (!labels.is_empty()).then_some(labels)
-        };
+        let unless_empty = |labels: Vec<String>| (!labels.is_empty()).then_some(labels);
 
         let mut notes = Vec::new();
         if self.demands_progress() {
-            notes.extend(labels(|job| job.trigger == Trigger::Every).map(Note::Repairs));
+            let jobs = self.handlers.iter().filter(|job| job.trigger == Trigger::Every);
+            notes.extend(
+                unless_empty(jobs.map(|job| job.name.clone()).collect()).map(Note::Repairs),
+            );
         } else {
             notes.push(Note::NoEventually);
         }
-        notes.extend(labels(has_atomic_guard).map(Note::AtomicGuards));
+        notes.extend(unless_empty(self.atomic_guards()).map(Note::AtomicGuards));
 
         for note in
             self.sequences().into_iter().chain(self.redeliveries()).chain(self.single_processes())
@@ -250,16 +249,6 @@ impl Design {
         }
         notes
     }
-}
-
-/// Returns whether a job tests its role's values in the same move as its first step. A call is not
-/// such a step.
-fn has_atomic_guard(job: &Handler) -> bool {
-    let is_variable = |kind: &ExprKind| matches!(kind, ExprKind::Variable(_));
-    let first =
-        job.code.iter().find(|op| !matches!(op.kind, OpKind::Block(_) | OpKind::Let { .. }));
-    job.ranges.iter().chain(&job.guard).any(|test| test.contains(&is_variable))
-        && !first.is_some_and(|op| matches!(op.kind, OpKind::Call { .. }))
 }
 
 /// Returns whether a transaction adds to a number, copies it, and writes another value.

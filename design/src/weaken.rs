@@ -3,11 +3,13 @@
 //!
 //! A weakened design is ordinary source with the same rules on the same lines. `syntax` finds the
 //! tokens of each statement, and `text` edits them. `jobs` lets jobs overlap or get lost. `mixed`
-//! separates `saved` from `memory` values, with the help of `guard` and `transaction`.
+//! separates `saved` from `memory` values, with the help of `guard` and `transaction`. `query`
+//! separates a guard from its job's first step.
 
 mod guard;
 mod jobs;
 mod mixed;
+mod query;
 mod syntax;
 mod text;
 mod transaction;
@@ -20,7 +22,7 @@ use self::{
     syntax::{Syntax, Written},
     text::Text,
 };
-use crate::Design;
+use crate::{Cutoffs, Design};
 
 /// A design that has been rewritten to promise less.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +41,8 @@ pub struct Weakening {
     pub assumption: Option<String>,
     /// The rewritten source. It fails to parse if it exceeds a limit, such as that on locals.
     pub source: String,
+    /// The number of identical events or late calls that can be handled at once, if it raises that.
+    pub copies: Option<usize>,
     /// Some of the weakenings that this one combines. They need a search only if this one does not
     /// pass.
     pub parts: Vec<Self>,
@@ -56,7 +60,8 @@ impl Weakening {
     pub fn parse(&self, original: &Design) -> Result<Design, Vec<Diagnostic>> {
         let mut design = Design::parse(&self.source)?;
         // A second late copy on top of a weakening would multiply the states.
-        design.late_copies = 1;
+        design.late_copies = self.copies.unwrap_or(1);
+        design.event_copies = self.copies.unwrap_or(design.event_copies);
         for (rule, written) in design.rules.iter_mut().zip(&original.rules) {
             rule.added_reads = rule.reads.len().saturating_sub(written.reads.len());
         }
@@ -67,12 +72,14 @@ impl Weakening {
 /// A way in which real code is often weaker than its design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weakness {
-    /// Two runs of a repeating job overlap.
+    /// Runs of a repeating job overlap, or more copies of a message than usual.
     Overlap,
     /// A step is not atomic across `saved` and `memory` values.
     MixedStep,
     /// A crash loses a guarded `once` job.
     LostJob,
+    /// A guard is a separate query.
+    StaleGuard,
 }
 
 impl Design {
@@ -82,11 +89,47 @@ impl Design {
         let syntax = Syntax::new(self, &text);
 
         let mut found = Vec::new();
-        found.extend(syntax.handlers.iter().filter_map(|job| jobs::overlap(job, &text)));
+        found.extend(syntax.handlers.iter().filter_map(|job| jobs::overlap(job, &text, 2)));
         found.extend(mixed::weakening(&syntax, &text));
         found.extend(syntax.handlers.iter().filter_map(|job| jobs::loss(&syntax, job, &text)));
         found.extend(syntax.handlers.iter().filter_map(|job| compound(&syntax, job, &text)));
+        found.extend(query::weakening(&syntax, &text));
+        found.extend(
+            syntax.handlers.iter().filter_map(|job| query::with_workers(&syntax, &text, job, 2)),
+        );
         found
+    }
+
+    /// Returns a weakening for each way in which more than two runs can overlap: each repeating
+    /// job, and the copies of messages if `cutoffs` has their bound. The latter concerns the test
+    /// at `line`. The order does not depend on `runs`.
+    pub fn overlaps(&self, runs: usize, cutoffs: Cutoffs, line: u32) -> Vec<Weakening> {
+        let text = Text::new(&self.source);
+        let syntax = Syntax::new(self, &text);
+        let of_jobs = syntax.handlers.iter().filter_map(|job| {
+            query::with_workers(&syntax, &text, job, runs)
+                .or_else(|| jobs::overlap(job, &text, runs))
+        });
+
+        let copies = (cutoffs.event_copies || cutoffs.late_calls).then(|| Weakening {
+            weakness: Weakness::Overlap,
+            line,
+            condition: format!("up to {runs} copies of an event or a late call are handled at once"),
+            legend: None,
+            advice: "Make the handler safe to run several times at once, for example by testing and writing in one \
+                     `transaction`."
+                .into(),
+            assumption: Some(
+                "If your system has no such copies, add `assume one worker` to the receiver of the event, or \
+                 `assume no late calls` to the caller."
+                    .into(),
+            ),
+            source: self.source.clone(),
+            copies: Some(runs),
+            parts: Vec::new(),
+            is_compound: false,
+        });
+        of_jobs.chain(copies).collect()
     }
 }
 
@@ -99,7 +142,7 @@ fn compound(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> Option<W
     if !mixed::is_in_body(syntax, text, job) {
         return None;
     }
-    let overlap = jobs::with_workers(job, text)?;
+    let overlap = jobs::with_workers(job, text, 2)?;
     // The search reports a source that does not parse.
     let Ok(design) = Design::parse(&overlap.source) else {
         return Some(Weakening { is_compound: true, ..overlap });

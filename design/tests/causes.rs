@@ -82,9 +82,8 @@ fn a_rule_that_is_false_between_two_steps_marks_the_second() {
 
 #[test]
 fn a_job_that_never_had_work_is_not_blamed_for_another_that_finished_too_early() {
-    let start = "transaction { sagas += \"ship\"; state = \"shipping\" }";
-    let story =
-        Told::edited("semantic-lock", start, "sagas += \"ship\"\nstate = \"shipping\"", 1).story;
+    let start = "      state = \"shipping\"\n    }";
+    let story = Told::edited("semantic-lock", start, "}\nstate = \"shipping\"", 1).story;
     assert_eq!(story.diagnosis, None);
     assert!(
         story.marks.iter().any(|mark| mark.text.contains("set state to “shipping”")),

@@ -1,7 +1,7 @@
 //! The verdicts of the patterns, and the claims of the manual.
 
 use coordinator_design::{
-    Design, Note, PATTERNS, Report, Ruling, SearchLimits, find_pattern, pattern_source,
+    Design, Note, PATTERNS, Report, Ruling, SearchLimits, Weakness, find_pattern, pattern_source,
 };
 
 /// The only rule that each bug breaks, and whether it does so without any fault.
@@ -48,7 +48,10 @@ const EDITS: [&[(&str, &str)]; 20] = [
     &[(r#"if key in begun { return "in progress" }"#, "")],
     &[("sold += buyer", "$1")],
     &[("let sold = call CONFIRM(buyer) to Seats else {\n      sold = false\n    }", "$2")],
-    &[(r#"transaction { sagas += "cancel" }"#, "$1"), (r#"transaction { sagas += "ship" }"#, "$2")],
+    &[
+        (r#"sagas += "cancel""#, r#"sagas += "cancel"; $1"#),
+        (r#"sagas += "ship""#, r#"sagas += "ship"; $2"#),
+    ],
     &[("let sent = call DISPATCH to Warehouse else {\n      sent = false\n    }", "$2")],
     &[("status = value", "$2"), ("on CHANGED", "$1\non CHANGED")],
     &[
@@ -80,6 +83,11 @@ fn passes(source: &str) -> bool {
     check(source).0.is_empty()
 }
 
+fn with_stale_guards(source: &str) -> Vec<String> {
+    let all = Design::parse(source).expect(source).weakenings().into_iter();
+    all.filter(|it| it.weakness == Weakness::StaleGuard).map(|it| it.source).collect()
+}
+
 fn source(id: &str) -> &'static str {
     pattern_source(id).expect(id)
 }
@@ -89,7 +97,17 @@ fn every_fix_passes_without_a_weakness() {
     for pattern in PATTERNS {
         let (broken, Report { notes, .. }) = check(pattern.fix);
         assert_eq!(broken, [""; 0], "{}", pattern.id);
-        assert!(notes.iter().all(Note::is_reminder), "{}: {notes:?}", pattern.id);
+
+        // A repeated test matters only once its guard is stale.
+        for note in notes.iter().filter(|note| !note.is_reminder()) {
+            let is_cleared = |source: &String| !check(source).1.notes.contains(note);
+            assert!(matches!(note, Note::DeadBranch(_)), "{}: {note:?}", pattern.id);
+            assert!(
+                with_stale_guards(pattern.fix).iter().any(is_cleared),
+                "{}: {note:?}",
+                pattern.id
+            );
+        }
     }
 }
 

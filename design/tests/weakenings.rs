@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 
 use coordinator_design::{Design, Doubt, PATTERNS, Ruling, SearchLimits, Weakening, Weakness};
 
-use self::Weakness::{LostJob, MixedStep, Overlap};
+use self::Weakness::{LostJob, MixedStep, Overlap, StaleGuard};
 
 fn design(body: &str) -> Design {
     Design::parse(&format!("design 1 \"T\" {body}")).expect(body)
@@ -118,6 +118,35 @@ fn a_crash_loses_a_guarded_once_job() {
             may once "place" {{ placed += 1 }} {job} }} eventually "Mail follows": A.sent == A.placed"#
         );
         assert_eq!(breaks(LostJob, &source), expected, "{source}");
+    }
+}
+
+#[test]
+fn a_guard_is_a_separate_query_while_running_stays_atomic() {
+    const SEND: &str = "{ transaction { sent += 1; done = true; due -= 1 } }";
+    const RETEST: &str = "{ transaction { if done { return } sent += 1; done = true } }";
+    for (jobs, expected) in [
+        (format!(r#"every "a" when not done {SEND}"#), Some(true)),
+        (format!(r#"every "a" for id in due {SEND}"#), Some(true)),
+        (format!(r#"every "a" for w in {{1, 2}} when not done or false {SEND}"#), Some(true)),
+        (format!(r#"once "a" when not done {SEND} once "b" for id in due {SEND}"#), Some(true)),
+        (
+            format!(r#"every "a" when not done and not running("b") {SEND} may "b" {{ }}"#),
+            Some(true),
+        ),
+        (format!(r#"every "a" when not done {RETEST}"#), Some(false)),
+        (format!(r#"every "a" when not done and not running("a") {SEND}"#), Some(false)),
+        (
+            format!(r#"once "a" when not done and not running("b") {SEND} once "b" {RETEST}"#),
+            Some(false),
+        ),
+        (format!(r#"every "a" when not done and not running(E) {SEND} on E {{ }}"#), None),
+        (r#"memory busy = false may "a" when not busy { busy = true }"#.into(), None),
+    ] {
+        let source = format!(
+            r#"role A {{ saved sent = 0, done = false, due = {{1}} {jobs} }} always "Once": A.sent <= 1"#
+        );
+        assert_eq!(breaks(StaleGuard, &source), expected, "{source}");
     }
 }
 
@@ -320,7 +349,7 @@ eventually "R": A.cache == A.row"#,
     let all = original.weakenings();
     let sources: Vec<_> = all
         .iter()
-        .filter(|weakening| !weakening.is_compound)
+        .filter(|weakening| !weakening.is_compound && weakening.weakness != StaleGuard)
         .map(|weakening| weakening.source.as_str())
         .collect();
     assert_eq!(sources.join("\n\n") + "\n", include_str!("weakenings.txt"));

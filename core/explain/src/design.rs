@@ -123,12 +123,14 @@ pub struct Caveat {
 #[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub enum CaveatKind {
-    /// Two runs of a repeating job overlap.
+    /// Runs of a repeating job overlap, or more copies of a message than usual.
     Overlap,
     /// A step is not atomic across `saved` and `memory` values.
     MixedStep,
     /// A crash loses a guarded `once` job.
     LostJob,
+    /// A guard is a separate query.
+    StaleGuard,
     /// A comparison in a rule or a handler always has the same result.
     ConstantComparison,
     /// No value that can be assigned breaks a rule.

@@ -14,7 +14,7 @@ use crate::{
     code::{Assumed, Expr, ExprKind, OpKind, Operator, Place},
     engine::Engine,
     evaluate::Scope,
-    limit::{LATE_COPIES, MAX_MEMBERS},
+    limit::{COPIES, LATE_COPIES, MAX_MEMBERS},
 };
 
 const TRIGGERS: [(Trigger, &str); 5] = [
@@ -67,6 +67,7 @@ impl Compiler<'_> {
             patient_blocks: take(&mut self.patient_blocks),
             assumed: take(&mut self.assumed),
             late_copies: LATE_COPIES,
+            event_copies: COPIES,
             engine: Engine::ALL,
         })
     }

@@ -131,7 +131,10 @@ impl<'a> Parts<'a> {
         let values = kept.as_deref().unwrap_or(values);
         self.spend(values.iter().map(Value::weight).sum());
         let (id, is_new) = self.values.intern(values);
-        self.bytes += if is_new { bytes(values) } else { 0 };
+        if is_new {
+            self.bytes += bytes(values);
+            self.coverage.note_values(role, values);
+        }
         id
     }
 
@@ -240,7 +243,11 @@ impl<'a> Parts<'a> {
         for (index, handler) in self.design.handlers.iter().enumerate() {
             let is_kept = self.slice.is_none_or(|slice| slice.has_handler(index));
             if handler.role == role && handler.trigger != Trigger::On && is_kept {
-                found.extend(self.design.instances_in(index, &mut scope)?);
+                let instances = self.design.instances_in(index, &mut scope)?;
+                if let Some(skip) = self.design.skip_of(&handler.code[0]) {
+                    self.coverage.ran[skip] |= instances.is_empty();
+                }
+                found.extend(instances);
             }
         }
 

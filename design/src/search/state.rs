@@ -112,8 +112,9 @@ impl State {
         }
 
         let copies = self.roots(parts, Origin::Event).filter(|&it| it == event).count();
-        parts.coverage.cutoffs.event_copies |= copies >= COPIES;
-        copies < COPIES
+        let is_full = copies >= parts.design.event_copies;
+        parts.coverage.cutoffs.event_copies |= is_full;
+        !is_full
     }
 
     /// Returns the watched handlers that are in progress.

@@ -152,7 +152,6 @@ fn a_pass_names_the_ways_to_pass_by_mistake() {
         Note::Constant("fixed".into(), 4),
         Note::NeverFalse("easy".into(), 4),
         Note::Repairs(vec!["add".into()]),
-        Note::AtomicGuards(vec!["add".into()]),
         Note::Sequence("next".into(), 2),
         Note::Redelivered("E".into(), 3),
         Note::OneProcess("A".into()),
@@ -160,6 +159,10 @@ fn a_pass_names_the_ways_to_pass_by_mistake() {
     assert_eq!(report.notes, expected);
     let twins = search(r#"role A, B { memory n = 0  once "a" { n += 1 } } always "r": A.n <= 1"#);
     assert_eq!(twins.notes, [Note::NoEventually]);
+    let mutex = search(
+        r#"role A, B { memory n = 0  may "a" when n == 0 { n += 1 } } always "r": A.n <= 1"#,
+    );
+    assert_eq!(mutex.notes, [Note::NoEventually, Note::AtomicGuards(vec!["a".into()])]);
 }
 
 #[test]

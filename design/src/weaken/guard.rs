@@ -60,6 +60,50 @@ impl Syntax<'_> {
             _ => None,
         }
     }
+
+    /// Returns the tests of a guard that name a value of one kind.
+    pub(super) fn tests(&self, text: &Text<'_>, job: &Written<'_>, is_memory: bool) -> Vec<String> {
+        let mut tests = Vec::new();
+        for (range, parameter) in job.handler.ranges.iter().zip(&job.handler.locals) {
+            let tokens = text.within(range.span);
+            if self.touches(&tokens, is_memory) {
+                tests.push(format!("{parameter} in {}", text.quote(tokens)));
+            }
+        }
+
+        let is_alone = tests.is_empty();
+        let terms = Self::terms(text, job);
+        for term in terms.iter().filter(|term| self.can_move(text, term, is_memory)) {
+            let code = text.quote(term.clone());
+            tests.push(if terms.len() == 1 && !is_alone { format!("({code})") } else { code });
+        }
+        tests
+    }
+
+    fn can_move(&self, text: &Text<'_>, term: &Tokens, is_memory: bool) -> bool {
+        let is_wait = |token| text.word(token) == "running" && text.word(token + 1) == "(";
+        self.touches(term, is_memory) && !term.clone().any(is_wait)
+    }
+
+    /// Returns the conditions that a job's `when` joins with `and`.
+    fn terms(text: &Text<'_>, job: &Written<'_>) -> Vec<Tokens> {
+        let mut terms = Vec::new();
+        let mut rest = job.handler.guard.as_ref();
+        while let Some(condition) = rest.take() {
+            let tokens = text.within(condition.span);
+            match &condition.kind {
+                // The span of a condition in parentheses starts before that of its first operand.
+                ExprKind::Binary(Operator::And, left, right)
+                    if left.span.start == condition.span.start =>
+                {
+                    terms.insert(0, text.within(right.span));
+                    rest = Some(left);
+                }
+                _ => terms.insert(0, tokens),
+            }
+        }
+        terms
+    }
 }
 
 impl Divider<'_> {
@@ -70,7 +114,7 @@ impl Divider<'_> {
 
         // These reads are the job's first step, so the guard is atomic with them alone.
         let reads = self.copy(&job.guard, first.is_memory, "tested");
-        let tests = self.later_tests(job, later);
+        let tests = syntax.tests(&self.text, job, later);
         self.text.restore(job.guard.clone());
         // A `once` job would be spent by a start that its whole guard does not allow.
         if job.handler.trigger != Trigger::Once {
@@ -98,25 +142,6 @@ impl Divider<'_> {
         }
     }
 
-    /// Returns the tests of a guard that name a value of one kind.
-    fn later_tests(&self, job: &Written<'_>, is_memory: bool) -> Vec<String> {
-        let mut tests = Vec::new();
-        for (range, parameter) in job.handler.ranges.iter().zip(&job.handler.locals) {
-            let tokens = self.text.within(range.span);
-            if self.syntax.touches(&tokens, is_memory) {
-                tests.push(format!("{parameter} in {}", self.text.quote(tokens)));
-            }
-        }
-
-        let is_alone = tests.is_empty();
-        let terms = self.terms(job);
-        for term in terms.iter().filter(|term| self.can_move(term, is_memory)) {
-            let code = self.text.quote(term.clone());
-            tests.push(if terms.len() == 1 && !is_alone { format!("({code})") } else { code });
-        }
-        tests
-    }
-
     /// Removes the tests of one kind from a guard, where that is possible.
     fn widen(&mut self, job: &Written<'_>, is_memory: bool) {
         for range in &job.handler.ranges {
@@ -129,39 +154,13 @@ impl Divider<'_> {
 
         // Each term follows `when` or `and`.
         let mut keyword = "when";
-        for term in self.terms(job) {
-            if self.can_move(&term, is_memory) {
+        for term in Syntax::terms(&self.text, job) {
+            if self.syntax.can_move(&self.text, &term, is_memory) {
                 self.text.remove(term.start - 1..term.end);
             } else {
                 self.text.replace(term.start - 1, keyword);
                 keyword = "and";
             }
         }
-    }
-
-    fn can_move(&self, term: &Tokens, is_memory: bool) -> bool {
-        let is_wait =
-            |token| self.text.word(token) == "running" && self.text.word(token + 1) == "(";
-        self.syntax.touches(term, is_memory) && !term.clone().any(is_wait)
-    }
-
-    /// Returns the conditions that a job's `when` joins with `and`.
-    fn terms(&self, job: &Written<'_>) -> Vec<Tokens> {
-        let mut terms = Vec::new();
-        let mut rest = job.handler.guard.as_ref();
-        while let Some(condition) = rest.take() {
-            let tokens = self.text.within(condition.span);
-            match &condition.kind {
-                // The span of a condition in parentheses starts before that of its first operand.
-                ExprKind::Binary(Operator::And, left, right)
-                    if left.span.start == condition.span.start =>
-                {
-                    terms.insert(0, self.text.within(right.span));
-                    rest = Some(left);
-                }
-                _ => terms.insert(0, tokens),
-            }
-        }
-        terms
     }
 }

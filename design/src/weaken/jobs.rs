@@ -13,27 +13,39 @@ use crate::{
 };
 
 /// Lets a repeating job overlap itself, if its runs can interleave.
-pub(super) fn overlap(job: &Written<'_>, text: &Text<'_>) -> Option<Weakening> {
-    if is_atomic(job.handler) { None } else { with_workers(job, text) }
+pub(super) fn overlap(job: &Written<'_>, text: &Text<'_>, runs: usize) -> Option<Weakening> {
+    if is_atomic(job.handler) { None } else { with_workers(job, text, runs) }
 }
 
-/// Gives a repeating job two workers. Its guard stays atomic with its first step.
-pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>) -> Option<Weakening> {
+/// Gives a repeating job a worker for each of `runs`. Workers that it already models count as the
+/// first two. Its guard stays atomic with its first step.
+pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>, runs: usize) -> Option<Weakening> {
     let Written { handler, role, guard, .. } = job;
-    let takes_turns = role.assumes(Assumption::OneWorker)
-        || handler.guard.as_ref().is_some_and(|condition| waits_for(condition, job.index));
+    let takes_turns = role.assumes(Assumption::OneWorker) || waits_for(job, job.index);
     let repeats = matches!(handler.trigger, Trigger::Every | Trigger::May);
-    if !repeats || takes_turns || has_workers(handler) {
+    let modelled = workers(handler);
+    if !repeats || takes_turns || modelled.is_some() && runs == 2 {
         return None;
     }
 
     let mut text = text.clone();
     let worker = text.fresh("worker");
-    let workers = format!("{worker} in {{1, 2}}");
-    match handler.ranges.last() {
-        Some(range) => text.after(text.within(range.span).end - 1, &format!(", {workers}")),
-        None => text.after(guard.start - 1, &format!("for {workers}")),
+    let runs = modelled.map_or(runs, |(_, count)| count + runs - 2);
+    let numbers: Vec<_> = (1..=runs).map(|number| format!("{number}")).collect();
+    let set = format!("{{{}}}", numbers.join(", "));
+    match (modelled, handler.ranges.last()) {
+        (Some((range, _)), _) => {
+            let tokens = text.within(range.span);
+            text.remove(tokens.clone());
+            text.replace(tokens.start, &set);
+        }
+        (None, Some(range)) => {
+            text.after(text.within(range.span).end - 1, &format!(", {worker} in {set}"));
+        }
+        (None, None) => text.after(guard.start - 1, &format!("for {worker} in {set}")),
     }
+    let (count, times) =
+        if runs == 2 { ("two".into(), "twice") } else { (format!("{runs}"), "several times") };
 
     let name = &handler.name;
     let scope = if handler.ranges.is_empty() { "" } else { ", whatever their arguments" };
@@ -56,41 +68,49 @@ pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>) -> Option<Weakeni
     Some(Weakening {
         weakness: Weakness::Overlap,
         line: handler.line,
-        condition: format!("two runs of “{name}” overlap"),
-        legend: Some(format!("The added parameter `{worker}` tells the two runs apart.")),
-        advice: format!("Make “{name}” safe to run twice at once, for example by {example}."),
+        condition: format!("{count} runs of “{name}” overlap"),
+        legend: modelled
+            .is_none()
+            .then(|| format!("The added parameter `{worker}` tells the {count} runs apart.")),
+        advice: format!("Make “{name}” safe to run {times} at once, for example by {example}."),
         assumption: Some(format!(
             "If your system never overlaps the runs of “{name}”{scope}, add {wait}, or `assume one worker` to {}.",
             role.name
         )),
         source: text.finish(),
+        copies: None,
         parts: Vec::new(),
         is_compound: false,
     })
 }
 
+/// Returns whether a job cannot start while a handler is running.
+pub(super) fn waits_for(job: &Written<'_>, handler: usize) -> bool {
+    job.handler.guard.as_ref().is_some_and(|condition| excludes(condition, handler))
+}
+
 /// Returns whether a condition is false whenever a handler is running.
-fn waits_for(condition: &Expr, handler: usize) -> bool {
+fn excludes(condition: &Expr, handler: usize) -> bool {
     match &condition.kind {
         ExprKind::Not(inner) => matches!(inner.kind, ExprKind::Running(other) if other == handler),
         ExprKind::Binary(Operator::And, left, right) => {
-            waits_for(left, handler) || waits_for(right, handler)
+            excludes(left, handler) || excludes(right, handler)
         }
         _ => false,
     }
 }
 
-/// Returns whether a job already has identical runs that overlap, because it never reads a
-/// parameter with several values.
-fn has_workers(job: &Handler) -> bool {
+/// Returns the set and the number of the workers that a job already models, with a parameter that
+/// has several values and is never read.
+fn workers(job: &Handler) -> Option<(&Expr, usize)> {
     let all = expressions(job);
-    job.ranges.iter().enumerate().any(|(parameter, range)| {
-        let ExprKind::Set(members) = &range.kind else { return false };
+    job.ranges.iter().enumerate().find_map(|(parameter, range)| {
+        let ExprKind::Set(members) = &range.kind else { return None };
         let are_several = members.windows(2).any(|pair| {
             matches!((&pair[0].kind, &pair[1].kind), (ExprKind::Constant(a), ExprKind::Constant(b)) if a != b)
         });
         let is_read = all.iter().any(|expr| matches!(expr.kind, ExprKind::Local(local) if local == parameter));
-        are_several && !is_read
+        (are_several && !is_read).then_some((range, members.len()))
     })
 }
 
@@ -141,17 +161,7 @@ pub(super) fn loss(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> O
         &format!("may once \"{label}\" {header} {{ {}; {} }}", task.take, task.put_back),
     );
 
-    match &handler.guard {
-        Some(condition) => {
-            let tokens = text.within(condition.span);
-            if matches!(condition.kind, ExprKind::Binary(Operator::Or, ..)) {
-                text.before(tokens.start, "(");
-                text.after(tokens.end - 1, ")");
-            }
-            text.after(tokens.end - 1, &format!("and {}", task.is_free));
-        }
-        None => text.after(guard.end - 1, &format!("when {}", task.is_free)),
-    }
+    restrict(job, &mut text, &task.is_free);
 
     Some(Weakening {
         weakness: Weakness::LostJob,
@@ -168,9 +178,25 @@ pub(super) fn loss(syntax: &Syntax<'_>, job: &Written<'_>, text: &Text<'_>) -> O
             role.name
         )),
         source: text.finish(),
+        copies: None,
         parts: Vec::new(),
         is_compound: false,
     })
+}
+
+/// Adds a test to the `when` of a job.
+pub(super) fn restrict(job: &Written<'_>, text: &mut Text<'_>, term: &str) {
+    match &job.handler.guard {
+        Some(condition) => {
+            let tokens = text.within(condition.span);
+            if matches!(condition.kind, ExprKind::Binary(Operator::Or, ..)) {
+                text.before(tokens.start, "(");
+                text.after(tokens.end - 1, ")");
+            }
+            text.after(tokens.end - 1, &format!("and {term}"));
+        }
+        None => text.after(job.guard.end - 1, &format!("when {term}")),
+    }
 }
 
 /// The code that records which instances of a job are being handed over.

@@ -45,6 +45,7 @@ pub(super) fn weakening(syntax: &Syntax<'_>, text: &Text<'_>) -> Option<Weakenin
             advice: if let [site] = chosen { site.advice } else { STEP }.into(),
             assumption: None,
             source: divider.text.finish(),
+            copies: None,
             parts,
             is_compound: false,
         }

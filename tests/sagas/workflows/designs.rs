@@ -2,6 +2,7 @@
 
 mod claims;
 mod runs;
+mod safeguards;
 mod stories;
 
 use std::{env, fs, path::Path, process::Command, sync::LazyLock};

@@ -6,7 +6,7 @@
 
 use alloc::{format, string::String, vec::Vec};
 
-use coordinator_design::Design;
+use coordinator_design::{COPIES, Design};
 use coordinator_protocols::{
     num::bounded,
     protocol::{Costs, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role, Variant, states},
@@ -73,6 +73,9 @@ pub(crate) struct Schedule {
     /// Whether a cycle may change values that nothing reads, such as a count of attempts.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(crate) ignores_unread: bool,
+    /// The number of copies of one event that are handled at once, if it is above the usual bound.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) copies: Option<usize>,
 }
 
 impl Schedule {
@@ -85,6 +88,7 @@ impl Schedule {
         };
         self.rule.is_none_or(|rule| rule < design.rules().len())
             && self.cycle <= self.turns.len()
+            && self.copies.is_none_or(|copies| copies > COPIES)
             && self.turns.iter().all(|turn| is_named(turn) == Some(true))
     }
 }
@@ -123,7 +127,10 @@ impl Content for Scheduled {
 }
 
 impl Program {
-    pub(crate) fn with_schedule(design: Design, schedule: Option<Schedule>) -> Self {
+    pub(crate) fn with_schedule(mut design: Design, schedule: Option<Schedule>) -> Self {
+        if let Some(copies) = schedule.as_ref().and_then(|schedule| schedule.copies) {
+            design.set_event_copies(copies);
+        }
         let file = File { design: VERSION, source: design.source().into(), schedule };
         let text = serde_json::to_string(&file).expect("it is plain data") + "\n";
 

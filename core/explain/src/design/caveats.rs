@@ -9,11 +9,17 @@ use coordinator_lab::Diagnostic;
 
 use super::{
     Caveat, CaveatKind, Counterexample, DesignLimit, DesignProgress, DesignReport, DesignResult,
-    SearchLimits, explained,
+    Remark, SearchLimits, explained,
 };
 
 /// The number of weakened designs that one check searches.
-const MAX_SEARCHES: usize = 64;
+const MAX_SEARCHES: usize = 256;
+/// The number of overlapping runs that is always tried if a test had only one result.
+const MIN_RUNS: usize = 4;
+/// The most overlapping runs that are tried.
+const MAX_RUNS: usize = 6;
+/// A search with more than two overlapping runs gets the limit on states divided by this.
+const RUNS_SHARE: usize = 10;
 
 /// Adds its caveats to a report whose rules hold as written. The worst comes first, and decides the
 /// result.
@@ -29,16 +35,20 @@ pub(super) fn add(
     for (remark, note) in report.notes.iter_mut().zip(notes) {
         remark.repeats_caveat = vacuities.iter().any(|vacuity| explains(design, vacuity, note));
     }
-    let mut caveats: Vec<_> = vacuities.into_iter().map(vacuous).collect();
 
-    let states = limits.states.saturating_mul(2);
-    let mut searches = Searches { design, limits, states, count: 0, on_progress };
-    for weakening in design.weakenings() {
-        let is_explained =
-            |caveat: &Caveat| matches!(caveat.kind, CaveatKind::Overlap | CaveatKind::MixedStep);
-        if !(weakening.is_compound && caveats.iter().any(is_explained)) {
-            caveats.extend(searches.caveats(&weakening));
-        }
+    let mut searches = Searches {
+        design,
+        limits,
+        states: limits.states.saturating_mul(2),
+        count: 0,
+        one_sided: search.one_sided.clone(),
+        notes: search.notes.clone(),
+        on_progress,
+    };
+    let mut caveats: Vec<_> = vacuities.into_iter().map(vacuous).collect();
+    caveats.extend(searches.all(search));
+    for note in search.notes.iter().filter(|note| !searches.notes.contains(note)) {
+        report.notes.retain(|remark| *remark != Remark::new(note, note.line()));
     }
     caveats.sort_by_key(|caveat| (caveat.counterexample.is_none(), caveat.undecided));
 
@@ -91,10 +101,82 @@ struct Searches<'a> {
     /// others.
     states: usize,
     count: usize,
+    /// The lines of the tests that have had only one result in each search.
+    one_sided: Vec<u32>,
+    /// The notes of the design as written, without those on branches that a search has run since.
+    notes: Vec<Note>,
     on_progress: &'a mut dyn FnMut(DesignProgress<'_>),
 }
 
 impl Searches<'_> {
+    /// Returns the caveats of all weakenings, given the search of the design as written.
+    fn all(&mut self, written: &Report) -> Vec<Caveat> {
+        let mut caveats = Vec::new();
+        for weakening in self.design.weakenings() {
+            let is_explained = |caveat: &Caveat| {
+                // A job with a separate query can also overlap or get lost.
+                weakening.weakness == Weakness::StaleGuard
+                    || weakening.is_compound
+                        && matches!(caveat.kind, CaveatKind::Overlap | CaveatKind::MixedStep)
+            };
+            if !caveats.iter().any(is_explained) {
+                caveats.extend(self.caveats(&weakening));
+            }
+        }
+        let ([], [line, ..]) = (&caveats[..], &self.one_sided[..]) else { return caveats };
+
+        self.limits.states = self.limits.states.div_ceil(RUNS_SHARE);
+        let sizes: Vec<_> =
+            (3..=MAX_RUNS).map(|runs| self.design.overlaps(runs, written.cutoffs, *line)).collect();
+        (0..sizes[0].len())
+            .filter_map(|way| self.more_runs(sizes.iter().map(|size| &size[way]), written.spread))
+            .collect()
+    }
+
+    /// Searches with three overlapping runs and then with more, as long as they reach further values
+    /// and a test has had only one result. `spread` is that of the design as written.
+    fn more_runs<'w>(
+        &mut self,
+        sizes: impl Iterator<Item = &'w Weakening>,
+        mut spread: u64,
+    ) -> Option<Caveat> {
+        let mut grows = false;
+        for (runs, weakening) in (3..).zip(sizes) {
+            let (design, search) = match self.search(weakening) {
+                Ok(found) => found,
+                Err(reason) => return Some(undecided(weakening, &reason, None)),
+            };
+            let caveat = judge(weakening, &design, &search);
+            if search.rules.iter().any(|ruling| matches!(ruling, Ruling::Broken(_))) {
+                return caveat;
+            }
+
+            // A search that reached a limit cannot show that the values have stopped growing.
+            grows = search.spread > spread || grows && caveat.is_some();
+            spread = spread.max(search.spread);
+            if runs < MIN_RUNS {
+                continue;
+            }
+
+            let line = self.one_sided.first().filter(|_| grows)?;
+            if caveat.is_some() || runs == MAX_RUNS {
+                let reason = format!(
+                    "The test at line {line} always had the same result, and more runs still reach new values. If it \
+                     is a limit, lower it to 2 or 3, in the rules too. If it is meant never to matter, remove it."
+                );
+                let mut open = undecided(weakening, &reason, DesignLimit::reached_by(&search));
+                if caveat.is_none() {
+                    open.sentence = format!(
+                        "The rules hold if {}, but the check could not decide whether they hold with more.",
+                        weakening.condition
+                    );
+                }
+                return Some(open);
+            }
+        }
+        None
+    }
+
     /// Returns the caveats of the parts of a weakening if one of them breaks a rule alone, and
     /// otherwise its own.
     fn caveats(&mut self, weakening: &Weakening) -> Vec<Caveat> {
@@ -104,29 +186,10 @@ impl Searches<'_> {
     }
 
     fn caveat(&mut self, weakening: &Weakening) -> Option<Caveat> {
-        let (design, search) = match self.search(weakening) {
-            Ok(found) => found,
-            Err(reason) => return Some(undecided(weakening, &reason, None)),
-        };
-
-        let mut doubt = match &search.doubt {
-            Some(Doubt::Idle(_)) | None => None,
-            Some(doubt) => Some(explained(doubt, &search)),
-        };
-        for (index, (rule, ruling)) in design.rules().iter().zip(&search.rules).enumerate() {
-            let Ruling::Broken(witness) = ruling else { continue };
-            match Counterexample::replay(&design, index, witness) {
-                Ok(counterexample) => return Some(broken(weakening, &rule.name, counterexample)),
-                Err(why) => {
-                    doubt = Some(format!(
-                        "The search found a run that may break “{}”, but could not confirm it ({why}). \
-                         Use fewer ids or smaller numbers to get a shorter run.",
-                        rule.name
-                    ));
-                }
-            }
+        match self.search(weakening) {
+            Ok((design, search)) => judge(weakening, &design, &search),
+            Err(reason) => Some(undecided(weakening, &reason, None)),
         }
-        Some(undecided(weakening, &doubt?, DesignLimit::reached_by(&search)))
     }
 
     /// Searches a weakened design, or returns the reason why that is not possible.
@@ -161,8 +224,35 @@ impl Searches<'_> {
 
         let search =
             search.map_err(|error| format!("A run then reaches an error{}", located(&error)))?;
+        if search.rules.iter().all(|ruling| *ruling == Ruling::Holds) {
+            self.notes
+                .retain(|note| !matches!(note, Note::DeadBranch(_)) || search.notes.contains(note));
+        }
+        self.one_sided.retain(|line| search.one_sided.contains(line));
         Ok((design, search))
     }
+}
+
+/// Returns the caveat that the search of a weakened design shows or leaves open.
+fn judge(weakening: &Weakening, design: &Design, search: &Report) -> Option<Caveat> {
+    let mut doubt = match &search.doubt {
+        Some(Doubt::Idle(_)) | None => None,
+        Some(doubt) => Some(explained(doubt, search)),
+    };
+    for (index, (rule, ruling)) in design.rules().iter().zip(&search.rules).enumerate() {
+        let Ruling::Broken(witness) = ruling else { continue };
+        match Counterexample::replay(design, index, witness) {
+            Ok(counterexample) => return Some(broken(weakening, &rule.name, counterexample)),
+            Err(why) => {
+                doubt = Some(format!(
+                    "The search found a run that may break “{}”, but could not confirm it ({why}). \
+                         Use fewer ids or smaller numbers to get a shorter run.",
+                    rule.name
+                ));
+            }
+        }
+    }
+    Some(undecided(weakening, &doubt?, DesignLimit::reached_by(search)))
 }
 
 fn located(error: &Diagnostic) -> String {
@@ -218,6 +308,7 @@ fn kind(weakening: &Weakening) -> CaveatKind {
     match weakening.weakness {
         Weakness::Overlap => CaveatKind::Overlap,
         Weakness::LostJob => CaveatKind::LostJob,
+        Weakness::StaleGuard => CaveatKind::StaleGuard,
         Weakness::MixedStep => CaveatKind::MixedStep,
     }
 }

@@ -15,8 +15,6 @@ use crate::{
     trace::{End, RuleStatus, Tick},
 };
 
-/// The number of copies of one event that are handled at once, as in the search.
-const COPIES: usize = 2;
 /// The number of jobs and events that start after the last fault or turn before a run is cut off.
 const MAX_STARTS: usize = 100;
 /// The same limit once a rule is broken, unless that rule is the one that the run is about.
@@ -289,7 +287,7 @@ impl Driver<'_, '_> {
             let is_ahead = |other: &Parcel| other.to == *to && other.event().is_some();
             handlers.next().is_none() && !self.parcels[..at].iter().any(is_ahead)
         } else {
-            handlers.filter(|run| run.frame.message() == event).count() < COPIES
+            handlers.filter(|run| run.frame.message() == event).count() < self.design.event_copies()
         };
         is_next && !self.lacks_worker(*to)
     }

@@ -4,7 +4,7 @@
 use alloc::{format, string::String, vec::Vec};
 use core::mem;
 
-use coordinator_design::{Act, ActKind, Design, Message, Timeout, Witness};
+use coordinator_design::{Act, ActKind, COPIES, Design, Message, Timeout, Witness};
 use coordinator_protocols::{num::bounded, protocol::ProcessId};
 
 use super::{Driver, Move, Simulation, without};
@@ -119,8 +119,9 @@ fn transcribe(
 
     let Scribe { turns, interventions, .. } = scribe;
     let ignores_unread = unread == Unread::Ignored;
+    let copies = Some(design.event_copies()).filter(|&copies| copies > COPIES);
     let schedule =
-        Schedule { rule: Some(rule), cycle: turns.len() - before, turns, ignores_unread };
+        Schedule { rule: Some(rule), cycle: turns.len() - before, turns, ignores_unread, copies };
     Ok(Draft { interventions, ..draft(design, Some(schedule)) })
 }
 
