@@ -15,7 +15,7 @@ use crate::{
     names::{is_direction_name, is_key_name, is_place_name, is_reason, may_be_place},
 };
 
-impl<'a> Comparison<'a, '_> {
+impl Comparison<'_, '_> {
     /// Returns a caution for each id or place in which the call and its request disagree.
     pub(super) fn other_values(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
         let values = self.values;
@@ -56,7 +56,8 @@ impl<'a> Comparison<'a, '_> {
                 && own.is_disjoint(&theirs)
                 && !values.mentions(&own, &results)
         };
-        let names: BTreeSet<&str> = given.parts.iter().filter(is_place).map(|it| it.name).collect();
+        let places: BTreeSet<&str> =
+            given.parts.iter().filter(is_place).map(|it| it.name).collect();
 
         let (call, step) = (quoted(&self.declared.name), quoted(request.step));
         let caution = |name: &str| {
@@ -70,7 +71,7 @@ impl<'a> Comparison<'a, '_> {
             Caution::new(CautionKind::OtherValue, line, &message, "Pass both the same value")
                 .about([&self.declared.name, name])
         };
-        names.into_iter().filter(differs).map(caution).collect()
+        places.into_iter().filter(differs).map(caution).collect()
     }
 
     /// Returns a caution if the call follows a refusal, and has no key by which its service could
